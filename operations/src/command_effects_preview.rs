@@ -242,7 +242,9 @@ impl Display for Effect {
                 write!(f, "sell {name} in the class {}", class.as_deref().unwrap_or(STANDARD))
             }
             Effect::SetSettings(settings) => {
-                let lines = settings_pairs(settings).map(|(key, value)| format!("set {key} to {value}"));
+                let lines =
+                    settings_pairs(settings).into_iter().map(|(key, value)| format!("set {key} to {value}"));
+                let lines: Vec<_> = lines.collect();
                 f.write_str(&lines.join("\n"))
             }
             Effect::BeginImport { tlds, source } => {
@@ -309,9 +311,15 @@ fn write_token(f: &mut Formatter<'_>, terms: &TokenTerms, uses: u32) -> fmt::Res
 }
 
 /// The repository's settings by their names in the API.
-pub fn settings_pairs(settings: &RepositorySettings) -> [(&'static str, String); 5] {
-    let RepositorySettings { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains } =
-        settings;
+pub fn settings_pairs(settings: &RepositorySettings) -> Vec<(&'static str, String)> {
+    let RepositorySettings {
+        email_change_hours,
+        mails_a_day,
+        quiet_days,
+        open_requests,
+        mail_domains,
+        retention,
+    } = settings;
     [
         ("email_change_hours", email_change_hours.to_string()),
         ("mails_a_day", mails_a_day.to_string()),
@@ -319,6 +327,9 @@ pub fn settings_pairs(settings: &RepositorySettings) -> [(&'static str, String);
         ("open_requests", open_requests.to_string()),
         ("mail_domains", format!("[{}]", mail_domains.join(", "))),
     ]
+    .into_iter()
+    .chain(retention.by_name().map(|(name, days)| (name, days.to_string())))
+    .collect()
 }
 
 /// `1 Quay, 6711, Ede, NL`

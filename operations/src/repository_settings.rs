@@ -1,4 +1,4 @@
-//! The settings for verification, mail and disclosure that hold in all TLDs.
+//! The settings for verification, mail, disclosure and retention that hold in all TLDs.
 
 use crate::{ApiError, Context, Query, Workflow};
 use clap::Args;
@@ -9,7 +9,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Shows the settings for verification and disclosure that apply to all TLDs.
+/// Shows the settings for verification, disclosure and retention that apply to all TLDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowSettings {}
@@ -20,7 +20,7 @@ impl Query for ShowSettings {
     }
 }
 
-/// Changes the settings for verification and disclosure that apply to all TLDs. Absent fields stay as they are.
+/// Changes the settings for verification, disclosure and retention that apply to all TLDs. Absent fields stay as they are.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateSettings {
@@ -39,6 +39,18 @@ pub struct UpdateSettings {
     /// Domains of throwaway mailboxes; they replace the present list
     #[arg(long, value_name = "DOMAIN", num_args = 1..)]
     pub mail_domains: Option<Vec<String>>,
+    /// After how many days an unused contact is deleted; 0: never
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "DAYS")]
+    pub unused_contact_days: Option<u16>,
+    /// After how many days an unused host is deleted; 0: never
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "DAYS")]
+    pub unused_host_days: Option<u16>,
+    /// How many days a contact's former data is kept; 0: none is kept, and what was kept is erased
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "DAYS")]
+    pub former_contact_days: Option<u16>,
 }
 
 impl Workflow for UpdateSettings {
@@ -52,6 +64,11 @@ impl Workflow for UpdateSettings {
             quiet_days: self.quiet_days.unwrap_or(old.quiet_days),
             open_requests: self.open_requests.unwrap_or(old.open_requests),
             mail_domains: domains.unwrap_or(old.mail_domains),
+            retention: registry::retention::RetentionSettings {
+                unused_contact_days: self.unused_contact_days.unwrap_or(old.retention.unused_contact_days),
+                unused_host_days: self.unused_host_days.unwrap_or(old.retention.unused_host_days),
+                former_contact_days: self.former_contact_days.unwrap_or(old.retention.former_contact_days),
+            },
         };
         let set = repository_settings::SettingsSet { settings: settings.clone() };
         context.write(Command::SettingsSet(Box::new(set))).await?;
@@ -72,6 +89,15 @@ pub struct SettingsView {
     pub open_requests: u16,
     /// Domains of throwaway mailboxes.
     pub mail_domains: Vec<String>,
+    /// After how many days an unused contact is deleted; 0: never.
+    #[serde(default)]
+    pub unused_contact_days: u16,
+    /// After how many days an unused host is deleted; 0: never.
+    #[serde(default)]
+    pub unused_host_days: u16,
+    /// How many days a contact's former data is kept; 0: none is kept, and what was kept is erased.
+    #[serde(default)]
+    pub former_contact_days: u16,
 }
 
 fn settings_view(settings: &RepositorySettings) -> SettingsView {
@@ -79,6 +105,9 @@ fn settings_view(settings: &RepositorySettings) -> SettingsView {
         email_change_hours: settings.email_change_hours,
         mails_a_day: settings.mails_a_day,
         quiet_days: settings.quiet_days,
+        unused_contact_days: settings.retention.unused_contact_days,
+        unused_host_days: settings.retention.unused_host_days,
+        former_contact_days: settings.retention.former_contact_days,
         open_requests: settings.open_requests,
         mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
     }

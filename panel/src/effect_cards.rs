@@ -159,9 +159,10 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::SetPremiumClass { name, class } => {
             vec![("name", name), ("price-class", class.unwrap_or_else(|| ctx.t("price-standard")))]
         }
-        Effect::SetSettings(settings) => {
-            settings_pairs(&settings).map(|(key, value)| ("rule", format!("{key} = {value}"))).into()
-        }
+        Effect::SetSettings(settings) => settings_pairs(&settings)
+            .into_iter()
+            .map(|(key, value)| ("rule", format!("{key} = {value}")))
+            .collect(),
         Effect::BeginImport { tlds, source } => {
             vec![("menu-zones", tlds.join(", ")), ("import-source", hex(&source))]
         }

@@ -219,7 +219,8 @@ fn template_name(notice: &MailNotice) -> &'static str {
         MailNoticeKind::Confirm { .. } => "confirm",
         MailNoticeKind::Decision { .. } => "answer",
         MailNoticeKind::Message { .. } => "registrant-message",
-        MailNoticeKind::Unverified
+        MailNoticeKind::User(_)
+        | MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::Balance
@@ -302,7 +303,7 @@ fn rank(purpose: LinkPurpose) -> u8 {
         LinkPurpose::Address => 1,
         LinkPurpose::Objection => 2,
         LinkPurpose::Log => 3,
-        LinkPurpose::Request => 4,
+        LinkPurpose::Request | LinkPurpose::User => 4,
     }
 }
 
@@ -317,6 +318,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
             (LinkPurpose::Stop, "verify/", notice.contact.0)
         }
         MailNoticeKind::OldAddress
+        | MailNoticeKind::User(_)
         | MailNoticeKind::Message { .. }
         | MailNoticeKind::Unverified
         | MailNoticeKind::Transfer

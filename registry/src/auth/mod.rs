@@ -1,8 +1,8 @@
 //! Users, roles, permissions and sessions: who works for the registry or for a registrar, how they log in, and what
 //! they may do.
 //!
-//! The journal names users, so a name is never reused: a removed user stays as a name without rights. Full names and
-//! addresses are not stored. Passwords and the secrets of one-time codes are sealed, so that edges can't read any.
+//! The journal names users, so a name is never reused: a removed user stays as a name without rights. Full names are not
+//! stored. E-mail addresses, passwords and the secrets of one-time codes are sealed, so that edges can't read any.
 //!
 //! Four-eyes approval is in [`crate::auth::approval`]. The servers count failed logins.
 
@@ -12,6 +12,7 @@ mod panel_session;
 mod password_and_totp_login;
 mod permissions_and_builtin_roles;
 mod required_permissions;
+pub mod sign_in;
 mod user_add;
 mod user_remove;
 mod user_set_password_and_totp;

@@ -141,18 +141,7 @@ impl Rule for SessionBegin {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let user = load_own_user(ctx, &self.user)?;
         use_code(ctx, &self.user, self.code)?;
-        purge_expired(ctx)?;
-        let mut all = sessions(ctx, &self.user)?;
-        all.sort_by_key(|(_, session)| session.begun);
-        for (token, session) in all.iter().take((all.len() + 1).saturating_sub(SESSIONS_MAX)) {
-            end(ctx, token, session)?;
-        }
-        let (user, now) = (user.name.clone(), ctx.at.plus_ms(limits(&user).1));
-        begin(
-            ctx,
-            self.token,
-            &PanelSession { user, begun: ctx.at, used: ctx.at, stepped_up: ctx.at, until: now },
-        )
+        start(ctx, &user, self.token)
     }
 }
 
@@ -177,8 +166,7 @@ impl Rule for SessionStepUp {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let old = load_own_session(ctx, &self.user, &self.token)?;
         use_code(ctx, &self.user, self.code)?;
-        end(ctx, &self.token, &old)?;
-        begin(ctx, self.new_token, &PanelSession { used: ctx.at, stepped_up: ctx.at, ..old })
+        step_up(ctx, (&self.token, old), self.new_token)
     }
 }
 
@@ -200,13 +188,13 @@ impl Rule for SessionEnd {
 }
 
 /// The user, if they issue the command themselves. Nobody else can log them in.
-fn load_own_user(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
+pub(super) fn load_own_user(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
     let user = active_user(ctx, name, ctx.at)?.filter(|_| ctx.by.user_name() == Some(name));
     Ok(user.ok_or_else(|| Refusal::UserUnknown { name: name.into() })?)
 }
 
 /// A user's own session, if it is still valid.
-fn load_own_session(
+pub(super) fn load_own_session(
     ctx: &RuleContext<'_>,
     user: &str,
     token: &SessionToken,
@@ -217,7 +205,7 @@ fn load_own_session(
 }
 
 /// Accepts a code only once: neither it nor an earlier one works again, on any node.
-fn use_code(ctx: &mut RuleContext<'_>, user: &str, code: u64) -> Result<(), RuleError> {
+pub(super) fn use_code(ctx: &mut RuleContext<'_>, user: &str, code: u64) -> Result<(), RuleError> {
     let name = user.to_owned();
     match ctx.get(&USER_LAST_TOTP, &name)? {
         Some(last) if code <= last => return Err(Refusal::CodeUsed.into()),
@@ -225,6 +213,32 @@ fn use_code(ctx: &mut RuleContext<'_>, user: &str, code: u64) -> Result<(), Rule
         None => ctx.insert(&USER_LAST_TOTP, &name, &code)?,
     }
     Ok(())
+}
+
+/// For a new TOTP secret, whose codes were never used.
+pub(super) fn forget_last_code(ctx: &mut RuleContext<'_>, user: &str) -> Result<(), StorageError> {
+    last_code(ctx, user)?.map_or(Ok(()), |code| ctx.remove(&USER_LAST_TOTP, &user.to_owned(), &code))
+}
+
+/// Starts a session for a user who is authenticated.
+pub(super) fn start(ctx: &mut RuleContext<'_>, user: &User, token: SessionToken) -> Result<Reply, RuleError> {
+    purge_expired(ctx)?;
+    let mut all = sessions(ctx, &user.name)?;
+    all.sort_by_key(|(_, session)| session.begun);
+    for (token, session) in all.iter().take((all.len() + 1).saturating_sub(SESSIONS_MAX)) {
+        end(ctx, token, session)?;
+    }
+    let (user, at, until) = (user.name.clone(), ctx.at, ctx.at.plus_ms(limits(user).1));
+    begin(ctx, token, &PanelSession { user, begun: at, used: at, stepped_up: at, until })
+}
+
+pub(super) fn step_up(
+    ctx: &mut RuleContext<'_>,
+    (token, old): (&SessionToken, PanelSession),
+    new_token: SessionToken,
+) -> Result<Reply, RuleError> {
+    end(ctx, token, &old)?;
+    begin(ctx, new_token, &PanelSession { used: ctx.at, stepped_up: ctx.at, ..old })
 }
 
 fn begin(ctx: &mut RuleContext<'_>, token: SessionToken, session: &PanelSession) -> Result<Reply, RuleError> {
@@ -245,6 +259,15 @@ fn end(ctx: &mut RuleContext<'_>, token: &SessionToken, session: &PanelSession) 
 
 pub(super) fn end_all(ctx: &mut RuleContext<'_>, user: &str) -> Result<(), StorageError> {
     sessions(ctx, user)?.iter().try_for_each(|(token, session)| end(ctx, token, session))
+}
+
+pub(super) fn end_others(
+    ctx: &mut RuleContext<'_>,
+    user: &str,
+    kept: &SessionToken,
+) -> Result<(), StorageError> {
+    let all = sessions(ctx, user)?;
+    all.iter().filter(|(token, _)| token != kept).try_for_each(|(token, session)| end(ctx, token, session))
 }
 
 /// Deletes expired sessions, at most [`PURGE_MAX`].

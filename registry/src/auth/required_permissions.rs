@@ -123,6 +123,15 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::UserUpdate(update) if is_self(&update.name) && update.is_private() => None,
         Command::UserSecrets(secrets) if is_self(&secrets.name) => None,
         Command::SessionEnd(end) if is_self(&end.user) => None,
+        Command::UserEmailSet(set) if is_self(&set.name) => None,
+        Command::UserInvite(_) | Command::UserEmailSet(_) => Some(UserManage),
+        Command::RegistrarAccredit(_) => Some(RegistrarManage),
+        Command::SessionAuthenticate(_) | Command::CredentialsUpdate(_) => None,
+        Command::UserLinkUse(_) | Command::PasswordResetRequest(_) | Command::RetentionSweep(_) => {
+            Some(ClusterOperate)
+        }
+        Command::RegistrantLookup(_) | Command::SubjectAccess(_) => Some(ContactReveal),
+        Command::SubjectErase(_) => Some(ContactWrite),
         Command::UserAdd(_)
         | Command::UserUpdate(_)
         | Command::UserSecrets(_)
@@ -193,5 +202,6 @@ pub(super) fn required_permissions(
     Ok(required_permission(command, by)
         .into_iter()
         .chain(is_fee_waiver.then_some(Permission::DomainWrite))
+        .chain(matches!(requested, Command::RegistrarAccredit(_)).then_some(Permission::UserManage))
         .collect())
 }

@@ -1,6 +1,6 @@
 //! Removes a user: the name stays reserved, and all credentials are deleted.
 
-use super::{load_managed, panel_session, write};
+use super::{load_managed, panel_session, sign_in, write};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
@@ -27,6 +27,7 @@ impl Rule for UserRemove {
         (new.password, new.totp_secret) = (None, None);
         write(ctx, Some(&old), &mut new)?;
         panel_session::end_all(ctx, &self.name)?;
+        sign_in::store(ctx, &self.name, &sign_in::SignIn::default())?;
         Ok(Reply::Ok)
     }
 }

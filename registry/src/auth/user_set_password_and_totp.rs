@@ -7,11 +7,9 @@ use crate::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::USER_LAST_TOTP,
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
 
 /// The new secrets, already sealed; `None` leaves one unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,13 +39,11 @@ impl Rule for UserSecrets {
         }
         if self.totp_secret.is_some() {
             new.totp_secret.clone_from(&self.totp_secret);
-            // codes of the new secret were never used
-            if let Some(step) = ctx.get(&USER_LAST_TOTP, &self.name)? {
-                ctx.remove(&USER_LAST_TOTP, &self.name, &step)?;
-            }
+            panel_session::forget_last_code(ctx, &self.name)?;
         }
         write(ctx, Some(&old), &mut new)?;
         panel_session::end_all(ctx, &self.name)?;
+        super::sign_in::on_new_secrets(ctx, &self.name, self.totp_secret.is_some())?;
         Ok(Reply::Ok)
     }
 }

@@ -74,7 +74,7 @@ fn contact_context<'a>(repository: &'a str, handle: &'a str) -> SealContext<'a> 
 ///
 /// # Errors
 /// This node has no keys.
-pub(super) fn seal(
+pub(crate) fn seal(
     keys: &Keys,
     repository: &str,
     handle: &str,

@@ -281,7 +281,7 @@ impl ContactUpdate {
                     contact_email(to, id, new, MailNoticeKind::NewAddress, until),
                 )?;
             }
-            let to = MailRecipient::Former { handle: old.handle.clone(), data: old.sealed.clone() };
+            let to = crate::retention::former_data::former_address(ctx, id, old)?;
             mail::send_or_queue(
                 ctx,
                 old.hashes.mail_hashes(),

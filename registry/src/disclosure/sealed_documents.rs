@@ -120,6 +120,11 @@ pub struct CollectionCode([u8; 32]);
 impl CollectionCode {
     /// Formats random bytes as a code: `K7QF-2MXP-9RTD`.
     pub fn format(drawn: [u8; 12]) -> String {
+        CollectionCode::format_groups(&drawn)
+    }
+
+    /// One letter for each byte, in groups of four.
+    pub(crate) fn format_groups(drawn: &[u8]) -> String {
         let letter = |byte: &u8| char::from(CODE_ALPHABET[usize::from(byte % 32)]);
         let groups = drawn.chunks(4).map(|group| group.iter().map(letter).collect::<String>());
         groups.collect::<Vec<_>>().join("-")

@@ -34,6 +34,9 @@ pub(crate) fn write(
     ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
+    let lost_contacts = contacts(old).filter(|id| contacts(new).all(|kept| kept != *id)).map(|id| id.0);
+    let lost_hosts = hosts(old).filter(|id| hosts(new).all(|kept| kept != *id)).map(|id| id.0);
+    lost_contacts.chain(lost_hosts).try_for_each(|id| crate::retention::forget_unused(ctx, id))?;
     ctx.reindex(&DOMAIN_TRANSFER, transfer_keys(name, old), transfer_keys(name, new))?;
     scheduler::reschedule(
         ctx,

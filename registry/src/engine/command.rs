@@ -53,6 +53,17 @@ use crate::{
     },
     zone::{CdsApply, CdsOptOut, DelegationReport, ProviderRemove, ProviderSet, ZoneDecide, ZonePublish},
 };
+use crate::{
+    auth::sign_in::{
+        CredentialsUpdate, PasswordResetRequest, RegistrarAccredit, SessionAuthenticate, UserEmailSet,
+        UserInvite, UserLinkUse,
+    },
+    retention::{
+        RetentionSweep,
+        data_subject::{SubjectAccess, SubjectErase},
+        registrant_history::RegistrantLookup,
+    },
+};
 use serde::{Deserialize, Serialize};
 
 /// Variant, struct, and the name in the journal, metrics and logs.
@@ -214,6 +225,17 @@ commands! {
     StaffFiguresSet(Box<reports::StaffFiguresSet>) "figures_set",
     AgpExempt(Box<reports::AgpExempt>) "agp_exempt",
     ReportsSend(Box<reports::ReportsSend>) "reports_send",
+    UserInvite(Box<UserInvite>) "user_invite",
+    RegistrarAccredit(Box<RegistrarAccredit>) "registrar_accredit",
+    UserEmailSet(Box<UserEmailSet>) "user_email_set",
+    UserLinkUse(Box<UserLinkUse>) "user_link_use",
+    PasswordResetRequest(PasswordResetRequest) "password_reset_request",
+    SessionAuthenticate(Box<SessionAuthenticate>) "session_authenticate",
+    CredentialsUpdate(Box<CredentialsUpdate>) "credentials_update",
+    RetentionSweep(Box<RetentionSweep>) "retention_sweep",
+    RegistrantLookup(RegistrantLookup) "registrant_lookup",
+    SubjectAccess(SubjectAccess) "subject_access",
+    SubjectErase(Box<SubjectErase>) "subject_erase",
 }
 
 impl Command {

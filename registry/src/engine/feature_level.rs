@@ -30,6 +30,17 @@ fn required_level(command: &Command) -> u8 {
         | Command::DeliveryResend(_) => 3,
         Command::DomainSetClass(_) => 2,
         Command::CdsApply(_) | Command::CdsOptOut(_) | Command::DelegationReport(_) => 3,
+        Command::UserInvite(_)
+        | Command::RegistrarAccredit(_)
+        | Command::UserEmailSet(_)
+        | Command::UserLinkUse(_)
+        | Command::PasswordResetRequest(_)
+        | Command::SessionAuthenticate(_)
+        | Command::CredentialsUpdate(_)
+        | Command::RetentionSweep(_)
+        | Command::RegistrantLookup(_)
+        | Command::SubjectAccess(_)
+        | Command::SubjectErase(_) => 3,
         Command::ContactsCopy(_)
         | Command::BrandingSet(_)
         | Command::RegistrantMessage(_)

@@ -34,6 +34,7 @@ use crate::{
     poll::queue::PollQueue,
     registrar::{BulkMove, Registrar},
     reports,
+    retention::former_data::{FormerVersion, VersionKey},
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
         repository_settings::Repository,
@@ -118,6 +119,14 @@ pub const USER_BY_TENANT: Index<(RegistrarId, String)> = Index::new(31, "person_
 pub const USER_CREDENTIAL: Table<String, String> = Table::new(32, "person_proof");
 /// User → the number of the last one-time code used.
 pub const USER_LAST_TOTP: Table<String, u64> = Table::new(33, "person_code");
+/// User → e-mail address, links, recovery codes and passkeys.
+pub const USER_SIGN_IN: Table<String, crate::auth::sign_in::SignIn> = Table::new(105, "user_sign_in");
+/// Id of a contact or host → the instant in ms since which nothing uses it.
+pub const UNUSED: Table<u64, u64> = Table::new(106, "unused");
+/// (contact, journal row that replaced its data) → that data, sealed.
+pub const FORMER_CONTACT: Table<VersionKey, FormerVersion> = Table::new(107, "former_contact");
+/// (instant in ms at which it was replaced, version)
+pub const FORMER_CONTACT_END: Index<(i64, VersionKey)> = Index::new(108, "former_contact_end");
 /// Hash of a token → session of the control panel.
 pub const SESSION: Table<SessionToken, PanelSession> = Table::new(34, "session");
 /// (user, hash of a token)
@@ -298,6 +307,10 @@ pub const ALL: &[TableMeta] = &[
     USER_BY_TENANT.meta(),
     USER_CREDENTIAL.meta(),
     USER_LAST_TOTP.meta(),
+    USER_SIGN_IN.meta(),
+    UNUSED.meta(),
+    FORMER_CONTACT.meta(),
+    FORMER_CONTACT_END.meta(),
     SESSION.meta(),
     SESSION_BY_USER.meta(),
     SESSION_END.meta(),

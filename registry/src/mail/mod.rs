@@ -46,6 +46,10 @@ pub enum MailRecipient {
     Requester { request: DisclosureId },
     /// The address in a registrar's profile.
     Registrar { id: RegistrarId },
+    /// A user of the control panel.
+    User { name: String },
+    /// Replaces `Former` from feature level 3 on, so that the data can be erased.
+    FormerVersion { key: crate::retention::former_data::VersionKey },
 }
 
 impl MailRecipient {
@@ -117,6 +121,8 @@ pub enum MailNoticeKind {
     Message { number: u64 },
     /// To a registrar: an invoice or credit note, as attachments.
     Invoice { number: InvoiceNumber },
+    /// To a user, about their account.
+    User(crate::auth::sign_in::UserMail),
 }
 
 impl MailNoticeKind {
@@ -147,6 +153,7 @@ impl MailNoticeKind {
             MailNoticeKind::Unverified => "unverified",
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
+            MailNoticeKind::User(_) => "user",
             MailNoticeKind::Prices => "prices",
             MailNoticeKind::Invoice { .. } => "invoice",
             MailNoticeKind::Message { .. } => "message",

@@ -530,6 +530,17 @@ fn open_addressee(
             Ok(found.map(|found| Addressee::Registrar(Box::new(found.profile))))
         }
         MailRecipient::Former { handle, data } => open(handle, data),
+        MailRecipient::FormerVersion { key } => {
+            match view.get(&crate::engine::tables::FORMER_CONTACT, key)? {
+                Some(version) => {
+                    let opened = version.open((keys, &repository));
+                    opened.map(|data| Some(Addressee::Registrant(Box::new(data))))
+                }
+                None => Ok(None),
+            }
+        }
+        // the address depends on the notice, so the composer opens it
+        MailRecipient::User { .. } => Ok(None),
         MailRecipient::Requester { request } => {
             let request = disclosure::by_number(view, *request)?;
             let documents =

@@ -111,6 +111,10 @@ pub enum PollMessage {
     },
     /// `infData`, changePoll `update`: the domain's CDS or CDNSKEY records changed its DS records to `ds`.
     DsChanged { domain: Box<DomainState>, ds: Vec<Ds> },
+    /// Only text: nothing had used the contact for so many days, and it was deleted.
+    ContactAutoPurged { handle: String, days: u16 },
+    /// `infData` of a host, changePoll `autoPurge` with the state before: the same for a host.
+    HostAutoPurged { host: Box<host::info::HostInfo>, days: u16 },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -219,6 +223,12 @@ impl fmt::Display for PollMessage {
             }
             PollMessage::HostOperated { host, operation } => {
                 write!(f, "the registry {} the host {}", operation.past_tense(), host.host.name)
+            }
+            PollMessage::ContactAutoPurged { handle, days } => {
+                write!(f, "the contact {handle} was unused for {days} days and is deleted")
+            }
+            PollMessage::HostAutoPurged { host, days } => {
+                write!(f, "the host {} was unused for {days} days and is deleted", host.host.name)
             }
             PollMessage::ContactOperated { handle, operation } => {
                 write!(f, "the registry {} the contact {handle}", operation.past_tense())

@@ -44,6 +44,8 @@ pub struct RepositorySettings {
     pub open_requests: u16,
     /// Domains of throwaway mailboxes, in lower case.
     pub mail_domains: Vec<Box<str>>,
+    #[serde(with = "storage::Since::<3>")]
+    pub retention: crate::retention::RetentionSettings,
 }
 
 impl Default for RepositorySettings {
@@ -54,6 +56,7 @@ impl Default for RepositorySettings {
             quiet_days: 180,
             open_requests: 5,
             mail_domains: Vec::new(),
+            retention: crate::retention::RetentionSettings::default(),
         }
     }
 }
@@ -75,8 +78,15 @@ impl Rule for SettingsSet {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         let old = load(ctx)?;
-        let RepositorySettings { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains } =
-            &self.settings;
+        let RepositorySettings {
+            email_change_hours,
+            mails_a_day,
+            quiet_days,
+            open_requests,
+            mail_domains,
+            retention,
+        } = &self.settings;
+        retention.validate()?;
         let is_listed = |domain: &str| {
             DomainName::parse(domain).is_ok_and(|name| name.as_str() == domain && !name.is_single_label())
         };

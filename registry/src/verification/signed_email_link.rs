@@ -24,10 +24,13 @@ pub enum LinkPurpose {
     /// A requester confirms or opens a disclosure request. The number is that of the request, the value the
     /// requester's e-mail address.
     Request,
+    /// A user accepts an invitation, resets a password or confirms an address. The number is the link's serial.
+    User,
 }
 
 impl LinkPurpose {
-    const ALL: [LinkPurpose; 5] = [
+    const ALL: [LinkPurpose; 6] = [
+        LinkPurpose::User,
         LinkPurpose::Address,
         LinkPurpose::Stop,
         LinkPurpose::Log,
@@ -40,6 +43,7 @@ impl LinkPurpose {
             LinkPurpose::Address => 'a',
             LinkPurpose::Stop => 's',
             LinkPurpose::Log => 'l',
+            LinkPurpose::User => 'u',
             LinkPurpose::Objection => 'o',
             LinkPurpose::Request => 'r',
         }

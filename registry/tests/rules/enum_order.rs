@@ -280,6 +280,17 @@ pinned! { commands Command {
     StaffFiguresSet = billing::figures_set(),
     AgpExempt = billing::agp_exempt(),
     ReportsSend = billing::reports_send(),
+    UserInvite = crate::sign_in::sample("user_invite"),
+    RegistrarAccredit = crate::sign_in::sample("registrar_accredit"),
+    UserEmailSet = crate::sign_in::sample("user_email_set"),
+    UserLinkUse = crate::sign_in::sample("user_link_use"),
+    PasswordResetRequest = crate::sign_in::sample("password_reset_request"),
+    SessionAuthenticate = crate::sign_in::sample("session_authenticate"),
+    CredentialsUpdate = crate::sign_in::sample("credentials_update"),
+    RetentionSweep = crate::sign_in::sample("retention_sweep"),
+    RegistrantLookup = crate::sign_in::sample("registrant_lookup"),
+    SubjectAccess = crate::sign_in::sample("subject_access"),
+    SubjectErase = crate::sign_in::sample("subject_erase"),
 } }
 
 pinned! { requesters RequesterKind {
@@ -410,6 +421,7 @@ pinned! { mail_notices MailNoticeKind {
     Prices = MailNoticeKind::Prices,
     Message = MailNoticeKind::Message { number: 1 },
     Invoice = MailNoticeKind::Invoice { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
+    User = MailNoticeKind::User(registry::auth::sign_in::UserMail::CredentialsChanged),
 } }
 
 pinned! { replies Reply {
@@ -508,6 +520,8 @@ pinned! { poll_message PollMessage {
     DomainClassChanged = PollMessage::DomainClassChanged { domain: state(), class: String::new() },
     ContactsCopied = PollMessage::ContactsCopied { domain: state(), handles: Vec::new() },
     DsChanged = PollMessage::DsChanged { domain: state(), ds: Vec::new() },
+    ContactAutoPurged = PollMessage::ContactAutoPurged { handle: String::new(), days: 1 },
+    HostAutoPurged = PollMessage::HostAutoPurged { host: host_info(), days: 1 },
 } }
 
 pinned! { operations OperatorAction {

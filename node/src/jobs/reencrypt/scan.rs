@@ -3,7 +3,9 @@
 
 use crate::random::random;
 use registry::{
-    ContactId, DisclosureId, DomainName, Timestamp, auth, contact,
+    ContactId, DisclosureId, DomainName, Timestamp, auth,
+    auth::sign_in::SignIn,
+    contact,
     crypto::{
         keys,
         keys::{
@@ -11,16 +13,20 @@ use registry::{
             ResealedReport, ResealedRequester, ResealedUser, ResealedValue,
         },
         password_hash,
-        seal::{Keys, SealError},
+        seal::{Keys, SealError, Sealed},
         sealed_values::{self, SealedKey},
     },
     delivery::{self, ResealedDestination},
     disclosure,
     engine::{
         journal,
-        tables::{CONTACT, DISCLOSURE, DOMAIN, REGISTRAR, RESTORE_REPORT, SEALED_VALUE, USER},
+        tables::{
+            CONTACT, DISCLOSURE, DOMAIN, FORMER_CONTACT, REGISTRAR, RESTORE_REPORT, SEALED_VALUE, USER,
+            USER_SIGN_IN,
+        },
     },
     registrar,
+    retention::former_data::VersionKey,
     types::authinfo::AuthInfo,
     zone,
 };
@@ -69,6 +75,7 @@ impl ReencryptGoal {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ScanCursor {
     Contacts { after: Option<ContactId> },
+    FormerContacts { after: Option<VersionKey> },
     Registrars,
     Users,
     Reports { after: Option<DomainName> },
@@ -87,6 +94,8 @@ pub(super) struct Batch {
     pub(super) passwords: Vec<ResealedPassword>,
     pub(super) reports: Vec<ResealedReport>,
     pub(super) users: Vec<ResealedUser>,
+    pub(super) former_contacts: Vec<(VersionKey, Sealed)>,
+    pub(super) sign_ins: Vec<(String, SignIn, SignIn)>,
     pub(super) providers: Vec<ResealedProvider>,
     pub(super) destinations: Vec<ResealedDestination>,
     pub(super) requests: Vec<ResealedDisclosure>,
@@ -105,6 +114,7 @@ impl Batch {
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
         let others = others + self.destinations.len() + self.values.len();
+        let others = others + self.former_contacts.len() + self.sign_ins.len();
         self.contacts.len() + self.passwords.len() + others + unset
     }
 
@@ -113,6 +123,8 @@ impl Batch {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let is_needed = self.object_count() > unset;
         let Batch {
+            former_contacts,
+            sign_ins,
             contacts,
             passwords,
             reports,
@@ -126,6 +138,8 @@ impl Batch {
         } = self;
         let reseal = Reseal {
             epoch,
+            former_contacts,
+            sign_ins,
             contacts,
             passwords,
             reports,
@@ -172,7 +186,10 @@ pub(super) fn scan(
                     return Ok(batch);
                 }
             }
-            batch.next = Some(ScanCursor::Registrars);
+            batch.next = Some(ScanCursor::FormerContacts { after: None });
+        }
+        ScanCursor::FormerContacts { after } => {
+            scan_former_contacts(view, (keys, repository), goal, after, &mut batch)?
         }
         ScanCursor::Registrars => scan_passwords(view, (keys, repository), goal, &mut batch)?,
         ScanCursor::Users => scan_users(view, (keys, repository), goal, &mut batch)?,
@@ -182,6 +199,32 @@ pub(super) fn scan(
         ScanCursor::Domains { after } => scan_domains(view, goal, after, &mut batch)?,
     }
     Ok(batch)
+}
+
+/// Comes after the contacts, because an update moves data from there to here.
+fn scan_former_contacts(
+    view: &View,
+    keys: (&Keys, &str),
+    goal: &ReencryptGoal,
+    after: Option<VersionKey>,
+    batch: &mut Batch,
+) -> Result<(), StorageError> {
+    let start = after.map_or(Bound::Unbounded, Bound::Excluded);
+    for (scanned, item) in view.range(&FORMER_CONTACT, (start, Bound::Unbounded)).enumerate() {
+        let (key, version) = item?;
+        if version.sealed.epoch != goal.current {
+            match version.reseal(keys, random()) {
+                Ok(sealed) => batch.former_contacts.push((key, sealed)),
+                Err(error) => batch.record_failure(&format!("a former version of {}", version.handle), error),
+            }
+        }
+        if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
+            batch.next = Some(ScanCursor::FormerContacts { after: Some(key) });
+            return Ok(());
+        }
+    }
+    batch.next = Some(ScanCursor::Registrars);
+    Ok(())
 }
 
 /// There are few registrars, so whatever does not fit into the batch waits for the next pass.
@@ -238,6 +281,14 @@ fn scan_users(
             Err(error) => {
                 batch.record_failure(&format!("the destination {} of {tld}", channel.as_str()), error)
             }
+        }
+    }
+    for item in view.range(&USER_SIGN_IN, ..) {
+        let (name, old) = item?;
+        match old.reseal((keys, repository), (&name, goal.current), random) {
+            Ok(Some(new)) if batch.object_count() < BATCH => batch.sign_ins.push((name, old, new)),
+            Ok(_) => {}
+            Err(error) => batch.record_failure(&format!("the e-mail address of {name}"), error),
         }
     }
     for (provider, found) in zone::providers(view)? {

@@ -26,7 +26,9 @@ fn change(event: &PollMessage) -> Option<Change> {
     let (before, operation, op) = match event {
         PollMessage::DomainExpired { .. } => (false, "custom", Some("expire")),
         PollMessage::DomainAutoDeleted { gone, .. } => (*gone, "autoDelete", gone.then_some("purge")),
-        PollMessage::DomainAutoPurged { .. } => (true, "autoPurge", None),
+        PollMessage::DomainAutoPurged { .. } | PollMessage::HostAutoPurged { .. } => {
+            (true, "autoPurge", None)
+        }
         PollMessage::NameServerLost { .. }
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
@@ -48,6 +50,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::TransferEnded { .. }
         | PollMessage::DomainDeleted { .. }
         | PollMessage::ContactOperated { .. }
+        | PollMessage::ContactAutoPurged { .. }
         | PollMessage::RegistrarMoved { .. }
         | PollMessage::BalanceLow { .. }
         | PollMessage::Registrant { .. }

@@ -169,3 +169,31 @@ pub(crate) fn earlier_values<'v, R: RecordWithHistory + 'v>(
 ) -> Result<impl Iterator<Item = Result<R::Previous, StorageError>> + use<'v, R>, StorageError> {
     Ok(ChangeChain::begin(view, name, Some(now))?.map_while(|link| link.map(|link| link.before).transpose()))
 }
+
+/// A change of an object, without its journal row.
+pub(crate) struct DatedChange<R: RecordWithHistory> {
+    pub row: JournalKey,
+    /// When it took effect.
+    pub at: Timestamp,
+    pub after: Option<R::Previous>,
+    pub secrets: Vec<&'static str>,
+}
+
+/// The changes of an object, newest first, back to the one that was in force at `since`. `now` is its record.
+pub(crate) fn changes_since<R: RecordWithHistory>(
+    view: &View,
+    name: &str,
+    now: Option<R>,
+    since: Timestamp,
+) -> Result<Vec<DatedChange<R>>, StorageError> {
+    let mut all = Vec::new();
+    for link in ChangeChain::begin(view, name, now)? {
+        let ChainLink { key, row, after, secrets, .. } = link?;
+        let at = row.due.unwrap_or(row.at);
+        all.push(DatedChange { row: key, at, after, secrets });
+        if at <= since {
+            break;
+        }
+    }
+    Ok(all)
+}

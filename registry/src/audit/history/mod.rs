@@ -7,8 +7,8 @@ mod change_chain;
 mod command_preview;
 pub mod field_text;
 
-pub(crate) use change_chain::earlier_values;
 pub use change_chain::{ObjectVersion, values_at, versions};
+pub(crate) use change_chain::{changes_since, earlier_values};
 pub use command_preview::{CommandPreview, ObjectDiff, preview_command};
 
 use crate::{

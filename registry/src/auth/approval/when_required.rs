@@ -96,7 +96,10 @@ pub(crate) fn has_colleague_with(
     let Some(name) = by.user_name() else { return Ok(false) };
     for other in users_of_tenant(db, None)?.iter().filter(|other| other.name != name && other.is_active(at)) {
         let granted = permissions(db, other.role)?;
-        if needed.iter().all(|permission| granted.contains(permission)) {
+        // whoever has neither accepted the invitation nor another credential can't approve anything yet
+        let is_absent =
+            other.credential_keys().is_empty() && crate::auth::sign_in::is_invited(db, &other.name)?;
+        if !is_absent && needed.iter().all(|permission| granted.contains(permission)) {
             return Ok(true);
         }
     }
@@ -167,6 +170,13 @@ pub fn requires_approval(
         // otherwise somebody could invent an authority and decide its requests alone
         Command::RequesterOpen(_) | Command::RequesterToken(_) => Ok(true),
         Command::UserAdd(add) => Ok(add.registrar.is_none()),
+        Command::UserInvite(invite) => match &invite.add {
+            Some(add) => Ok(add.registrar.is_none()),
+            None => is_staff(&invite.name),
+        },
+        // whoever reads the new address can reset the password
+        Command::UserEmailSet(set) => Ok(by.is_operator() && by.user_name() != Some(&set.name)),
+        Command::SubjectErase(_) => Ok(true),
         Command::UserUpdate(update) if grants_access(update) => is_staff(&update.name),
         Command::UserSecrets(secrets) if by.user_name() != Some(&secrets.name) => is_staff(&secrets.name),
         Command::UserRemove(remove) => is_staff(&remove.name),

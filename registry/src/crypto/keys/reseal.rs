@@ -4,7 +4,7 @@
 use super::{current, ensure_batch_size, object};
 use crate::{
     ContactId, DisclosureId, RegistrarId,
-    auth::User,
+    auth::{User, sign_in::SignIn},
     contact::ResealedParts,
     crypto::{
         seal::Sealed,
@@ -17,9 +17,13 @@ use crate::{
         outcome::Reply,
         refusal::RuleError,
         rule_and_context::{Rule, RuleContext},
-        tables::{CONTACT, DISCLOSURE, PROVIDER, REGISTRAR, REQUESTER, RESTORE_REPORT, USER},
+        tables::{
+            CONTACT, DISCLOSURE, FORMER_CONTACT, PROVIDER, REGISTRAR, REQUESTER, RESTORE_REPORT, USER,
+            USER_SIGN_IN,
+        },
     },
     registrar::Registrar,
+    retention::former_data::{FormerVersion, VersionKey},
     types::domain_name::DomainName,
     zone::DnsProvider,
 };
@@ -43,6 +47,12 @@ pub struct Reseal {
     pub destinations: Vec<ResealedDestination>,
     #[serde(with = "storage::Since::<3>")]
     pub values: Vec<ResealedValue>,
+    /// Former versions of contacts. Their content never changes.
+    #[serde(with = "storage::Since::<3>")]
+    pub former_contacts: Vec<(VersionKey, Sealed)>,
+    /// Users' rows with e-mail addresses: the name, the old row and the new one.
+    #[serde(with = "storage::Since::<3>")]
+    pub sign_ins: Vec<(String, SignIn, SignIn)>,
 }
 
 /// One of the [`sealed_values`].
@@ -121,6 +131,7 @@ impl Rule for Reseal {
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
         let others = others + self.destinations.len() + self.values.len();
+        let others = others + self.former_contacts.len() + self.sign_ins.len();
         ensure_batch_size(self.epoch, self.contacts.len() + self.passwords.len() + others)?;
         if current(ctx)? != Some(self.epoch) {
             return Err(RuleError::Superseded);
@@ -144,6 +155,20 @@ impl Rule for Reseal {
             ctx.replace(&USER, name, &old, &User { password, totp_secret, ..old.clone() })?;
         }
         self.destinations.iter().try_for_each(|resealed| resealed.apply(ctx))?;
+        for (key, sealed) in &self.former_contacts {
+            let Some(old) = ctx.get(&FORMER_CONTACT, key)? else { continue };
+            ctx.replace(
+                &FORMER_CONTACT,
+                key,
+                &old,
+                &FormerVersion { sealed: sealed.clone(), ..old.clone() },
+            )?;
+        }
+        for (name, from, new) in &self.sign_ins {
+            if ctx.get(&USER_SIGN_IN, name)?.as_ref() == Some(from) {
+                ctx.replace(&USER_SIGN_IN, name, from, new)?;
+            }
+        }
         for ResealedProvider { provider, old: from, sealed } in &self.providers {
             let Some(old) = ctx.get(&PROVIDER, provider)?.filter(|p| p.secret == *from) else { continue };
             ctx.replace(&PROVIDER, provider, &old, &DnsProvider { secret: sealed.clone(), ..old.clone() })?;

@@ -347,13 +347,14 @@ fn element(poll_message: &PollMessage) -> String {
         PollMessage::BalanceLow { .. } => "balance",
         PollMessage::DomainExpired { .. } => "expire",
         PollMessage::DomainAutoDeleted { .. } => "autoDelete",
-        PollMessage::DomainAutoPurged { .. } => "autoPurge",
+        PollMessage::HostAutoPurged { .. } | PollMessage::DomainAutoPurged { .. } => "autoPurge",
         PollMessage::NameServerLost { .. }
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
         | PollMessage::DsChanged { .. }
         | PollMessage::ContactsCopied { .. } => "update",
         PollMessage::ContactOperated { .. }
+        | PollMessage::ContactAutoPurged { .. }
         | PollMessage::RegistrarMoved { .. }
         | PollMessage::PricesChange { .. }
         | PollMessage::FeeThresholdLowered { .. } => {

@@ -1,0 +1,128 @@
+//! What visitors who are not signed in can do: ask for a password reset, and use a link. A node issues the commands.
+
+use super::{RecoveryCode, UserLinkKind, UserMail, load, notify, second_factor, store};
+use crate::{
+    auth::{active_user, panel_session, write},
+    crypto::seal::Sealed,
+    engine::{
+        actor::Actor,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+    },
+};
+use serde::{Deserialize, Serialize};
+
+/// The least time between two reset mails to one user: 15 minutes.
+const RESET_PAUSE_MS: i64 = 15 * 60_000;
+
+/// Mails a reset link to the confirmed address of a user who has a password.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PasswordResetRequest {
+    pub name: String,
+}
+
+impl Rule for PasswordResetRequest {
+    fn object(&self) -> String {
+        self.name.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ensure_node(ctx)?;
+        let has_password = active_user(ctx, &self.name, ctx.at)?.is_some_and(|user| user.password.is_some());
+        let mut sign_in = load(ctx, &self.name)?;
+        let last = sign_in.link(UserLinkKind::PasswordReset);
+        let is_recent = last.is_some_and(|link| ctx.at < link.issued.plus_ms(RESET_PAUSE_MS));
+        if !has_password || sign_in.email.is_none() || is_recent {
+            return Err(Refusal::NothingToDo.into());
+        }
+        sign_in.issue(ctx, &self.name, UserLinkKind::PasswordReset, None)?;
+        store(ctx, &self.name, &sign_in)?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Uses a link up. The accepting node has checked its HMAC.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UserLinkUse {
+    pub name: String,
+    pub serial: u64,
+    pub action: LinkAction,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LinkAction {
+    AcceptInvitation {
+        password: Sealed,
+        totp_secret: Sealed,
+        recovery_codes: Vec<RecoveryCode>,
+        /// Whether the link came by mail, which confirms the address.
+        was_mailed: bool,
+    },
+    /// The second factors stay as they are.
+    ResetPassword(Sealed),
+    ConfirmEmail,
+}
+
+impl Rule for UserLinkUse {
+    fn object(&self) -> String {
+        self.name.clone()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        match &self.action {
+            LinkAction::AcceptInvitation { password, totp_secret, .. } => {
+                [Some(password.epoch), Some(totp_secret.epoch)]
+            }
+            LinkAction::ResetPassword(password) => [Some(password.epoch), None],
+            LinkAction::ConfirmEmail => [None; 2],
+        }
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ensure_node(ctx)?;
+        let old = active_user(ctx, &self.name, ctx.at)?.ok_or(Refusal::LinkInvalid)?;
+        let (mut user, mut sign_in) = (old.clone(), load(ctx, &self.name)?);
+        let link = sign_in.valid_link(self.serial, ctx.at).cloned().ok_or(Refusal::LinkInvalid)?;
+        sign_in.remove_link(link.kind);
+        match (link.kind, &self.action) {
+            (
+                UserLinkKind::Invitation,
+                LinkAction::AcceptInvitation { password, totp_secret, recovery_codes, was_mailed },
+            ) => {
+                (user.password, user.totp_secret) = (Some(password.clone()), Some(totp_secret.clone()));
+                panel_session::forget_last_code(ctx, &self.name)?;
+                sign_in.recovery_codes = second_factor::checked_codes(recovery_codes)?;
+                match link.email {
+                    Some(email) if *was_mailed => sign_in.email = Some(email),
+                    Some(email) => {
+                        // the daily limit must not stop the acceptance
+                        sign_in.mailed.pop();
+                        sign_in.issue(ctx, &self.name, UserLinkKind::EmailConfirmation, Some(email))?;
+                    }
+                    None => notify(ctx, &self.name, &sign_in, UserMail::CredentialsChanged),
+                }
+            }
+            (UserLinkKind::PasswordReset, LinkAction::ResetPassword(password)) => {
+                user.password = Some(password.clone());
+                // whoever knew the old password may have asked for another address
+                sign_in.links.clear();
+                panel_session::end_all(ctx, &self.name)?;
+                notify(ctx, &self.name, &sign_in, UserMail::CredentialsChanged);
+            }
+            (UserLinkKind::EmailConfirmation, LinkAction::ConfirmEmail) => {
+                sign_in.email = link.email;
+                sign_in.remove_link(UserLinkKind::PasswordReset);
+            }
+            _ => return Err(Refusal::LinkInvalid.into()),
+        }
+        store(ctx, &self.name, &sign_in)?;
+        write(ctx, Some(&old), &mut user)?;
+        Ok(Reply::Ok)
+    }
+}
+
+fn ensure_node(ctx: &RuleContext<'_>) -> Result<(), Refusal> {
+    if *ctx.by == Actor::System { Ok(()) } else { Err(Refusal::NotOperator) }
+}

@@ -1,0 +1,126 @@
+//! The commands for a data subject's request. The accepting node finds the person's records, because that needs the
+//! keys. The journal gets contact handles, never the person's name or address.
+
+use super::{
+    InUse, contact_use,
+    former_data::{self, VersionKey},
+};
+use crate::{
+    Command, ContactId,
+    auth::approval::Approval,
+    contact::{self, ContactDelete},
+    engine::{
+        journal::JournalKey,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+        tables::{APPROVAL, CONTACT, FORMER_CONTACT},
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// How many contacts and versions one erasure has at most.
+pub const ERASE_MAX: usize = 500;
+
+/// How many handles the journal names.
+const NAMED_MAX: usize = 20;
+
+fn journal_name(handles: &[String]) -> String {
+    let named = handles[..handles.len().min(NAMED_MAX)].join(", ");
+    match handles.len() {
+        0 => "no contact".into(),
+        1..=NAMED_MAX => named,
+        all => format!("{named} and {} more", all - NAMED_MAX),
+    }
+}
+
+/// Records that staff read everything about a person. It must be committed before the data is shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SubjectAccess {
+    pub handles: Vec<String>,
+}
+
+impl Rule for SubjectAccess {
+    fn object(&self) -> String {
+        journal_name(&self.handles)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        ctx.by.ensure_reason()?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Deletes contacts without keeping their data, and erases former versions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SubjectErase {
+    /// The handles of both lists, for the journal.
+    pub handles: Vec<String>,
+    /// Each with its [`contact::Contact::row`]: changed data may be another person's.
+    pub contacts: Vec<(ContactId, JournalKey)>,
+    pub versions: Vec<VersionKey>,
+}
+
+/// Why a contact's former versions can't be erased on request: somebody may still need them as evidence.
+pub fn legal_hold(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
+    let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
+    Ok(contact_use(db, id, &contact)?.filter(|reason| !matches!(reason, InUse::Domain | InUse::Pending)))
+}
+
+impl Rule for SubjectErase {
+    fn object(&self) -> String {
+        journal_name(&self.handles)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        ctx.by.ensure_reason()?;
+        if !(1..=ERASE_MAX).contains(&(self.contacts.len() + self.versions.len())) {
+            return Err(Refusal::NothingToDo.into());
+        }
+        for key in &self.versions {
+            if legal_hold(ctx, key.0)?.is_some() {
+                return Err(RuleError::Superseded);
+            }
+            if let Some(old) = ctx.get(&FORMER_CONTACT, key)? {
+                former_data::erase(ctx, *key, &old)?;
+            }
+        }
+        for (id, row) in &self.contacts {
+            let old = ctx.get(&CONTACT, id)?.filter(|old| old.row == *row).ok_or(RuleError::Superseded)?;
+            if contact_use(ctx, *id, &old)?.is_some() {
+                return Err(RuleError::Superseded);
+            }
+            ContactDelete { handle: old.handle }.apply(ctx)?;
+            let key = (*id, ctx.row.0, ctx.row.1);
+            if let Some(last) = ctx.get(&FORMER_CONTACT, &key)? {
+                former_data::erase(ctx, key, &last)?;
+            }
+        }
+        self.drop_planned_data(ctx)?;
+        Ok(Reply::Ok)
+    }
+}
+
+impl SubjectErase {
+    /// An approval that nobody decided on still has its command, with the sealed data.
+    fn drop_planned_data(&self, ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+        let is_erased = |handle: &str| {
+            self.handles.iter().any(|own| contact::fold_handle(own) == contact::fold_handle(handle))
+        };
+        let all: Vec<_> = ctx.range(&APPROVAL, ..).collect::<Result<_, _>>()?;
+        for (number, old) in all {
+            let has_data = match old.planned.as_deref() {
+                Some(Command::ContactUpdate(update)) => update.data.is_some() && is_erased(&update.handle),
+                Some(Command::ContactCreate(create)) => is_erased(&create.handle),
+                _ => false,
+            };
+            if has_data {
+                ctx.replace(&APPROVAL, &number, &old, &Approval { planned: None, ..old.clone() })?;
+            }
+        }
+        Ok(())
+    }
+}

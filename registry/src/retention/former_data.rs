@@ -1,0 +1,138 @@
+//! Former versions of contacts. They stay sealed as they were, in a table of their own. The journal is kept for ever, so
+//! it only refers to them.
+
+use super::RetentionSettings;
+use crate::{
+    ContactId, Timestamp,
+    contact::{self, Contact, ContactData},
+    crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
+    engine::{
+        event::Event,
+        feature_level,
+        record_with_history::RecordChange,
+        rule_and_context::RuleContext,
+        tables::{FORMER_CONTACT, FORMER_CONTACT_END},
+    },
+    mail::MailRecipient,
+    verification::Claims,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How long a version is kept for the mail to its address, whatever the settings say. Mail is tried for five days.
+const MAIL_DAYS: u16 = 7;
+
+/// The contact, and the journal row that replaced or deleted its data.
+pub type VersionKey = (ContactId, u64, u16);
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerVersion {
+    pub handle: String,
+    /// When it stopped being current.
+    pub ended: Timestamp,
+    /// Whether a mail goes to its e-mail address.
+    pub has_mail: bool,
+    pub sealed: Sealed,
+}
+
+impl Record for FormerVersion {}
+
+impl FormerVersion {
+    /// When it is erased.
+    pub fn kept_until(&self, settings: RetentionSettings) -> Timestamp {
+        self.ended.plus_days(settings.former_contact_days.max(if self.has_mail { MAIL_DAYS } else { 0 }))
+    }
+
+    /// # Errors
+    /// This node lacks the key, or the record can't be decrypted.
+    pub fn open(&self, (keys, repository): (&Keys, &str)) -> Result<ContactData, SealError> {
+        contact::open(keys, repository, &self.handle, &self.sealed)
+    }
+
+    /// Seals the data again with the current key; `nonce` must be random.
+    ///
+    /// # Errors
+    /// As [`FormerVersion::open`].
+    pub fn reseal(&self, keys: (&Keys, &str), nonce: [u8; NONCE_BYTES]) -> Result<Sealed, SealError> {
+        contact::seal(keys.0, keys.1, &self.handle, nonce, &self.open(keys)?)
+    }
+}
+
+/// Called after a contact's row was changed or removed.
+pub(crate) fn on_contact_write(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    old: &Contact,
+    new: Option<&Contact>,
+) -> Result<(), StorageError> {
+    if feature_level::current(ctx)? < 3 {
+        return Ok(());
+    }
+    // a verifier's reference can identify a person, and could never be erased from the journal
+    if let Some(Event::Contact { change, .. }) = ctx.events.last_mut()
+        && let RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. } = change
+        && let Some(verification) = &mut was.verification
+    {
+        verification.drop_references(Claims::ALL);
+    }
+    let is_replaced = new.is_none_or(|new| new.sealed != old.sealed);
+    if is_replaced && RetentionSettings::load(ctx)?.former_contact_days > 0 {
+        keep(ctx, id, old, false)?;
+    }
+    Ok(())
+}
+
+/// The recipient for a mail to the address that a contact had before this command.
+pub(crate) fn former_address(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    old: &Contact,
+) -> Result<MailRecipient, StorageError> {
+    if feature_level::current(ctx)? < 3 {
+        return Ok(MailRecipient::Former { handle: old.handle.clone(), data: old.sealed.clone() });
+    }
+    Ok(MailRecipient::FormerVersion { key: keep(ctx, id, old, true)? })
+}
+
+fn keep(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    old: &Contact,
+    has_mail: bool,
+) -> Result<VersionKey, StorageError> {
+    let key = (id, ctx.row.0, ctx.row.1);
+    if let Some(kept) = ctx.get(&FORMER_CONTACT, &key)? {
+        let new = FormerVersion { has_mail: has_mail || kept.has_mail, ..kept.clone() };
+        ctx.replace(&FORMER_CONTACT, &key, &kept, &new)?;
+    } else {
+        let new =
+            FormerVersion { handle: old.handle.clone(), ended: ctx.at, has_mail, sealed: old.sealed.clone() };
+        ctx.insert(&FORMER_CONTACT, &key, &new)?;
+        ctx.add(&FORMER_CONTACT_END, &(new.ended.0, key))?;
+    }
+    Ok(key)
+}
+
+pub(super) fn erase(
+    ctx: &mut RuleContext<'_>,
+    key: VersionKey,
+    old: &FormerVersion,
+) -> Result<(), StorageError> {
+    ctx.remove(&FORMER_CONTACT, &key, old)?;
+    ctx.remove_key(&FORMER_CONTACT_END, &(old.ended.0, key))
+}
+
+/// The versions whose time is over at `at`, oldest first, at most `limit`.
+pub fn expired(db: &impl Read, at: Timestamp, limit: usize) -> Result<Vec<VersionKey>, StorageError> {
+    let (settings, mut found) = (RetentionSettings::load(db)?, Vec::new());
+    for item in db.keys(&FORMER_CONTACT_END, ..) {
+        let (ended, key) = item?;
+        if found.len() == limit || at < Timestamp(ended).plus_days(settings.former_contact_days) {
+            break;
+        }
+        if db.get(&FORMER_CONTACT, &key)?.is_some_and(|version| version.kept_until(settings) <= at) {
+            found.push(key);
+        }
+    }
+    Ok(found)
+}

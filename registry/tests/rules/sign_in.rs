@@ -1,0 +1,263 @@
+//! Tests invitations, password resets, e-mail addresses, recovery codes and passkeys.
+
+use crate::{fixture::*, users_and_sessions::*};
+use registry::{
+    Actor, Command, Refusal, Timestamp,
+    auth::{self, Role, STEP_UP_MS, UserSecrets, sign_in::*},
+    crypto::seal::Sealed,
+    retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
+};
+
+/// A command of each kind, by its name in the journal.
+pub fn sample(name: &str) -> Command {
+    let all = [
+        invite_new("ada", Role::Owner),
+        accredit("delta", "delta"),
+        set_email("ada", "ada@example.com"),
+        use_link("ada", 1, LinkAction::ConfirmEmail),
+        forgot("ada"),
+        authenticate(1, SecondFactor::RecoveryCode(codes()[0])),
+        edit(1, CredentialEdit::AddPasskey(passkey(1))),
+        Command::RetentionSweep(Box::default()),
+        Command::RegistrantLookup(RegistrantLookup { name: "a.test".into() }),
+        Command::SubjectAccess(SubjectAccess { handles: Vec::new() }),
+        Command::SubjectErase(Box::default()),
+    ];
+    all.into_iter().find(|command| command.name() == name).unwrap()
+}
+
+fn email(user: &str, address: &str) -> Option<Sealed> {
+    Some(seal_email((&keys(), "main"), user, [1; 12], address).unwrap())
+}
+
+fn invite(name: &str, add: Option<auth::UserAdd>, email: Option<Sealed>) -> Command {
+    Command::UserInvite(Box::new(UserInvite { name: name.into(), add, email }))
+}
+
+fn invite_new(name: &str, role: Role) -> Command {
+    invite(name, Some(new_user(name, role)), email(name, "first@example.com"))
+}
+
+fn accredit(handle: &str, employer: &str) -> Command {
+    let add = auth::UserAdd { registrar: Some(employer.into()), ..new_user("olga", Role::Owner) };
+    let user = UserInvite { name: "olga".into(), add: Some(add), email: None };
+    Command::RegistrarAccredit(Box::new(RegistrarAccredit { registrar: registrar(handle), user }))
+}
+
+fn set_email(name: &str, address: &str) -> Command {
+    Command::UserEmailSet(Box::new(UserEmailSet { name: name.into(), email: email(name, address) }))
+}
+
+fn use_link(name: &str, serial: u64, action: LinkAction) -> Command {
+    Command::UserLinkUse(Box::new(UserLinkUse { name: name.into(), serial, action }))
+}
+
+fn forgot(name: &str) -> Command {
+    Command::PasswordResetRequest(PasswordResetRequest { name: name.into() })
+}
+
+fn authenticate(token: u8, factor: SecondFactor) -> Command {
+    let command = SessionAuthenticate { user: "ada".into(), token: [token; 32], replaces: None, factor };
+    Command::SessionAuthenticate(Box::new(command))
+}
+
+fn edit(session: u8, edit: CredentialEdit) -> Command {
+    Command::CredentialsUpdate(Box::new(CredentialsUpdate {
+        user: "ada".into(),
+        session: [session; 32],
+        edit,
+    }))
+}
+
+fn codes() -> Vec<RecoveryCode> {
+    (0..RECOVERY_CODES).map(|n| RecoveryCode::hash("ada", &format!("CODE-{n}"))).collect()
+}
+
+fn passkey(id: u8) -> Passkey {
+    Passkey {
+        id: vec![id],
+        label: "Laptop".into(),
+        relying_party: "localhost".into(),
+        public_key: vec![2],
+        state: vec![3],
+        created: START,
+        last_challenge: None,
+    }
+}
+
+fn accept(was_mailed: bool) -> LinkAction {
+    let (password, totp_secret) = (password("own"), password("totp"));
+    LinkAction::AcceptInvitation { password, totp_secret, recovery_codes: codes(), was_mailed }
+}
+
+fn link(fixture: &Fixture, name: &str, kind: UserLinkKind) -> UserLink {
+    load(&fixture.view(), name).unwrap().link(kind).unwrap().clone()
+}
+
+fn confirmed(fixture: &Fixture, name: &str) -> Option<String> {
+    let sealed = load(&fixture.view(), name).unwrap().email?;
+    Some(open_email((&keys(), "main"), name, &sealed).unwrap())
+}
+
+fn user(fixture: &Fixture) -> auth::User {
+    auth::user_by_name(&fixture.view(), "ada").unwrap().unwrap()
+}
+
+/// Ada has accepted a mailed invitation, and has the session 1.
+fn with_ada(role: Role) -> Fixture {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), invite_new("ada", role));
+    let serial = link(&fixture, "ada", UserLinkKind::Invitation).serial;
+    fixture.done(&Actor::System, use_link("ada", serial, accept(true)));
+    fixture.done(&user(&fixture).actor(""), begin("ada", 1, 100));
+    fixture
+}
+
+#[test]
+fn a_link_works_once_for_one_purpose_until_it_expires() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), invite_new("ada", Role::Owner));
+    assert_eq!(user(&fixture).password, None, "nobody chooses the password of an invited user");
+    let first = link(&fixture, "ada", UserLinkKind::Invitation);
+    let opens =
+        |text: &str| open_link(&fixture.view(), &keys(), text, fixture.now()).unwrap().map(|it| it.channel);
+    let text = |link: &UserLink, channel| link.path(&keys(), "ada", channel).unwrap().replace("user/", "");
+    for channel in [LinkChannel::Mail, LinkChannel::Inviter] {
+        assert_eq!(opens(&text(&first, channel)), Some(channel));
+    }
+    let other_kind = UserLink { kind: UserLinkKind::PasswordReset, ..first.clone() };
+    for bad in [text(&other_kind, LinkChannel::Mail), "ada".into(), "ada.u1-1-00".into(), String::new()] {
+        assert_eq!(opens(&bad), None, "{bad}");
+    }
+    let reset = use_link("ada", first.serial, LinkAction::ResetPassword(password("x")));
+    assert_eq!(fixture.refused(&Actor::System, reset), Refusal::LinkInvalid);
+    assert_eq!(
+        fixture.refused(&operator(), use_link("ada", first.serial, accept(true))),
+        Refusal::NotOperator
+    );
+
+    fixture.advance(7 * DAY);
+    assert_eq!(opens(&text(&first, LinkChannel::Mail)), None);
+    assert_eq!(
+        fixture.refused(&Actor::System, use_link("ada", first.serial, accept(true))),
+        Refusal::LinkInvalid
+    );
+
+    fixture.done(&operator(), invite("ada", None, None));
+    let second = link(&fixture, "ada", UserLinkKind::Invitation);
+    fixture.done(&Actor::System, use_link("ada", second.serial, accept(true)));
+    assert_eq!(confirmed(&fixture, "ada").unwrap(), "first@example.com");
+    assert_eq!(opens(&text(&second, LinkChannel::Mail)), None);
+    assert_eq!(
+        fixture.refused(&Actor::System, use_link("ada", second.serial, accept(true))),
+        Refusal::LinkInvalid
+    );
+}
+
+#[test]
+fn a_link_that_was_passed_on_confirms_no_address() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), invite_new("ada", Role::Owner));
+    let serial = link(&fixture, "ada", UserLinkKind::Invitation).serial;
+    fixture.done(&Actor::System, use_link("ada", serial, accept(false)));
+    assert_eq!(confirmed(&fixture, "ada"), None);
+    assert_eq!(fixture.refused(&Actor::System, forgot("ada")), Refusal::NothingToDo);
+    let serial = link(&fixture, "ada", UserLinkKind::EmailConfirmation).serial;
+    fixture.done(&Actor::System, use_link("ada", serial, LinkAction::ConfirmEmail));
+    fixture.done(&Actor::System, forgot("ada"));
+}
+
+#[test]
+fn a_reset_keeps_every_second_factor_and_ends_sessions() {
+    let fixture = with_ada(Role::Owner);
+    fixture.done(&registrar_user("ada"), edit(1, CredentialEdit::AddPasskey(passkey(1))));
+    let (before, factors) = (user(&fixture), load(&fixture.view(), "ada").unwrap());
+    fixture.done(&Actor::System, forgot("ada"));
+    assert_eq!(fixture.refused(&Actor::System, forgot("ada")), Refusal::NothingToDo, "one mail at a time");
+    let serial = link(&fixture, "ada", UserLinkKind::PasswordReset).serial;
+    assert_eq!(fixture.refused(&Actor::System, use_link("ada", serial, accept(true))), Refusal::LinkInvalid);
+    fixture.done(&Actor::System, use_link("ada", serial, LinkAction::ResetPassword(password("new one"))));
+    assert_eq!(user(&fixture).password, Some(password("new one")));
+    assert_eq!(user(&fixture).totp_secret, before.totp_secret);
+    assert_eq!(load(&fixture.view(), "ada").unwrap(), factors);
+    assert!(auth::sessions(&fixture.view(), "ada").unwrap().is_empty());
+
+    fixture.done(&Actor::System, forgot("ada"));
+    let late = link(&fixture, "ada", UserLinkKind::PasswordReset).serial;
+    fixture.advance(3600 * SECOND);
+    let reset = use_link("ada", late, LinkAction::ResetPassword(password("x")));
+    assert_eq!(fixture.refused(&Actor::System, reset), Refusal::LinkInvalid);
+}
+
+#[test]
+fn the_address_of_a_colleague_needs_approval_and_confirmation() {
+    let fixture = with_ada(Role::Support);
+    for (name, role) in [("max", Role::Administrator), ("kim", Role::Administrator), ("olga", Role::Owner)] {
+        fixture.done(&operator(), add(name, role));
+    }
+    let change = || set_email("ada", "max@example.com");
+    assert_eq!(fixture.refused(&staff("max"), change()), Refusal::ApprovalRequired);
+    assert_eq!(fixture.refused(&staff("max"), invite("ada", None, None)), Refusal::ApprovalRequired);
+    fixture.done(&staff("max"), request(change()));
+    fixture.done(&staff("kim"), grant(1));
+    assert_eq!(confirmed(&fixture, "ada").unwrap(), "first@example.com");
+    let serial = link(&fixture, "ada", UserLinkKind::EmailConfirmation).serial;
+    fixture.done(&Actor::System, use_link("ada", serial, LinkAction::ConfirmEmail));
+    assert_eq!(confirmed(&fixture, "ada").unwrap(), "max@example.com");
+    fixture.done(&staff("ada"), set_email("ada", "own@example.com"));
+
+    // a registrar has no approvals, so its owner can't do it at all, not even with an invitation
+    let fixture = with_ada(Role::Reader);
+    fixture.done(&operator(), add("olga", Role::Owner));
+    for command in [change(), invite("ada", None, email("ada", "olga@example.com"))] {
+        assert_eq!(fixture.refused(&registrar_user("olga"), command).reason(), "person_invalid");
+    }
+}
+
+#[test]
+fn links_to_unconfirmed_addresses_are_limited() {
+    let fixture = with_ada(Role::Owner);
+    let change = || set_email("ada", "stranger@example.com");
+    (1..10).for_each(|_| drop(fixture.done(&registrar_user("ada"), change())));
+    assert_eq!(fixture.refused(&registrar_user("ada"), change()).reason(), "person_invalid");
+    fixture.advance(DAY);
+    fixture.done(&registrar_user("ada"), change());
+}
+
+#[test]
+fn recovery_codes_and_passkey_challenges_work_once() {
+    let (fixture, ada) = (with_ada(Role::Owner), registrar_user("ada"));
+    let code = |text| SecondFactor::RecoveryCode(RecoveryCode::hash("ada", text));
+    fixture.done(&ada, authenticate(2, code(" code 3")));
+    for text in ["CODE-3", "CODE-10"] {
+        assert_eq!(fixture.refused(&ada, authenticate(3, code(text))), Refusal::AuthenticationFailed);
+    }
+    fixture.done(&ada, edit(1, CredentialEdit::AddPasskey(passkey(1))));
+    let signed = |id, at| SecondFactor::Passkey { id: vec![id], challenge: Timestamp(at), state: vec![4] };
+    fixture.done(&ada, authenticate(3, signed(1, 50)));
+    for factor in [signed(1, 50), signed(1, 49), signed(2, 51)] {
+        assert_eq!(fixture.refused(&ada, authenticate(4, factor)), Refusal::AuthenticationFailed);
+    }
+    fixture.advance(STEP_UP_MS);
+    let remove = edit(1, CredentialEdit::RemovePasskey(vec![1]));
+    assert_eq!(fixture.refused(&ada, remove), Refusal::SessionExpired, "it needs a recent second factor");
+
+    let secrets = UserSecrets { name: "ada".into(), password: None, totp_secret: Some(password("new")) };
+    fixture.done(&operator(), Command::UserSecrets(Box::new(secrets)));
+    for factor in [signed(1, 60), code("CODE-4")] {
+        assert_eq!(fixture.refused(&ada, authenticate(4, factor)), Refusal::AuthenticationFailed);
+    }
+    fixture.done(&operator(), remove_user("ada"));
+    assert_eq!(load(&fixture.view(), "ada").unwrap(), SignIn::default());
+}
+
+#[test]
+fn an_invited_administrator_is_no_approver_yet() {
+    let fixture = with_ada(Role::Administrator);
+    fixture.done(&staff("ada"), invite_new("max", Role::Administrator));
+    assert_eq!(fixture.refused(&staff("ada"), accredit("delta", "alpha")).reason(), "person_invalid");
+    fixture.done(&staff("ada"), accredit("delta", "delta"));
+    let serial = link(&fixture, "max", UserLinkKind::Invitation).serial;
+    fixture.done(&Actor::System, use_link("max", serial, accept(true)));
+    assert_eq!(fixture.refused(&staff("ada"), invite_new("kim", Role::Support)), Refusal::ApprovalRequired);
+}
