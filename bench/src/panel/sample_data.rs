@@ -275,6 +275,7 @@ fn create(name: String, sponsor: &str) -> Command {
         authinfo: unset(),
         secdns: SecDns::default(),
         sponsor: Some(sponsor.into()),
+        options: Default::default(),
     }))
 }
 
@@ -443,6 +444,7 @@ fn sample_contact(keys: &Keys, repository: &Repository, number: u32) -> Result<C
         email,
         disclose: None,
         kind: RegistrantKind::default(),
+        identity: None,
     };
     let data = PreparedContact::new(keys, repository, &handle, [3; 12], &data)?;
     let mut create = ContactCreate::new(handle, data, unset());

@@ -178,6 +178,7 @@ pub fn domain(name: String, hosts: Vec<String>, registrant: Option<&str>, sponso
         authinfo: empty_authinfo(),
         secdns: SecDns::default(),
         sponsor: sponsor.map(Into::into),
+        options: Default::default(),
     }))
 }
 
@@ -216,6 +217,7 @@ pub fn contact_data(name: &str, email: &str) -> ContactData {
         email: email.into(),
         disclose: Some(Disclose { show: true, items: vec![DiscloseItem::Org(PostalInfoType::Int)] }),
         kind: RegistrantKind::default(),
+        identity: None,
     }
 }
 

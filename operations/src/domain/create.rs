@@ -73,6 +73,7 @@ impl Mutation for CreateDomain {
             secdns: parse_ds_records(&self.ds)?,
             // a registrar's own user names no sponsor
             sponsor: Some(self.sponsor).filter(|sponsor| !sponsor.is_empty()),
+            options: Default::default(),
         };
         let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
         Ok(match self.free {

@@ -141,6 +141,7 @@ fn describe_next(next: ScheduledTask, domain: &Domain, policy: &Policy) -> Strin
         }
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => "it is renewed for a year".to_owned(),
         DomainStage::Active => "it expires and leaves the zone, if nobody renews it".to_owned(),
+        DomainStage::PendingCreate(_) => "it is rejected, if staff have not approved it".to_owned(),
         DomainStage::OnHold { .. } => "it is deleted, if nobody renews it".to_owned(),
         DomainStage::PendingRestore { .. } => {
             "it is deleted again, if the restore's report has not come".to_owned()

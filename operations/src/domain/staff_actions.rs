@@ -274,5 +274,6 @@ fn update_command(view: &View, request: UpdateDomain) -> Result<domain::DomainUp
         authinfo: None,
         secdns: Some(secdns).filter(|secdns| *secdns != SecDnsUpdate::default()),
         name,
+        identity: None,
     })
 }

@@ -255,7 +255,7 @@ impl<'v> Exporter<'v> {
             years: Some(grace.years),
         };
         let stage = match found.stage {
-            DomainStage::Active | DomainStage::OnHold { .. } => None,
+            DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_) => None,
             DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
             DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
             DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),

@@ -208,6 +208,7 @@ impl Importer {
             email: contact.email,
             disclose: contact.disclose.as_ref().map(disclose).transpose()?,
             kind: kind.map_err(|error| ConvertError::RegistrantKind(error.to_string()))?,
+            identity: None,
         };
         let prepared = PreparedContact::new(&self.keys, &self.repository, &contact.id, self.nonce()?, &data);
         Ok(ImportedContact {
@@ -253,6 +254,7 @@ impl Importer {
             class: domain.class,
             authinfo: self.authinfo(domain.authinfo.as_ref())?,
             name: domain.name,
+            idn_table: None,
         })
     }
 }

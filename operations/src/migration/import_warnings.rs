@@ -71,7 +71,7 @@ fn for_provenance(provenance: &Provenance, at: Timestamp) -> Vec<Note> {
 fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<Note>, ApiError> {
     let Ok(name) = DomainName::parse(&label.name) else { return Ok(Vec::new()) };
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
-    let old = tld::label_entry(view, &tld, &name)?;
+    let old = tld::label_entry_by_id(view, tld.id, name.label())?;
     let class = label.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
     let merges = feature_level::current(view)? >= 3;
     let conflicts = old.as_ref().is_some_and(|old| {
@@ -203,6 +203,7 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
     let is_protected = stored.statuses.has(Status::ServerDeleteProhibited);
     let held = (Changed, "has expired: it is held and then deleted, as the TLD's policy says");
     let (ended, purge, what) = match stored.stage {
+        DomainStage::PendingCreate(_) => return None,
         DomainStage::Active if stored.expiry > at => return None,
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
             let what = "has expired: the TLD's policy renews it at once, and charges its registrar if there are prices";

@@ -305,7 +305,15 @@ fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
         Phone { number, extension }
     });
     let (fax, disclose, kind) = old.map_or_else(Default::default, |old| (old.fax, old.disclose, old.kind));
-    ContactData { postal: vec![postal], voice, fax, email: form.get("email").into(), disclose, kind }
+    ContactData {
+        postal: vec![postal],
+        voice,
+        fax,
+        email: form.get("email").into(),
+        disclose,
+        kind,
+        identity: None,
+    }
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {

@@ -360,6 +360,7 @@ impl Harness {
             authinfo: empty_authinfo(),
             secdns: SecDns::default(),
             sponsor: Some("alpha".into()),
+            options: Default::default(),
         };
         self.run_ok(&operator, Command::DomainCreate(Box::new(create)));
     }
@@ -444,6 +445,7 @@ fn domain(name: &str, sponsor: &str, owner: Option<String>) -> Command {
         authinfo: empty_authinfo(),
         secdns: SecDns::default(),
         sponsor: Some(sponsor.into()),
+        options: Default::default(),
     }))
 }
 
@@ -504,6 +506,7 @@ fn contact_data(mark: &str) -> ContactData {
         email: format!("person@{mark}.test"),
         disclose: None,
         kind: RegistrantKind::default(),
+        identity: None,
     }
 }
 

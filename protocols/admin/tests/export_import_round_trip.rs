@@ -98,6 +98,7 @@ impl RandomHistory {
                     authinfo: RandomHistory::authinfo(),
                     secdns: SecDns::default(),
                     sponsor: None,
+                    options: Default::default(),
                 }))
             }
             4 => Command::HostCreate(Box::new(HostCreate {

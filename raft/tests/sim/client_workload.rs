@@ -220,6 +220,7 @@ pub fn create(name: &str) -> Command {
         authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
         secdns: SecDns::default(),
         sponsor: None,
+        options: Default::default(),
     }))
 }
 

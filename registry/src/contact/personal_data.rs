@@ -1,6 +1,6 @@
 //! A contact's complete data, as a registrar sends it. Only nodes with keys can read it.
 
-use super::{Disclose, fold_handle};
+use super::{Disclose, IdentityNumber, fold_handle};
 use crate::{
     crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
     verification::RegistrantKind,
@@ -19,6 +19,8 @@ pub struct ContactData {
     pub email: String,
     pub disclose: Option<Disclose>,
     pub kind: RegistrantKind,
+    #[serde(with = "storage::Since::<3>")]
+    pub identity: Option<IdentityNumber>,
 }
 
 /// Prints no personal data.

@@ -221,6 +221,7 @@ pub(super) mod tests {
             email: "jdoe@example.com".into(),
             disclose: None,
             kind: RegistrantKind::Unstated,
+            identity: None,
         }
     }
 

@@ -7,6 +7,7 @@ use crate::{
     crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
     tld::repository_settings::Repository,
     verification::{Claim, Claims, RegistrantKind},
+    view::ascii_email,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Key, StorageError};
@@ -122,7 +123,7 @@ pub(super) fn hash_claim(
 /// The key of mail quotas. All variants of an address (`ada+1@`, `ada+2@`, at Gmail `a.da@`) share one quota. The plain
 /// address has its own, so that emails to variants can't delay its emails.
 pub(crate) fn mailbox(address: &str) -> String {
-    let address = normalize(address);
+    let address = normalize(&ascii_email(address));
     let Some((local, domain)) = address.rsplit_once('@') else { return address };
     let local = local.split('+').next().unwrap_or_default();
     let plain = match domain {
@@ -159,7 +160,7 @@ fn claim_parts(claim: Claim, data: &ContactData) -> Vec<String> {
             });
             parts.collect()
         }
-        Claim::Email => vec![data.email.clone()],
+        Claim::Email => vec![ascii_email(&data.email).into_owned()],
         Claim::Phone => data.voice.iter().map(|phone| phone.number.clone()).collect(),
     }
 }

@@ -1,8 +1,8 @@
 //! Updates a contact (RFC 5733 section 3.2.5).
 
 use super::{
-    ClaimHashes, Contact, ContactData, PendingEmailChange, PreparedContact, find, load_sponsored,
-    notify_operation, open, seal_and_hash, write,
+    ClaimHashes, Contact, ContactData, IdentityCheck, PendingEmailChange, PreparedContact, find,
+    identity_number, load_sponsored, notify_operation, open, seal_and_hash, write,
 };
 use crate::{
     ContactId,
@@ -57,6 +57,11 @@ pub struct UpdatedContactData {
     pub changed: Claims,
     /// The claims whose new values were found false earlier.
     pub refuted: Claims,
+    #[serde(with = "storage::Since::<3>")]
+    pub changes_identity: bool,
+    /// Set by [`IdentityCheck::attach`].
+    #[serde(with = "storage::Since::<3>")]
+    pub identity: Option<IdentityCheck>,
 }
 
 /// The e-mail address of an update, compared with those that the contact has.
@@ -119,6 +124,8 @@ impl UpdatedContactData {
             email,
             changed,
             refuted,
+            changes_identity: old.identity != new.identity,
+            identity: None,
         })
     }
 }
@@ -164,6 +171,7 @@ impl Rule for ContactUpdate {
             if let Some(error) = data.data.summary.errors.first() {
                 return Err(Refusal::ContactInvalid { fault: *error }.into());
             }
+            identity_number::ensure_still_eligible(ctx, (id, &old), data)?;
             self.apply_data(ctx, data, &mut new)?;
         }
         verification::attest(ctx, &mut new, &self.proofs)?;

@@ -1,8 +1,8 @@
 //! What the rules need to know about a contact's sealed data: which elements are present, and what is wrong with them.
 //! The accepting node derives this before sealing. It contains no personal data.
 
-use super::{ContactData, Phone, PostalInfo, PostalInfoType, RiskSignals};
-use crate::types::country_codes;
+use super::{ContactData, IdentityKind, Phone, PostalInfo, PostalInfoType, RiskSignals};
+use crate::{types::country_codes, view::ascii_email};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -19,6 +19,7 @@ pub enum ContactDataError {
     FaxSyntax,
     EmailSyntax,
     DiscloseEmpty,
+    IdentitySyntax,
 }
 
 impl ContactDataError {
@@ -45,7 +46,10 @@ impl fmt::Display for ContactDataError {
             ContactDataError::VoiceSyntax => "voice is not +CC.NUMBER, a country code and at most 14 digits",
             ContactDataError::FaxSyntax => "fax is not +CC.NUMBER, a country code and at most 14 digits",
             ContactDataError::EmailSyntax => {
-                "email is not an ASCII address: local part, @, a domain name with a dot"
+                "email is not an address: a local part in ASCII, @, a domain name with a dot"
+            }
+            ContactDataError::IdentitySyntax => {
+                "an identity number needs a digit, and has at most 64 characters"
             }
             ContactDataError::DiscloseEmpty => "disclose names no element",
         })
@@ -61,6 +65,9 @@ pub struct ContactSummary {
     pub fax: bool,
     pub errors: Vec<ContactDataError>,
     pub risk_signals: RiskSignals,
+    /// The kind of its identity number. This also keeps the sealed number out of the log below feature level 3.
+    #[serde(with = "storage::Since::<3>")]
+    pub identity: Option<IdentityKind>,
 }
 
 /// Which optional elements a postal address has.
@@ -82,6 +89,7 @@ impl ContactSummary {
             voice: data.voice.is_some(),
             fax: data.fax.is_some(),
             errors: diagnose(data).iter().map(|diagnostic| diagnostic.fault).collect(),
+            identity: data.identity.as_ref().map(|identity| identity.kind),
             risk_signals: RiskSignals::detect(data, mail_domains),
         }
     }
@@ -137,8 +145,13 @@ pub fn diagnose<'a>(data: &'a ContactData) -> Vec<ContactDiagnostic<'a>> {
         }),
         phone(ContactDataError::VoiceSyntax, "voice", data.voice.as_ref()),
         phone(ContactDataError::FaxSyntax, "fax", data.fax.as_ref()),
-        (!is_email(&data.email)).then_some(email),
+        (!is_email(&ascii_email(&data.email))).then_some(email),
         whole(nothing, ContactDataError::DiscloseEmpty, "disclose"),
+        whole(
+            data.identity.as_ref().is_some_and(|it| !it.is_well_formed()),
+            ContactDataError::IdentitySyntax,
+            "id",
+        ),
     ];
     found.into_iter().flatten().collect()
 }
@@ -167,7 +180,8 @@ pub fn is_e164(text: &str) -> bool {
 }
 
 /// An `addr-spec` (RFC 5322 section 3.4.1, dot-atom form) whose domain has a dot and whose local part has at most 64
-/// bytes. Only ASCII: other addresses need the extension of RFC 9873, which is not supported.
+/// bytes. Only ASCII: convert its domain with [`ascii_email`] first. Other local parts need the extension of RFC 9873,
+/// which is not supported.
 pub fn is_email(text: &str) -> bool {
     let Some((local, domain)) = text.rsplit_once('@') else { return false };
     let atext = |b: u8| b.is_ascii_alphanumeric() || b"!#$%&'*+-/=?^_`{|}~".contains(&b);

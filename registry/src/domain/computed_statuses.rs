@@ -80,6 +80,7 @@ impl Domain {
         let locked = !pending && !has(Status::ServerTransferProhibited) && self.is_locked(policy, at);
         let on_hold = is_suspended || matches!(self.stage, DomainStage::OnHold { .. });
         let computed = [
+            (self.pending_create().is_some(), "pendingCreate"),
             (deleted, "pendingDelete"),
             (pending, "pendingTransfer"),
             (locked, "serverTransferProhibited"),
@@ -96,7 +97,7 @@ impl Domain {
     /// The statuses of RFC 3915 at an instant, each once.
     pub fn rgp_statuses(&self, at: Timestamp) -> Vec<RgpStatus> {
         let stage = match self.stage {
-            DomainStage::Active | DomainStage::OnHold { .. } => None,
+            DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_) => None,
             DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
             DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
             DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),

@@ -4,7 +4,7 @@
 //! seals the data for new handles with [`prepare`], and commits [`ContactsCopy`]. The queue is replicated, so the next
 //! leader continues.
 
-use super::{Domain, by_name, find, write};
+use super::{Domain, by_name, find, variant_sets, write};
 use crate::{
     ContactId, contact,
     contact::ContactCopy,
@@ -72,6 +72,7 @@ impl Rule for ContactsCopy {
         if new != old {
             new.touch(ctx);
             write(ctx, name, Some(&old), Some(&mut new))?;
+            variant_sets::follow_registrant(ctx, &tld, name, (&old, &new), true)?;
         }
         if !handles.is_empty() {
             let domain = new.state(ctx, name, &tld, ctx.at)?;

@@ -84,7 +84,10 @@ impl Domain {
         grace_days: u16,
     ) -> Result<(), StorageError> {
         let has_waited = self.pending_transfer().is_some_and(|transfer| transfer.requested < transfer.action);
-        let agreed = (service == BillableService::Transfer && has_waited).then(|| self.transfer_quote.take());
+        let agreed = match self.pending_create() {
+            Some(pending) => Some(pending.quote.clone()),
+            None => (service == BillableService::Transfer && has_waited).then(|| self.transfer_quote.take()),
+        };
         let Charged { charge, refundable } = ctx.charge(&BillableItem {
             tld,
             class: self.class.as_deref(),

@@ -3,7 +3,7 @@
 //! The time of a task follows from the record alone: a period that has begun keeps its end, even if the policy changes.
 //! What the task does follows from the policy at that time.
 
-use super::{Domain, TransferStatus, write};
+use super::{Domain, PendingCreate, TransferStatus, variant_sets, write};
 use crate::{
     engine::{
         event::BillableService,
@@ -36,11 +36,13 @@ pub enum DomainStage {
     PendingRestore { until: Timestamp, deleted_by: DeletedBy },
     /// It can no longer be restored.
     PendingDelete { until: Timestamp, deleted_by: DeletedBy },
+    /// Not registered yet: it waits for the approval of staff.
+    PendingCreate(Box<PendingCreate>),
 }
 
 impl DomainStage {
     pub fn is_deleted(&self) -> bool {
-        !matches!(self, DomainStage::Active | DomainStage::OnHold { .. })
+        !matches!(self, DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_))
     }
 }
 
@@ -75,11 +77,18 @@ impl Domain {
             // the latest possible expiry, in the year 9999, is never reached
             DomainStage::Active => Some(self.expiry).filter(|expiry| expiry.plus_years(1) > *expiry),
             DomainStage::OnHold { .. } if self.statuses.has(Status::ServerDeleteProhibited) => None,
+            DomainStage::PendingCreate(ref pending) => Some(pending.until),
             DomainStage::OnHold { until }
             | DomainStage::Redemption { until, .. }
             | DomainStage::PendingRestore { until, .. }
             | DomainStage::PendingDelete { until, .. } => Some(until),
         }
+    }
+
+    /// Whether a delete frees the name at once: it waits for approval, or is in its add grace period.
+    pub(super) fn is_new(&self, at: Timestamp) -> bool {
+        self.pending_create().is_some()
+            || self.open_graces(at).any(|grace| grace.service == BillableService::Create)
     }
 
     pub fn is_due(&self, at: Timestamp) -> bool {
@@ -99,9 +108,11 @@ pub(crate) fn run_task(
         let mut new = old.clone();
         new.end_transfer(ctx, name, &tld, transfer.unanswered, TransferEndCause::Deadline)?;
         write(ctx, name, Some(old), Some(&mut new))?;
+        variant_sets::follow_transfer(ctx, &tld, name, (old, &new))?;
         return Ok("transfer_deadline");
     }
     match (&old.stage, tld.policy.at_expiry) {
+        (DomainStage::PendingCreate(_), _) => purge(ctx, name, old).map(|()| "create_deadline"),
         (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
         (DomainStage::Active, AtExpiry::Hold) => expire(ctx, name, old, &tld),
         (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
@@ -201,7 +212,7 @@ pub(crate) fn delete_unverified(
     status: VerificationStatus,
 ) -> Result<bool, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
-    let is_new = old.open_graces(ctx.at).any(|grace| grace.service == BillableService::Create);
+    let is_new = old.is_new(ctx.at);
     let stage = stage_after_delete(ctx.at, &tld.policy, DeletedBy::Scheduler).filter(|_| !is_new);
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(false);
@@ -251,6 +262,7 @@ pub(super) fn stage_after_delete(
 
 /// Removes a domain and everything that belongs to it.
 pub(super) fn purge(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
+    old.cancel_pending_create(ctx, name)?;
     host::purge_subordinates(ctx, name)?;
     if let Some(report) = ctx.get(&RESTORE_REPORT, name)? {
         ctx.remove(&RESTORE_REPORT, name, &report)?;

@@ -1,6 +1,10 @@
-//! The operator moves a domain to another registrar. This adds no year, costs nothing, and works in any state.
+//! The operator moves a domain to another registrar. This adds no year, costs nothing, and works in any state
+//! but `pendingCreate`.
 
-use super::{Domain, find_effective, find_without_hosts, load_sponsored, write};
+use super::{
+    Domain, find_effective, find_without_hosts, lifecycle::purge, load_sponsored,
+    prohibited_actions::status_prohibits, variant_sets, write,
+};
 use crate::{
     ObjectId, RegistrarId,
     audit::history::ObjectKind,
@@ -39,6 +43,9 @@ impl Rule for DomainMove {
         if gaining == old.sponsor {
             return Err(Refusal::AlreadySponsor { name: name.to_string() }.into());
         }
+        if old.pending_create().is_some() {
+            return Err(status_prohibits(&name, "pendingCreate").into());
+        }
         let tld = tld::for_domain(ctx, &name)?;
         let mut new = old.clone();
         ctx.ensure_renewable(&tld, old.class.as_deref(), gaining)?;
@@ -48,6 +55,7 @@ impl Rule for DomainMove {
         new.after_transfer(ctx, &name, &tld)?;
         new.touch(ctx);
         write(ctx, &name, Some(&old), Some(&mut new))?;
+        variant_sets::follow_transfer(ctx, &tld, &name, (&old, &new))?;
         Ok(Reply::Ok)
     }
 }
@@ -77,6 +85,11 @@ pub(crate) fn move_batch(
     let domains = names.iter().map(|name| find_without_hosts(ctx, name)).collect::<Result<Vec<_>, _>>()?;
     for (name, old) in names.iter().zip(&domains) {
         let Some(old) = old else { continue };
+        if old.pending_create().is_some() {
+            // its price is reserved in the account of the registrar that leaves
+            purge(ctx, name, old)?;
+            continue;
+        }
         let (mut new, tld) = (old.clone(), tld::for_domain(ctx, name)?);
         ensure_renewable(ctx, name, old, to, ctx.at)?;
         new.change_sponsor(ctx, name, &tld, to)?;

@@ -43,6 +43,8 @@ impl Domain {
             action == DomainAction::Renew || action == DomainAction::Delete && by.registrar().is_some();
         let status = if self.stage.is_deleted() {
             "pendingDelete"
+        } else if self.pending_create().is_some() && action != DomainAction::Delete {
+            "pendingCreate"
         } else if is_blocked_by_transfer && self.pending_transfer().is_some() {
             "pendingTransfer"
         } else {

@@ -9,8 +9,10 @@ use crate::{
         rule_and_context::RuleContext,
         scheduler,
         scheduler::TaskTarget,
-        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DOMAIN_TRANSFER},
+        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DOMAIN_TRANSFER, PENDING_CREATE},
     },
+    idn,
+    tld::{self, NameLocation},
     types::domain_name::DomainName,
 };
 use storage::StorageError;
@@ -38,6 +40,14 @@ pub(crate) fn write(
     let lost_hosts = hosts(old).filter(|id| hosts(new).all(|kept| kept != *id)).map(|id| id.0);
     lost_contacts.chain(lost_hosts).try_for_each(|id| crate::retention::forget_unused(ctx, id))?;
     ctx.reindex(&DOMAIN_TRANSFER, transfer_keys(name, old), transfer_keys(name, new))?;
+    let deadline = |d: &Domain| Some((d.pending_create()?.until.0, name.clone()));
+    ctx.reindex(&PENDING_CREATE, old.and_then(deadline), new.and_then(deadline))?;
+    if old.is_some() != new.is_some()
+        && idn::is_a_label(name.label())
+        && let NameLocation::Registrable { tld, .. } = tld::locate(ctx, name)?
+    {
+        idn::sync_label(ctx, tld.id, name.label(), None)?;
+    }
     scheduler::reschedule(
         ctx,
         &TaskTarget::Domain(name.clone()),

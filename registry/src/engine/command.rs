@@ -25,11 +25,12 @@ use crate::{
         DisclosureReveal, DisclosureSubmit, RequesterClose, RequesterOpen, RequesterToken,
     },
     domain::{
-        DomainCreate, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass, DomainTransfer,
-        DomainUpdate, copy_contacts_after_transfer::ContactsCopy,
+        DomainCreate, DomainDecide, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass,
+        DomainTransfer, DomainUpdate, copy_contacts_after_transfer::ContactsCopy,
     },
     engine::{feature_level::LevelRaise, rule_and_context::Rule},
     host::{HostCreate, HostDelete, HostUpdate},
+    idn::IdnTableAdd,
     import::{ExportBegin, ImportBatch, ImportBegin, ImportEnd},
     mail::{
         outbox::{MailAdvance, MailDone, MailQueueAction},
@@ -236,6 +237,8 @@ commands! {
     RegistrantLookup(RegistrantLookup) "registrant_lookup",
     SubjectAccess(SubjectAccess) "subject_access",
     SubjectErase(Box<SubjectErase>) "subject_erase",
+    IdnTableAdd(Box<IdnTableAdd>) "idn_table_add",
+    DomainDecide(DomainDecide) "domain_decide",
 }
 
 impl Command {

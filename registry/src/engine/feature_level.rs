@@ -45,6 +45,8 @@ fn required_level(command: &Command) -> u8 {
         | Command::BrandingSet(_)
         | Command::RegistrantMessage(_)
         | Command::ListStage(_)
+        | Command::IdnTableAdd(_)
+        | Command::DomainDecide(_)
         | Command::LabelBatch(_)
         | Command::TldDelete(_)
         | Command::RegistrarDelete(_) => 3,

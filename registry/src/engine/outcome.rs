@@ -140,6 +140,13 @@ pub enum Reply {
     DraftSaved {
         number: u64,
     },
+    /// The domain waits for the decision of staff, at most until then.
+    DomainCreatePending {
+        name: String,
+        created: Timestamp,
+        until: Timestamp,
+        weak_authinfo: Option<MinStrength>,
+    },
 }
 
 impl Reply {

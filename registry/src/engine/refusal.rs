@@ -4,8 +4,9 @@
 use crate::{
     DisclosureId,
     billing::{Currency, Money},
-    contact::{ContactDataError, ContactRole},
+    contact::{ContactDataError, ContactRole, IdentityKind},
     engine::scheduler::TaskTarget,
+    idn::{IdnaError, TableError},
     tld::ReservationType,
     types::{
         authinfo::MinStrength,
@@ -415,6 +416,24 @@ refusals! {
     TooFewHosts { min: u8 } => "too_few_hosts", 2306, None, "a domain in this TLD has at least {min} name servers, or none";
     NameHasRecords { name: String } =>
         "name_has_records", 2306, None, "{name} can't be delegated, because the policy's dns.records has records for it";
+    // labels and registrants
+    IdnaInvalid { name: String, fault: IdnaError } => "idna_invalid", 2005, None, "{name} is not valid under IDNA2008: {fault}";
+    NotInIdnTable { name: String, table: String, fault: TableError } =>
+        "not_in_idn_table", 2306, None, "{name} is not allowed by the IDN table {table}: {fault}";
+    IdnTableUnknown { table: String, tables: String } =>
+        "idn_table_unknown", 2306, at("idn:table", table), "this TLD has no IDN table {table:?}; it has [{tables}]";
+    IdnRequired { name: String } => "idn_required", 2306, None, "{name}: this TLD takes only internationalized names";
+    VariantBlocked { name: String, variant: String } =>
+        "variant_blocked", 2306, None, "{name} is blocked because its variant {variant} is registered";
+    LabelLength { name: String, min: u8, max: u8 } =>
+        "label_length", 2306, None, "{name}: labels in this TLD have {min} to {max} characters";
+    RegistrantCountry { handle: String, countries: String } =>
+        "registrant_country", 2306, at("registrant", handle), "registrant {handle} needs an address in one of: {countries}";
+    IdentityMissing { handle: String, kinds: String } =>
+        "identity_missing", 2003, at("registrant", handle), "registrant {handle} needs a {kinds} identity number in this TLD";
+    IdentityInvalid { handle: String, kind: IdentityKind, pattern: String } =>
+        "identity_invalid", 2306, at("registrant", handle), "the {kind} identity number of registrant {handle} must match {pattern}";
+    NotPendingCreate { name: String } => "not_pending_create", 2304, None, "{name} is not waiting for approval";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

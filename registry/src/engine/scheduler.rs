@@ -17,7 +17,7 @@ use crate::{
         rule_and_context::RuleContext,
         tables::{DOMAIN, DUE, DUE_HEAD, JOURNAL},
     },
-    mail, tld,
+    idn, mail, tld,
     types::{
         domain_name::DomainName,
         time::{Month, Timestamp},
@@ -57,12 +57,14 @@ pub enum TaskTarget {
     Disclosure(DisclosureId),
     /// A long change to the lists of a TLD, by its number.
     ListChange(u64),
+    /// A change of the IDN tables of a TLD.
+    IdnIndex(TldId),
 }
 
 impl TaskTarget {
-    /// Whether its tasks change nothing that a rule can see, so that nothing has to wait for them.
+    /// Whether nothing has to wait for its tasks.
     fn is_invisible(&self) -> bool {
-        matches!(self, TaskTarget::ListChange(_))
+        matches!(self, TaskTarget::ListChange(_) | TaskTarget::IdnIndex(_))
     }
 }
 
@@ -106,6 +108,7 @@ impl Key for TaskTarget {
                 8u8.encode(out);
                 number.encode(out);
             }
+            TaskTarget::IdnIndex(tld) => (9u8, *tld).encode(out),
         }
     }
 
@@ -121,6 +124,7 @@ impl Key for TaskTarget {
             6 => Ok(TaskTarget::Revocation(RegistrarId::decode(b)?)),
             7 => DisclosureId::decode(b).map(TaskTarget::Disclosure),
             8 => u64::decode(b).map(TaskTarget::ListChange),
+            9 => TldId::decode(b).map(TaskTarget::IdnIndex),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }
     }
@@ -139,6 +143,7 @@ impl fmt::Display for TaskTarget {
             TaskTarget::Mailbox(_) => f.write_str("a mailbox"),
             TaskTarget::Revocation(registrar) => write!(f, "proofs of registrar {registrar}"),
             TaskTarget::Disclosure(number) => write!(f, "request {number}"),
+            TaskTarget::IdnIndex(tld) => write!(f, "IDN tables of TLD {tld}"),
             TaskTarget::ListChange(number) => write!(f, "list change {number}"),
         }
     }
@@ -282,6 +287,7 @@ fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask
         TaskTarget::Mailbox(address) => mail::next_task(db, *address)?,
         TaskTarget::Revocation(registrar) => verification::next_revocation_task(db, *registrar)?,
         TaskTarget::Disclosure(number) => disclosure::next_task(db, *number)?,
+        TaskTarget::IdnIndex(tld) => idn::next_task(db, *tld)?,
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
     })
 }
@@ -395,6 +401,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
         TaskTarget::Mailbox(address) => mail::run_task(ctx, *address),
         TaskTarget::Revocation(registrar) => verification::run_revocation_task(ctx, *registrar),
         TaskTarget::Disclosure(number) => disclosure::run_task(ctx, *number),
+        TaskTarget::IdnIndex(tld) => idn::run_task(ctx, *tld),
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
     }
 }

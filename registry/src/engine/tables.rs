@@ -26,6 +26,7 @@ use crate::{
         scheduler::{QueueHead, TaskTarget},
     },
     host::Host,
+    idn::{IdnLabel, IdnSource, IdnState, IdnTable, VariantSet},
     import::Import,
     mail::{
         RecipientQuota, outbox,
@@ -263,8 +264,21 @@ pub const CONTACT_ROID: Table<String, ContactId> = Table::new(160, "contact_roid
 pub const REGISTRANT_MESSAGE: Table<u64, crate::mail::registrant_message::StoredMessage> =
     Table::new(161, "registrant_message");
 
+/// SHA-256 of an IDN table's file → the compiled table.
+pub const IDN_TABLE: Table<[u8; 32], IdnTable> = Table::new(135, "idn_table");
+/// The same → the file.
+pub const IDN_SOURCE: Table<[u8; 32], IdnSource> = Table::new(136, "idn_source");
+/// TLD → its IDN tables in force, and the progress of a change.
+pub const IDN_STATE: Table<TldId, IdnState> = Table::new(137, "idn_state");
+/// (TLD, A-label) → its IDN table and its index label.
+pub const IDN_LABEL: Table<(TldId, String), IdnLabel> = Table::new(138, "idn_label");
+/// (TLD, index label) → the A-labels that have it.
+pub const VARIANT_SET: Table<(TldId, String), VariantSet> = Table::new(139, "variant_set");
+/// (deadline in ms, domain): creates that wait for a decision.
+pub const PENDING_CREATE: Index<(i64, DomainName)> = Index::new(140, "pending_create");
+
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
-pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta()];
+pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
 
 /// All tables, for [`storage::Store::open`].
 pub const ALL: &[TableMeta] = &[
@@ -275,6 +289,12 @@ pub const ALL: &[TableMeta] = &[
     FORMER_LABEL_ENTRY.meta(),
     LIST_CHANGE.meta(),
     LIST_PART.meta(),
+    IDN_TABLE.meta(),
+    IDN_SOURCE.meta(),
+    IDN_STATE.meta(),
+    IDN_LABEL.meta(),
+    VARIANT_SET.meta(),
+    PENDING_CREATE.meta(),
     REGISTRAR.meta(),
     REGISTRAR_HANDLE.meta(),
     DOMAIN.meta(),

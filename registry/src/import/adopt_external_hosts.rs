@@ -46,7 +46,7 @@ impl UnadoptedHost {
             return Ok(host::write(ctx, self.id, Some(&self.host), Some(&mut new))?);
         }
         let NameLocation::Registrable { tld, .. } = tld::locate(ctx, &self.domain)? else { return Ok(()) };
-        let old = tld::label_entry(ctx, &tld, &self.domain)?;
+        let old = tld::label_entry_by_id(ctx, tld.id, self.domain.label())?;
         if old.as_ref().is_some_and(|old| old.kind.is_some()) {
             return Ok(());
         }

@@ -18,7 +18,7 @@ use crate::{
         rule_and_context::RuleContext,
         tables::{CONTACT_HANDLE, DOMAIN},
     },
-    host, tld,
+    host, idn, tld,
     tld::{AtExpiry, CONTACTS_MAX, DnssecInterface, HOSTS_MAX, HostModel, NameLocation, Tld, YEARS_MAX},
     types::{
         authinfo::NewAuthInfo,
@@ -64,6 +64,9 @@ pub struct ImportedDomain {
     /// The price class in which it was bought; `None`: that of its name.
     pub class: Option<String>,
     pub authinfo: NewAuthInfo,
+    /// The tag of its IDN table. If that table does not allow it here, it gets the first one that does.
+    #[serde(with = "storage::Since::<3>")]
+    pub idn_table: Option<String>,
 }
 
 /// A period of RFC 3915. If its end is unknown, that of a grace period follows from the object's dates and the TLD's
@@ -152,7 +155,11 @@ impl ImportedDomain {
         new.ds.extend(old);
         resolved.reserve_roid(ctx);
         new.id = DomainId(ctx.next_id());
-        Ok(write(ctx, &name, None, Some(&mut new))?)
+        write(ctx, &name, None, Some(&mut new))?;
+        if let Some(table) = &self.idn_table {
+            idn::sync_label(ctx, tld.id, name.label(), Some(table))?;
+        }
+        Ok(())
     }
 
     /// Without a price for its renewal, the name could neither be renewed nor expire.
@@ -327,7 +334,7 @@ fn years_between(from: Timestamp, to: Timestamp) -> u8 {
     (0..YEARS_MAX).find(|years| from.plus_years(*years) >= to).unwrap_or(YEARS_MAX)
 }
 
-/// A name that can be in one of the import's TLDs. Internationalized names stay, although none can be registered.
+/// A name that can be in one of the import's TLDs. Internationalized names stay, whatever its tables say.
 fn parse_registrable(
     ctx: &RuleContext<'_>,
     resolver: &Resolver<'_>,

@@ -115,6 +115,16 @@ pub enum PollMessage {
     ContactAutoPurged { handle: String, days: u16 },
     /// `infData` of a host, changePoll `autoPurge` with the state before: the same for a host.
     HostAutoPurged { host: Box<host::info::HostInfo>, days: u16 },
+    /// `panData`: a pending create was approved (paResult 1) or rejected. The message has the operator's reason.
+    DomainCreateDecided {
+        name: String,
+        approved: bool,
+        /// Whether it was rejected because nobody decided in time.
+        timed_out: bool,
+        /// The client's and the server's identifiers of the create.
+        cltrid: Option<Box<str>>,
+        svtrid: SvTrid,
+    },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -166,6 +176,8 @@ pub enum TransferEndCause {
     Expiry,
     /// The domain is deleted because its registrant was not verified as the TLD requires.
     Unverified,
+    /// A variant of the domain was transferred.
+    Variant,
 }
 
 impl fmt::Display for TransferEndCause {
@@ -178,6 +190,7 @@ impl fmt::Display for TransferEndCause {
             TransferEndCause::Lock => "the registry prohibited transfers of it",
             TransferEndCause::Delete => "the registry deleted it",
             TransferEndCause::Expiry => "it expired and was not renewed in time",
+            TransferEndCause::Variant => "it follows its variant",
             TransferEndCause::Unverified => "it is deleted because its holder was not verified in time",
         })
     }
@@ -209,6 +222,9 @@ impl fmt::Display for PollMessage {
             }
             PollMessage::DomainDeleted { name, .. } => {
                 write!(f, "{name} was deleted as you asked, and is free")
+            }
+            PollMessage::DomainCreateDecided { name, approved, timed_out, .. } => {
+                write!(f, "the registration of {name} {}", create_decision(*approved, *timed_out))
             }
             PollMessage::DomainAutoPurged { domain } => write!(f, "{} is deleted, and free", domain.name),
             PollMessage::NameServerLost { domain, host } => {
@@ -352,6 +368,14 @@ fn ds_changed(f: &mut fmt::Formatter<'_>, name: &DomainName, ds: &[Ds]) -> fmt::
     }
     let records: Vec<_> = ds.iter().map(Ds::to_string).collect();
     write!(f, "the DS records of {name} were changed, as its CDS records asked: {}", records.join(", "))
+}
+
+fn create_decision(approved: bool, timed_out: bool) -> &'static str {
+    match (approved, timed_out) {
+        (true, _) => "was approved",
+        (false, true) => "was not approved before its deadline; nothing was charged",
+        (false, false) => "was rejected; nothing was charged",
+    }
 }
 
 fn prices(f: &mut fmt::Formatter<'_>, tld: &str, changes: &[PriceChange], more: u32) -> fmt::Result {

@@ -12,7 +12,7 @@ use crate::{
             TLD, TOKEN, ZONE,
         },
     },
-    zone,
+    idn, zone,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -51,7 +51,9 @@ impl Rule for TldDelete {
         }
         for (key, entry) in &labels {
             ctx.remove(&LABEL_ENTRY, key, entry)?;
+            idn::sync_label(ctx, old.id, &key.1, None)?;
         }
+        idn::remove_tld(ctx, &old)?;
         if let Some(limit) = ctx.get(&SUSPENSION_LIMIT, &name)? {
             ctx.remove(&SUSPENSION_LIMIT, &name, &limit)?;
         }

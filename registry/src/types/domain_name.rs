@@ -1,6 +1,6 @@
 //! Domain and host names: lower-case LDH labels, U-labels already turned into A-labels (RFC 1123, RFC 5890).
 //!
-//! Which names may be registered is decided in `tld`. No TLD has an IDN table yet, so A-labels can't be registered.
+//! Which names may be registered is decided in `tld` and `idn`.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -83,6 +83,11 @@ impl DomainName {
     /// The name without its leftmost label; `None` for a single label.
     pub fn parent(&self) -> Option<DomainName> {
         self.0.split_once('.').map(|(_, rest)| DomainName(rest.into()))
+    }
+
+    /// The name with one more label; `None` if that is no valid name.
+    pub fn child(&self, label: &str) -> Option<DomainName> {
+        DomainName::parse(&format!("{label}.{self}")).ok().filter(|name| name.is_child_of(self))
     }
 
     /// Whether it is exactly one label below `parent`.

@@ -6,6 +6,7 @@ pub mod domain_name;
 pub mod ds_and_dnskey;
 pub mod epp_status;
 pub mod object_ids;
+pub mod pattern;
 pub mod roid;
 pub mod svtrid;
 pub mod time;

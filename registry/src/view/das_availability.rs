@@ -5,7 +5,7 @@ use crate::{
     domain::{check, find_effective},
     engine::{
         scheduler,
-        tables::{DOMAIN, LABEL_ENTRY},
+        tables::{DOMAIN, LABEL_ENTRY, VARIANT_SET},
     },
     tld::{RegistrableRef, ReservationType, TldCache},
     types::domain_name::has_reserved_hyphens,
@@ -59,7 +59,9 @@ pub fn das(db: &View, name: &str) -> Result<DasStatus, StorageError> {
         Err(RuleError::Refused(Refusal::Reserved { .. } | Refusal::ImportInProgress { .. })) => {
             Ok(DasStatus::Reserved)
         }
-        Err(RuleError::Refused(Refusal::Blocked { .. })) => Ok(DasStatus::Blocked),
+        Err(RuleError::Refused(Refusal::Blocked { .. } | Refusal::VariantBlocked { .. })) => {
+            Ok(DasStatus::Blocked)
+        }
         // names from another registry stay, although nobody can register another one
         Err(RuleError::Refused(Refusal::IdnUnsupported { name })) => match DomainName::parse(&name) {
             Ok(name) if find_effective(db, &name)?.is_some() => Ok(DasStatus::Registered),
@@ -70,7 +72,7 @@ pub fn das(db: &View, name: &str) -> Result<DasStatus, StorageError> {
     }
 }
 
-/// Gives the same answers as [`das`], on one view, for very many names. It allocates nothing. If the store has
+/// Gives the same answers as [`das`], on one view, for very many names. For an ordinary name it allocates nothing. If the store has
 /// fingerprints, it reads only the rows of marked labels. A registered name is always reported as registered. Sometimes
 /// a free name is, too, with the probability that [`KeyFilter`] states.
 pub struct DasLookup<'v> {
@@ -78,6 +80,7 @@ pub struct DasLookup<'v> {
     tlds: Arc<TldCache>,
     domains: KeyFilter<'v, DomainName>,
     labels: KeyFilter<'v, (TldId, String)>,
+    variants: KeyFilter<'v, (TldId, String)>,
     /// Whether there are overdue tasks, perhaps a purge.
     is_due: bool,
 }
@@ -91,6 +94,7 @@ impl<'v> DasLookup<'v> {
             tlds,
             domains: view.key_filter(&DOMAIN)?,
             labels: view.key_filter(&LABEL_ENTRY)?,
+            variants: view.key_filter(&VARIANT_SET)?,
             is_due,
         })
     }
@@ -107,6 +111,13 @@ impl<'v> DasLookup<'v> {
         };
         if self.domains.may_contain(&key, scratch)? && !(self.is_due && self.is_gone(name)?) {
             return Ok(DasStatus::Registered);
+        }
+        // the rules decide about A-labels, their variants, lengths and patterns
+        let concerns_tables = !tld.policy.idn.is_empty()
+            && (name.windows(4).any(|part| part == b"xn--")
+                || self.variants.may_contain(&(tld.id, label), scratch)?);
+        if concerns_tables || tld.policy.restricts_labels() {
+            return das(self.view, &String::from_utf8_lossy(name));
         }
         if has_reserved_hyphens(label) {
             return Ok(DasStatus::Invalid);

@@ -58,6 +58,27 @@ pub fn to_unicode(name: &DomainName) -> Option<String> {
     (verdict.is_ok() && unicode != name.as_str()).then_some(unicode)
 }
 
+/// A text with its A-labels converted to U-labels, if it is a name.
+pub fn unicode_name(text: &str) -> Cow<'_, str> {
+    let name = text.contains("xn--").then(|| DomainName::parse(text).ok()).flatten();
+    name.and_then(|name| to_unicode(&name)).map_or(Cow::Borrowed(text), Cow::Owned)
+}
+
+/// `café.fr (xn--caf-dma.fr)` for an internationalized name; any other text as it is.
+pub fn both_forms(text: &str) -> Cow<'_, str> {
+    match unicode_name(text) {
+        Cow::Owned(unicode) => Cow::Owned(format!("{unicode} ({text})")),
+        unchanged => unchanged,
+    }
+}
+
+/// An e-mail address with the A-labels of its domain. Anything else is returned as it is.
+pub fn ascii_email(address: &str) -> Cow<'_, str> {
+    let parts = address.rsplit_once('@').filter(|(_, domain)| !domain.is_ascii() && !domain.ends_with(DOTS));
+    let converted = parts.and_then(|(local, domain)| Some(format!("{local}@{}", to_ascii(domain).ok()?)));
+    converted.map_or(Cow::Borrowed(address), Cow::Owned)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

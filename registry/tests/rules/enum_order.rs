@@ -291,6 +291,8 @@ pinned! { commands Command {
     RegistrantLookup = crate::sign_in::sample("registrant_lookup"),
     SubjectAccess = crate::sign_in::sample("subject_access"),
     SubjectErase = crate::sign_in::sample("subject_erase"),
+    IdnTableAdd = Command::IdnTableAdd(Box::new(registry::idn::IdnTableAdd { file: "de.xml".into(), source: registry::idn::IdnSource(String::new()), table: Default::default() })),
+    DomainDecide = Command::DomainDecide(registry::domain::DomainDecide { name: "a.example".into(), approve: true }),
 } }
 
 pinned! { requesters RequesterKind {
@@ -452,6 +454,7 @@ pinned! { replies Reply {
     Disclosure = Reply::Disclosure { number: DisclosureId(1), state: DisclosureState::Open, due: None },
     CodeChecked = Reply::CodeChecked { is_right: true, left: 5 },
     DraftSaved = Reply::DraftSaved { number: 1 },
+    DomainCreatePending = Reply::DomainCreatePending { name: String::new(), created: T, until: T, weak_authinfo: None },
 } }
 
 pinned! { arrivals ImportItem {
@@ -522,6 +525,7 @@ pinned! { poll_message PollMessage {
     DsChanged = PollMessage::DsChanged { domain: state(), ds: Vec::new() },
     ContactAutoPurged = PollMessage::ContactAutoPurged { handle: String::new(), days: 1 },
     HostAutoPurged = PollMessage::HostAutoPurged { host: host_info(), days: 1 },
+    DomainCreateDecided = PollMessage::DomainCreateDecided { name: String::new(), approved: true, timed_out: false, cltrid: None, svtrid: svtrid(1) },
 } }
 
 pinned! { operations OperatorAction {
@@ -540,6 +544,7 @@ pinned! { lives Life {
     Redemption = Life::Redemption { until: T, deleted_by: DeletedBy::Scheduler },
     PendingRestore = Life::PendingRestore { until: T, deleted_by: DeletedBy::Scheduler },
     PendingDelete = Life::PendingDelete { until: T, deleted_by: DeletedBy::Scheduler },
+    PendingCreate = Life::PendingCreate(Box::new(registry::domain::PendingCreate { until: T, years: 1, quote: None, cltrid: None, svtrid: svtrid(1) })),
 } }
 
 pinned! { beginnings DeletedBy {

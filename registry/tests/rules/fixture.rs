@@ -351,6 +351,7 @@ pub fn domain(name: &str) -> DomainCreate {
         authinfo: unset(),
         secdns: SecDns::default(),
         sponsor: None,
+        options: Default::default(),
     }
 }
 
@@ -413,6 +414,7 @@ pub fn contact_data() -> ContactData {
         email: "ada@example.com".into(),
         disclose: None,
         kind: RegistrantKind::default(),
+        identity: None,
     }
 }
 

@@ -77,6 +77,7 @@ pub fn imported_domain(name: &str) -> ImportedDomain {
         rgp: Vec::new(),
         class: None,
         authinfo: unset(),
+        idn_table: None,
     }
 }
 

@@ -97,6 +97,7 @@ pub fn command(world: &ScenarioRegistry, words: &[&str]) -> Result<Command, Stri
             authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
             secdns: SecDns::default(),
             sponsor: Some((*handle).to_owned()),
+            options: Default::default(),
         })),
         ["delete", name] => Command::DomainDelete(DomainDelete { name: (*name).to_owned(), cltrid: None }),
         ["move", name, "to", handle] => {

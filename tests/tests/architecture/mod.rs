@@ -85,8 +85,19 @@ const MAY_USE: &[(&str, &[&str])] = &[
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 10] =
-    ["argon2", "icu_normalizer", "idna", "ipnet", "jiff", "ring", "serde", "thiserror", "totp-rs", "tracing"];
+const REGISTRY_USES: [&str; 11] = [
+    "argon2",
+    "icu_normalizer",
+    "idna",
+    "ipnet",
+    "jiff",
+    "regex-lite",
+    "ring",
+    "serde",
+    "thiserror",
+    "totp-rs",
+    "tracing",
+];
 
 /// Things that could make nodes differ, or that wait. They are found as whole paths or identifiers.
 const NOT_IN_REGISTRY: [&str; 18] = [

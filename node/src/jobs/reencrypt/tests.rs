@@ -123,6 +123,7 @@ impl Fixture {
             authinfo: self.authinfo(),
             secdns: SecDns::default(),
             sponsor: Some("alpha".into()),
+            options: Default::default(),
         })));
     }
 
@@ -168,6 +169,7 @@ fn contact_data() -> ContactData {
         email: "jane@example.com".into(),
         disclose: None,
         kind: RegistrantKind::default(),
+        identity: None,
     }
 }
 

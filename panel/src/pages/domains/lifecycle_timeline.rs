@@ -42,6 +42,14 @@ pub fn stages(ctx: &RequestContext, domain: &Domain, policy: &Policy) -> Vec<Dra
     let pending_delete = |from: Timestamp| stage("leaving", texts.date(from), text("leaving"), None);
     let restorable = |from: Timestamp| stage("restorable", texts.date(from), text("restorable"), None);
     match &domain.stage {
+        DomainStage::PendingCreate(pending) => {
+            let waited = Some(percent_elapsed(domain.created, pending.until, now));
+            all = vec![
+                stage("requested", texts.date(domain.created), String::new(), Some(100)),
+                stage("approval", until(pending.until), text("approval"), waited),
+                stage("active", String::new(), String::new(), None),
+            ];
+        }
         DomainStage::Active => {
             let start = domain.expiry.minus_years(1).max(domain.created);
             all.push(stage(
@@ -127,6 +135,9 @@ pub fn upcoming_events(
             all.push(neutral("renewed", domain.expiry));
         }
         DomainStage::Active => all.push(task("expired", Severity::Warn, Shape::Half, domain.expiry)),
+        DomainStage::PendingCreate(pending) => {
+            all.push(task("not-approved", Severity::Warn, Shape::Half, pending.until))
+        }
         DomainStage::OnHold { until } => all.push(task("deleted", Severity::Error, Shape::Square, *until)),
         DomainStage::PendingRestore { until, .. } => {
             all.push(task("deleted-again", Severity::Error, Shape::Triangle, *until));

@@ -110,6 +110,7 @@ async fn send(node: &Node, name: &str, command: &str) {
                 authinfo,
                 secdns: SecDns::default(),
                 sponsor: None,
+                options: Default::default(),
             }))
         }
         "renew" => {

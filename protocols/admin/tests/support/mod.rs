@@ -284,7 +284,15 @@ impl Node {
         let voice = Phone { number: "+31.201234567".into(), extension: Some("12".into()) };
         let email = "ada@example.com".into();
         let (voice, kind) = (Some(voice), RegistrantKind::default());
-        let data = ContactData { postal: vec![postal], voice, fax: None, email, disclose: None, kind };
+        let data = ContactData {
+            postal: vec![postal],
+            voice,
+            fax: None,
+            email,
+            disclose: None,
+            kind,
+            identity: None,
+        };
         let repository = repository_settings::load(&self.backend.store().view()).unwrap();
         let data = PreparedContact::new(&KEYS, &repository, handle, [3; NONCE_BYTES], &data).unwrap();
         let none = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };

@@ -228,6 +228,7 @@ impl Registrar {
             authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
             secdns: if with_host { SecDns { ds: vec![ds], ..SecDns::default() } } else { SecDns::default() },
             sponsor: None,
+            options: Default::default(),
         }
     }
 

@@ -38,8 +38,15 @@ pub fn parse(
         let email = s.one("email", email)?;
         let authinfo = s.one("authInfo", authinfo_element::parse)?;
         let disclose = s.opt("disclose", disclose)?;
-        let data =
-            ContactData { postal, voice, fax, email, disclose, kind: extension.kind.unwrap_or_default() };
+        let data = ContactData {
+            postal,
+            voice,
+            fax,
+            email,
+            disclose,
+            kind: extension.kind.unwrap_or_default(),
+            identity: None,
+        };
         let subject = CommandSubject::contact(handle.clone(), data.clone());
         let build =
             move |service: &EppService, client: &LoggedInClient, repository: &Repository, level: u8| {

@@ -123,6 +123,7 @@ impl Update {
             registrant: self.change.registrant,
             authinfo,
             secdns: self.secdns,
+            identity: None,
         })
     }
 

@@ -49,6 +49,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::TransferRequested { .. }
         | PollMessage::TransferEnded { .. }
         | PollMessage::DomainDeleted { .. }
+        | PollMessage::DomainCreateDecided { .. }
         | PollMessage::ContactOperated { .. }
         | PollMessage::ContactAutoPurged { .. }
         | PollMessage::RegistrarMoved { .. }

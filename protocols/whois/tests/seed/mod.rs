@@ -243,6 +243,7 @@ pub fn minimal(name: &str, sponsor: &str) -> DomainCreate {
         authinfo: NewAuthInfo::for_import(&keys(), [3; SALT_LEN], "").unwrap(),
         secdns: SecDns::default(),
         sponsor: Some(sponsor.into()),
+        options: Default::default(),
     }
 }
 
@@ -267,5 +268,6 @@ fn contact_data(name: &str, org: Option<&str>) -> ContactData {
         email: "someone@mail.example".into(),
         disclose: None,
         kind: RegistrantKind::default(),
+        identity: None,
     }
 }

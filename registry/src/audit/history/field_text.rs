@@ -127,6 +127,7 @@ pub(crate) fn host_attributes(_: &impl Read, hosts: &[HostAttribute]) -> FieldTe
 pub(crate) fn stage(_: &impl Read, stage: &DomainStage) -> FieldText {
     Ok(Some(match stage {
         DomainStage::Active => "active".into(),
+        DomainStage::PendingCreate(pending) => format!("waits for approval until {}", pending.until),
         DomainStage::OnHold { until } => format!("expired and out of the zone until {until}"),
         DomainStage::Redemption { until, .. } => format!("redemption until {until}"),
         DomainStage::PendingRestore { until, .. } => format!("waits for a restore report until {until}"),

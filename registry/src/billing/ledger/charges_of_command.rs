@@ -137,7 +137,7 @@ impl RuleContext<'_> {
         Ok(Charged { charge, refundable: (item.grace_days > 0).then_some(money) })
     }
 
-    /// Reserves the price of a transfer until the transfer is answered.
+    /// Reserves the price of a transfer or a pending create until it is answered.
     pub(crate) fn reserve_funds(&mut self, item: &BillableItem<'_>) -> Result<Option<Quote>, StorageError> {
         let Some(quote) = self.price(item)? else { return Ok(None) };
         self.add_pending(ChargeMode::Hold, item, quote.clone(), None);
@@ -158,7 +158,7 @@ impl RuleContext<'_> {
         Ok(())
     }
 
-    /// Releases the money reserved for a transfer.
+    /// Releases the money reserved for a transfer or a pending create.
     pub(crate) fn release_funds(&mut self, registrar: RegistrarId, held: Money) {
         let entry = entry(registrar, LedgerEntryKind::Transfer, Money { units: -held.units, ..held });
         self.charges.lines.push(Line { mode: ChargeMode::Release, entry, grace_days: 0, is_standard: true });
@@ -393,7 +393,8 @@ impl PendingCharges {
                     post(ctx, accounts, line.entry.clone())?;
                 }
             }
-            if (line.mode, kind) == (ChargeMode::Charge, LedgerEntryKind::Create) && line.grace_days > 0 {
+            let is_charged = matches!(line.mode, ChargeMode::Charge | ChargeMode::Agreed);
+            if is_charged && kind == LedgerEntryKind::Create && line.grace_days > 0 {
                 let ends = ctx.at.plus_ms(i64::from(line.grace_days) * 86_400_000);
                 add_grace_refund_limit::count_kept(ctx, registrar, tld, Month::of(ends), 1)?;
             }

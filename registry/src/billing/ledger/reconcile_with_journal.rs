@@ -120,6 +120,10 @@ impl Reconciliation {
             } else if domain.transfer_quote.is_some() {
                 mismatches.push(format!("{name} holds money without a transfer"));
             }
+            if let Some(quote) = domain.pending_create().and_then(|pending| pending.quote.as_ref()) {
+                let key = AccountOwner::Registrar(domain.sponsor).key(quote.money.currency);
+                *held.entry(key).or_default() += quote.money.units;
+            }
             for grace in domain.open_graces(now) {
                 let Some(refundable) = grace.refundable else { continue };
                 let charge = self.charges.get(&key(grace.charge)).copied().unwrap_or_default();

@@ -8,7 +8,20 @@ use crate::{
 
 impl Policy {
     /// A policy file that leaves one of these out keeps the TLD's present value. The file may be older than the key.
-    pub const LEVEL_3_KEYS: [&str; 4] = ["authinfo_bits", "transfer_contacts", "rdap_search", "contact_form"];
+    pub const LEVEL_3_KEYS: [&str; 12] = [
+        "authinfo_bits",
+        "transfer_contacts",
+        "rdap_search",
+        "contact_form",
+        "idn",
+        "idn_only",
+        "variants",
+        "label_length",
+        "patterns",
+        "registrant_countries",
+        "registrant_identity",
+        "pending_create_days",
+    ];
 
     /// The defaults of a TLD that is created in a cluster at this feature level.
     pub fn for_new_tld(level: u8) -> Policy {

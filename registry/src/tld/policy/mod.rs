@@ -9,11 +9,13 @@ pub(crate) mod dns_settings;
 pub(crate) mod draft;
 pub(crate) mod fee_threshold_notices;
 pub(crate) mod icann_price_rules;
+pub(crate) mod label_settings;
 pub(crate) mod level_3_defaults;
 pub(crate) mod price_changes;
 pub(crate) mod price_list_gaps;
 pub(crate) mod price_validation;
 pub(crate) mod pricing_settings;
+pub(crate) mod registrant_settings;
 pub(crate) mod search_access;
 pub(crate) mod set_policy;
 pub(crate) mod validation;
@@ -24,13 +26,16 @@ use crate::{
     billing::{Currency, EarlyAccess, LaunchPhase, PriceRow, Promotion},
     contact::ContactRole,
     domain::Domain,
+    idn::IdnTableRef,
     types::{authinfo::MinStrength, time::Timestamp},
     verification::Claim,
 };
 use delegation_settings::{CdsPolicy, ParentDs, ServerCount};
 use disclosure_settings::LegalBasis;
 use dns_settings::{DnsPolicy, Percent};
+use label_settings::{LabelLength, LabelPattern, VariantPolicy};
 use pricing_settings::{AdmittedRegistrars, Amounts, NoticeDays};
+use registrant_settings::IdentityPolicy;
 use search_access::SearchAccess;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::{collections::BTreeSet, fmt::Display};
@@ -222,6 +227,22 @@ policy! {
     delegation_checks: bool = false, None, "storage::Since::<3>";
     /// a domain that has name servers needs at least this many
     name_servers_min: ServerCount = ServerCount(0), Later, "storage::Since::<3>";
+    /// IDN tables beside this file, named by language tag: RFC 7940 as "de.xml", or a list of characters as "de.txt"
+    idn: Vec<IdnTableRef> = Vec::new(), Later, "storage::Since::<3>";
+    /// true: only internationalized names can be registered
+    idn_only: bool = false, Later, "storage::Since::<3>";
+    /// variants of a registered name: "blocked" for everybody, or the allocatable ones open to its "registrant"
+    variants: VariantPolicy = VariantPolicy::Blocked, Later, "storage::Since::<3>";
+    /// the shortest and the longest label that registrars can register, in characters
+    label_length: LabelLength = LabelLength::default(), Later, "storage::Since::<3>";
+    /// regular expressions for whole labels, each with a status or a price class; the first match counts
+    patterns: Vec<LabelPattern> = Vec::new(), Later, "storage::Since::<3>";
+    /// the countries that a new registrant's address may be in; []: all
+    registrant_countries: Countries = Countries::default(), Later, "storage::Since::<3>";
+    /// the identity numbers that new registrants need: a regular expression for personal, business or both
+    registrant_identity: IdentityPolicy = IdentityPolicy::default(), Later, "storage::Since::<3>";
+    /// days that staff have to approve a registrar's create, before it is rejected; 0: no approval is needed
+    pending_create_days: u16 = 0, Later, "storage::Since::<3>";
 }
 
 impl Policy {

@@ -71,7 +71,7 @@ const SERVICES: [(&str, BillableService); 5] = [
 const ROWS_MAX: usize = 2000;
 
 impl Policy {
-    /// Reads the value of a pricing key; `false`: it is not such a key.
+    /// Reads the value of a key with rows; `false`: it is not such a key.
     pub fn read(&mut self, key: &str, value: &SpannedValue, reader: &mut PolicyReader) -> bool {
         fn set<T>(into: &mut T, new: Option<T>) -> bool {
             new.map(|new| *into = new).is_some()
@@ -85,6 +85,7 @@ impl Policy {
             "promotion" => set(&mut self.promotion, rows("promotion", value, reader, promotion)),
             "phases" => set(&mut self.phases, rows("phases", value, reader, phase)),
             "early_access" => set(&mut self.early_access, early_access(value, reader)),
+            "idn" => set(&mut self.idn, super::label_settings::table_files(value, reader)),
             _ => return false,
         };
         reader.gave_up |= !is_set;

@@ -50,6 +50,8 @@ impl Policy {
         errors.extend(self.price_errors());
         errors.extend(self.verification_errors());
         errors.extend(self.disclosure_errors());
+        errors.extend(self.label_errors());
+        errors.extend(self.registrant_errors());
         errors
     }
 

@@ -1,5 +1,6 @@
 //! Reserved, blocked and premium names.
 
+pub(crate) mod effective_entry;
 pub(crate) mod list_versions;
 pub(crate) mod reserve_label;
 pub(crate) mod reserve_many_labels;

@@ -13,7 +13,7 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::{LABEL_ENTRY, TLD},
     },
-    tld::Tld,
+    idn,
     types::{
         domain_name,
         domain_name::{DomainName, LabelForm},
@@ -90,12 +90,7 @@ pub struct UnreserveLabel {
     pub kind: ReservationType,
 }
 
-/// The label entry of a registrable name.
-pub fn label_entry(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Option<LabelEntry>, StorageError> {
-    label_entry_by_id(db, tld.id, name.label())
-}
-
-/// The entry of a label in a TLD.
+/// What a TLD's lists say about exactly this label.
 pub fn label_entry_by_id(
     db: &impl Read,
     tld_id: TldId,
@@ -220,6 +215,7 @@ pub(super) fn store(
         Some(old) if new.is_empty() => ctx.remove(&LABEL_ENTRY, key, old)?,
         Some(old) => ctx.replace(&LABEL_ENTRY, key, old, new)?,
     }
+    idn::sync_label(ctx, key.0, &key.1, None)?;
     Ok(true)
 }
 

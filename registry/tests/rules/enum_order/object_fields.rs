@@ -25,6 +25,7 @@ pinned! { contact_faults ContactDataError {
     FaxSyntax = ContactDataError::FaxSyntax,
     EmailSyntax = ContactDataError::EmailSyntax,
     DiscloseEmpty = ContactDataError::DiscloseEmpty,
+    IdentitySyntax = ContactDataError::IdentitySyntax,
 } }
 
 pinned! { ds_faults DsError {

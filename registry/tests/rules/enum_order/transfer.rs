@@ -16,6 +16,7 @@ pinned! { causes TransferEndCause {
     Delete = TransferEndCause::Delete,
     Expiry = TransferEndCause::Expiry,
     Unverified = TransferEndCause::Unverified,
+    Variant = TransferEndCause::Variant,
 } }
 
 pinned! { transfer_statuses TransferStatus {

@@ -162,6 +162,7 @@ impl LifecycleRunner<'_> {
                     registrant: step.text("registrant").map(str::to_owned),
                     authinfo: step.text("auth").map(|_| strong()),
                     secdns: None,
+                    identity: None,
                 }))
             }
             "delete" => Command::DomainDelete(DomainDelete { name, cltrid: Some("ABC-1".into()) }),
@@ -355,6 +356,7 @@ fn element(poll_message: &PollMessage) -> String {
         | PollMessage::ContactsCopied { .. } => "update",
         PollMessage::ContactOperated { .. }
         | PollMessage::ContactAutoPurged { .. }
+        | PollMessage::DomainCreateDecided { .. }
         | PollMessage::RegistrarMoved { .. }
         | PollMessage::PricesChange { .. }
         | PollMessage::FeeThresholdLowered { .. } => {
