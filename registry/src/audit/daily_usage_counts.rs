@@ -241,6 +241,8 @@ fn add_to_day(
     };
     let one = Usage::default();
     match change {
+        // an imported domain was registered long ago
+        RecordChange::Created if &*row.command == "import_part" => {}
         RecordChange::Created => add(sponsor(view, name, row)?, Usage { registered: 1, ..one }),
         RecordChange::Updated { was, .. } if was.sponsor.is_some() => {
             add(was.sponsor, Usage { gone: 1, ..one });

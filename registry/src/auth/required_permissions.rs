@@ -41,7 +41,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::ContactUpdate(_)
         | Command::ContactDelete(_)
         | Command::ContactTransfer(_) => Some(ContactWrite),
-        Command::ContactReveal(_) => Some(ContactReveal),
+        Command::ContactReveal(_) | Command::ContactSearch(_) => Some(ContactReveal),
         Command::RegistrarPassword(_) => Some(RegistrarAccess),
         Command::CdsOptOut(_) => Some(RegistrarAccess),
         Command::CdsApply(_) | Command::DelegationReport(_) => Some(ClusterOperate),

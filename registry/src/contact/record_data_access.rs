@@ -33,3 +33,27 @@ impl Rule for ContactReveal {
         }
     }
 }
+
+/// Records that staff searched contacts by name or e-mail address, and what they found. The search text is personal
+/// data, so it is not part of the command. Must be committed before the results are shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContactSearch {
+    /// The handles of the contacts that were found.
+    pub found: Vec<String>,
+}
+
+impl ContactSearch {
+    /// The most contacts that one search returns.
+    pub const FOUND_MAX: usize = 50;
+}
+
+impl Rule for ContactSearch {
+    fn object(&self) -> String {
+        self.found[..self.found.len().min(ContactSearch::FOUND_MAX)].join(" ")
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        Ok(Reply::Ok)
+    }
+}

@@ -118,19 +118,8 @@ pub fn dry_run(
     command: &Command,
     at: Timestamp,
 ) -> Result<(Outcome, Vec<Event>), StorageError> {
-    dry_run_with_state(view, by, command, at).map(|(outcome, events, _)| (outcome, events))
-}
-
-/// Like [`dry_run`], but also returns the state that the command would leave.
-pub(crate) fn dry_run_with_state(
-    view: &View,
-    by: &Actor,
-    command: &Command,
-    at: Timestamp,
-) -> Result<(Outcome, Vec<Event>, Tx), StorageError> {
     let (mut tx, mut writer) = begin_dry_run(view, at);
-    let (outcome, events) = execute_command(&mut tx, &mut writer, by, command, billing::post_charges)?;
-    Ok((outcome, events, tx))
+    execute_command(&mut tx, &mut writer, by, command, billing::post_charges)
 }
 
 /// Why a command would be refused at `at`: the early check on the node that accepts a command. `None`: it found no reason

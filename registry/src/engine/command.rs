@@ -17,7 +17,7 @@ use crate::{
         restore_hold::RestoreHold,
         test_clock::ClockAdvance,
     },
-    contact::{ContactCreate, ContactDelete, ContactReveal, ContactTransfer, ContactUpdate},
+    contact::{ContactCreate, ContactDelete, ContactReveal, ContactSearch, ContactTransfer, ContactUpdate},
     crypto::keys::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetire, KeyRetired, Reseal},
     delivery::{DeliveryRecord, DeliveryResend, DestinationRemove, DestinationSet},
     disclosure::{
@@ -239,6 +239,7 @@ commands! {
     SubjectErase(Box<SubjectErase>) "subject_erase",
     IdnTableAdd(Box<IdnTableAdd>) "idn_table_add",
     DomainDecide(DomainDecide) "domain_decide",
+    ContactSearch(ContactSearch) "contact_search",
 }
 
 impl Command {

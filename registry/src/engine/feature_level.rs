@@ -44,6 +44,7 @@ fn required_level(command: &Command) -> u8 {
         Command::ContactsCopy(_)
         | Command::BrandingSet(_)
         | Command::RegistrantMessage(_)
+        | Command::ContactSearch(_)
         | Command::ListStage(_)
         | Command::IdnTableAdd(_)
         | Command::DomainDecide(_)

@@ -81,3 +81,24 @@ pub fn journal_outcomes(
     }
     Ok(found)
 }
+
+/// The journal row of a command, if it is among the last `rows` ones.
+pub fn recent_journal_row(db: &View, svtrid: SvTrid, rows: usize) -> Result<Option<JournalRow>, StorageError> {
+    for row in db.range_rev(&JOURNAL, ..).take(rows) {
+        let (_, row) = row?;
+        if row.due.is_none() && row.svtrid == svtrid {
+            return Ok(Some(row));
+        }
+    }
+    Ok(None)
+}
+
+/// The journal rows of the log entries after `index`, oldest first.
+pub fn journal_after(db: &View, index: u64) -> impl Iterator<Item = Result<JournalRow, StorageError>> {
+    db.range(&JOURNAL, (index.saturating_add(1), 0)..).map(|row| Ok(row?.1))
+}
+
+/// The contacts of all registrars, sorted by id.
+pub fn all_contacts(db: &View) -> impl Iterator<Item = Result<(ContactId, Contact), StorageError>> {
+    db.range(&CONTACT, ..)
+}

@@ -293,6 +293,7 @@ pinned! { commands Command {
     SubjectErase = crate::sign_in::sample("subject_erase"),
     IdnTableAdd = Command::IdnTableAdd(Box::new(registry::idn::IdnTableAdd { file: "de.xml".into(), source: registry::idn::IdnSource(String::new()), table: Default::default() })),
     DomainDecide = Command::DomainDecide(registry::domain::DomainDecide { name: "a.example".into(), approve: true }),
+    ContactSearch = Command::ContactSearch(registry::contact::ContactSearch { found: Vec::new() }),
 } }
 
 pinned! { requesters RequesterKind {

@@ -2,22 +2,24 @@
 
 use super::{ChangeKind, FieldChange, ObjectKind, changes};
 use crate::{
-    RegistrarId, auth,
-    billing::LedgerEntry,
+    DomainName, RegistrarId, auth, billing,
+    billing::{LedgerEntry, Money},
     contact, domain,
     engine::{
         actor::Actor,
         apply,
         command::Command,
         event::{Event, Payment},
-        journal::JournalKey,
+        journal::{JournalKey, JournalWriter},
         outcome::Outcome,
         record_with_history::{FieldTexts, PreviousValues, RecordChange, RecordWithHistory},
     },
     host, registrar, tld,
     types::time::Timestamp,
+    view::paged_lists,
 };
-use storage::{StorageError, Tx, View};
+use std::collections::BTreeSet;
+use storage::{Read, StorageError, Tx, View};
 
 /// The effects that a command would have.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub struct CommandPreview {
     pub refunds: Vec<Payment>,
     /// Ledger entries.
     pub entries: Vec<LedgerEntry>,
+    /// Funds that would be reserved, such as the price of a requested transfer. A negative amount is released.
+    pub reserved: Vec<(RegistrarId, Money)>,
     /// The numbers of the registrars that would get a message.
     pub notices: Vec<RegistrarId>,
 }
@@ -51,26 +55,83 @@ pub fn preview_command(
     command: &Command,
     at: Timestamp,
 ) -> Result<CommandPreview, StorageError> {
-    let (outcome, events, after) = apply::dry_run_with_state(view, by, command, at)?;
-    let mut found = CommandPreview {
-        outcome,
-        objects: Vec::new(),
-        charges: Vec::new(),
-        refunds: Vec::new(),
-        entries: Vec::new(),
-        notices: Vec::new(),
-    };
-    for event in events {
-        match event {
-            Event::Charge(payment) => found.charges.push(payment),
-            Event::Refund { payment, .. } => found.refunds.push(payment),
-            Event::LedgerEntry(entry) => found.entries.push(*entry),
-            Event::Notice { to, .. } => found.notices.push(to),
-            Event::Broadcast { to, .. } => found.notices.extend(to),
-            other => found.objects.extend(diff_event(&after, &other)?),
-        }
+    PreviewDraft::new(view, at).preview(by, command)
+}
+
+/// A draft on which several commands are tried in turn. Each sees the effects of those before it.
+pub struct PreviewDraft {
+    tx: Tx,
+    /// The index of the view's last log entry, and of the last command on the draft.
+    view_index: u64,
+    index: u64,
+}
+
+impl PreviewDraft {
+    pub fn new(view: &View, at: Timestamp) -> PreviewDraft {
+        let ((tx, _), index) = (apply::begin_dry_run(view, at), view.header().index);
+        PreviewDraft { tx, view_index: index, index }
     }
-    Ok(found)
+
+    /// Tries a command. Its writes stay on the draft, unless it is refused.
+    pub fn preview(&mut self, by: &Actor, command: &Command) -> Result<CommandPreview, StorageError> {
+        self.index += 1;
+        let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
+        let parties = self.parties(by, command)?;
+        let held_before = self.held(&parties)?;
+        let (outcome, events) =
+            apply::execute_command(&mut self.tx, &mut writer, by, command, billing::post_charges)?;
+        self.tx.keep();
+        let difference = |(registrar, after): (RegistrarId, Money)| {
+            let is_same = |(id, money): &&(RegistrarId, Money)| (*id, money.currency) == (registrar, after.currency);
+            let units = after.units - held_before.iter().find(is_same).map_or(0, |(_, money)| money.units);
+            (units != 0).then_some((registrar, Money { units, ..after }))
+        };
+        let mut found = CommandPreview {
+            outcome,
+            objects: Vec::new(),
+            charges: Vec::new(),
+            refunds: Vec::new(),
+            entries: Vec::new(),
+            reserved: self.held(&parties)?.into_iter().filter_map(difference).collect(),
+            notices: Vec::new(),
+        };
+        for event in events {
+            match event {
+                Event::Charge(payment) => found.charges.push(payment),
+                Event::Refund { payment, .. } => found.refunds.push(payment),
+                Event::LedgerEntry(entry) => found.entries.push(*entry),
+                Event::Notice { to, .. } => found.notices.push(to),
+                Event::Broadcast { to, .. } => found.notices.extend(to),
+                other => found.objects.extend(diff_event(&self.tx, &other)?),
+            }
+        }
+        // the rows of the draft get other keys when they are really written
+        for object in &mut found.objects {
+            object.before = object.before.filter(|(index, _)| *index <= self.view_index);
+        }
+        Ok(found)
+    }
+
+    /// The registrars whose funds a command can reserve or release: its author, and the parties of its domain.
+    fn parties(&self, by: &Actor, command: &Command) -> Result<BTreeSet<RegistrarId>, StorageError> {
+        let mut parties: BTreeSet<RegistrarId> = by.registrar().into_iter().collect();
+        if let Ok(name) = DomainName::parse(&command.object())
+            && let Some(domain) = domain::by_name(&self.tx, &name)?
+        {
+            parties.insert(domain.sponsor);
+            parties.extend(domain.pending_transfer().map(|transfer| transfer.gaining));
+        }
+        Ok(parties)
+    }
+
+    fn held(&self, parties: &BTreeSet<RegistrarId>) -> Result<Vec<(RegistrarId, Money)>, StorageError> {
+        let mut held = Vec::new();
+        for registrar in parties {
+            let accounts = paged_lists::accounts(&self.tx, *registrar)?.into_iter();
+            held.extend(accounts.map(|(currency, account)| (*registrar, Money { units: account.held, currency })));
+        }
+        Ok(held)
+    }
 }
 
 fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageError> {

@@ -9,7 +9,7 @@ pub mod field_text;
 
 pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
-pub use command_preview::{CommandPreview, ObjectDiff, preview_command};
+pub use command_preview::{CommandPreview, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
     auth, contact, domain,
