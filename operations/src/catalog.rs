@@ -87,6 +87,7 @@ catalog! {
     Mutation "host/delete" => DeleteHost -> HostChanged, [DomainWrite];
 
     Workflow "contact/show" => RevealContact -> ContactView, [ContactReveal];
+    Workflow "contact/search" => SearchContacts -> ContactsFound, [ContactReveal];
     Mutation "contact/update" => UpdateContact -> Receipt, [ContactWrite];
     Mutation "contact/delete" => DeleteContact -> Receipt, [ContactWrite];
 

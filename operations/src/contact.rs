@@ -75,11 +75,13 @@ impl Mutation for UpdateContact {
     }
 }
 
-/// Creates a contact without an authInfo. Only the panel offers this, to registrars' users.
+/// Creates a contact without an authInfo. Only the panel offers this.
 #[derive(Clone)]
 pub struct CreateContact {
     pub handle: String,
     pub data: ContactData,
+    /// The clID of the sponsor; `None` if a registrar's own user acts.
+    pub sponsor: Option<String>,
 }
 
 impl Mutation for CreateContact {
@@ -89,6 +91,7 @@ impl Mutation for CreateContact {
         let data = contact::PreparedContact::new(keys, &repository, &self.handle, random()?, &self.data);
         let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let create = contact::ContactCreate::new(self.handle, data.map_err(|_| no_keys())?, unset);
+        let create = contact::ContactCreate { sponsor: self.sponsor, ..create };
         Ok(Prepared::new(Command::ContactCreate(Box::new(create))))
     }
 }

@@ -1,6 +1,6 @@
 //! What all operations of a node share.
 
-use crate::{NodeControl, audit::search_journal_and_outcome::SearchLimiter, password_hasher::PasswordHasher};
+use crate::{contact_search::ContactIndex, NodeControl, audit::search_journal_and_outcome::SearchLimiter, password_hasher::PasswordHasher};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     crypto::seal::Keys,
@@ -71,6 +71,7 @@ pub struct Services {
     pub svtrids: Arc<SvTridGenerator>,
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
+    pub(crate) contact_index: ContactIndex,
 }
 
 impl Services {
@@ -83,6 +84,6 @@ impl Services {
     ) -> Services {
         let hasher = PasswordHasher::new(keys.clone(), repository.clone());
         let searches = SearchLimiter::default();
-        Services { backend: Box::new(backend), control, keys, repository, svtrids, hasher, searches }
+        Services { backend: Box::new(backend), control, keys, repository, svtrids, hasher, contact_index: ContactIndex::default(), searches }
     }
 }

@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{ContactView, DeleteContact, PostalInfoView, RevealContact, UpdateContact};
+use operations::{ContactView, DeleteContact, PostalInfoView, RevealContact, UpdateContact, ContactsFound, SearchContacts};
 
 #[derive(Debug, Subcommand)]
 pub enum ContactCommand {
@@ -20,6 +20,12 @@ pub enum ContactCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact show sh8013 --reason \"request of the police, 33/27\"")]
     Show(RevealContact),
+    /// Find contacts and their domains by name, organization or e-mail address.
+    ///
+    /// The journal keeps who searched and which contacts were found, but not the text.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin contact search \"robin holder\" --reason \"ticket 916\"")]
+    Search(SearchContacts),
     /// Lock a contact: its registrar can't change, delete or transfer it.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact lock sh8013 --reason \"case 1207\"")]
@@ -55,6 +61,10 @@ impl ContactCommand {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
+            ContactCommand::Search(request) => {
+                let reply = client.call(&request).await?;
+                CommandOutput::new(&reply, render_found(&reply))
+            }
             ContactCommand::Lock(LockArgs { handle, reason }) => {
                 update(
                     &client,
@@ -82,6 +92,20 @@ impl ContactCommand {
 
 async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<CommandOutput, CliError> {
     CommandOutput::receipt(&client.call(&request).await?, &format!("contact {} is {what}", request.handle))
+}
+
+fn render_found(found: &ContactsFound) -> String {
+    let contacts = found.contacts.iter().map(|one| {
+        let fields = KeyValues::default().with("contact", &one.handle).with("registrar", &one.sponsor);
+        fields.with_each("domain", &one.domains).text()
+    });
+    let mut parts: Vec<String> = contacts.collect();
+    if found.partial {
+        parts.push("there may be more; add a word to narrow the search\n".into());
+    } else if parts.is_empty() {
+        parts.push("no contact matches\n".into());
+    }
+    parts.join("\n")
 }
 
 fn render(contact: &ContactView) -> String {

@@ -348,7 +348,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let handle = ctx.form.get("handle");
     let title = ctx.t_args("contact-create-title", &[("name", handle.into())]);
     let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(handle)).back("/contacts/new");
-    let create = CreateContact { handle: handle.into(), data: parse_form(&ctx, None) };
+    let create = CreateContact { handle: handle.into(), data: parse_form(&ctx, None), sponsor: None };
     preview::propose(&ctx, create, dialog, Some(new_page(&ctx))).await
 }
 
