@@ -163,10 +163,9 @@ impl Filters {
     ) -> Result<ContactMatches, ApiError> {
         let [low, high] = self.filter(terms);
         let is_own = |sponsor: RegistrarId| registrar.is_none_or(|own| own == sponsor);
-        let candidates = self
-            .contacts
-            .iter()
-            .filter(|(_, (sponsor, filter))| filter[0] & low == low && filter[1] & high == high && is_own(*sponsor));
+        let candidates = self.contacts.iter().filter(|(_, (sponsor, filter))| {
+            filter[0] & low == low && filter[1] & high == high && is_own(*sponsor)
+        });
         let mut contacts = Vec::new();
         for (opened, (id, _)) in candidates.enumerate() {
             if opened == OPENED_MAX {

@@ -1,6 +1,9 @@
 //! What all operations of a node share.
 
-use crate::{contact_search::ContactIndex, NodeControl, audit::search_journal_and_outcome::SearchLimiter, password_hasher::PasswordHasher};
+use crate::{
+    NodeControl, audit::search_journal_and_outcome::SearchLimiter, contact_search::ContactIndex,
+    password_hasher::PasswordHasher,
+};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     crypto::seal::Keys,
@@ -84,6 +87,15 @@ impl Services {
     ) -> Services {
         let hasher = PasswordHasher::new(keys.clone(), repository.clone());
         let searches = SearchLimiter::default();
-        Services { backend: Box::new(backend), control, keys, repository, svtrids, hasher, contact_index: ContactIndex::default(), searches }
+        Services {
+            backend: Box::new(backend),
+            control,
+            keys,
+            repository,
+            svtrids,
+            hasher,
+            contact_index: ContactIndex::default(),
+            searches,
+        }
     }
 }

@@ -10,7 +10,9 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{ContactView, DeleteContact, PostalInfoView, RevealContact, UpdateContact, ContactsFound, SearchContacts};
+use operations::{
+    ContactView, ContactsFound, DeleteContact, PostalInfoView, RevealContact, SearchContacts, UpdateContact,
+};
 
 #[derive(Debug, Subcommand)]
 pub enum ContactCommand {

@@ -1,6 +1,6 @@
 //! Cards: boxes with a title and sections.
 
-use super::{Button, Chart, Form, Line, Severity, Shape, Table};
+use super::{Button, Chart, Field, Form, Line, Severity, Shape, Table};
 use askama::Template;
 use std::borrow::Cow;
 
@@ -144,6 +144,8 @@ pub enum Section {
     Chart(Chart),
     Form(Form),
     Search(Search),
+    /// A search field, and further fields that are sent with it.
+    FilteredSearch(Search, Vec<Field>),
     /// Preformatted text, such as an EPP frame.
     Preformatted {
         id: &'static str,

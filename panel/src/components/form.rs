@@ -12,6 +12,12 @@ pub enum FieldKind {
     /// The value and text of each option.
     Select(Vec<(String, String)>),
     Checkbox,
+    /// A checkbox for each value and text. The field's value lists the checked ones, separated by commas.
+    Choices(Vec<(String, String)>),
+    /// The title of the fields that follow.
+    Heading,
+    /// A second button of the form. The browser doesn't validate the fields for it.
+    Submit,
     /// Sent with the form, but not visible.
     Hidden,
 }
@@ -30,6 +36,10 @@ pub struct Field {
     required: bool,
     /// The id of its form, if another form of the page has a field with this name.
     form: &'static str,
+    /// Values that the browser offers while the user types, each with a description.
+    suggestions: Vec<(String, String)>,
+    /// It is visible only while the form's field `act` has this value; empty: always.
+    action: &'static str,
 }
 
 impl Field {
@@ -44,11 +54,27 @@ impl Field {
             autocomplete: "off",
             required: false,
             form: "",
+            suggestions: Vec::new(),
+            action: "",
         }
     }
 
     pub fn hidden(name: &'static str, value: impl Into<String>) -> Field {
         Field::new(name, String::new(), value).kind(FieldKind::Hidden)
+    }
+
+    pub fn heading(title: String) -> Field {
+        Field::new("", title, "").kind(FieldKind::Heading)
+    }
+
+    #[must_use]
+    pub fn suggestions(self, suggestions: Vec<(String, String)>) -> Field {
+        Field { suggestions, ..self }
+    }
+
+    #[must_use]
+    pub fn only_for(self, action: &'static str) -> Field {
+        Field { action, ..self }
     }
 
     #[must_use]
@@ -93,6 +119,10 @@ impl Field {
 
     fn is_wide(&self) -> bool {
         matches!(self.kind, FieldKind::TextArea(_))
+    }
+
+    fn is_checked(&self, value: &str) -> bool {
+        self.value.split(',').any(|checked| checked == value)
     }
 
     fn is_selected(&self, value: &str) -> bool {

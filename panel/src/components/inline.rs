@@ -84,6 +84,11 @@ pub enum Inline {
         href: String,
         text: String,
     },
+    /// An action in a row: a link that looks like a small button.
+    Button {
+        href: String,
+        text: String,
+    },
     Status(Severity, Shape, String),
     /// Text in the colour of a severity.
     Colored(Severity, String),
@@ -174,6 +179,10 @@ impl<T: Into<Line>> From<Option<T>> for Line {
 impl Inline {
     pub fn link(href: impl Into<String>, text: impl Into<String>) -> Inline {
         Inline::Link { href: href.into(), text: text.into() }
+    }
+
+    pub fn button(href: impl Into<String>, text: impl Into<String>) -> Inline {
+        Inline::Button { href: href.into(), text: text.into() }
     }
 
     pub fn object_link(href: impl Into<String>, text: impl Into<String>) -> Inline {

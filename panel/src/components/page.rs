@@ -77,11 +77,20 @@ pub struct Stat {
     /// In small letters after the value.
     pub unit: String,
     pub text: String,
+    /// The page with the details; may be empty.
+    pub href: String,
+    /// Names the figure for programs that read the page; may be empty.
+    pub key: &'static str,
 }
 
 impl Stat {
     pub fn new(label: String, value: impl Into<String>, text: String) -> Stat {
-        Stat { label, value: value.into(), unit: String::new(), text }
+        Stat { label, value: value.into(), unit: String::new(), text, href: String::new(), key: "" }
+    }
+
+    #[must_use]
+    pub fn link(self, href: impl Into<String>) -> Stat {
+        Stat { href: href.into(), ..self }
     }
 }
 

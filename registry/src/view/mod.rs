@@ -32,7 +32,7 @@ pub use public_search::{
     NameServerFilter, PAGE_SIZE, SearchPage, SearchPosition, SearchQuery, SearchResult, search,
 };
 pub use row_lookups::{
-    all_contacts, journal_after, recent_journal_row, contact_by_id, domains_of_contact, domains_of_host, journal_outcomes, journal_row, log_index, seller,
-    state_time, zone_state,
+    all_contacts, contact_by_id, domains_of_contact, domains_of_host, journal_after, journal_outcomes,
+    journal_row, log_index, recent_journal_row, seller, state_time, zone_state,
 };
 pub use search_pattern::{Pattern, PatternError};

@@ -21,7 +21,10 @@ use storage::{Read, StorageError, View};
 const SCANNED_MAX: usize = 20_000;
 
 /// The accounts of a registrar, by currency.
-pub fn accounts(db: &impl Read, registrar: RegistrarId) -> Result<Vec<(Currency, LedgerAccount)>, StorageError> {
+pub fn accounts(
+    db: &impl Read,
+    registrar: RegistrarId,
+) -> Result<Vec<(Currency, LedgerAccount)>, StorageError> {
     let first = AccountOwner::Registrar(registrar).key(Currency::default());
     let own = |item: &Result<(AccountKey, LedgerAccount), StorageError>| {
         item.as_ref().map_or(true, |(key, _)| (key.0, key.1) == (first.0, first.1))

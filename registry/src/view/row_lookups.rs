@@ -83,7 +83,11 @@ pub fn journal_outcomes(
 }
 
 /// The journal row of a command, if it is among the last `rows` ones.
-pub fn recent_journal_row(db: &View, svtrid: SvTrid, rows: usize) -> Result<Option<JournalRow>, StorageError> {
+pub fn recent_journal_row(
+    db: &View,
+    svtrid: SvTrid,
+    rows: usize,
+) -> Result<Option<JournalRow>, StorageError> {
     for row in db.range_rev(&JOURNAL, ..).take(rows) {
         let (_, row) = row?;
         if row.due.is_none() && row.svtrid == svtrid {

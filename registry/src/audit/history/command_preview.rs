@@ -82,7 +82,8 @@ impl PreviewDraft {
             apply::execute_command(&mut self.tx, &mut writer, by, command, billing::post_charges)?;
         self.tx.keep();
         let difference = |(registrar, after): (RegistrarId, Money)| {
-            let is_same = |(id, money): &&(RegistrarId, Money)| (*id, money.currency) == (registrar, after.currency);
+            let is_same =
+                |(id, money): &&(RegistrarId, Money)| (*id, money.currency) == (registrar, after.currency);
             let units = after.units - held_before.iter().find(is_same).map_or(0, |(_, money)| money.units);
             (units != 0).then_some((registrar, Money { units, ..after }))
         };
@@ -128,7 +129,9 @@ impl PreviewDraft {
         let mut held = Vec::new();
         for registrar in parties {
             let accounts = paged_lists::accounts(&self.tx, *registrar)?.into_iter();
-            held.extend(accounts.map(|(currency, account)| (*registrar, Money { units: account.held, currency })));
+            held.extend(
+                accounts.map(|(currency, account)| (*registrar, Money { units: account.held, currency })),
+            );
         }
         Ok(held)
     }

@@ -1,0 +1,53 @@
+//! Reads telephone numbers as people type them.
+
+use registry::contact::is_e164;
+
+/// Longer texts are not telephone numbers.
+const TEXT_MAX: usize = 64;
+
+/// A number in the form of EPP, `+354.5551234`. A number without a country code is read as one of `country`, a code of
+/// two letters. `None`: the text is not a telephone number.
+pub fn normalize(text: &str, country: &str) -> Option<String> {
+    if is_e164(text) {
+        return Some(text.to_owned());
+    }
+    let is_plain = |c: char| c.is_ascii_digit() || c.is_whitespace() || "+-–./()".contains(c);
+    if text.len() > TEXT_MAX || !text.chars().all(is_plain) {
+        return None;
+    }
+    // in `+44 (0)20 …`, the zero is dialled only inside the country
+    let text = if text.starts_with('+') { text.replace("(0)", "") } else { text.to_owned() };
+    let compact: String = text.chars().filter(|c| c.is_ascii_digit() || *c == '+').collect();
+    let country = country.to_ascii_uppercase().parse().ok().filter(|_| !compact.starts_with('+'));
+    let compact = match compact.strip_prefix("00") {
+        Some(rest) if country.is_none() => format!("+{rest}"),
+        _ => compact,
+    };
+    let number = phonenumber::parse(country, compact).ok()?;
+    Some(format!("+{}.{}", number.code().value(), number.national())).filter(|number| is_e164(number))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::normalize;
+
+    #[test]
+    fn reads_numbers_as_people_type_them() {
+        for (text, country, expected) in [
+            ("+354 555 1234", "", "+354.5551234"),
+            ("555 1234", "is", "+354.5551234"),
+            ("020-123 4567", "NL", "+31.201234567"),
+            ("0031 20 1234567", "DE", "+31.201234567"),
+            ("0031 20 1234567", "", "+31.201234567"),
+            ("+44 (0)20 7946 0958", "NL", "+44.2079460958"),
+            ("(202) 555-0100", "US", "+1.2025550100"),
+            ("+39 06 6988 4857", "", "+39.0669884857"),
+            ("+31.201234567", "US", "+31.201234567"),
+        ] {
+            assert_eq!(normalize(text, country).as_deref(), Some(expected), "{text}");
+        }
+        for text in ["call me", "+", "555 1234", "+999 1234567", "+31 20 1234567 1234567 1234567"] {
+            assert_eq!(normalize(text, ""), None, "{text}");
+        }
+    }
+}
