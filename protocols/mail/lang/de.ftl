@@ -119,6 +119,47 @@ unverified =
 transfer =
     .subject = Ein Transfer wartet auf Ihre Antwort
     .text = Ein anderer Registrar möchte eine oder mehrere Ihrer Domains übernehmen. { details }
+case-receipt =
+    .subject = Wir haben Ihre Meldung zu { $name } erhalten
+    .text = Vielen Dank für Ihre Meldung zu { $name }. Sie ist Fall { $case }. Wir prüfen sie und handeln, wenn die Belege dafür ausreichen. Nennen Sie bei Rückfragen bitte diese Nummer.
+case-referred =
+    .subject = Fall { $case }: Bitte kümmern Sie sich um { $name }
+    .text =
+        Die Registry leitet { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}und { $others } weitere
+        } an Sie weiter. Prüfen Sie die Belege zu Fall { $case } im Control Panel, handeln Sie und antworten Sie dort bis { $date }, { $time } UTC.
+case-measure =
+    .subject = Fall { $case }: Maßnahme der Registry für { $name }
+    .text =
+        Die Registry hat für { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}und { $others } weitere
+        } eine Maßnahme ergriffen: { $measure ->
+            [hold] Entfernung aus dem DNS
+            [lock] Sperre
+            [redirect] andere Nameserver
+            [transfer] Transfer
+           *[delete] Löschung
+        }. Einzelheiten stehen in Fall { $case } im Control Panel. Dort können Sie auch antworten.
+lock-request =
+    .subject = Bestätigen Sie einen Antrag zum Registry Lock von { $name }
+    .text =
+        Sie sind als Lock-Kontakt von { $name } benannt. Bei der Registry wurde beantragt, { $change ->
+            [lock] die Domain zu sperren
+            [unlock] die Domain für { $minutes } Minuten zu entsperren
+            [contacts] die Lock-Kontakte zu ersetzen
+           *[remove] den Registry Lock aufzuheben
+        }. Bestätigen Sie das bis { $date }, { $time } UTC nur, wenn Sie es erwarten. Lehnen Sie es andernfalls ab und informieren Sie Ihren Registrar.
+case-due =
+    .subject = Fall { $case } ({ $category }) ist bald fällig
+    .text = In Fall { $case } muss bis { $date }, { $time } UTC gehandelt werden. Siehe `namingo-admin case show { $case }`.
+case-late =
+    .subject = Fall { $case } ({ $category }) ist überfällig
+    .text = In Fall { $case } musste bis { $date }, { $time } UTC gehandelt werden. Siehe `namingo-admin case show { $case }`.
+case-unanswered =
+    .subject = Fall { $case }: Ein Registrar hat nicht rechtzeitig geantwortet
+    .text = Der Fall liegt wieder bei der Registry. Siehe `namingo-admin case show { $case }`.
 balance =
     .subject = Ihr Guthaben ist niedrig
     .text = Ihr Guthaben ist fast oder ganz aufgebraucht. Ohne Zahlung können Registrierungen abgelehnt werden. { details }

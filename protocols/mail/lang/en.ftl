@@ -124,6 +124,47 @@ unverified =
 transfer =
     .subject = A transfer waits for your answer
     .text = Another registrar asks for one or more of your domain names. { details }
+case-receipt =
+    .subject = We received your report about { $name }
+    .text = Thank you for your report about { $name }. It is case { $case }. Our staff will review it, and act if the evidence supports it. Quote this number if you contact us about it.
+case-referred =
+    .subject = Case { $case }: please act on { $name }
+    .text =
+        The registry refers { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}and { $others } more
+        } to you. Review the evidence in case { $case } in the control panel, act, and answer there before { $date }, { $time } UTC.
+case-measure =
+    .subject = Case { $case }: the registry acted on { $name }
+    .text =
+        The registry has taken a measure for { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}and { $others } more
+        }: { $measure ->
+            [hold] removal from the DNS
+            [lock] a lock
+            [redirect] other name servers
+            [transfer] a transfer
+           *[delete] deletion
+        }. Case { $case } in the control panel has the details, and you can answer there.
+lock-request =
+    .subject = Confirm a request for the registry lock of { $name }
+    .text =
+        You are named as a lock contact of { $name }. The registry was asked to { $change ->
+            [lock] lock the domain
+            [unlock] unlock the domain for { $minutes } minutes
+            [contacts] replace the lock contacts
+           *[remove] remove the lock
+        }. Confirm this before { $date }, { $time } UTC only if you expect it. Otherwise decline it, and tell your registrar.
+case-due =
+    .subject = Case { $case } ({ $category }) is due soon
+    .text = Staff must act in case { $case } before { $date }, { $time } UTC. See `namingo-admin case show { $case }`.
+case-late =
+    .subject = Case { $case } ({ $category }) is overdue
+    .text = Staff had to act in case { $case } before { $date }, { $time } UTC. See `namingo-admin case show { $case }`.
+case-unanswered =
+    .subject = Case { $case }: a registrar did not answer in time
+    .text = The case is back with staff. See `namingo-admin case show { $case }`.
 balance =
     .subject = Your account is low
     .text = Little or no money is left. Without a payment, registrations may be refused. { details }

@@ -119,6 +119,47 @@ unverified =
 transfer =
     .subject = Un transfert attend votre réponse
     .text = Un autre bureau d'enregistrement demande un ou plusieurs de vos noms de domaine. { details }
+case-receipt =
+    .subject = Nous avons reçu votre signalement concernant { $name }
+    .text = Merci pour votre signalement concernant { $name }. Il s’agit du dossier { $case }. Nous l’examinerons et agirons si les preuves le justifient. Indiquez ce numéro si vous nous contactez à ce sujet.
+case-referred =
+    .subject = Dossier { $case } : veuillez intervenir sur { $name }
+    .text =
+        Le registre vous transmet { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}et { $others } de plus
+        }. Examinez les preuves du dossier { $case } dans le panneau de contrôle, agissez et répondez-y avant le { $date } à { $time } UTC.
+case-measure =
+    .subject = Dossier { $case } : mesure du registre pour { $name }
+    .text =
+        Le registre a pris une mesure pour { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}et { $others } de plus
+        } : { $measure ->
+            [hold] retrait du DNS
+            [lock] verrouillage
+            [redirect] autres serveurs de noms
+            [transfer] transfert
+           *[delete] suppression
+        }. Les détails figurent dans le dossier { $case } du panneau de contrôle, où vous pouvez répondre.
+lock-request =
+    .subject = Confirmez une demande concernant le verrou de registre de { $name }
+    .text =
+        Vous êtes désigné comme contact de verrouillage de { $name }. Il a été demandé au registre de { $change ->
+            [lock] verrouiller le domaine
+            [unlock] déverrouiller le domaine pendant { $minutes } minutes
+            [contacts] remplacer les contacts de verrouillage
+           *[remove] supprimer le verrou
+        }. Ne confirmez, avant le { $date } à { $time } UTC, que si vous attendez cette demande. Sinon, refusez-la et prévenez votre bureau d’enregistrement.
+case-due =
+    .subject = Le dossier { $case } ({ $category }) arrive à échéance
+    .text = Il faut agir dans le dossier { $case } avant le { $date } à { $time } UTC. Voir `namingo-admin case show { $case }`.
+case-late =
+    .subject = Le dossier { $case } ({ $category }) est en retard
+    .text = Il fallait agir dans le dossier { $case } avant le { $date } à { $time } UTC. Voir `namingo-admin case show { $case }`.
+case-unanswered =
+    .subject = Dossier { $case } : un bureau d’enregistrement n’a pas répondu à temps
+    .text = Le dossier revient au registre. Voir `namingo-admin case show { $case }`.
 balance =
     .subject = Votre solde est faible
     .text = Votre solde est épuisé ou presque. Sans paiement, des enregistrements peuvent être refusés. { details }

@@ -119,6 +119,47 @@ unverified =
 transfer =
     .subject = Een verhuizing wacht op uw antwoord
     .text = Een andere registrar vraagt om een of meer van uw domeinnamen. { details }
+case-receipt =
+    .subject = Wij hebben uw melding over { $name } ontvangen
+    .text = Dank voor uw melding over { $name }. Dit is zaak { $case }. Wij beoordelen de melding en grijpen in als het bewijs daartoe aanleiding geeft. Noem dit nummer als u hierover contact opneemt.
+case-referred =
+    .subject = Zaak { $case }: onderneem actie voor { $name }
+    .text =
+        De registry verwijst { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}en nog { $others }
+        } naar u door. Bekijk het bewijs in zaak { $case } in het beheerpaneel, onderneem actie en antwoord daar vóór { $date }, { $time } UTC.
+case-measure =
+    .subject = Zaak { $case }: maatregel van de registry voor { $name }
+    .text =
+        De registry heeft voor { $name }{ $others ->
+            [0] {""}
+           *[other] {" "}en nog { $others }
+        } een maatregel genomen: { $measure ->
+            [hold] verwijdering uit het DNS
+            [lock] vergrendeling
+            [redirect] andere nameservers
+            [transfer] verhuizing
+           *[delete] opheffing
+        }. De details staan in zaak { $case } in het beheerpaneel. Daar kunt u ook antwoorden.
+lock-request =
+    .subject = Bevestig een verzoek voor de registry lock van { $name }
+    .text =
+        U bent aangewezen als lockcontact van { $name }. De registry is gevraagd om { $change ->
+            [lock] het domein te vergrendelen
+            [unlock] het domein { $minutes } minuten te ontgrendelen
+            [contacts] de lockcontacten te vervangen
+           *[remove] de lock op te heffen
+        }. Bevestig dit vóór { $date }, { $time } UTC alleen als u het verwacht. Wijs het anders af en waarschuw uw registrar.
+case-due =
+    .subject = De termijn van zaak { $case } ({ $category }) verloopt binnenkort
+    .text = In zaak { $case } is actie nodig vóór { $date }, { $time } UTC. Zie `namingo-admin case show { $case }`.
+case-late =
+    .subject = De termijn van zaak { $case } ({ $category }) is verstreken
+    .text = In zaak { $case } was actie nodig vóór { $date }, { $time } UTC. Zie `namingo-admin case show { $case }`.
+case-unanswered =
+    .subject = Zaak { $case }: een registrar heeft niet op tijd geantwoord
+    .text = De zaak ligt weer bij de registry. Zie `namingo-admin case show { $case }`.
 balance =
     .subject = Uw saldo is laag
     .text = Uw tegoed is bijna of helemaal op. Zonder betaling kunnen registraties worden geweigerd. { details }

@@ -90,10 +90,18 @@ pub(crate) fn prepare(
     Ok(DraftOutcome::Ready(Box::new(MailDraft { to, message_id, at: next.at, text, provider_request })))
 }
 
-/// Whether a mail to a registrar comes too late. A registry may run for years before it gets a mail server.
+/// Whether a mail to a registrar, a reporter or a lock contact comes too late. A registry may run for years before it gets a mail server.
 fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
     let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
-    is_old && mail.notices.iter().all(|notice| matches!(notice.to, MailRecipient::Registrar { .. }))
+    is_old
+        && mail.notices.iter().all(|notice| {
+            matches!(
+                notice.to,
+                MailRecipient::Registrar { .. }
+                    | MailRecipient::AbuseContact { .. }
+                    | MailRecipient::Person { .. }
+            )
+        })
 }
 
 /// The address, the content, and the request for the verification provider.
@@ -116,6 +124,7 @@ fn registrant_mail(
             MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country))
         }
         Addressee::Requester(petition) => MailLanguage::from_tag(&petition.language),
+        Addressee::Person(person) => MailLanguage::from_tag(&person.language),
         Addressee::Registrar(profile) => {
             MailLanguage::from_country(profile.address.as_ref().map_or("", |address| &address.country))
         }
@@ -141,6 +150,7 @@ fn registrant_mail(
     };
     let (mut parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
     parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
+    parts.extend(crate::case_notices::sections(view, &notices, language)?);
     if parts.is_empty() {
         return Ok(Ok(None));
     }
@@ -183,6 +193,9 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
             ];
             (if now < *due { "request-due" } else { "request-late" }, args)
         }
+        StaffAlert::CaseDeadline { case, .. } | StaffAlert::CaseUnanswered { case } => {
+            crate::case_notices::alert(*case, alert, now, language)
+        }
         StaffAlert::NoticesDropped { registrant } => {
             ("letters-dropped", vec![("holder", registrant.as_str().into()), quoted(registrant)])
         }
@@ -224,6 +237,9 @@ fn template_name(notice: &MailNotice) -> &'static str {
         | MailNoticeKind::Transfer
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::Receipt { .. }
+        | MailNoticeKind::CaseMeasure { .. }
+        | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Prices => notice.kind.as_str(),
     }
 }
@@ -237,8 +253,14 @@ fn sections(
     let mut parts: Vec<TemplateSection> = Vec::new();
     for first in notices {
         let text = template_name(first);
-        if matches!(first.kind, MailNoticeKind::Message { .. })
-            || parts.iter().any(|part| part.template == text)
+        // these have sections of their own
+        if matches!(
+            first.kind,
+            MailNoticeKind::Message { .. }
+                | MailNoticeKind::Receipt { .. }
+                | MailNoticeKind::CaseMeasure { .. }
+                | MailNoticeKind::LockRequest { .. }
+        ) || parts.iter().any(|part| part.template == text)
         {
             continue;
         }
@@ -283,7 +305,7 @@ fn link(
 ) -> Result<Result<Option<String>, SealError>, StorageError> {
     let pages = notices.iter().filter_map(|notice| Some((purpose(notice)?, *notice)));
     let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
-        return Ok(Ok(None));
+        return Ok(crate::case_notices::link(keys, notices));
     };
     let same = pages.filter(|((other, ..), _)| *other == purpose);
     let (mut numbers, notices): (Vec<_>, Vec<_>) =
@@ -303,7 +325,7 @@ fn rank(purpose: LinkPurpose) -> u8 {
         LinkPurpose::Address => 1,
         LinkPurpose::Objection => 2,
         LinkPurpose::Log => 3,
-        LinkPurpose::Request | LinkPurpose::User => 4,
+        LinkPurpose::Request | LinkPurpose::Lock | LinkPurpose::User => 4,
     }
 }
 
@@ -324,6 +346,9 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::Transfer
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::Receipt { .. }
+        | MailNoticeKind::CaseMeasure { .. }
+        | MailNoticeKind::LockRequest { .. }
         | MailNoticeKind::Prices => return None,
         MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request.0),
         MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", notice.contact.0),

@@ -8,6 +8,7 @@
 
 mod bounce_classification;
 pub mod bounce_parser;
+mod case_notices;
 mod compose;
 mod error;
 mod mime_message;

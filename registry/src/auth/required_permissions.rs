@@ -24,6 +24,9 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
     let is_self = |name: &String| by.user_name() == Some(name);
     match command {
         Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => None,
+        Command::DomainCaseAct(act) if act.action == crate::cases::CaseAction::Answer => Some(DomainWrite),
+        Command::DomainCaseOpen(_) | Command::DomainCaseAct(_) | Command::FeedReport(_) => Some(DomainHold),
+        Command::RegistryLockAct(_) => Some(DomainWrite),
         Command::DomainUpdate(update) if is_hold(update) => Some(DomainHold),
         Command::DomainCreate(_)
         | Command::DomainRenew(_)

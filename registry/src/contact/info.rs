@@ -53,8 +53,9 @@ pub fn info(
     }
     let range = id.name_keys();
     let linked = db.keys(&DOMAIN_CONTACT, range).next().transpose()?.is_some();
+    let statuses = crate::restriction::with_cover(db, id.0, None, contact.statuses)?;
     Ok(ContactInfo {
-        statuses: contact.status_names(linked),
+        statuses: Contact { statuses, ..contact.clone() }.status_names(linked),
         roid: roid::contact(db, id, &contact)?,
         sponsor: registrar::handle_of(db, contact.sponsor)?,
         creator: registrar::handle_of(db, contact.creator)?,

@@ -54,6 +54,19 @@ impl ValueHash {
     pub(crate) fn of_registrar(id: RegistrarId) -> ValueHash {
         ValueHash(id.0)
     }
+
+    /// The hashes of the mailbox and of the exact address of somebody who is not a contact, for their mail quota.
+    ///
+    /// # Errors
+    /// This node has no keys.
+    pub fn of_address(keys: &Keys, address: &str) -> Result<(ValueHash, ValueHash), SealError> {
+        let hash = |text: String| hash_text(keys, keys.current()?, text.as_bytes());
+        // a quota apart from that of a registrant with this address, which strangers could otherwise use up
+        Ok((
+            hash(format!("reporter\0{}", mailbox(address)))?,
+            hash(format!("address\0{}", normalize(address)))?,
+        ))
+    }
 }
 
 impl Key for ValueHash {

@@ -153,6 +153,12 @@ impl Rule for ContactUpdate {
         }
         if !self.has_only_evidence() {
             old.statuses.ensure_update_allowed(ctx.by, &old.handle, &self.rem)?;
+            crate::restriction::ensure_not_covered(
+                ctx,
+                (id.0, None),
+                &old.handle,
+                Status::ServerUpdateProhibited,
+            )?;
         }
         if self.is_empty() {
             return Err(Refusal::NothingToDo.into());

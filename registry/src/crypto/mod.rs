@@ -1,5 +1,6 @@
 //! Sealing (authenticated encryption) of personal data and secrets, password hashes, and key rotation.
 
+pub mod document;
 pub mod keys;
 pub mod password_hash;
 pub mod seal;

@@ -111,6 +111,9 @@ pub(crate) fn run_task(
         variant_sets::follow_transfer(ctx, &tld, name, (old, &new))?;
         return Ok("transfer_deadline");
     }
+    if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
+        return Ok("urs_expiry");
+    }
     match (&old.stage, tld.policy.at_expiry) {
         (DomainStage::PendingCreate(_), _) => purge(ctx, name, old).map(|()| "create_deadline"),
         (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),

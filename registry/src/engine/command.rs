@@ -11,6 +11,7 @@ use crate::{
         self, AccountSet, CommandWithTerms, ManualEntry, ManualEntryBatch, MonthClose, RecordPayment,
         SellerSet, TokenCreate, TokenRemove,
     },
+    cases::{DomainCaseAct, DomainCaseOpen, FeedReport},
     cluster::{
         drill_results::DrillRecord,
         node::{NodeAllocate, NodeCertify, NodeRemove},
@@ -41,6 +42,7 @@ use crate::{
         RegistrarCreate, RegistrarDelete, RegistrarMoveAll, RegistrarPassword, RegistrarResume,
         RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate,
     },
+    registry_lock::RegistryLockAct,
     reports,
     tld::{
         DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
@@ -240,6 +242,10 @@ commands! {
     IdnTableAdd(Box<IdnTableAdd>) "idn_table_add",
     DomainDecide(DomainDecide) "domain_decide",
     ContactSearch(ContactSearch) "contact_search",
+    DomainCaseOpen(Box<DomainCaseOpen>) "domain_case_open",
+    DomainCaseAct(Box<DomainCaseAct>) "domain_case_act",
+    FeedReport(Box<FeedReport>) "feed_report",
+    RegistryLockAct(Box<RegistryLockAct>) "registry_lock",
 }
 
 impl Command {

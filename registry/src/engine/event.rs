@@ -110,6 +110,10 @@ pub enum StaffAlert {
     DisclosureDeadline { request: DisclosureId, name: DomainName, due: Timestamp },
     /// Too many notices wait for the address of this registrant.
     NoticesDropped { registrant: String },
+    /// The deadline of a court order or a dispute is 12 hours away, or has passed.
+    CaseDeadline { case: u64, category: crate::cases::Category, due: Timestamp },
+    /// A registrar did not answer a referral in time.
+    CaseUnanswered { case: u64 },
 }
 
 /// What registrars pay for. The order is replicated: append only.

@@ -58,6 +58,10 @@ fn required_level(command: &Command) -> u8 {
         | Command::StaffFiguresSet(_)
         | Command::AgpExempt(_)
         | Command::ReportsSend(_) => 3,
+        Command::DomainCaseOpen(_)
+        | Command::DomainCaseAct(_)
+        | Command::FeedReport(_)
+        | Command::RegistryLockAct(_) => 3,
         Command::ApprovalRequest(request) => required_level(&request.command),
         other => SIMULATED.get().map_or(FIRST, |since| since(other)),
     }

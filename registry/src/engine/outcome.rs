@@ -147,6 +147,9 @@ pub enum Reply {
         until: Timestamp,
         weak_authinfo: Option<MinStrength>,
     },
+    CaseOpened {
+        number: u64,
+    },
 }
 
 impl Reply {

@@ -434,6 +434,10 @@ refusals! {
     IdentityInvalid { handle: String, kind: IdentityKind, pattern: String } =>
         "identity_invalid", 2306, at("registrant", handle), "the {kind} identity number of registrant {handle} must match {pattern}";
     NotPendingCreate { name: String } => "not_pending_create", 2304, None, "{name} is not waiting for approval";
+    // cases and registry locks
+    StatusHeld { name: String, status: String, causes: String } =>
+        "status_held", 2304, at("status", status), "{name} keeps {status} because of: {causes}; end that first";
+    LockState { name: String, reason: String } => "lock_state", 2304, None, "registry lock of {name}: {reason}";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -155,6 +155,22 @@ impl<'t> RuleContext<'t> {
         result
     }
 
+    /// Inserts, replaces or removes a row that has no history.
+    pub(crate) fn set_row<K: Key, V: storage::Record + PartialEq>(
+        &mut self,
+        table: &storage::Table<K, V>,
+        key: &K,
+        old: Option<&V>,
+        new: Option<&V>,
+    ) -> Result<(), StorageError> {
+        match (old, new) {
+            (None, Some(new)) => self.insert(table, key, new),
+            (Some(old), Some(new)) if old != new => self.replace(table, key, old, new),
+            (Some(old), None) => self.remove(table, key, old),
+            _ => Ok(()),
+        }
+    }
+
     /// Updates an index after a record changed: removes its old keys and adds the new ones.
     pub(crate) fn reindex<K: Key>(
         &mut self,

@@ -59,6 +59,10 @@ pub enum TaskTarget {
     ListChange(u64),
     /// A change of the IDN tables of a TLD.
     IdnIndex(TldId),
+    /// An abuse case, a court order or a dispute, by its number.
+    DomainCase(u64),
+    /// The registry lock of a domain.
+    RegistryLock(DomainName),
 }
 
 impl TaskTarget {
@@ -109,6 +113,11 @@ impl Key for TaskTarget {
                 number.encode(out);
             }
             TaskTarget::IdnIndex(tld) => (9u8, *tld).encode(out),
+            TaskTarget::DomainCase(number) => (10u8, *number).encode(out),
+            TaskTarget::RegistryLock(name) => {
+                11u8.encode(out);
+                name.encode(out);
+            }
         }
     }
 
@@ -125,6 +134,8 @@ impl Key for TaskTarget {
             7 => DisclosureId::decode(b).map(TaskTarget::Disclosure),
             8 => u64::decode(b).map(TaskTarget::ListChange),
             9 => TldId::decode(b).map(TaskTarget::IdnIndex),
+            10 => u64::decode(b).map(TaskTarget::DomainCase),
+            11 => DomainName::decode(b).map(TaskTarget::RegistryLock),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }
     }
@@ -144,6 +155,8 @@ impl fmt::Display for TaskTarget {
             TaskTarget::Revocation(registrar) => write!(f, "proofs of registrar {registrar}"),
             TaskTarget::Disclosure(number) => write!(f, "request {number}"),
             TaskTarget::IdnIndex(tld) => write!(f, "IDN tables of TLD {tld}"),
+            TaskTarget::DomainCase(number) => write!(f, "case {number}"),
+            TaskTarget::RegistryLock(name) => name.fmt(f),
             TaskTarget::ListChange(number) => write!(f, "list change {number}"),
         }
     }
@@ -288,6 +301,8 @@ fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask
         TaskTarget::Revocation(registrar) => verification::next_revocation_task(db, *registrar)?,
         TaskTarget::Disclosure(number) => disclosure::next_task(db, *number)?,
         TaskTarget::IdnIndex(tld) => idn::next_task(db, *tld)?,
+        TaskTarget::DomainCase(number) => crate::cases::next_task(db, *number)?,
+        TaskTarget::RegistryLock(name) => crate::registry_lock::next_task(db, name)?,
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
     })
 }
@@ -402,6 +417,8 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
         TaskTarget::Revocation(registrar) => verification::run_revocation_task(ctx, *registrar),
         TaskTarget::Disclosure(number) => disclosure::run_task(ctx, *number),
         TaskTarget::IdnIndex(tld) => idn::run_task(ctx, *tld),
+        TaskTarget::DomainCase(number) => crate::cases::run_task(ctx, *number),
+        TaskTarget::RegistryLock(name) => crate::registry_lock::run_task(ctx, name),
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
     }
 }

@@ -276,6 +276,23 @@ pub const IDN_LABEL: Table<(TldId, String), IdnLabel> = Table::new(138, "idn_lab
 pub const VARIANT_SET: Table<(TldId, String), VariantSet> = Table::new(139, "variant_set");
 /// (deadline in ms, domain): creates that wait for a decision.
 pub const PENDING_CREATE: Index<(i64, DomainName)> = Index::new(140, "pending_create");
+/// Domain → what cases and a registry lock want of it, and what they have replaced.
+pub const RESTRICTION: Table<DomainName, crate::restriction::Restrictions> = Table::new(170, "restriction");
+/// (host or contact, domain): objects that a restriction of the domain may cover.
+pub const RESTRICTION_COVER: Index<(u64, DomainName)> = Index::new(171, "restriction_cover");
+/// Abuse cases, court orders and disputes, by number.
+pub const DOMAIN_CASE: Table<u64, crate::cases::DomainCase> = Table::new(172, "domain_case");
+/// (domain, case)
+pub const DOMAIN_CASE_NAME: Index<(DomainName, u64)> = Index::new(173, "domain_case_name");
+/// (registrar, case): the cases that a registrar sees.
+pub const DOMAIN_CASE_REGISTRAR: Index<(RegistrarId, u64)> = Index::new(174, "domain_case_registrar");
+/// (queue, deadline in ms, case): open cases.
+pub const DOMAIN_CASE_QUEUE: Index<(u8, i64, u64)> = Index::new(175, "domain_case_queue");
+/// (feed, domain) → the registration that the feed has reported.
+pub const FEED_LISTED: Table<(String, DomainName), crate::DomainId> = Table::new(176, "feed_listed");
+/// Registry locks and requests for them, by domain.
+pub const REGISTRY_LOCK: Table<DomainName, crate::registry_lock::RegistryLock> =
+    Table::new(177, "registry_lock");
 
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
 pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
@@ -392,6 +409,14 @@ pub const ALL: &[TableMeta] = &[
     ROLE.meta(),
     DRAFT.meta(),
     DRILL.meta(),
+    RESTRICTION.meta(),
+    RESTRICTION_COVER.meta(),
+    DOMAIN_CASE.meta(),
+    DOMAIN_CASE_NAME.meta(),
+    DOMAIN_CASE_REGISTRAR.meta(),
+    DOMAIN_CASE_QUEUE.meta(),
+    FEED_LISTED.meta(),
+    REGISTRY_LOCK.meta(),
     JOURNAL.meta(),
     OUTCOME.meta(),
     OUTCOME_UNTIL.meta(),

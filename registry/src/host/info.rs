@@ -35,9 +35,10 @@ pub fn info(db: &View, name: &str) -> Result<HostInfo, RuleError> {
 
 /// Adds the derived values.
 pub(super) fn build(db: &impl Read, id: HostId, host: Host, linked: bool) -> Result<HostInfo, RuleError> {
+    let statuses = crate::restriction::with_cover(db, id.0, Some(host.sponsor), host.statuses)?;
     Ok(HostInfo {
         roid: roid::host(db, id, &host)?,
-        statuses: host.statuses.words(false, linked).into_iter().map(str::to_owned).collect(),
+        statuses: statuses.words(false, linked).into_iter().map(str::to_owned).collect(),
         sponsor: registrar::handle_of(db, host.sponsor)?,
         creator: registrar::handle_of(db, host.creator)?,
         updater: host.updater.map(|u| registrar::handle_of(db, u)).transpose()?,

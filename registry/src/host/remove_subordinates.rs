@@ -52,6 +52,7 @@ pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName
 
 fn unlink(ctx: &mut RuleContext<'_>, id: HostId, user: &DomainName) -> Result<(), RuleError> {
     let Some(old) = domain::find(ctx, user)? else { return Ok(()) };
+    crate::restriction::forget_host(ctx, user, &old, id)?;
     let mut new = old.clone();
     new.hosts.retain(|of| *of != id);
     domain::write(ctx, user, Some(&old), Some(&mut new))?;

@@ -16,6 +16,8 @@ use crate::{
         tables::DOMAIN_HOST,
     },
     poll::message::{OperatorAction, PollMessage},
+    restriction,
+    types::epp_status::Status,
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -52,6 +54,8 @@ impl Rule for HostUpdate {
             return Ok(Reply::Ok);
         }
         old.statuses.ensure_update_allowed(ctx.by, old.name.as_str(), &self.rem.statuses)?;
+        let status = Status::ServerUpdateProhibited;
+        restriction::ensure_not_covered(ctx, (id.0, Some(sponsor)), old.name.as_str(), status)?;
         if self.new_name.is_none() && self.add == HostAddRem::default() && self.rem == HostAddRem::default() {
             return Err(Refusal::NothingToDo.into());
         }

@@ -50,6 +50,10 @@ pub enum MailRecipient {
     User { name: String },
     /// Replaces `Former` from feature level 3 on, so that the data can be erased.
     FormerVersion { key: crate::retention::former_data::VersionKey },
+    /// A reporter or a lock contact, by the id of their [`crate::crypto::document`].
+    Person { document: u64 },
+    /// The abuse address in a registrar's profile, or else its general one.
+    AbuseContact { registrar: RegistrarId },
 }
 
 impl MailRecipient {
@@ -88,6 +92,13 @@ pub struct MailNotice {
     pub until: Option<Timestamp>,
 }
 
+impl MailNotice {
+    /// A notice that is about no contact and no domain.
+    pub(crate) fn new(to: MailRecipient, kind: MailNoticeKind) -> MailNotice {
+        MailNotice { to, contact: ContactId::NONE, kind, name: None, names: 0, registrar: None, until: None }
+    }
+}
+
 /// What a notice says. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MailNoticeKind {
@@ -123,6 +134,12 @@ pub enum MailNoticeKind {
     Invoice { number: InvoiceNumber },
     /// To a user, about their account.
     User(crate::auth::sign_in::UserMail),
+    /// To a reporter: the report has arrived.
+    Receipt { case: u64 },
+    /// To a registrar: a measure was taken for its domains. It must answer a referral before `until`.
+    CaseMeasure { case: u64, kind: crate::cases::MeasureKind },
+    /// To a lock contact: please confirm the request before `until`.
+    LockRequest { request: u64 },
 }
 
 impl MailNoticeKind {
@@ -155,13 +172,16 @@ impl MailNoticeKind {
             MailNoticeKind::Balance => "balance",
             MailNoticeKind::User(_) => "user",
             MailNoticeKind::Prices => "prices",
+            MailNoticeKind::Receipt { .. } => "receipt",
+            MailNoticeKind::CaseMeasure { .. } => "case",
+            MailNoticeKind::LockRequest { .. } => "lock",
             MailNoticeKind::Invoice { .. } => "invoice",
             MailNoticeKind::Message { .. } => "message",
         }
     }
 }
 
-/// Sends a notice to the requester of a disclosure. How many there can be is limited by the number of open requests.
+/// Sends a notice past the daily quota, as to the requester of a disclosure. The caller limits how many there can be.
 pub fn to_requester(ctx: &mut RuleContext<'_>, notice: MailNotice) {
     ctx.emit(Event::Mail(Box::new(Mail { address: ValueHash::default(), notices: vec![notice] })));
 }

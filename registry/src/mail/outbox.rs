@@ -8,7 +8,10 @@ use crate::{
     audit::daily_usage_counts::day_of,
     contact,
     contact::ContactData,
-    crypto::seal::{Keys, SealError},
+    crypto::{
+        document,
+        seal::{Keys, SealError},
+    },
     disclosure,
     disclosure::{DisclosureApplication, DocumentKind},
     engine::{
@@ -449,6 +452,8 @@ pub enum Addressee {
     /// Whoever asked for the disclosure of data.
     Requester(DisclosureApplication),
     Registrar(Box<RegistrarProfile>),
+    /// A reporter or a lock contact.
+    Person(document::Person),
 }
 
 impl Addressee {
@@ -456,6 +461,7 @@ impl Addressee {
         match self {
             Addressee::Registrant(data) => &data.email,
             Addressee::Requester(application) => &application.email,
+            Addressee::Person(person) => &person.email,
             Addressee::Registrar(profile) => profile.email.as_deref().unwrap_or_default(),
         }
     }
@@ -528,6 +534,16 @@ fn open_addressee(
         MailRecipient::Registrar { id } => {
             let found = registrar::by_id(view, *id)?.filter(|found| found.profile.email.is_some());
             Ok(found.map(|found| Addressee::Registrar(Box::new(found.profile))))
+        }
+        MailRecipient::AbuseContact { registrar: id } => {
+            let profile = registrar::by_id(view, *id)?.map(|found| found.profile);
+            let profile = profile
+                .map(|it| RegistrarProfile { email: it.abuse_email.clone().or(it.email.clone()), ..it });
+            Ok(profile.filter(|it| it.email.is_some()).map(|it| Addressee::Registrar(Box::new(it))))
+        }
+        MailRecipient::Person { document: id } => {
+            let opened = document::by_id(view, *id)?.map(|found| found.open((keys, &repository)));
+            opened.transpose().map(|person| person.map(Addressee::Person))
         }
         MailRecipient::Former { handle, data } => open(handle, data),
         MailRecipient::FormerVersion { key } => {

@@ -125,6 +125,10 @@ pub enum PollMessage {
         cltrid: Option<Box<str>>,
         svtrid: SvTrid,
     },
+    /// About a case. If a domain changed: `infData`, changePoll `update` with `caseId`. Otherwise only text.
+    Case { case: crate::cases::CaseRef, notice: crate::cases::CaseNotice },
+    /// `infData`, changePoll `update`: the registry lock of a domain changed, or a request for that ended.
+    RegistryLock { domain: Box<DomainState>, event: crate::registry_lock::LockEvent },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -271,6 +275,10 @@ impl fmt::Display for PollMessage {
                 write!(f, "from now on, a command in {tld} that costs more than {sum} must state its fee")
             }
             PollMessage::DsChanged { domain, ds } => ds_changed(f, &domain.name, ds),
+            PollMessage::Case { case, notice } => write!(f, "{case}: {notice}"),
+            PollMessage::RegistryLock { domain, event } => {
+                write!(f, "the registry lock of {} {event}", domain.name)
+            }
             PollMessage::DomainClassChanged { domain, class } => {
                 write!(f, "the registry moved {} to the price class {class}", domain.name)
             }

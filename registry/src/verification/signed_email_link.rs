@@ -26,16 +26,19 @@ pub enum LinkPurpose {
     Request,
     /// A user accepts an invitation, resets a password or confirms an address. The number is the link's serial.
     User,
+    /// A lock contact answers a request. The number is that of their document, the value names domain and request.
+    Lock,
 }
 
 impl LinkPurpose {
-    const ALL: [LinkPurpose; 6] = [
+    const ALL: [LinkPurpose; 7] = [
         LinkPurpose::User,
         LinkPurpose::Address,
         LinkPurpose::Stop,
         LinkPurpose::Log,
         LinkPurpose::Objection,
         LinkPurpose::Request,
+        LinkPurpose::Lock,
     ];
 
     const fn letter(self) -> char {
@@ -46,6 +49,7 @@ impl LinkPurpose {
             LinkPurpose::User => 'u',
             LinkPurpose::Objection => 'o',
             LinkPurpose::Request => 'r',
+            LinkPurpose::Lock => 'k',
         }
     }
 }

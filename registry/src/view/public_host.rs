@@ -26,7 +26,8 @@ pub fn host(db: &View, name: &DomainName) -> Result<Option<PublicHost>, RuleErro
     let Some((id, host)) = find_effective(db, name)? else { return Ok(None) };
     Ok(Some(PublicHost {
         roid: roid::host(db, id, &host)?,
-        statuses: host.statuses.words(false, is_linked(db, id)?),
+        statuses: crate::restriction::with_cover(db, id.0, Some(host.sponsor), host.statuses)?
+            .words(false, is_linked(db, id)?),
         registrar: public_registrar::by_id(db, host.sponsor)?,
         name: host.name,
         addresses: host.addresses,

@@ -22,6 +22,7 @@ mod read_published;
 mod records_of_name;
 mod remove;
 mod scan_targets;
+mod shrink_approval;
 pub mod soa_serial;
 
 pub use cds::{CdsApply, CdsOptOut, CdsRequest, CdsVerdict, has_opted_out};
@@ -44,6 +45,8 @@ pub use read_published::{
 };
 pub(crate) use remove::remove;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
+pub(crate) use shrink_approval::approve_shrink;
+pub use shrink_approval::removals_left;
 
 use crate::{
     TldId,

@@ -86,13 +86,18 @@ pub(super) fn check_version<D: Read>(
     }
     let percent = policy.dns_shrink_max.0;
     let (_, from) = peak(zone, at);
-    let may_go = (from.saturating_mul(percent.into()) / 100).max(REMOVALS_ALWAYS_ALLOWED);
+    let may_go = removals_allowed(from, percent);
     let is_watched = zone.serial.is_some() && zone.approved.is_none() && percent < 100;
     Ok((is_watched && from.saturating_sub(after) > may_go).then_some(ZoneCheckFailure::Shrinks {
         from,
         to: after,
         percent,
     }))
+}
+
+/// How many delegations may go within an hour.
+pub(super) fn removals_allowed(peak: u64, percent: u8) -> u64 {
+    (peak.saturating_mul(percent.into()) / 100).max(REMOVALS_ALWAYS_ALLOWED)
 }
 
 /// The highest number of delegations, from which losses are counted, and since when.

@@ -294,6 +294,10 @@ pinned! { commands Command {
     IdnTableAdd = Command::IdnTableAdd(Box::new(registry::idn::IdnTableAdd { file: "de.xml".into(), source: registry::idn::IdnSource(String::new()), table: Default::default() })),
     DomainDecide = Command::DomainDecide(registry::domain::DomainDecide { name: "a.example".into(), approve: true }),
     ContactSearch = Command::ContactSearch(registry::contact::ContactSearch { found: Vec::new() }),
+    DomainCaseOpen = crate::cases::open_case(crate::cases::new_case(registry::cases::Category::Urs, &[], None)),
+    DomainCaseAct = crate::cases::act(1, registry::cases::CaseAction::Deadline { due: T }),
+    FeedReport = crate::cases::feed("list", &[]),
+    RegistryLockAct = crate::cases::lock_act("a.example", registry::registry_lock::LockAction::Cancel),
 } }
 
 pinned! { requesters RequesterKind {
@@ -425,6 +429,9 @@ pinned! { mail_notices MailNoticeKind {
     Message = MailNoticeKind::Message { number: 1 },
     Invoice = MailNoticeKind::Invoice { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
     User = MailNoticeKind::User(registry::auth::sign_in::UserMail::CredentialsChanged),
+    Receipt = MailNoticeKind::Receipt { case: 1 },
+    CaseMeasure = MailNoticeKind::CaseMeasure { case: 1, kind: registry::cases::MeasureKind::Hold },
+    LockRequest = MailNoticeKind::LockRequest { request: 1 },
 } }
 
 pinned! { replies Reply {
@@ -456,6 +463,7 @@ pinned! { replies Reply {
     CodeChecked = Reply::CodeChecked { is_right: true, left: 5 },
     DraftSaved = Reply::DraftSaved { number: 1 },
     DomainCreatePending = Reply::DomainCreatePending { name: String::new(), created: T, until: T, weak_authinfo: None },
+    CaseOpened = Reply::CaseOpened { number: 1 },
 } }
 
 pinned! { arrivals ImportItem {
@@ -527,6 +535,8 @@ pinned! { poll_message PollMessage {
     ContactAutoPurged = PollMessage::ContactAutoPurged { handle: String::new(), days: 1 },
     HostAutoPurged = PollMessage::HostAutoPurged { host: host_info(), days: 1 },
     DomainCreateDecided = PollMessage::DomainCreateDecided { name: String::new(), approved: true, timed_out: false, cltrid: None, svtrid: svtrid(1) },
+    Case = PollMessage::Case { case: registry::cases::CaseRef { number: 1, category: registry::cases::Category::Urs, reference: "".into() }, notice: registry::cases::CaseNotice::Closed { outcome: registry::cases::CaseOutcome::Resolved } },
+    RegistryLock = PollMessage::RegistryLock { domain: state(), event: registry::registry_lock::LockEvent::Locked },
 } }
 
 pinned! { operations OperatorAction {

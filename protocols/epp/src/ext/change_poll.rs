@@ -33,6 +33,8 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
         | PollMessage::DsChanged { .. }
+        | PollMessage::Case { notice: registry::cases::CaseNotice::DomainChanged { .. }, .. }
+        | PollMessage::RegistryLock { .. }
         | PollMessage::ContactsCopied { .. } => (false, "update", None),
         PollMessage::DomainOperated { operation, .. } | PollMessage::HostOperated { operation, .. } => {
             match operation {
@@ -57,6 +59,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::Registrant { .. }
         | PollMessage::ContactChanged { .. }
         | PollMessage::PricesChange { .. }
+        | PollMessage::Case { .. }
         | PollMessage::FeeThresholdLowered { .. } => return None,
     };
     Some(Change { before, operation, op })
@@ -66,7 +69,10 @@ fn change(event: &PollMessage) -> Option<Change> {
 pub(crate) fn extend(message: &QueuedMessage, who: String, response: ResponseBody) -> ResponseBody {
     let Some(change) = change(&message.content) else { return response };
     let (at, svtrid) = (message.at, message.svtrid);
-    let case = message.dispute_case().map(|(procedure, number)| (procedure, number.to_owned()));
+    let case = match &message.content {
+        PollMessage::Case { case, .. } => Some(case.case_id()),
+        _ => message.dispute_case().map(|(procedure, number)| (procedure, number.to_owned())),
+    };
     let reason = message.reason().filter(|reason| reason.chars().count() <= REASON_MAX).map(str::to_owned);
     response.with_extension(Ns::ChangePoll, move |w| {
         let state = if change.before { "before" } else { "after" };
@@ -77,7 +83,9 @@ pub(crate) fn extend(message: &QueuedMessage, who: String, response: ResponseBod
             w.plain("changePoll:svTRID", svtrid);
             w.leaf("changePoll:who", &who);
             if let Some((procedure, number)) = &case {
-                w.leaf_with("changePoll:caseId", &[("type", procedure)], number);
+                let attributes = [("type", *procedure), ("name", "registry")];
+                let count = if *procedure == "custom" { 2 } else { 1 };
+                w.leaf_with("changePoll:caseId", &attributes[..count], number);
             }
             if let Some(reason) = &reason {
                 w.leaf("changePoll:reason", reason);

@@ -14,7 +14,9 @@ use crate::{
         LedgerEntryKind, Money, Purchase, exceeds_approval_threshold, token_exceeds_approval_threshold,
         waived_fees,
     },
+    cases::{CaseAction, MeasureOrder},
     engine::{event::Event, feature_level, rule_and_context::RuleContext, tables::SELLER},
+    registry_lock::LockAction,
     verification::{CaseReason, CaseTransition},
 };
 use storage::{Read, StorageError};
@@ -159,6 +161,13 @@ pub fn requires_approval(
         // a price group changes what a registrar pays
         Command::RegistrarSetBilling(_) => Ok(by.is_operator()),
         Command::ApprovalRequest(_) => Ok(false),
+        Command::DomainCaseOpen(open) => is_critical_measure(db, by, open.measure.as_ref()),
+        Command::DomainCaseAct(act) => match &act.action {
+            CaseAction::Measure(order) => is_critical_measure(db, by, Some(order)),
+            _ => Ok(false),
+        },
+        // otherwise the lock contacts are the second person
+        Command::RegistryLockAct(act) => Ok(matches!(act.action, LockAction::Override { .. })),
         Command::PollAck(_) => Ok(false),
         // below level 3, a free create or renewal needs approval only above the approval threshold
         Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => Ok(feature_level::current(db)?
@@ -187,6 +196,18 @@ pub fn requires_approval(
                 Some(Permission::DomainWrite | Permission::RegistrarManage)
             )),
     }
+}
+
+/// A measure is urgent and needs one user, unless it can't be undone or overrules a check that is not theirs to overrule.
+fn is_critical_measure(
+    db: &impl Read,
+    by: &Actor,
+    order: Option<&MeasureOrder>,
+) -> Result<bool, StorageError> {
+    let Some(order) = order else { return Ok(false) };
+    let user = by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten();
+    let operates_zones = user.map_or(Ok(true), |user| user.has_permission(db, Permission::ClusterOperate))?;
+    Ok(order.measure.kind().is_final() || order.approves_shrink && !operates_zones)
 }
 
 fn exceeds_any_threshold(

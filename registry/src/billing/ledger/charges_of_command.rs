@@ -200,7 +200,7 @@ impl RuleContext<'_> {
     }
 
     /// Adds a charge that no purchase caused.
-    pub(super) fn charge_again(&mut self, entry: LedgerEntry) {
+    pub(crate) fn charge_again(&mut self, entry: LedgerEntry) {
         self.charges.lines.push(Line { mode: ChargeMode::Agreed, entry, grace_days: 0, is_standard: true });
     }
 

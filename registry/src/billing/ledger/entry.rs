@@ -31,6 +31,8 @@ pub enum LedgerEntryKind {
     /// A manual entry.
     Manual,
     Vat,
+    /// A year of a registry lock.
+    RegistryLock,
 }
 
 impl LedgerEntryKind {
@@ -46,6 +48,7 @@ impl LedgerEntryKind {
             LedgerEntryKind::Payment => "payment",
             LedgerEntryKind::Manual => "manual",
             LedgerEntryKind::Vat => "vat",
+            LedgerEntryKind::RegistryLock => "registry_lock",
         }
     }
 
@@ -62,6 +65,7 @@ impl LedgerEntryKind {
             LedgerEntryKind::Payment => "payment",
             LedgerEntryKind::Manual => "correction",
             LedgerEntryKind::Vat => "tax",
+            LedgerEntryKind::RegistryLock => "registry lock",
         }
     }
 
@@ -120,8 +124,11 @@ pub struct LedgerEntry {
 impl LedgerEntry {
     /// The charge of the entry at `key`. A fee that buys no service has no event of its own, and goes by its entry.
     pub fn charge_at(&self, key: EventKey) -> Option<EventKey> {
-        self.charge
-            .or(matches!(self.kind, LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace).then_some(key))
+        self.charge.or(matches!(
+            self.kind,
+            LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace | LedgerEntryKind::RegistryLock
+        )
+        .then_some(key))
     }
 
     /// The manual entry that this one reverses.

@@ -8,7 +8,7 @@ use crate::{
 
 impl Policy {
     /// A policy file that leaves one of these out keeps the TLD's present value. The file may be older than the key.
-    pub const LEVEL_3_KEYS: [&str; 12] = [
+    pub const LEVEL_3_KEYS: [&str; 13] = [
         "authinfo_bits",
         "transfer_contacts",
         "rdap_search",
@@ -21,6 +21,7 @@ impl Policy {
         "registrant_countries",
         "registrant_identity",
         "pending_create_days",
+        "registry_lock_fee",
     ];
 
     /// The defaults of a TLD that is created in a cluster at this feature level.

@@ -243,6 +243,8 @@ policy! {
     registrant_identity: IdentityPolicy = IdentityPolicy::default(), Later, "storage::Since::<3>";
     /// days that staff have to approve a registrar's create, before it is rejected; 0: no approval is needed
     pending_create_days: u16 = 0, Later, "storage::Since::<3>";
+    /// the price of a registry lock for a year; {}: it is free
+    registry_lock_fee: Amounts = Amounts::default(), Later, "storage::Since::<3>";
 }
 
 impl Policy {

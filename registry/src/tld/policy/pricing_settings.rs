@@ -80,6 +80,9 @@ impl Policy {
             "registrars" => set(&mut self.registrars, admitted(value, reader)),
             "currencies" => set(&mut self.currencies, currencies(value, reader)),
             "notice_days" => set(&mut self.notice_days, notice_days(value, reader)),
+            "registry_lock_fee" => {
+                set(&mut self.registry_lock_fee, amounts("registry_lock_fee", value, reader).map(Amounts))
+            }
             "fee_over" => set(&mut self.fee_over, amounts("fee_over", value, reader).map(Amounts)),
             "price" => set(&mut self.price, rows("price", value, reader, price_row)),
             "promotion" => set(&mut self.promotion, rows("promotion", value, reader, promotion)),

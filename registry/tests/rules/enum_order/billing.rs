@@ -37,6 +37,7 @@ pinned! { kinds_of_entries LedgerEntryKind {
     Payment = LedgerEntryKind::Payment,
     Manual = LedgerEntryKind::Manual,
     Vat = LedgerEntryKind::Vat,
+    RegistryLock = LedgerEntryKind::RegistryLock,
 } }
 
 pinned! { priced_by PricedBy {

@@ -229,6 +229,9 @@ impl LifecycleRunner<'_> {
                         StaffAlert::SuspensionLimit { registrant, .. } => format!("{registrant} brake"),
                         StaffAlert::Locked { registrant, .. } => format!("{registrant} locked"),
                         StaffAlert::NoticesDropped { registrant } => format!("{registrant} dropped"),
+                        StaffAlert::CaseDeadline { case, .. } | StaffAlert::CaseUnanswered { case } => {
+                            format!("case {case}")
+                        }
                         StaffAlert::ProviderSilent { .. } => "service".to_owned(),
                         StaffAlert::DisclosureDeadline { name, due, .. } => {
                             let left = (due.0 - row.due.unwrap_or(row.at).0) / 3_600_000;
@@ -353,11 +356,13 @@ fn element(poll_message: &PollMessage) -> String {
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
         | PollMessage::DsChanged { .. }
+        | PollMessage::RegistryLock { .. }
         | PollMessage::ContactsCopied { .. } => "update",
         PollMessage::ContactOperated { .. }
         | PollMessage::ContactAutoPurged { .. }
         | PollMessage::DomainCreateDecided { .. }
         | PollMessage::RegistrarMoved { .. }
+        | PollMessage::Case { .. }
         | PollMessage::PricesChange { .. }
         | PollMessage::FeeThresholdLowered { .. } => {
             return "text".into();

@@ -1,0 +1,72 @@
+//! The scheduled tasks of a case: it returns from registrars, staff are alerted, and the reporter is erased.
+
+use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, HOUR_MS, by_number, write};
+use crate::{
+    Timestamp,
+    crypto::document,
+    engine::{
+        event::{Event, StaffAlert},
+        refusal::RuleError,
+        rule_and_context::RuleContext,
+        scheduler::{ScheduledTask, TaskKind},
+    },
+};
+use storage::{Read, StorageError};
+
+/// How long before the deadline of an order staff are alerted. They are alerted again when it passes.
+const WARNING_MS: i64 = 12 * HOUR_MS;
+/// How long the reporter of a closed case is kept.
+const REPORTER_DAYS: u16 = 365;
+
+impl DomainCase {
+    pub(super) fn next_task(&self) -> Option<ScheduledTask> {
+        let at = match self.state {
+            CaseState::Closed => self.reporter.and(self.closed()).map(|(at, _)| at.plus_days(REPORTER_DAYS)),
+            CaseState::Referred => self.due,
+            _ => self.alert,
+        };
+        at.map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
+    }
+
+    /// Sets the deadline of whoever has to act. Only orders cause mail: one feed may open thousands of abuse cases.
+    pub(super) fn set_deadline(&mut self, ctx: &RuleContext<'_>, due: Timestamp) {
+        self.due = Some(due);
+        self.alert = (!self.category.is_abuse()).then(|| due.plus_ms(-WARNING_MS).max(ctx.at));
+    }
+
+    pub(super) fn return_to_staff(&mut self, ctx: &RuleContext<'_>, state: CaseState) {
+        self.state = state;
+        self.set_deadline(ctx, ctx.at.plus_ms(i64::from(ACTION_HOURS) * HOUR_MS));
+    }
+}
+
+pub(crate) fn next_task(db: &impl Read, number: u64) -> Result<Option<ScheduledTask>, StorageError> {
+    Ok(by_number(db, number)?.and_then(|case| case.next_task()))
+}
+
+/// Runs the task that is due at this instant. Returns its name in the journal.
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'static str, RuleError> {
+    let old = by_number(ctx, number)?.ok_or(RuleError::Superseded)?;
+    let mut new = old.clone();
+    let (alert, task) = match old.state {
+        CaseState::Closed => {
+            new.reporter.take().map_or(Ok(()), |id| document::erase(ctx, id))?;
+            (None, "case_reporter_erase")
+        }
+        CaseState::Referred => {
+            new.return_to_staff(ctx, CaseState::Unanswered);
+            new.log(ctx, CaseStep::Unanswered, None, old.awaited.clone());
+            (Some(StaffAlert::CaseUnanswered { case: number }), "case_unanswered")
+        }
+        _ => {
+            new.alert = old.due.filter(|due| *due > ctx.at);
+            let alert = |due| StaffAlert::CaseDeadline { case: number, category: old.category, due };
+            (old.due.map(alert), "case_deadline")
+        }
+    };
+    if let Some(alert) = alert {
+        ctx.emit(Event::StaffAlert(Box::new(alert)));
+    }
+    write(ctx, number, Some(&old), &new)?;
+    Ok(task)
+}

@@ -1,0 +1,297 @@
+//! Cases about domains: abuse, court orders and disputes. Verification cases, which are about registrants, are in
+//! [`crate::verification`].
+//!
+//! A case names its domains, and has a history. What its measures do to a domain is in [`crate::restriction`], so
+//! closing it takes away only its own. Evidence, notes and the reporter are sealed ([`crate::crypto::document`]).
+
+mod act;
+mod deadlines;
+mod feed_report;
+mod measures;
+mod notices;
+mod open;
+mod queues;
+pub mod statistics;
+
+pub use act::{CaseAction, DomainCaseAct};
+pub(crate) use deadlines::{next_task, run_task};
+pub use feed_report::{FEED_BATCH_MAX, FeedReport, is_new_in_feed};
+pub use measures::{Measure, MeasureKind, MeasureOrder};
+pub use notices::{CaseNotice, CaseRef};
+pub use open::{DomainCaseOpen, Reporter};
+pub use queues::{CaseQueue, newest, of_domain, of_registrar, queued};
+
+use crate::{
+    Actor, DomainId, DomainName, RegistrarId, Timestamp,
+    engine::{
+        refusal::{CommandField, Refusal, RuleError},
+        rule_and_context::RuleContext,
+        scheduler,
+        scheduler::TaskTarget,
+        tables::{DOMAIN_CASE, DOMAIN_CASE_NAME, DOMAIN_CASE_QUEUE, DOMAIN_CASE_REGISTRAR},
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How many domains a case can have. A measure on all of them is one command.
+pub const DOMAINS_MAX: usize = 1000;
+/// How many entries the history of a case can have before only closing it is left.
+pub const HISTORY_MAX: usize = 500;
+pub const HOUR_MS: i64 = 3_600_000;
+/// The time that staff have for a new case, unless they set another deadline. URS orders have the same.
+pub const ACTION_HOURS: u16 = 24;
+
+/// Declares an enum whose variants have stable words.
+macro_rules! words {
+    ($(#[$meta:meta])* $kind:ident { $($(#[$doc:meta])* $variant:ident $word:literal,)* }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+        pub enum $kind {
+            $($(#[$doc])* #[serde(rename = $word)] $variant,)*
+        }
+
+        impl $kind {
+            pub const ALL: &[$kind] = &[$($kind::$variant),*];
+
+            pub fn as_str(self) -> &'static str {
+                match self { $($kind::$variant => $word,)* }
+            }
+
+            pub fn parse(word: &str) -> Option<$kind> {
+                $kind::ALL.iter().copied().find(|known| known.as_str().eq_ignore_ascii_case(word))
+            }
+        }
+
+        impl std::fmt::Display for $kind {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(self.as_str())
+            }
+        }
+    };
+}
+pub(crate) use words;
+
+words! {
+    /// What a case is about. The order is replicated: append only.
+    Category {
+        Phishing "phishing",
+        Malware "malware",
+        Botnet "botnet",
+        Pharming "pharming",
+        Spam "spam",
+        /// Any other abuse.
+        Other "other",
+        CourtOrder "court-order",
+        Udrp "udrp",
+        Urs "urs",
+        /// Any other dispute procedure.
+        Dispute "dispute",
+    }
+}
+
+impl Category {
+    /// Whether the public and feeds can report it. The others are orders, which staff enter.
+    pub fn is_abuse(self) -> bool {
+        self <= Category::Other
+    }
+}
+
+words! {
+    /// Who has to act. The order is replicated: append only.
+    CaseState {
+        /// Staff have taken no measure yet.
+        New "new",
+        /// It waits for registrars.
+        Referred "referred",
+        /// All registrars have answered; it is back with staff.
+        Answered "answered",
+        /// A registrar did not answer in time; it is back with staff.
+        Unanswered "unanswered",
+        /// Measures were taken, and nobody has to act.
+        Actioned "actioned",
+        Closed "closed",
+    }
+}
+
+words! {
+    /// Why a case was closed. The order is replicated: append only.
+    CaseOutcome {
+        Resolved "resolved",
+        Unfounded "unfounded",
+        Duplicate "duplicate",
+    }
+}
+
+/// How a case came in. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CaseSource {
+    Staff,
+    /// The public form.
+    Public,
+    /// A feed, by its name.
+    Feed(Box<str>),
+}
+
+impl CaseSource {
+    pub fn as_str(&self) -> &'static str {
+        match self {
+            CaseSource::Staff => "staff",
+            CaseSource::Public => "public",
+            CaseSource::Feed(_) => "feed",
+        }
+    }
+}
+
+/// The content of the documents in a history.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    pub text: String,
+    /// As reported. They are never fetched, and only shown defanged.
+    pub urls: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainCase {
+    pub category: Category,
+    pub source: CaseSource,
+    /// The number that a court or a provider uses; may be empty.
+    pub reference: Box<str>,
+    /// When the report or the order arrived. It may be before the case was opened.
+    pub received: Timestamp,
+    /// The document with a [`crate::crypto::document::Person`], until a year after the case is closed.
+    pub reporter: Option<u64>,
+    pub state: CaseState,
+    /// The deadline: of the registrars if the case is referred, otherwise of staff.
+    pub due: Option<Timestamp>,
+    /// When staff are next alerted about their deadline.
+    pub alert: Option<Timestamp>,
+    /// The registrars whose answer is missing.
+    pub awaited: Vec<RegistrarId>,
+    pub domains: Vec<CaseDomain>,
+    /// Oldest first; never empty.
+    pub history: Vec<CaseEntry>,
+}
+
+impl Record for DomainCase {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CaseDomain {
+    pub name: DomainName,
+    /// A name that is registered again is not part of the case.
+    pub id: DomainId,
+    /// The sponsor at the last measure.
+    pub sponsor: RegistrarId,
+    /// The measures that are in force or can't be undone.
+    pub measures: Vec<MeasureKind>,
+    /// Every measure that was ever taken. From the first one on, the sponsor sees the case.
+    pub taken: Vec<MeasureKind>,
+    pub first_measure: Option<Timestamp>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CaseEntry {
+    pub at: Timestamp,
+    pub by: Actor,
+    pub step: CaseStep,
+    /// A document with [`Evidence`].
+    pub document: Option<u64>,
+    /// The registrars that see the entry.
+    pub shared_with: Vec<RegistrarId>,
+}
+
+/// What happened in a case. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CaseStep {
+    Opened,
+    /// A note, further evidence, or another feed's report.
+    Note,
+    DomainsAdded {
+        domains: u32,
+    },
+    Measure {
+        kind: MeasureKind,
+        domains: u32,
+    },
+    Lifted {
+        kind: MeasureKind,
+        domains: u32,
+    },
+    Deadline {
+        due: Timestamp,
+    },
+    Answer,
+    /// The registrars' deadline passed.
+    Unanswered,
+    Closed {
+        outcome: CaseOutcome,
+    },
+}
+
+impl DomainCase {
+    /// When and why it was closed.
+    pub fn closed(&self) -> Option<(Timestamp, CaseOutcome)> {
+        self.history.last().and_then(|entry| match entry.step {
+            CaseStep::Closed { outcome } => Some((entry.at, outcome)),
+            _ => None,
+        })
+    }
+
+    /// The registrars that see the case, sorted.
+    pub fn registrars(&self) -> Vec<RegistrarId> {
+        let mut all: Vec<_> = self.history.iter().flat_map(|entry| &entry.shared_with).copied().collect();
+        all.sort_unstable();
+        all.dedup();
+        all
+    }
+
+    fn log(&mut self, ctx: &RuleContext<'_>, step: CaseStep, document: Option<u64>, to: Vec<RegistrarId>) {
+        self.history.push(CaseEntry { at: ctx.at, by: ctx.by.clone(), step, document, shared_with: to });
+    }
+}
+
+pub fn by_number(db: &impl Read, number: u64) -> Result<Option<DomainCase>, StorageError> {
+    db.get(&DOMAIN_CASE, &number)
+}
+
+/// The refusal for a case that doesn't exist, or that a registrar can't see.
+pub fn not_found(number: u64) -> Refusal {
+    Refusal::NotFound { about: CommandField::Object, object: format!("case {number}") }
+}
+
+/// Finds a case for a rule.
+///
+/// # Errors
+/// There is none; [`RuleError::Overdue`].
+fn load(ctx: &RuleContext<'_>, number: u64) -> Result<DomainCase, RuleError> {
+    let case = by_number(ctx, number)?.ok_or_else(|| not_found(number))?;
+    let object = || TaskTarget::DomainCase(number);
+    if case.next_task().is_some_and(|next| ctx.comes_after(next, object)) {
+        return Err(RuleError::Overdue(object()));
+    }
+    Ok(case)
+}
+
+fn invalid(reason: impl Into<String>) -> RuleError {
+    Refusal::CaseInvalid { reason: reason.into() }.into()
+}
+
+/// The only function that writes a case's row, its indexes and its next task.
+fn write(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    old: Option<&DomainCase>,
+    new: &DomainCase,
+) -> Result<(), StorageError> {
+    ctx.set_row(&DOMAIN_CASE, &number, old, Some(new))?;
+    let names =
+        |case: &DomainCase| -> Vec<_> { case.domains.iter().map(|it| (it.name.clone(), number)).collect() };
+    let registrars =
+        |case: &DomainCase| -> Vec<_> { case.registrars().into_iter().map(|id| (id, number)).collect() };
+    let queues = |case: &DomainCase| case.queue_keys(number);
+    ctx.reindex(&DOMAIN_CASE_NAME, old.map(names).unwrap_or_default(), names(new))?;
+    ctx.reindex(&DOMAIN_CASE_REGISTRAR, old.map(registrars).unwrap_or_default(), registrars(new))?;
+    ctx.reindex(&DOMAIN_CASE_QUEUE, old.map(queues).unwrap_or_default(), queues(new))?;
+    let old_task = old.and_then(DomainCase::next_task);
+    scheduler::reschedule(ctx, &TaskTarget::DomainCase(number), old_task, new.next_task())
+}

@@ -1,0 +1,65 @@
+//! Lists of cases, as their numbers.
+
+use super::{CaseSource, CaseState, DomainCase};
+use crate::{
+    DomainName, RegistrarId, Timestamp,
+    engine::tables::{DOMAIN_CASE, DOMAIN_CASE_NAME, DOMAIN_CASE_QUEUE, DOMAIN_CASE_REGISTRAR},
+};
+use storage::{Read, StorageError};
+
+/// Every open case is in one of the first three. The numbers are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CaseQueue {
+    /// Staff have to act.
+    Staff = 0,
+    /// Registrars have to answer.
+    Registrars = 1,
+    /// Nobody has to act.
+    Actioned = 2,
+    /// Public reports without a measure.
+    Reports = 3,
+    /// URS orders that staff have not carried out yet.
+    UrsOrders = 4,
+}
+
+impl DomainCase {
+    pub(super) fn queue_keys(&self, number: u64) -> Vec<(u8, i64, u64)> {
+        let main = match self.state {
+            CaseState::Closed => return Vec::new(),
+            CaseState::Referred => CaseQueue::Registrars,
+            CaseState::Actioned if self.due.is_none() => CaseQueue::Actioned,
+            _ => CaseQueue::Staff,
+        };
+        let is_report = self.source == CaseSource::Public && self.state == CaseState::New;
+        let is_order = self.category == super::Category::Urs && main == CaseQueue::Staff;
+        let all =
+            [Some(main), is_report.then_some(CaseQueue::Reports), is_order.then_some(CaseQueue::UrsOrders)];
+        let due = self.due.unwrap_or(Timestamp::LAST).0;
+        all.into_iter().flatten().map(|queue| (queue as u8, due, number)).collect()
+    }
+}
+
+/// The cases of a queue with their deadlines, the most urgent first. Those without one have [`Timestamp::LAST`].
+pub fn queued(
+    db: &impl Read,
+    queue: CaseQueue,
+) -> impl Iterator<Item = Result<(Timestamp, u64), StorageError>> {
+    let keys = db.keys(&DOMAIN_CASE_QUEUE, (queue as u8, i64::MIN, 0)..=(queue as u8, i64::MAX, u64::MAX));
+    keys.map(|key| key.map(|(_, due, number)| (Timestamp(due), number)))
+}
+
+/// The number of the newest case, or 0. Cases are numbered from 1 without gaps.
+pub fn newest(db: &impl Read) -> Result<u64, StorageError> {
+    Ok(db.range_rev(&DOMAIN_CASE, ..).next().transpose()?.map_or(0, |(number, _)| number))
+}
+
+/// The cases about a name, newest first. They include those of its earlier registrations.
+pub fn of_domain(db: &impl Read, name: &DomainName) -> impl Iterator<Item = Result<u64, StorageError>> {
+    let keys = db.keys_rev(&DOMAIN_CASE_NAME, (name.clone(), 0)..=(name.clone(), u64::MAX));
+    keys.map(|key| key.map(|(_, number)| number))
+}
+
+/// The cases that a registrar sees, newest first.
+pub fn of_registrar(db: &impl Read, id: RegistrarId) -> impl Iterator<Item = Result<u64, StorageError>> {
+    db.keys_rev(&DOMAIN_CASE_REGISTRAR, (id, 0)..=(id, u64::MAX)).map(|key| key.map(|(_, number)| number))
+}

@@ -1,0 +1,204 @@
+//! Requests a change of a registry lock, and confirms it.
+
+use super::{
+    CONTACTS_MAX, LockChange, LockEvent, LockRequest, RegistryLock, UNLOCK_MINUTES_MAX, by_name, fee, save,
+};
+use crate::{
+    Actor, DomainName,
+    crypto::document::Document,
+    domain,
+    domain::Domain,
+    engine::{
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+    },
+    mail,
+    mail::{MailNotice, MailNoticeKind, MailRecipient},
+};
+use serde::{Deserialize, Serialize};
+
+/// How long contacts have to confirm a new lock, and any change of it.
+const LOCK_REQUEST_DAYS: u16 = 7;
+const CHANGE_REQUEST_DAYS: u16 = 1;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistryLockAct {
+    pub name: String,
+    pub action: LockAction,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LockAction {
+    /// A user asks. The contacts get a mail.
+    Request(NewLockChange),
+    /// A contact answers the request with this number, through the node that checked the link.
+    Respond { request: u64, contact: u64, confirms: bool },
+    /// Staff confirm the request with this number in place of contacts who can't.
+    Override { request: u64 },
+    /// Withdraws the request.
+    Cancel,
+    /// Locks again before the time is over.
+    Relock,
+}
+
+/// A [`LockChange`] as requested. Each document has a [`crate::crypto::document::Person`]. The order is replicated:
+/// append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NewLockChange {
+    Lock(Vec<Document>),
+    Unlock { minutes: u16 },
+    Contacts(Vec<Document>),
+    Remove,
+}
+
+impl Rule for RegistryLockAct {
+    fn object(&self) -> String {
+        self.name.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        if matches!(ctx.by, Actor::Registrar(_)) {
+            return Err(self.refuse("it can't be changed over EPP: use the control panel"));
+        }
+        let (name, found) = domain::load_sponsored(ctx, &self.name)?;
+        let old = by_name(ctx, &name)?;
+        let mut new = old.clone().unwrap_or_default();
+        let event = match &self.action {
+            LockAction::Request(change) => {
+                self.request(ctx, (&name, &found), &mut new, change)?;
+                None
+            }
+            LockAction::Respond { request, contact, confirms } => {
+                let is_valid = *ctx.by == Actor::System && new.contacts.contains(contact);
+                let pending = new.request.take().filter(|it| is_valid && it.number == *request);
+                let mut pending = pending.ok_or(Refusal::LinkInvalid)?;
+                pending.confirmed.retain(|other| other != contact);
+                pending.confirmed.push(*contact);
+                if !confirms {
+                    Some(LockEvent::Declined)
+                } else if pending.change == LockChange::Lock && pending.confirmed.len() < new.contacts.len() {
+                    new.request = Some(pending);
+                    None
+                } else {
+                    Some(carry_out(ctx, (&name, &found), &mut new, pending.change)?)
+                }
+            }
+            LockAction::Override { request } => {
+                ctx.by.ensure_operator()?;
+                ctx.by.ensure_reason()?;
+                let pending = new.request.take().filter(|it| it.number == *request);
+                let pending = pending.ok_or_else(|| self.refuse("this request no longer waits"))?;
+                // a node's owner has no name, so nobody could tell whether it is a second person
+                if pending
+                    .by
+                    .user_name()
+                    .zip(ctx.by.user_name())
+                    .is_none_or(|(first, second)| first == second)
+                {
+                    return Err(Refusal::TwoUsersRequired.into());
+                }
+                Some(carry_out(ctx, (&name, &found), &mut new, pending.change)?)
+            }
+            LockAction::Cancel => {
+                new.request.take().ok_or_else(|| self.refuse("no request waits"))?;
+                None
+            }
+            LockAction::Relock => {
+                new.unlocked_until.take().ok_or_else(|| self.refuse("it is not unlocked"))?;
+                Some(LockEvent::Locked)
+            }
+        };
+        save(ctx, (&name, &found), old.as_ref(), &new, event)?;
+        Ok(Reply::Ok)
+    }
+}
+
+impl RegistryLockAct {
+    fn refuse(&self, reason: &str) -> RuleError {
+        Refusal::LockState { name: self.name.clone(), reason: reason.into() }.into()
+    }
+
+    fn request(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        (name, found): (&DomainName, &Domain),
+        lock: &mut RegistryLock,
+        change: &NewLockChange,
+    ) -> Result<(), RuleError> {
+        if lock.request.is_some() {
+            return Err(self.refuse("another request waits: cancel that first"));
+        }
+        let change = match (change, lock.since) {
+            (NewLockChange::Lock(_), Some(_)) => return Err(self.refuse("the domain has one already")),
+            (NewLockChange::Lock(_), None)
+                if found.stage.is_deleted() || found.pending_create().is_some() =>
+            {
+                return Err(self.refuse("the domain is being deleted, or not approved yet"));
+            }
+            (NewLockChange::Lock(contacts), None) => {
+                fee::ensure_funds(ctx, name, found)?;
+                lock.contacts = self.store_contacts(ctx, contacts)?;
+                LockChange::Lock
+            }
+            (_, None) => return Err(self.refuse("the domain has none")),
+            (NewLockChange::Unlock { minutes }, _) if !(1..=UNLOCK_MINUTES_MAX).contains(minutes) => {
+                return Err(self.refuse(&format!("unlock it for 1 to {UNLOCK_MINUTES_MAX} minutes")));
+            }
+            (NewLockChange::Unlock { minutes }, _) => LockChange::Unlock { minutes: *minutes },
+            (NewLockChange::Contacts(contacts), _) => {
+                LockChange::Contacts(self.store_contacts(ctx, contacts)?)
+            }
+            (NewLockChange::Remove, _) => LockChange::Remove,
+        };
+        let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
+        let (number, until) = (ctx.row.0, ctx.at.plus_days(days));
+        for contact in &lock.contacts {
+            let to = MailRecipient::Person { document: *contact };
+            let notice = MailNotice::new(to, MailNoticeKind::LockRequest { request: number });
+            let (name, registrar) = (Some(name.clone()), Some(found.sponsor));
+            // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
+            mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
+        }
+        lock.request = Some(LockRequest { number, change, by: ctx.by.clone(), until, confirmed: Vec::new() });
+        Ok(())
+    }
+
+    fn store_contacts(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        contacts: &[Document],
+    ) -> Result<Vec<u64>, RuleError> {
+        if !(1..=CONTACTS_MAX).contains(&contacts.len()) {
+            return Err(self.refuse(&format!("name 1 to {CONTACTS_MAX} lock contacts")));
+        }
+        contacts.iter().map(|contact| contact.store(ctx)).collect()
+    }
+}
+
+fn carry_out(
+    ctx: &mut RuleContext<'_>,
+    (name, found): (&DomainName, &Domain),
+    lock: &mut RegistryLock,
+    change: LockChange,
+) -> Result<LockEvent, RuleError> {
+    Ok(match change {
+        LockChange::Lock => {
+            (lock.since, lock.renews) = (Some(ctx.at), Some(fee::charge(ctx, name, found)?));
+            LockEvent::Locked
+        }
+        LockChange::Unlock { minutes } => {
+            lock.unlocked_until = Some(ctx.at.plus_ms(i64::from(minutes) * 60_000));
+            LockEvent::Unlocked
+        }
+        LockChange::Contacts(contacts) => {
+            lock.contacts = contacts;
+            LockEvent::ContactsChanged
+        }
+        LockChange::Remove => {
+            *lock = RegistryLock::default();
+            LockEvent::Removed
+        }
+    })
+}

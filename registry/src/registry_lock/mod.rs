@@ -1,0 +1,211 @@
+//! Registry lock: a domain that nobody can change, transfer or delete, even with the registrar's credentials.
+//!
+//! A user of the registrar asks, and the lock contacts confirm by links in mails. So every change of a lock takes two
+//! people, and none works over EPP. The statuses are a [`crate::restriction`].
+
+mod change;
+mod fee;
+
+pub use change::{LockAction, NewLockChange, RegistryLockAct};
+pub use fee::yearly_fee;
+
+use crate::{
+    Actor, DomainName, Timestamp,
+    cases::words,
+    crypto::document,
+    domain,
+    domain::Domain,
+    engine::{
+        refusal::RuleError,
+        rule_and_context::RuleContext,
+        scheduler,
+        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        tables::REGISTRY_LOCK,
+    },
+    poll::message::PollMessage,
+    restriction,
+    restriction::{Origin, Restriction},
+    tld,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How many contacts a lock can have.
+pub const CONTACTS_MAX: usize = 5;
+/// The longest time for which a domain can be unlocked: a day.
+pub const UNLOCK_MINUTES_MAX: u16 = 1440;
+
+/// The lock of a domain, or the request for it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistryLock {
+    /// Documents with a [`document::Person`] each.
+    pub contacts: Vec<u64>,
+    /// `None` while the contacts have not confirmed the lock.
+    pub since: Option<Timestamp>,
+    /// When it locks again, if it is unlocked.
+    pub unlocked_until: Option<Timestamp>,
+    /// When the next yearly fee is due.
+    pub renews: Option<Timestamp>,
+    pub request: Option<LockRequest>,
+}
+
+impl Record for RegistryLock {}
+
+/// A change that waits for its confirmation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LockRequest {
+    /// The log index at which it was made. Links are valid for one request.
+    pub number: u64,
+    pub change: LockChange,
+    pub by: Actor,
+    pub until: Timestamp,
+    /// The contacts who have confirmed. A new lock needs all of them, anything else one.
+    pub confirmed: Vec<u64>,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LockChange {
+    Lock,
+    Unlock {
+        minutes: u16,
+    },
+    /// Replaces the contacts by these documents.
+    Contacts(Vec<u64>),
+    Remove,
+}
+
+impl LockChange {
+    pub fn as_str(&self) -> &'static str {
+        match self {
+            LockChange::Lock => "lock",
+            LockChange::Unlock { .. } => "unlock",
+            LockChange::Contacts(_) => "contacts",
+            LockChange::Remove => "remove",
+        }
+    }
+}
+
+words! {
+    /// What a poll message says about a lock. The order is replicated: append only.
+    LockEvent {
+        Locked "is in force",
+        Unlocked "is lifted for a while",
+        Removed "is removed",
+        ContactsChanged "has new contacts",
+        Declined "is unchanged: the request was declined",
+        Lapsed "is unchanged: the request was not confirmed in time",
+    }
+}
+
+impl RegistryLock {
+    fn next_task(&self) -> Option<ScheduledTask> {
+        let all = [self.unlocked_until, self.renews, self.request.as_ref().map(|request| request.until)];
+        all.into_iter().flatten().min().map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
+    }
+
+    /// All documents that it refers to.
+    fn documents(&self) -> Vec<u64> {
+        let proposed = match self.request.as_ref().map(|request| &request.change) {
+            Some(LockChange::Contacts(ids)) => ids.as_slice(),
+            _ => &[],
+        };
+        [self.contacts.as_slice(), proposed].concat()
+    }
+
+    /// Whether nothing is left of it.
+    fn is_over(&self) -> bool {
+        self.since.is_none() && self.request.is_none()
+    }
+}
+
+pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>, StorageError> {
+    db.get(&REGISTRY_LOCK, name)
+}
+
+/// All locks and requests for locks, by name.
+pub fn all(db: &impl Read) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
+    db.range(&REGISTRY_LOCK, ..)
+}
+
+/// The value that the link of a contact signs. It ties the link to one request.
+pub fn link_value(name: &DomainName, request: u64) -> String {
+    format!("{name} {request}")
+}
+
+pub(crate) fn next_task(db: &impl Read, name: &DomainName) -> Result<Option<ScheduledTask>, StorageError> {
+    Ok(by_name(db, name)?.and_then(|lock| lock.next_task()))
+}
+
+/// Checks that a domain is not due to lock again.
+///
+/// # Errors
+/// [`RuleError::Overdue`]
+pub(crate) fn ensure_current(ctx: &RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    let object = || TaskTarget::RegistryLock(name.clone());
+    if next_task(ctx, name)?.is_some_and(|next| ctx.comes_after(next, object)) {
+        return Err(RuleError::Overdue(object()));
+    }
+    Ok(())
+}
+
+/// Runs the task that is due at this instant. Returns its name in the journal.
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<&'static str, RuleError> {
+    let (old, found) = by_name(ctx, name)?.zip(domain::find(ctx, name)?).ok_or(RuleError::Superseded)?;
+    let mut new = old.clone();
+    let (event, task) = if new.unlocked_until.take_if(|until| *until <= ctx.at).is_some() {
+        (Some(LockEvent::Locked), "lock_relock")
+    } else if new.request.take_if(|request| request.until <= ctx.at).is_some() {
+        (Some(LockEvent::Lapsed), "lock_request_lapse")
+    } else {
+        new.renews = Some(fee::charge(ctx, name, &found)?);
+        (None, "lock_renew")
+    };
+    save(ctx, (name, &found), Some(&old), &new, event)?;
+    Ok(task)
+}
+
+/// Ends the lock of a domain, if it has one, and returns the domain.
+pub(crate) fn end(ctx: &mut RuleContext<'_>, name: &DomainName, found: &Domain) -> Result<Domain, RuleError> {
+    let Some(old) = by_name(ctx, name)? else { return Ok(found.clone()) };
+    save(ctx, (name, found), Some(&old), &RegistryLock::default(), Some(LockEvent::Removed))
+}
+
+/// Removes the lock of a purged domain.
+pub(crate) fn forget(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), StorageError> {
+    let old = by_name(ctx, name)?;
+    write(ctx, name, old.as_ref(), None)
+}
+
+/// Writes a lock and the statuses that follow from it, notifies the sponsor, and returns the domain.
+fn save(
+    ctx: &mut RuleContext<'_>,
+    (name, found): (&DomainName, &Domain),
+    old: Option<&RegistryLock>,
+    new: &RegistryLock,
+    event: Option<LockEvent>,
+) -> Result<Domain, RuleError> {
+    write(ctx, name, old, Some(new).filter(|new| !new.is_over()))?;
+    let wanted =
+        new.since.map(|_| Restriction { lock: new.unlocked_until.is_none(), ..Restriction::default() });
+    let changed = restriction::set(ctx, name, found, Origin::RegistryLock, wanted)?;
+    if let Some(event) = event {
+        let domain = changed.state(ctx, name, &*tld::for_domain(ctx, name)?, ctx.at)?;
+        ctx.notify(changed.sponsor, PollMessage::RegistryLock { domain, event });
+    }
+    Ok(changed)
+}
+
+/// The only function that writes a lock's row. It erases the contacts that are no longer needed.
+fn write(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: Option<&RegistryLock>,
+    new: Option<&RegistryLock>,
+) -> Result<(), StorageError> {
+    ctx.set_row(&REGISTRY_LOCK, name, old, new)?;
+    let [before, after] = [old, new].map(|lock| lock.map(RegistryLock::documents).unwrap_or_default());
+    before.into_iter().filter(|id| !after.contains(id)).try_for_each(|id| document::erase(ctx, id))?;
+    let [old_task, new_task] = [old, new].map(|lock| lock.and_then(RegistryLock::next_task));
+    scheduler::reschedule(ctx, &TaskTarget::RegistryLock(name.clone()), old_task, new_task)
+}

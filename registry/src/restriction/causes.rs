@@ -1,0 +1,129 @@
+//! Why a domain has each of its server statuses, and the statuses that staff set directly.
+
+use super::{Origin, Restrictions, by_name, write};
+use crate::{
+    DomainName, Timestamp,
+    domain::{Domain, DomainStage},
+    engine::{
+        refusal::{Refusal, RuleError},
+        rule_and_context::RuleContext,
+    },
+    tld::Policy,
+    types::epp_status::{Status, Statuses},
+    verification,
+};
+use std::fmt;
+use storage::{Read, StorageError};
+
+/// Why a domain has a server status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cause {
+    /// Staff set it directly, or it was imported.
+    Staff,
+    /// The registrant was not verified in time.
+    Verification,
+    Expiry,
+    /// The TLD allows no transfer so soon after a create or a transfer.
+    TransferPolicy,
+    /// A case, by its number.
+    Case(u64),
+    RegistryLock,
+}
+
+impl Cause {
+    /// A stable word.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Cause::Staff => "staff",
+            Cause::Verification => "verification",
+            Cause::Expiry => "expiry",
+            Cause::TransferPolicy => "transfer_policy",
+            Cause::Case(_) => "case",
+            Cause::RegistryLock => "registry_lock",
+        }
+    }
+}
+
+impl From<Origin> for Cause {
+    fn from(origin: Origin) -> Cause {
+        match origin {
+            Origin::Case(number) => Cause::Case(number),
+            Origin::RegistryLock => Cause::RegistryLock,
+        }
+    }
+}
+
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Cause::Case(number) => write!(f, "case {number}"),
+            other => f.write_str(&other.as_str().replace('_', " ")),
+        }
+    }
+}
+
+impl Restrictions {
+    /// The cases and the lock that want a status.
+    fn causes_of(&self, status: Status) -> impl Iterator<Item = Cause> {
+        let wanting = self.all.iter().filter(move |(_, restriction)| restriction.statuses().has(status));
+        wanting.map(|(origin, _)| Cause::from(*origin))
+    }
+}
+
+/// Every server status of a domain at an instant with each of its causes, sorted.
+pub fn causes(
+    db: &impl Read,
+    name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
+    at: Timestamp,
+) -> Result<Vec<(Status, Cause)>, StorageError> {
+    let row = by_name(db, name)?;
+    let mut all = Vec::new();
+    for status in domain.statuses.iter().filter(|status| !status.is_client_status()) {
+        if row.as_ref().is_none_or(|row| row.staff.has(status)) {
+            all.push((status, Cause::Staff));
+        }
+        all.extend(row.iter().flat_map(|row| row.causes_of(status)).map(|cause| (status, cause)));
+    }
+    let waits = domain.pending_transfer().is_none() && domain.is_locked(policy, at);
+    let computed = [
+        (verification::is_suspended(db, name, domain, policy)?, Status::ServerHold, Cause::Verification),
+        (matches!(domain.stage, DomainStage::OnHold { .. }), Status::ServerHold, Cause::Expiry),
+        (waits, Status::ServerTransferProhibited, Cause::TransferPolicy),
+    ];
+    all.extend(
+        computed.into_iter().filter(|(applies, ..)| *applies).map(|(_, status, cause)| (status, cause)),
+    );
+    all.sort_unstable();
+    Ok(all)
+}
+
+/// Applies the status lists of an update, and returns the domain's statuses. Staff add and remove only their own.
+///
+/// # Errors
+/// [`Refusal::StatusHeld`] if the update only removes statuses that have other causes; those of
+/// [`Statuses::apply_update`].
+pub(crate) fn update_staff_statuses(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    statuses: Statuses,
+    (add, rem): (&[String], &[String]),
+) -> Result<Statuses, RuleError> {
+    let is_staff = ctx.by.registrar().is_none() && add.len() + rem.len() > 0;
+    let Some(old) = (if is_staff { by_name(ctx, name)? } else { None }) else {
+        return statuses.apply_update(ctx, add, rem);
+    };
+    let of_others = |word: &String| {
+        Status::parse(word).filter(|it| !it.is_client_status() && statuses.has(*it) && !old.staff.has(*it))
+    };
+    let own: Vec<String> = rem.iter().filter(|word| of_others(word).is_none()).cloned().collect();
+    if let Some(status) = rem.iter().find_map(of_others).filter(|_| own.is_empty() && add.is_empty()) {
+        let causes: Vec<String> = old.causes_of(status).map(|cause| cause.to_string()).collect();
+        let (name, status) = (name.to_string(), status.as_str().into());
+        return Err(Refusal::StatusHeld { name, status, causes: causes.join(", ") }.into());
+    }
+    let new = Restrictions { staff: old.staff.apply_update(ctx, add, &own)?, ..old.clone() };
+    write(ctx, name, Some(&old), Some(&new))?;
+    Ok(new.union(statuses))
+}
