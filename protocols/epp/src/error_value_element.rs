@@ -44,7 +44,10 @@ impl CommandSubject {
                 Some(("secDNS", element)) => ErrorValue::new(Ns::SecDns, element, &text),
                 Some(("rgp", element)) => ErrorValue::new(Ns::Rgp, element, &text),
                 Some(("verify", element)) => ErrorValue::new(Ns::Verify, element, &text),
+                Some(("idn", element)) => ErrorValue::new(Ns::Idn, element, &text),
                 Some(("fee", element)) => ErrorValue::new(Ns::Fee, element, &text),
+                // For a contact that is a registrant.
+                _ if element == "registrant" && self.ns == Ns::Contact => self.name_element(),
                 // For a name server as host attribute.
                 _ if element == "addr" && self.ns == Ns::Domain => self.element("hostAddr", &text),
                 _ => self.element(element, &text),

@@ -131,8 +131,9 @@ impl<B: Backend> Session<B> {
             }
             Builder::Compared(build) => self.with_view(build, &request.subject, client).await?,
         };
-        let command =
+        let mut command =
             built.map_err(|error| error.into_epp_error(&request.subject))?.with_terms(request.terms);
+        self.attach_identity_check(&mut command).await?;
         let outcome = registry::execute(&self.backend, command, client.actor(), svtrid).await;
         let (reply, fees) = from_outcome(outcome, &request.subject)?.split_fees();
         if matches!(&reply, Reply::DomainTransferred(transfer) if transfer.status.is_approval()) {

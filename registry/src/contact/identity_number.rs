@@ -10,7 +10,7 @@ use crate::{
     crypto::seal::{Keys, Sealed},
     domain,
     engine::tables::{DOMAIN_CONTACT, TLD},
-    tld::{Policy, TldCache, repository_settings},
+    tld::{self, Policy, TldCache, repository_settings},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -88,7 +88,7 @@ impl IdentityCheck {
                 | Command::CommandWithTerms(_)
         );
         let requires = |policy: &Policy| policy.registrant_identity.is_required();
-        Ok(concerns_registrant && db.cached(TLD.meta(), TldCache::load)?.any(requires))
+        Ok(concerns_registrant && tld::any_policy(db, requires)?)
     }
 
     /// Adds the check to a command that sets a registrant or changes a number. If this node can't open the contact, the

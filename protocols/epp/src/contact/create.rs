@@ -11,7 +11,7 @@ use crate::{
     authinfo_element,
     error::EppError,
     error_value_element::CommandSubject,
-    ext::{Extensions, registrant_verification},
+    ext::{Extensions, identica, registrant_verification},
     response::ResponseBody,
     result_code::ResultCode,
     session::LoggedInClient,
@@ -29,6 +29,7 @@ pub fn parse(
     extensions: &mut Extensions<'_, '_>,
 ) -> Result<WriteCommand, SyntaxError> {
     let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
+    let identity = extensions.opt(Ns::Identica, "create", identica::parse)?.flatten();
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let postal = s.many("postalInfo", 1..=2, postal)?;
@@ -45,7 +46,7 @@ pub fn parse(
             email,
             disclose,
             kind: extension.kind.unwrap_or_default(),
-            identity: None,
+            identity,
         };
         let subject = CommandSubject::contact(handle.clone(), data.clone());
         let build =

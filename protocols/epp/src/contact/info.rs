@@ -14,7 +14,7 @@ use crate::{
     authinfo_element::AuthInfoElement,
     error::CommandError,
     error_value_element::CommandSubject,
-    ext::registrant_verification,
+    ext::{identica, registrant_verification},
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
     xml::{Element, Ns, SyntaxError, XmlWriter},
@@ -42,7 +42,8 @@ fn execute(
     let data = contact::open(&ctx.service.keys, &ctx.client.repository, handle, sealed)?;
     let state =
         registrant_verification::contact_state(ctx.view, ctx.client, handle).map_err(RuleError::from)?;
-    let response = ResponseBody::with_data(move |w| render(w, &found, &data));
+    let identity = data.identity.clone();
+    let response = identica::extend(identity, ResponseBody::with_data(move |w| render(w, &found, &data)));
     Ok(match state {
         Some(state) => registrant_verification::extend(state, None, response),
         None => response,

@@ -4,7 +4,7 @@
 use registry::{
     Command, Refusal, Reply, SvTrid, Timestamp,
     contact::{
-        self, ContactData, ContactDataError, ContactUpdate, Disclose, Phone, PostalInfo, PostalInfoType,
+        self, ContactData, ContactDataError, ContactUpdate, Disclose, IdentityNumber, Phone, PostalInfo, PostalInfoType,
         UpdatedContactData, info,
     },
     domain::info::Visibility,
@@ -19,7 +19,7 @@ use crate::{
     authinfo_element::{self, AuthInfoElement},
     error::CommandError,
     error_value_element::CommandSubject,
-    ext::{Extensions, registrant_verification},
+    ext::{Extensions, identica, registrant_verification},
     read_command::ReadContext,
     response::ResponseBody,
     result_code::ResultCode,
@@ -56,6 +56,8 @@ struct Change {
     disclose: Option<Disclose>,
     /// The kind of registrant, from the extension.
     registrant_kind: Option<RegistrantKind>,
+    /// From the extension identica; `Some(None)` removes the number.
+    identity: Option<Option<IdentityNumber>>,
 }
 
 struct PostalChange {
@@ -73,12 +75,13 @@ pub fn parse(
     cltrid: Option<&str>,
 ) -> Result<WriteCommand, SyntaxError> {
     let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
+    let identity = extensions.opt(Ns::Identica, "update", identica::parse)?;
     let cltrid = cltrid.map(Into::into);
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let add = s.opt("add", add_or_remove)?.unwrap_or_default();
         let rem = s.opt("rem", add_or_remove)?.unwrap_or_default();
-        let change = Change { registrant_kind: extension.kind, ..s.opt("chg", change)?.unwrap_or_default() };
+        let change = Change { registrant_kind: extension.kind, identity, ..s.opt("chg", change)?.unwrap_or_default() };
         let subject = CommandSubject::new(Ns::Contact, &*handle);
         let build = move |ctx: &ReadContext<'_>| {
             let level =
@@ -112,6 +115,7 @@ fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
             authinfo: s.opt("authInfo", authinfo_element::parse)?,
             disclose: s.opt("disclose", disclose)?,
             registrant_kind: None,
+            identity: None,
         })
     })
 }
@@ -150,7 +154,7 @@ impl Change {
     fn touches_data(&self) -> bool {
         let phones = self.voice.is_some() || self.fax.is_some();
         let others = self.email.is_some() || self.disclose.is_some() || self.registrant_kind.is_some();
-        !self.postal.is_empty() || phones || others
+        !self.postal.is_empty() || phones || others || self.identity.is_some()
     }
 
     fn apply(self, data: &mut ContactData) {
@@ -164,6 +168,7 @@ impl Change {
             data.email = email;
         }
         data.disclose = self.disclose.or(data.disclose.take());
+        data.identity = self.identity.unwrap_or(data.identity.take());
         data.kind = self.registrant_kind.unwrap_or(data.kind);
     }
 }

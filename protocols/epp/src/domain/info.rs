@@ -14,7 +14,7 @@ use crate::{
     cooperative_yield::map_yielding,
     error::CommandError,
     error_value_element::CommandSubject,
-    ext::{registrant_verification, rgp, secdns},
+    ext::{idn, registrant_verification, rgp, secdns},
     host::write_address,
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
@@ -75,7 +75,8 @@ async fn execute(
         Some(handle) => registrant_verification::registrant_state(ctx.view, ctx.client, handle)?,
         None => None,
     };
-    let answer = response(found, ctx);
+    let table = idn::table_of(ctx.view, &found.name).map_err(RuleError::from)?;
+    let answer = idn::extend(table, response(found, ctx));
     Ok(match state {
         Some(state) => registrant_verification::extend(state, None, answer),
         None => answer,
