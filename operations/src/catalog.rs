@@ -79,6 +79,9 @@ catalog! {
     Mutation "domain/restore" => RestoreDomain -> DomainChanged, [DomainWrite];
     Mutation "domain/move" => MoveDomain -> DomainChanged, [DomainWrite];
     Mutation "domain/class" => SetPriceClass -> DomainChanged, [AccountCredit];
+    Query "domain/pending" => ListPendingCreates -> Vec<PendingCreateView>, [DomainRead];
+    Mutation "domain/approve" => ApproveCreate -> DomainChanged, [DomainWrite];
+    Mutation "domain/reject" => RejectCreate -> DomainChanged, [DomainWrite];
     Mutation "domain/transfer" => DecideTransfer -> DomainChanged, [DomainWrite];
 
     Query "host/show" => ShowHost -> HostView, [DomainRead];

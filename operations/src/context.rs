@@ -5,6 +5,7 @@ use crate::{
     can_await_approval, operation_traits::with_valid_reason,
 };
 use registry::{
+    contact::IdentityCheck,
     Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
     auth::{self, Permission, User},
 };
@@ -125,7 +126,10 @@ impl Context {
         self.execute_or_store(&self.actor, command).await?.executed()
     }
 
-    async fn execute_or_store(&self, actor: &Actor, command: Command) -> Result<SubmittedCommand, ApiError> {
+    async fn execute_or_store(&self, actor: &Actor, mut command: Command) -> Result<SubmittedCommand, ApiError> {
+        if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
+            IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
+        }
         let (svtrid, reply) = match self.execute(actor, command.clone()).await {
             Err(error)
                 if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>

@@ -4,6 +4,7 @@
 //! [`Query`], [`Mutation`], [`Workflow`] or [`Stream`], and runs in a [`Context`]. Transports parse, authenticate and
 //! render; the rules are in `registry`. The node provides everything else through [`NodeControl`].
 
+mod any_script;
 mod api_error;
 mod approval;
 mod audit;

@@ -22,6 +22,7 @@ const CASES_MAX: usize = 200;
 pub struct ListCases {
     /// Only cases of this TLD
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
 }
 
@@ -168,6 +169,7 @@ impl Mutation for ReviewClaims {
 #[serde(deny_unknown_fields)]
 pub struct OpenCase {
     /// The domain
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The verification level from the TLD's policy, which sets what the registrant must prove
     #[arg(long, value_name = "LEVEL")]
@@ -194,6 +196,7 @@ pub struct ExtendCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// How many days more
     #[arg(long, value_name = "N")]
@@ -220,6 +223,7 @@ pub struct HoldCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]
@@ -242,6 +246,7 @@ pub struct WithdrawCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]

@@ -25,6 +25,7 @@ const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 pub struct CreateToken {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: String,
     /// Labels that the token is for
     #[serde(default)]
@@ -115,6 +116,7 @@ pub struct TokenCreated {
 pub struct ListTokens {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: String,
 }
 

@@ -12,6 +12,7 @@ use clap::Args;
 use registry::{
     Command, Reply,
     domain::{self, Period, PeriodUnit},
+    idn::IdnChoice,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -21,6 +22,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct CreateDomain {
     /// The domain
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long = "registrar", value_name = "CLID")]
@@ -40,6 +42,7 @@ pub struct CreateDomain {
     /// Name servers. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[serde(default)]
     #[arg(long = "ns", value_name = "HOST")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name_servers: Vec<String>,
     /// DS records; on the command line as in a zone file, in quotes: "12345 13 2 49FD…"
     #[serde(default)]
@@ -49,6 +52,10 @@ pub struct CreateDomain {
     #[serde(default)]
     #[arg(long, value_name = "TEXT")]
     pub authinfo: Option<Secret>,
+    /// The IDN table, by its language tag [default: the first one that allows the name]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "TAG")]
+    pub idn_table: Option<String>,
     /// Waives the fee: the sponsor pays nothing. This needs a reason.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(skip)]
@@ -73,7 +80,7 @@ impl Mutation for CreateDomain {
             secdns: parse_ds_records(&self.ds)?,
             // a registrar's own user names no sponsor
             sponsor: Some(self.sponsor).filter(|sponsor| !sponsor.is_empty()),
-            options: Default::default(),
+            options: domain::CreateOptions { idn: self.idn_table.map(|table| IdnChoice { table, u_name: None }), ..Default::default() },
         };
         let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
         Ok(match self.free {
@@ -92,18 +99,27 @@ pub struct DomainCreated {
     /// Set if the authInfo was too weak to be stored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
+    /// Set if the domain waits for approval: the deadline. The expiry is provisional until then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_until: Option<DateTime>,
 }
 
 impl MutationReply for DomainCreated {
-    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DomainCreated, ApiError> {
-        let Reply::DomainCreated { name, created, expiry, weak_authinfo } = submitted.reply else {
-            return Err(submitted.unexpected());
+    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<DomainCreated, ApiError> {
+        let (name, created, expiry, weak_authinfo, until) = match submitted.reply.clone().split_fees().0 {
+            Reply::DomainCreated { name, created, expiry, weak_authinfo } => (name, created, expiry, weak_authinfo, None),
+            Reply::DomainCreatePending { name, created, until, weak_authinfo } => {
+                let found = domain::info::find(&context.view().await?, context.actor(), &name);
+                (name, created, found.map_or(until, |(_, domain, _)| domain.expiry), weak_authinfo, Some(until))
+            }
+            _ => return Err(submitted.unexpected()),
         };
         Ok(DomainCreated {
             svtrid: submitted.svtrid.to_string(),
             name,
             created: DateTime(created),
             expiry: DateTime(expiry),
+            pending_until: until.map(DateTime),
             warning: weak_authinfo.map(|needed| {
                 format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
             }),

@@ -18,6 +18,7 @@ pub struct DomainCriteria {
     pub name: Option<String>,
     /// The TLD
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// Of this registrar, by clID
     #[arg(long, value_name = "CLID")]
@@ -34,6 +35,7 @@ pub struct DomainCriteria {
     pub expires_before: Option<DateTime>,
     /// With this name server
     #[arg(long = "ns", value_name = "HOST")]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub name_server: Option<String>,
     /// With this contact in any role, by handle
     #[arg(long, value_name = "HANDLE")]

@@ -5,6 +5,7 @@ mod lifecycle_view;
 mod list;
 mod panel_only_actions;
 pub(crate) mod parse_contacts_ns_ds;
+mod pending_creates;
 mod show;
 mod staff_actions;
 
@@ -13,5 +14,6 @@ pub use lifecycle_view::*;
 pub use list::*;
 pub use panel_only_actions::*;
 pub use parse_contacts_ns_ds::*;
+pub use pending_creates::*;
 pub use show::*;
 pub use staff_actions::*;

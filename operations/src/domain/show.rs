@@ -6,7 +6,7 @@ use clap::Args;
 use registry::{
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
-    tld,
+    idn, tld,
     types::ds_and_dnskey,
     view::ViewCache,
 };
@@ -19,6 +19,7 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct ShowDomain {
     /// The domain
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
 }
 
@@ -32,6 +33,15 @@ impl Query for ShowDomain {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainView {
     pub name: String,
+    /// The name with U-labels, if it has any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unicode_name: Option<String>,
+    /// The tag and the version of its IDN table.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idn_table: Option<String>,
+    /// Its registered variants.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub variants: Vec<String>,
     pub roid: String,
     pub statuses: Vec<String>,
     /// Whether the label is reserved or blocked for new registrations.
@@ -69,6 +79,9 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     };
     Ok(DomainView {
         name: info.name.to_string(),
+        unicode_name: registry::view::to_unicode(&info.name),
+        idn_table: idn::table_of(view, &tld, info.name.label())?.map(|it| format!("{}, version {}", it.tag(), it.version())),
+        variants: names(idn::registered_variants(view, &tld, &info.name)?),
         roid: info.roid,
         statuses: info.statuses.into_iter().map(str::to_owned).collect(),
         mark: label_entry.and_then(|label_entry| label_entry.kind).map(Into::into),

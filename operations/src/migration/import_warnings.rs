@@ -6,6 +6,7 @@ use crate::{
     ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
 };
 use registry::{
+    idn,
     DomainName, Timestamp,
     domain::{Domain, DomainStage},
     engine::feature_level,
@@ -13,7 +14,6 @@ use registry::{
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
     types::{
-        domain_name::{LabelForm, label_form},
         ds_and_dnskey::Ds,
         epp_status::Status,
         transfer::TransferStatus,
@@ -123,6 +123,7 @@ fn for_domain(
             || !roles.iter().all(|role| domain.contacts.iter().any(|(is, _)| is == role))
     });
     let has_name_servers = domain.name_servers != registry::domain::NameServers::default();
+    let (unicode, tables) = (idn::u_label(name.label()), idn::table_set(view, &policy.idn)?);
     let mut notes = applicable([
         (lacks_contacts, Kept, "has fewer contacts than the TLD requires: its next update must add them"),
         (
@@ -131,9 +132,19 @@ fn for_domain(
             "expires later than the TLD allows: the date stays",
         ),
         (
-            label_form(name.label()) == LabelForm::ALabel,
+            unicode.is_some() && policy.idn.is_empty(),
             Kept,
-            "is an internationalized name: it stays, but nobody can register another one yet",
+            "is an internationalized name: it stays, but nobody can register another one until the TLD has IDN tables",
+        ),
+        (
+            !policy.idn.is_empty() && unicode.is_some_and(|label| tables.accepting(&label, None).is_none()),
+            Kept,
+            "is not allowed by any IDN table of the TLD: it stays",
+        ),
+        (
+            !idn::registered_variants(view, &tld, &name)?.is_empty(),
+            Kept,
+            "is a variant of a registered name: both stay",
         ),
         (
             domain.secdns.ds.iter().any(Ds::is_deprecated),

@@ -72,6 +72,7 @@ impl FromStr for ContactModel {
 #[serde(deny_unknown_fields)]
 pub struct CreateTld {
     /// The TLD.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// Whether its domains have contacts.
     pub model: ContactModel,
@@ -136,6 +137,7 @@ impl Query for ListTlds {
 pub struct ShowTld {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
 }
 
@@ -200,6 +202,7 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
 pub struct DeleteTld {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// Kept in the journal
     #[arg(long)]

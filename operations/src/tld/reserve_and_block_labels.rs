@@ -62,10 +62,12 @@ impl fmt::Display for ReservationKind {
 #[serde(deny_unknown_fields)]
 pub struct ReserveLabels {
     /// The TLD.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// Who can still register the labels.
     pub kind: ReservationKind,
     /// The labels, without the TLD; at most 1000.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub labels: Vec<String>,
     /// A note for staff.
     #[serde(default)]
@@ -98,10 +100,12 @@ impl Workflow for ReserveLabels {
 #[serde(deny_unknown_fields)]
 pub struct ReleaseLabels {
     /// The TLD.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The kind of reservation to remove.
     pub kind: ReservationKind,
     /// The labels, without the TLD; at most 1000.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub labels: Vec<String>,
 }
 
@@ -212,6 +216,7 @@ pub struct RejectedLabel {
 #[serde(deny_unknown_fields)]
 pub struct ListLabels {
     /// The TLD.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The last label of the previous page.
     #[serde(default)]

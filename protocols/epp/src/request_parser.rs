@@ -260,7 +260,8 @@ fn object_command(
         (Ns::Domain, "check") => domain::check::parse(object, &mut extras.extensions).map(CommandBody::from),
         (Ns::Domain, "info") => info(object, extras),
         (Ns::Domain, "create") => {
-            with_terms(domain::create::parse(object, &mut extras.extensions, extras.cltrid)?, "create", extras)
+            let cltrid = extras.cltrid.as_deref();
+            with_terms(domain::create::parse(object, &mut extras.extensions, cltrid)?, "create", extras)
         }
         (Ns::Domain, "delete") => {
             domain::delete::parse(object, extras.cltrid.as_deref()).map(CommandBody::from)

@@ -27,10 +27,10 @@ const COST_MAX: usize = 100_000;
 const READ_COST: usize = 10;
 
 /// Computed statuses. [`Status`] has the others.
-const COMPUTED: [&str; 10] = [
+const COMPUTED: [&str; 11] = [
     "ok",
     "inactive",
-    "pendingDelete",
+    "pendingCreate", "pendingDelete",
     "pendingTransfer",
     "addPeriod",
     "autoRenewPeriod",
@@ -173,10 +173,10 @@ type Names<'s> = Box<dyn Iterator<Item = Result<DomainName, StorageError>> + 's>
 
 impl<'s> Search<'s> {
     fn new(db: &'s View, cache: &'s ViewCache, filter: &'s DomainFilter) -> Result<Search<'s>, RuleError> {
-        let text = filter.name.as_deref().unwrap_or_default().to_ascii_lowercase();
+        let text = filter.name.as_deref().unwrap_or_default().to_lowercase();
         let is_prefix = text.ends_with('*') && !text.starts_with('*');
         let text = text.trim_matches('*').to_owned();
-        let (prefix, part) = if is_prefix { (text, String::new()) } else { (String::new(), text) };
+        let (prefix, part) = if is_prefix && !text.is_ascii() { (String::new(), format!("^{text}")) } else if is_prefix { (text, String::new()) } else { (String::new(), text) };
         let missing =
             |about, object: &str| RuleError::from(Refusal::NotFound { about, object: object.to_owned() });
         let tld = |text: &String| {
@@ -282,7 +282,7 @@ impl<'s> Search<'s> {
     }
 
     fn matches_name(&self, name: &DomainName) -> bool {
-        self.tld.as_ref().is_none_or(|tld| name.is_child_of(tld)) && name.as_str().contains(&*self.part)
+        self.tld.as_ref().is_none_or(|tld| name.is_child_of(tld)) && has_part(name, &self.part)
     }
 
     /// The domain in its present state, if it matches the filter.
@@ -330,4 +330,12 @@ fn status(word: &str) -> Result<&str, Refusal> {
     let is_known = Status::parse(word).is_some() || COMPUTED.contains(&word);
     let missing = || Refusal::NotFound { about: CommandField::Status, object: word.to_owned() };
     is_known.then_some(word).ok_or_else(missing)
+}
+
+/// A part that is not ASCII is looked for in the U-labels. There `^` marks the beginning, since A-labels don't sort by it.
+fn has_part(name: &DomainName, part: &str) -> bool {
+    if part.is_ascii() {
+        return name.as_str().contains(part);
+    }
+    super::to_unicode(name).is_some_and(|unicode| format!("^{unicode}").contains(part))
 }

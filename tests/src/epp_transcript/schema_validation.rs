@@ -44,6 +44,7 @@ fn with_own(driver: &Path, dir: &TempDir) -> PathBuf {
     let text = text.replace("schemaLocation=\"", &format!("schemaLocation=\"{}/", folder.display()));
     let own = format!(
         "<import namespace=\"urn:namingo:params:xml:ns:verify-0.1\" schemaLocation=\"{OWN}/verify-0.1.xsd\"/>\
+         <import namespace=\"https://namingo.org/epp/identica-1.0\" schemaLocation=\"{OWN}/identica-1.0.xsd\"/>\
          <import namespace=\"https://namingo.org/epp/funds-1.0\" schemaLocation=\"{OWN}/funds-1.0.xsd\"/></schema>"
     );
     let path = dir.path().join("driver.xsd");

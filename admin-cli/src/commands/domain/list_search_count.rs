@@ -7,6 +7,7 @@ use crate::output::{
 use admin::Client;
 use clap::Args;
 use operations::{CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains};
+use registry::{DomainName, view::to_unicode};
 use std::fmt::Write;
 
 /// How much of the list is shown.
@@ -95,6 +96,9 @@ pub async fn count(client: &Client, filter: &DomainCriteria) -> Result<u64, CliE
 fn render(page: &DomainListPage) -> String {
     let row = |domain: &DomainListItem| {
         let statuses = domain.statuses.join(" ");
+        // the first column stays the A-label, which scripts read
+        let unicode = DomainName::parse(&domain.name).ok().and_then(|name| to_unicode(&name));
+        let statuses = unicode.map_or_else(|| statuses.clone(), |unicode| format!("{statuses}  ({unicode})"));
         [domain.name.clone(), domain.registrar.clone(), domain.expiry.0.date(), statuses]
     };
     let rows: Vec<_> = page.domains.iter().map(row).collect();

@@ -2,6 +2,7 @@
 
 pub(crate) mod hold_lock_and_fee_args;
 pub(crate) mod list_search_count;
+mod pending_creates;
 
 use crate::{
     output::{
@@ -13,7 +14,9 @@ use crate::{
 use admin::Client;
 use clap::{ArgGroup, Args, Subcommand};
 use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, hold_statuses, lock_statuses, render_change};
+use registry::view::both_forms;
 use operations::{
+    ApproveCreate, ListPendingCreates, RejectCreate,
     ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview, DomainView,
     MoveDomain, RefundView, RenewDomain, RestoreDomain, SetPriceClass, ShowDomain, UpdateDomain,
 };
@@ -96,6 +99,16 @@ pub enum DomainCommand {
         #[command(flatten)]
         charge: ChargeArgs,
     },
+    /// List the domains that wait for approval, in TLDs with pending_create_days.
+    #[command(after_long_help = "Example:\n  namingo-admin domain pending --tld gov.example")]
+    Pending(ListPendingCreates),
+    /// Approve a pending create. The term begins now, and the registrar is charged.
+    #[command(after_long_help = "Example:\n  namingo-admin domain approve tax.gov.example")]
+    Approve(ApproveCreate),
+    /// Reject a pending create. The name is free again, and the registrar pays nothing.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin domain reject tax.gov.example --reason \"not a public body\"")]
+    Reject(RejectCreate),
     /// Approve or reject a pending transfer for the registrar.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain transfer shop.example --approve --reason \"alpha does not answer, ticket 913\"")]
@@ -178,6 +191,9 @@ impl DomainCommand {
                 let what = if request.approve { "transferred" } else { "not transferred" };
                 render_change(&request.name, what, &client.call(&request).await?)
             }
+            DomainCommand::Pending(request) => pending_creates::list(&client, &request).await,
+            DomainCommand::Approve(request) => render_change(&request.name, "approved", &client.call(&request).await?),
+            DomainCommand::Reject(request) => render_change(&request.name, "rejected", &client.call(&request).await?),
             DomainCommand::Move(request) => {
                 render_change(&request.name, "moved", &client.call(&request).await?)
             }
@@ -204,16 +220,19 @@ impl CreateDomainArgs {
         }
         let created = client.call(&request).await?;
         let warning = created.warning.as_ref().map(|text| format!("\nWarning: {text}")).unwrap_or_default();
-        let text = format!(
-            "{} is registered for {} until {} (svTRID {}){warning}",
-            created.name, request.sponsor, created.expiry, created.svtrid
-        );
+        let state = match created.pending_until {
+            Some(deadline) => format!("waits for approval until {deadline}"),
+            None => format!("is registered for {} until {}", request.sponsor, created.expiry),
+        };
+        let text = format!("{} {state} (svTRID {}){warning}", both_forms(&created.name), created.svtrid);
         CommandOutput::new(&created, text)
     }
 }
 
 fn render(d: &DomainView) -> String {
-    with_lifecycle(KeyValues::default().with("domain", &d.name), d)
+    with_lifecycle(KeyValues::default().with("domain", &both_forms(&d.name)), d)
+        .with_optional("IDN table", d.idn_table.as_ref())
+        .with_each("variant", d.variants.iter().map(|name| both_forms(name)))
         .with_optional("label is", d.mark)
         .with_optional("registrant", d.registrant.as_ref())
         .with_each("contact", d.contacts.iter().map(|link| format!("{} {}", link.role, link.handle)))

@@ -32,7 +32,7 @@ const ERRORS_MAX: usize = 20;
 pub struct ExportPolicyArgs {
     #[command(flatten)]
     request: ExportPolicy,
-    /// Write it to this directory, with its lists of premium and reserved names beside it
+    /// Write it to this directory, with its lists and IDN tables beside it
     #[arg(long, value_name = "DIR")]
     to: Option<PathBuf>,
 }
@@ -104,7 +104,7 @@ impl ExportPolicyArgs {
     }
 }
 
-/// The lists that a policy file refers to, from the file's directory. The node reports missing ones.
+/// The lists and IDN tables that a policy file refers to, from the file's directory. The node reports missing ones.
 fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, CliError> {
     let policy = read_policy(policy);
     let mut texts = BTreeMap::new();
@@ -125,7 +125,23 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
         }
         texts.insert(name, text);
     }
+    for table in policy.policy.idn.iter().filter(|_| policy.policy.has_valid_table_files()) {
+        let path = file.with_file_name(&*table.file);
+        if path.exists() {
+            texts.insert(table.file.to_string(), read_idn_table(&path)?);
+        }
+    }
     Ok(texts)
+}
+
+/// A file in UTF-8 stays as it is, since it is published. The node reports one that is too large, with its line.
+fn read_idn_table(path: &Path) -> Result<String, CliError> {
+    let bytes = input::read_bytes(path, 4 * registry::idn::SOURCE_BYTES_MAX as u64)?;
+    String::from_utf8(bytes).map_err(|error| {
+        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+        let line = valid.split(|byte| *byte == b'\n').count() as u64;
+        CliError::Usage(table_file::located(path, Some(line), &"this is not UTF-8: save the file in that encoding"))
+    })
 }
 
 impl PlanArgs {

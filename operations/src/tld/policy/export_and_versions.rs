@@ -1,6 +1,6 @@
 //! Exports a TLD's policy, lists its earlier versions, and compares two of them.
 
-use super::{diff, label_list_csv, label_list_diff, parse_and_write_toml};
+use super::{diff, idn_tables, label_list_csv, label_list_diff, parse_and_write_toml};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, PolicyChange, Query, context::scan,
     tld::create_show_delete::find_tld,
@@ -25,12 +25,13 @@ const VERSIONS_MAX: usize = 1000;
 pub struct ExportPolicy {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z [default: now]
     #[serde(default)]
     #[arg(long, value_name = "TIME")]
     pub at: Option<DateTime>,
-    /// Whether to include its lists of premium and reserved names.
+    /// Whether to include its lists of premium and reserved names, and its IDN tables.
     #[serde(default)]
     #[arg(skip)]
     pub lists: bool,
@@ -41,7 +42,7 @@ impl Query for ExportPolicy {
         scan(context.view().await?, move |view| {
             let (name, now) = find_tld(view, &self.name)?;
             let entries = self.lists.then(|| tld::lists(view, now.id, self.at.map(|at| at.0))).transpose()?;
-            let lists = label_list_csv::write(name.as_str(), &entries.unwrap_or_default())
+            let mut lists = label_list_csv::write(name.as_str(), &entries.unwrap_or_default())
                 .map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
             let (when, zone) = match self.at {
                 Some(at) => {
@@ -50,10 +51,11 @@ impl Query for ExportPolicy {
                 }
                 None => ("as it is".to_owned(), now),
             };
-            Ok(PolicyText {
-                file: parse_and_write_toml::write(name.as_str(), &when, &zone, lists.keys()),
-                lists,
-            })
+            let file = parse_and_write_toml::write(name.as_str(), &when, &zone, lists.keys());
+            if self.lists {
+                lists.append(&mut idn_tables::sources(view, &zone.policy)?);
+            }
+            Ok(PolicyText { file, lists })
         })
         .await
     }
@@ -65,6 +67,7 @@ impl Query for ExportPolicy {
 pub struct ListPolicyVersions {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
 }
 
@@ -123,6 +126,7 @@ pub struct PolicyVersion {
 pub struct DiffPolicy {
     /// The TLD
     #[arg(value_name = "TLD")]
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The earlier date, or an instant as 2027-11-24T12:00:00Z
     pub from: DateTime,

@@ -5,6 +5,8 @@ pub(crate) mod diff;
 mod drafts;
 mod export_and_versions;
 mod file_diagnostic;
+mod idn_tables;
+mod label_rule_conflicts;
 mod label_list_csv;
 mod label_list_diff;
 mod lints;

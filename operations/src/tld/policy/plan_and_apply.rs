@@ -2,6 +2,8 @@
 
 use super::{
     change_warnings, diff,
+    idn_tables::PolicyTables,
+    label_rule_conflicts,
     label_list_diff::ListDiff,
     premium_and_reserved_lists::{LabelChanges, PolicyLists},
     stage_long_lists, state_conflicts,
@@ -13,6 +15,7 @@ use crate::{
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, Timestamp,
     engine::{apply, feature_level, journal::JournalKey},
+    idn::{self, IdnTableAdd, TableSet},
     tld::{self, DataModel, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
 };
 use ring::digest::{SHA256, digest};
@@ -27,7 +30,7 @@ use storage::{Read, View, codec};
 pub struct PlanPolicy {
     /// The text of the policy file, in TOML.
     pub file: String,
-    /// The text of each CSV list that the file refers to, by its file name.
+    /// The text of each CSV list and IDN table that the file refers to, by its file name.
     #[serde(default)]
     pub lists: BTreeMap<String, String>,
 }
@@ -48,7 +51,7 @@ impl Query for PlanPolicy {
 pub struct ApplyPolicy {
     /// The text of the policy file, in TOML.
     pub file: String,
-    /// The text of each CSV list that the file refers to, by its file name.
+    /// The text of each CSV list and IDN table that the file refers to, by its file name.
     #[serde(default)]
     pub lists: BTreeMap<String, String>,
     /// The value of `number` in the reply of `tld/plan`.
@@ -71,6 +74,9 @@ impl Workflow for ApplyPolicy {
         if draft.plan.changes.is_empty() && !draft.plan.is_new {
             let message = "the file says what holds already; there is nothing to apply";
             return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
+        }
+        for table in draft.tables {
+            context.write(Command::IdnTableAdd(Box::new(table))).await?;
         }
         let command = match draft.upload {
             Some(upload) => {
@@ -150,6 +156,8 @@ struct PolicyDraft {
     entries: LabelChanges,
     /// Set if the labels have to be staged in batches.
     upload: Option<ListUpload>,
+    /// The IDN tables that have to be stored first.
+    tables: Vec<IdnTableAdd>,
 }
 
 /// Reads a file and compares it with the TLD's present policy.
@@ -166,8 +174,9 @@ async fn build_draft(
         }
         let file = read_policy(&text);
         let read = PolicyLists::read(&file, &lists);
-        drop(lists);
-        Ok(compare(view, &by, file, read)?.map_err(stage_long_lists::limit_diagnostics))
+        let mut tables = lists;
+        tables.retain(|name, _| file.policy.idn.iter().any(|table| *table.file == **name));
+        Ok(compare(view, &by, file, read, &tables)?.map_err(stage_long_lists::limit_diagnostics))
     })
     .await?;
     if let Ok(draft) = &mut draft {
@@ -181,11 +190,12 @@ fn compare(
     by: &Actor,
     mut file: PolicyFile,
     mut lists: PolicyLists,
+    table_files: &BTreeMap<String, String>,
 ) -> Result<Result<PolicyDraft, Vec<FileDiagnostic>>, ApiError> {
     let mut diagnostics = file.diagnostics.clone();
     diagnostics.append(&mut lists.diagnostics);
     let Some(zone) = &file.tld else { return Ok(Err(diagnostics)) };
-    let name = match DomainName::parse(zone) {
+    let name = match registry::view::parse_name(zone) {
         Ok(name) => name,
         Err(error) => {
             diagnostics.push(file.diagnostic("zone", &format!("be the name of a TLD: {error}")));
@@ -195,6 +205,8 @@ fn compare(
     let old = tld::by_name(view, &name)?;
     let defaults = Policy::for_new_tld(feature_level::current(view)?);
     file.fill_in(old.as_ref().map_or(&defaults, |old| &old.policy));
+    let mut tables = PolicyTables::read(view, &mut file, old.as_ref().map(|old| &old.policy), table_files)?;
+    diagnostics.append(&mut tables.diagnostics);
     let file = &file;
     diagnostics.extend(check_roid_suffix(&name, file, old.as_ref()));
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
@@ -209,23 +221,19 @@ fn compare(
         return Ok(Err(diagnostics));
     }
     let number = plan_number(&name, old.as_ref().map(|old| old.row), file, &entries);
-    let policy = new_policy(view.header().index, &name, old.as_ref(), file);
+    let policy = new_policy(view.header().index, &name, old.as_ref(), file, file.policy.clone());
     let upload = stage_long_lists::needs_staging(&entries)
         .then(|| stage_long_lists::upload(&name, view.header().index, &entries));
     // of a long change, the first batch stands for all: the rows were checked above
     let command = apply_command(
-        policy.clone(),
+        new_policy(view.header().index, &name, old.as_ref(), file, tables.stored_part(&file.policy)),
         if upload.is_some() { stage_long_lists::first_batch(&entries) } else { &entries }.to_vec(),
     );
     // the rule may find further reasons to refuse, for example in other TLDs
     let mut needs = Vec::new();
     match apply::dry_run(view, by, &command, at)?.0 {
         Outcome::Refused(Refusal::ApprovalRequired) => needs.push("a second user".to_owned()),
-        Outcome::Refused(refusal @ Refusal::TldOverlaps { .. }) => {
-            let hint = adoption_hint(view, name.as_str())?;
-            return Ok(Err(vec![FileDiagnostic::at(file.line("zone"), format!("{refusal}{hint}"))]));
-        }
-        Outcome::Refused(refusal) => return Ok(Err(vec![state_conflicts::locate_refusal(file, &refusal)])),
+        Outcome::Refused(refusal) => return Ok(Err(vec![explain_refusal(view, &name, file, &refusal)?])),
         _ => {}
     }
     let (notified, early) =
@@ -235,8 +243,8 @@ fn compare(
     for (label, is) in &entries {
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
-    let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, at)?;
-    let warnings = [notices, warnings].concat();
+    let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, &tables.set, at)?;
+    let warnings = [notices, tables.notices, warnings].concat();
     let data = file.policy.data;
     let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
     let plan = PolicyPlan {
@@ -251,7 +259,16 @@ fn compare(
         contacts,
         needs,
     };
-    Ok(Ok(PolicyDraft { plan, policy, entries, upload }))
+    Ok(Ok(PolicyDraft { plan, policy, entries, upload, tables: tables.uploads }))
+}
+
+fn explain_refusal(view: &View, name: &DomainName, file: &PolicyFile, refusal: &Refusal) -> Result<FileDiagnostic, ApiError> {
+    Ok(match refusal {
+        Refusal::TldOverlaps { .. } => {
+            FileDiagnostic::at(file.line("zone"), format!("{refusal}{}", adoption_hint(view, name.as_str())?))
+        }
+        other => state_conflicts::locate_refusal(file, other),
+    })
 }
 
 /// A policy file and `tld create` have opposite defaults for contacts, so a plan spells them out.
@@ -277,7 +294,10 @@ pub(crate) fn describe(
         Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
         _ => return Ok(PolicyDescription::default()),
     };
-    let mut description = describe_policy(view, policy, labels, context.services().backend.now())?;
+    // a draft may name a table that was never uploaded
+    let stored: Vec<_> = policy.1.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
+    let tables = idn::table_set(view, &stored).unwrap_or_default();
+    let mut description = describe_policy(view, policy, labels, &tables, context.services().backend.now())?;
     description.warnings.extend(change_warnings::missing_mail(context, policy.1));
     Ok(description)
 }
@@ -286,6 +306,7 @@ fn describe_policy(
     view: &View,
     (zone, new): (&str, &Policy),
     labels: ListDiff,
+    tables: &TableSet,
     at: Timestamp,
 ) -> Result<PolicyDescription, ApiError> {
     let Ok(zone) = DomainName::parse(zone) else { return Ok(PolicyDescription::default()) };
@@ -301,7 +322,8 @@ fn describe_policy(
         change_warnings::unknown_phases(new, at),
         change_warnings::publication(view, &zone, old, new)?,
     ];
-    let changes = [diff::with_affected_domains(view, &zone, old, new, at)?, labels.changes()];
+    let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, (old, new), tables)).transpose()?;
+    let changes = [diff::with_affected_domains(view, &zone, old, new, at)?, labels.changes(), conflicts.unwrap_or_default()];
     Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat() })
 }
 
@@ -329,8 +351,8 @@ fn default_roid_suffix(name: &DomainName) -> Option<String> {
 }
 
 /// The policy of the file. At `index`, nothing in the TLD prevented it.
-fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile) -> NewPolicy {
-    let (zone, policy) = (name.to_string(), file.policy.clone());
+fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile, policy: Policy) -> NewPolicy {
+    let zone = name.to_string();
     let Some(old) = old else {
         let roid_suffix = file.roid_suffix.clone().or_else(|| default_roid_suffix(name)).unwrap_or_default();
         return NewPolicy::Create(Box::new(TldCreate { name: zone, roid_suffix, policy }));

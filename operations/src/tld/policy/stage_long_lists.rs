@@ -34,6 +34,7 @@ const MESSAGE_MAX: usize = 1000;
 #[serde(deny_unknown_fields)]
 pub struct ShowListProgress {
     /// The TLD.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
 }
 

@@ -27,7 +27,8 @@ pub fn with_overrides(
     for (key, value) in policy.pairs() {
         file.push_str(&format!("{key} = {}\n", overrides(key).unwrap_or(value)));
     }
-    let read = operations::read_policy(&file);
+    let mut read = operations::read_policy(&file);
+    read.policy.keep_table_versions(policy);
     match read.diagnostics.is_empty() {
         true => Ok(read.policy),
         false => {

@@ -80,6 +80,23 @@ impl Policy {
         self.idn_only || self.label_length != LabelLength::default() || !self.patterns.is_empty()
     }
 
+    /// The first pattern that matches a U-label or its index label.
+    pub fn pattern_for(&self, label: &str, index: Option<&str>) -> Option<&LabelPattern> {
+        self.patterns.iter().find(|row| row.pattern.matches(label) || index.is_some_and(|it| row.pattern.matches(it)))
+    }
+
+    /// Gives the tables that were read from a policy file the versions that they have in another policy.
+    pub fn keep_table_versions(&mut self, old: &Policy) {
+        for table in &mut self.idn {
+            table.digest = old.idn.iter().find(|known| known.file == table.file).map_or(table.digest, |it| it.digest);
+        }
+    }
+
+    /// Whether `idn` has only plain file names, and not too many.
+    pub fn has_valid_table_files(&self) -> bool {
+        self.idn.is_valid() && self.idn.iter().all(is_table_file)
+    }
+
     pub(super) fn label_errors(&self) -> Vec<PolicyError> {
         let mut errors = Vec::new();
         let mut tags = BTreeSet::new();

@@ -42,8 +42,7 @@ pub(crate) fn entry_with_variants(
 fn pattern_entry(db: &impl Read, tld: &Tld, label: &str) -> Result<Option<LabelEntry>, StorageError> {
     let unicode = idn::u_label(label);
     let index = unicode.as_deref().map(|unicode| idn::index_label(db, tld, unicode)).transpose()?.flatten();
-    let texts = [Some(unicode.as_deref().unwrap_or(label)), index.as_deref()];
-    let row = tld.policy.patterns.iter().find(|row| texts.iter().flatten().any(|it| row.pattern.matches(it)));
+    let row = tld.policy.pattern_for(unicode.as_deref().unwrap_or(label), index.as_deref());
     let entry = row.map(|row| LabelEntry {
         kind: row.status.map(Into::into),
         since: tld.created,
