@@ -40,7 +40,8 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
 fn characters(item: &str) -> Result<RangeInclusive<char>, Fault> {
     let ends = item.split_once("..").or_else(|| item.split_once('-').filter(|_| item != "-"));
     let (first, last) = ends.unwrap_or((item, item));
-    let (first, last) = character(first).zip(character(last)).ok_or_else(|| Fault::ListItem(excerpt(item)))?;
+    let (first, last) =
+        character(first).zip(character(last)).ok_or_else(|| Fault::ListItem(excerpt(item)))?;
     if first <= last { Ok(first..=last) } else { Err(Fault::Range) }
 }
 

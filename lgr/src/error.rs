@@ -29,7 +29,9 @@ pub enum Fault {
     Limit { what: &'static str, max: usize },
     #[error("this is not well-formed XML: {0}")]
     Xml(String),
-    #[error("the root must be <lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\">; name a list of characters TAG.txt")]
+    #[error(
+        "the root must be <lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\">; name a list of characters TAG.txt"
+    )]
     NotLgr,
     #[error("<{element}> is not supported in <{parent}>")]
     Element { element: String, parent: String },

@@ -39,7 +39,8 @@ pub(crate) fn sequence(element: Element<'_>) -> Result<String, ReadError> {
 }
 
 fn range(element: Element<'_>) -> Result<RangeInclusive<char>, ReadError> {
-    code_range(element.require("first-cp")?, element.require("last-cp")?).map_err(|fault| element.error(fault))
+    code_range(element.require("first-cp")?, element.require("last-cp")?)
+        .map_err(|fault| element.error(fault))
 }
 
 /// The code points of each tag.
@@ -66,7 +67,8 @@ pub(crate) fn tags(data: Element<'_>) -> Result<BTreeMap<&str, CharSet>, ReadErr
 pub(crate) fn read<'d>(data: Element<'d>, rules: &mut RuleReader<'d>) -> Result<Repertoire, ReadError> {
     let mut repertoire = Repertoire::new();
     for element in data.children() {
-        let mut add = |text: String, entry| insert(&mut repertoire, text, entry).map_err(|fault| element.error(fault));
+        let mut add =
+            |text: String, entry| insert(&mut repertoire, text, entry).map_err(|fault| element.error(fault));
         let context = rules.condition(element, CONTEXT)?;
         match element.name() {
             "char" => {
@@ -76,7 +78,8 @@ pub(crate) fn read<'d>(data: Element<'d>, rules: &mut RuleReader<'d>) -> Result<
             "range" => {
                 element.allow(&["first-cp", "last-cp", "when", "not-when", "tag"])?;
                 element.ensure_leaf()?;
-                range(element)?.try_for_each(|c| add(c.to_string(), Entry { context, variants: Vec::new() }))?;
+                range(element)?
+                    .try_for_each(|c| add(c.to_string(), Entry { context, variants: Vec::new() }))?;
             }
             _ => return Err(element.unsupported()),
         }
@@ -108,7 +111,8 @@ fn variants<'d>(parent: Element<'d>, rules: &mut RuleReader<'d>) -> Result<Vec<V
         }
         element.allow(&["cp", "type", "when", "not-when"])?;
         element.ensure_leaf()?;
-        let type_bit = rules.type_bits(element.get("type").unwrap_or_default()).map_err(|it| element.error(it))?;
+        let type_bit =
+            rules.type_bits(element.get("type").unwrap_or_default()).map_err(|it| element.error(it))?;
         let context = rules.condition(element, CONTEXT)?;
         variants.push(Variant { target: sequence(element)?.into(), context, type_bit });
     }

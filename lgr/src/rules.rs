@@ -124,7 +124,11 @@ impl<'d> RuleReader<'d> {
     }
 
     /// Reads an attribute that names a rule, or the attribute for its opposite.
-    pub fn condition(&self, element: Element<'d>, names: [&'static str; 2]) -> Result<Option<Condition>, ReadError> {
+    pub fn condition(
+        &self,
+        element: Element<'d>,
+        names: [&'static str; 2],
+    ) -> Result<Option<Condition>, ReadError> {
         let Some((which, name)) = element.one_of(&names)? else { return Ok(None) };
         let rule = *self.positions.get(name).ok_or_else(|| undefined(element, "rule", name))?;
         Ok(Some(Condition { rule, must_match: which == 0 }))
@@ -137,7 +141,9 @@ impl<'d> RuleReader<'d> {
             return Err(element.error(Fault::Limit { what: "actions", max: ACTIONS_MAX }));
         }
         let trigger = match element.one_of(&["any-variant", "all-variants", "only-variants"])? {
-            Some((which, names)) => Some((TRIGGERS[which], self.type_bits(names).map_err(|it| element.error(it))?)),
+            Some((which, names)) => {
+                Some((TRIGGERS[which], self.type_bits(names).map_err(|it| element.error(it))?))
+            }
             None => None,
         };
         let condition = self.condition(element, ["match", "not-match"])?;
@@ -154,9 +160,10 @@ impl<'d> RuleReader<'d> {
             ("end", _) => leaf(Matcher::End, &[])?,
             ("anchor", _) => leaf(Matcher::Anchor, &[])?,
             ("any", _) => leaf(Matcher::Any, &["count"])?,
-            ("char", _) => {
-                leaf(Matcher::Sequence(sequence(element)?.chars().map(Matcher::Char).collect()), &["cp", "count"])?
-            }
+            ("char", _) => leaf(
+                Matcher::Sequence(sequence(element)?.chars().map(Matcher::Char).collect()),
+                &["cp", "count"],
+            )?,
             ("rule", Some(name)) => {
                 let position = *self.positions.get(name).ok_or_else(|| undefined(element, "rule", name))?;
                 let copy = self.rules[usize::from(position)].matcher.clone();
@@ -165,7 +172,8 @@ impl<'d> RuleReader<'d> {
             }
             (name @ ("rule" | "look-behind" | "look-ahead" | "choice"), _) => {
                 element.allow(&["name", "count"])?;
-                let parts: Vec<_> = element.children().map(|part| self.matcher(part)).collect::<Result<_, _>>()?;
+                let parts: Vec<_> =
+                    element.children().map(|part| self.matcher(part)).collect::<Result<_, _>>()?;
                 if name == "choice" { Matcher::Choice(parts) } else { Matcher::Sequence(parts) }
             }
             _ => Matcher::Class(self.class(element)?),
@@ -181,13 +189,16 @@ impl<'d> RuleReader<'d> {
             "class" => self.simple_class(element)?,
             operator @ ("complement" | "union" | "intersection" | "difference" | "symmetric-difference") => {
                 element.allow(&["name", "count"])?;
-                let parts: Vec<_> = element.children().map(|part| self.class(part)).collect::<Result<_, _>>()?;
+                let parts: Vec<_> =
+                    element.children().map(|part| self.class(part)).collect::<Result<_, _>>()?;
                 match (operator, &parts[..]) {
                     ("complement", [one]) => one.complement(),
                     ("union", [_, ..]) => parts.iter().flat_map(CharSet::ranges).collect(),
                     ("intersection", [one, other]) => one.intersection(other),
                     ("difference", [one, other]) => one.difference(other),
-                    ("symmetric-difference", [one, other]) => one.difference(other).union(&other.difference(one)),
+                    ("symmetric-difference", [one, other]) => {
+                        one.difference(other).union(&other.difference(one))
+                    }
                     _ => return Err(element.error(Fault::Operands(operator.into()))),
                 }
             }
@@ -201,7 +212,9 @@ impl<'d> RuleReader<'d> {
         element.allow(&["name", "count", "by-ref", "from-tag", "property"])?;
         element.ensure_leaf()?;
         match element.one_of(&["by-ref", "from-tag", "property"])? {
-            Some((0, name)) => self.classes.get(name).cloned().ok_or_else(|| undefined(element, "class", name)),
+            Some((0, name)) => {
+                self.classes.get(name).cloned().ok_or_else(|| undefined(element, "class", name))
+            }
             // RFC 7940 section 6.2.2: a tag that no code point has is an empty class
             Some((1, tag)) => Ok(self.tags.get(tag).cloned().unwrap_or_default()),
             Some((_, name)) => self.property(element, name),

@@ -3,8 +3,9 @@
 use icu_properties::{
     CodePointMapData, CodePointSetData, PropertyParser,
     props::{
-        BidiClass, CanonicalCombiningClass, ChangesWhenNfkcCasefolded, DefaultIgnorableCodePoint, GeneralCategory,
-        GeneralCategoryGroup, HangulSyllableType, IndicSyllabicCategory, JoiningType, Script,
+        BidiClass, CanonicalCombiningClass, ChangesWhenNfkcCasefolded, DefaultIgnorableCodePoint,
+        GeneralCategory, GeneralCategoryGroup, HangulSyllableType, IndicSyllabicCategory, JoiningType,
+        Script,
     },
 };
 use registry::idn::{CharSet, IdnaProperties};
@@ -26,14 +27,23 @@ const ALWAYS: [RangeInclusive<u32>; 11] = [
 ];
 
 /// The other exceptions, and the ignorable blocks of section 2.4.
-const NEVER: [RangeInclusive<u32>; 7] =
-    [0x0640..=0x0640, 0x07FA..=0x07FA, 0x302E..=0x302F, 0x3031..=0x3035, 0x303B..=0x303B, 0x20D0..=0x20FF, 0x1D100..=0x1D24F];
+const NEVER: [RangeInclusive<u32>; 7] = [
+    0x0640..=0x0640,
+    0x07FA..=0x07FA,
+    0x302E..=0x302F,
+    0x3031..=0x3035,
+    0x303B..=0x303B,
+    0x20D0..=0x20FF,
+    0x1D100..=0x1D24F,
+];
 
 /// The code points that have one of these values of a property.
 macro_rules! with_value {
     ($property:ty: $values:expr) => {
         CharSet::from_iter(
-            $values.into_iter().flat_map(|value| CodePointMapData::<$property>::new().iter_ranges_for_value(value)),
+            $values
+                .into_iter()
+                .flat_map(|value| CodePointMapData::<$property>::new().iter_ranges_for_value(value)),
         )
     };
 }

@@ -14,8 +14,10 @@ const ANNOTATIONS: [&str; 2] = ["comment", "ref"];
 
 pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
     ensure_bounded(text)?;
-    let document = Document::parse(text)
-        .map_err(|error| ReadError { line: line_of(text, &error), fault: Fault::Xml(excerpt(&error.to_string())) })?;
+    let document = Document::parse(text).map_err(|error| ReadError {
+        line: line_of(text, &error),
+        fault: Fault::Xml(excerpt(&error.to_string())),
+    })?;
     let root = Element(document.root_element());
     if root.name() != "lgr" {
         return Err(root.error(Fault::NotLgr));
@@ -42,7 +44,9 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
 /// The parser gives no position for a document that ends early.
 fn line_of(text: &str, error: &roxmltree::Error) -> usize {
     match error {
-        roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream => text.lines().count().max(1),
+        roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream => {
+            text.lines().count().max(1)
+        }
         other => other.pos().row as usize,
     }
 }
@@ -67,7 +71,11 @@ fn ensure_bounded(text: &str) -> Result<(), ReadError> {
         let limits = [
             ("nested elements", depth, DEPTH_MAX),
             ("bytes in a tag", tag.len(), TAG_BYTES_MAX),
-            ("attributes", tag.split('=').skip(1).filter(|it| it.trim_start().starts_with(['"', '\''])).count(), ATTRIBUTES_MAX),
+            (
+                "attributes",
+                tag.split('=').skip(1).filter(|it| it.trim_start().starts_with(['"', '\''])).count(),
+                ATTRIBUTES_MAX,
+            ),
         ];
         if let Some((what, _, max)) = limits.into_iter().find(|(_, count, max)| count > max) {
             return error(Fault::Limit { what, max });
@@ -106,7 +114,9 @@ impl<'d> Element<'d> {
     pub fn one_of(self, attributes: &[&'static str]) -> Result<Option<(usize, &'d str)>, ReadError> {
         let mut present = attributes.iter().enumerate().filter_map(|(n, name)| Some((n, self.get(name)?)));
         match (present.next(), present.next()) {
-            (Some((one, _)), Some((other, _))) => Err(self.error(Fault::Exclusive(attributes[one], attributes[other]))),
+            (Some((one, _)), Some((other, _))) => {
+                Err(self.error(Fault::Exclusive(attributes[one], attributes[other])))
+            }
             (found, _) => Ok(found),
         }
     }
@@ -115,7 +125,10 @@ impl<'d> Element<'d> {
     pub fn allow(self, attributes: &[&str]) -> Result<(), ReadError> {
         let is_known = |name: &str| attributes.contains(&name) || ANNOTATIONS.contains(&name);
         self.0.attributes().find(|attribute| !is_known(attribute.name())).map_or(Ok(()), |attribute| {
-            Err(self.error(Fault::Attribute { attribute: excerpt(attribute.name()), element: self.name().into() }))
+            Err(self.error(Fault::Attribute {
+                attribute: excerpt(attribute.name()),
+                element: self.name().into(),
+            }))
         })
     }
 

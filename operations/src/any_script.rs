@@ -32,8 +32,15 @@ impl Names for Vec<String> {
 }
 
 /// For `#[serde(deserialize_with)]`: converts U-labels to A-labels.
-pub(crate) fn a_labels<'de, T: Names + Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<T, D::Error> {
+pub(crate) fn a_labels<'de, T: Names + Deserialize<'de>, D: Deserializer<'de>>(
+    from: D,
+) -> Result<T, D::Error> {
     let mut names = T::deserialize(from)?;
     names.convert();
     Ok(names)
+}
+
+/// An e-mail address as the rules take it: with the A-labels of its domain.
+pub(crate) fn email(address: Option<String>) -> Option<String> {
+    address.map(|address| view::ascii_email(&address).into_owned())
 }

@@ -144,6 +144,9 @@ pub struct ContactView {
     pub voice: Option<String>,
     pub fax: Option<String>,
     pub email: String,
+    /// `personal` or `business`, and the number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity: Option<String>,
 }
 
 /// Prints no personal data.
@@ -185,6 +188,7 @@ fn to_view(info: info::ContactInfo, data: ContactData) -> ContactView {
         voice: data.voice.map(phone),
         fax: data.fax.map(phone),
         email: data.email,
+        identity: data.identity.map(|identity| format!("{} {}", identity.kind, identity.number)),
     }
 }
 

@@ -5,9 +5,9 @@ use crate::{
     can_await_approval, operation_traits::with_valid_reason,
 };
 use registry::{
-    contact::IdentityCheck,
     Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
     auth::{self, Permission, User},
+    contact::IdentityCheck,
 };
 use std::sync::Arc;
 use storage::View;
@@ -126,7 +126,11 @@ impl Context {
         self.execute_or_store(&self.actor, command).await?.executed()
     }
 
-    async fn execute_or_store(&self, actor: &Actor, mut command: Command) -> Result<SubmittedCommand, ApiError> {
+    async fn execute_or_store(
+        &self,
+        actor: &Actor,
+        mut command: Command,
+    ) -> Result<SubmittedCommand, ApiError> {
         if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
             IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
         }

@@ -2,6 +2,7 @@
 
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
+    any_script,
     context::scan,
     operation_traits::MutationReply,
     parse_certificates_and_networks::{
@@ -97,12 +98,12 @@ impl Mutation for CreateRegistrar {
                 url: self.url,
                 whois_server: self.whois_server,
                 rdap_url: self.rdap_url,
-                abuse_email: self.abuse_email,
+                abuse_email: any_script::email(self.abuse_email),
                 abuse_phone: self.abuse_phone,
                 address: self.address.map(parse_address),
                 phone: self.phone,
                 fax: self.fax,
-                email: self.email,
+                email: any_script::email(self.email),
             },
             password,
             certificate,
@@ -204,14 +205,14 @@ impl Mutation for UpdateRegistrar {
             url: edit(self.url),
             whois_server: edit(self.whois_server),
             rdap_url: edit(self.rdap_url),
-            abuse_email: edit(self.abuse_email),
+            abuse_email: edit(any_script::email(self.abuse_email)),
             abuse_phone: edit(self.abuse_phone),
             address: self
                 .address
                 .map(|address| (address != RegistrarAddress::default()).then(|| parse_address(address))),
             phone: edit(self.phone),
             fax: edit(self.fax),
-            email: edit(self.email),
+            email: edit(any_script::email(self.email)),
             access,
             sessions_max: self.sessions_max,
             maximum_data: self.maximum_data,

@@ -71,6 +71,7 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
             ("transfers", "swap", "/transfers"),
+            ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
             ("registrars", "users", "/registrars"),
         ],
@@ -106,6 +107,7 @@ const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
             ("transfers", "swap", "/transfers"),
+            ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
         ],
     ),
@@ -130,12 +132,15 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
             let waiting = ctx.panel.cache.poll_head(&ctx.view, ctx.registrar()?).ok().flatten()?;
             Some(waiting.count)
         }
+        "pending-creates" => crate::pages::pending_creates::count(ctx),
         "approvals" => approval::pending(&ctx.view, ctx.state_time()).ok().map(|all| all.len() as u64),
         "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),
         _ => None,
     };
     let item = |(key, icon, href): &MenuEntry| {
         let is_used = *key != "verification" || verification_cases::is_enabled(ctx);
+        let is_used =
+            is_used && (*key != "pending-creates" || crate::pages::pending_creates::is_enabled(ctx));
         (is_used && routes::can_open(ctx, href)).then(|| MenuItem {
             href,
             icon,

@@ -184,6 +184,9 @@ pub fn dry_run(
 ) -> Result<(CommandPreview, bool), PageError> {
     let by = ctx.current_user()?.user.actor(reason);
     let at = ctx.panel.services.backend.now();
+    let mut checked = command.clone();
+    registry::contact::IdentityCheck::attach(view, &ctx.panel.services.keys, &mut checked)?;
+    let command = &checked;
     let preview = history::preview_command(view, &by, command, at)?;
     if !lacks_only_approval(command, &preview.outcome) {
         return Ok((preview, false));

@@ -9,9 +9,10 @@ use crate::{
     pages::{
         account_statement, approvals, cluster_status, contacts, disclosure_json_api,
         disclosure_log_for_registrants, disclosure_queue, disclosure_request_form, domains, drills,
-        email_confirmation, epp_log, hosts, invoices, journal, my_account, overview, policy_drafts,
-        poll_messages, prices, public_data_policy, registrar_edit_forms, registrar_epp_access, registrars,
-        requester_accounts, reserved_names, roles, search, tlds, transfers, users, verification_cases,
+        email_confirmation, epp_log, hosts, invoices, journal, my_account, overview, pending_creates,
+        policy_drafts, poll_messages, prices, public_data_policy, registrar_edit_forms, registrar_epp_access,
+        registrars, requester_accounts, reserved_names, roles, search, tlds, transfers, users,
+        verification_cases,
     },
     preview,
     request_context::RequestContext,
@@ -150,6 +151,9 @@ fn routes() -> Vec<Route> {
         post("/domains/{name}/{act}", DomainRead, domains::submit),
         get("/bulk", Either(DomainWrite, DomainHold), domains::bulk_form),
         post("/bulk", Either(DomainWrite, DomainHold), domains::bulk_submit),
+        get("/pending-creates", DomainRead, pending_creates::list),
+        get("/pending-creates/{name}/{act}", Staff(DomainWrite), pending_creates::form),
+        post("/pending-creates/{name}/{act}", Staff(DomainWrite), pending_creates::submit),
         get("/transfers", DomainRead, transfers::list),
         post("/transfers", Portal(DomainWrite), transfers::request),
 

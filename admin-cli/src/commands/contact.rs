@@ -124,6 +124,7 @@ fn render(contact: &ContactView) -> String {
         .with_optional("phone", contact.voice.as_ref())
         .with_optional("fax", contact.fax.as_ref())
         .with("e-mail", &contact.email)
+        .with_optional("identity", contact.identity.as_ref())
         .with("created", &format!("{}{}", contact.created, by(&contact.creator)))
         .with_optional("updated", contact.updated.map(updated))
         .with("ROID", &contact.roid)

@@ -12,6 +12,7 @@ pub struct ShowHistory {
     /// The kind of object.
     pub kind: HistoryObjectKind,
     /// Its name, handle or clID.
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The value of `next` in the previous page.
     #[serde(default)]

@@ -80,7 +80,10 @@ impl Mutation for CreateDomain {
             secdns: parse_ds_records(&self.ds)?,
             // a registrar's own user names no sponsor
             sponsor: Some(self.sponsor).filter(|sponsor| !sponsor.is_empty()),
-            options: domain::CreateOptions { idn: self.idn_table.map(|table| IdnChoice { table, u_name: None }), ..Default::default() },
+            options: domain::CreateOptions {
+                idn: self.idn_table.map(|table| IdnChoice { table, u_name: None }),
+                ..Default::default()
+            },
         };
         let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
         Ok(match self.free {
@@ -107,10 +110,18 @@ pub struct DomainCreated {
 impl MutationReply for DomainCreated {
     async fn build(submitted: SubmittedCommand, context: &Context) -> Result<DomainCreated, ApiError> {
         let (name, created, expiry, weak_authinfo, until) = match submitted.reply.clone().split_fees().0 {
-            Reply::DomainCreated { name, created, expiry, weak_authinfo } => (name, created, expiry, weak_authinfo, None),
+            Reply::DomainCreated { name, created, expiry, weak_authinfo } => {
+                (name, created, expiry, weak_authinfo, None)
+            }
             Reply::DomainCreatePending { name, created, until, weak_authinfo } => {
                 let found = domain::info::find(&context.view().await?, context.actor(), &name);
-                (name, created, found.map_or(until, |(_, domain, _)| domain.expiry), weak_authinfo, Some(until))
+                (
+                    name,
+                    created,
+                    found.map_or(until, |(_, domain, _)| domain.expiry),
+                    weak_authinfo,
+                    Some(until),
+                )
             }
             _ => return Err(submitted.unexpected()),
         };

@@ -6,18 +6,13 @@ use crate::{
     ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
 };
 use registry::{
-    idn,
     DomainName, Timestamp,
     domain::{Domain, DomainStage},
     engine::feature_level,
-    host,
+    host, idn,
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
-    types::{
-        ds_and_dnskey::Ds,
-        epp_status::Status,
-        transfer::TransferStatus,
-    },
+    types::{ds_and_dnskey::Ds, epp_status::Status, transfer::TransferStatus},
 };
 use storage::View;
 

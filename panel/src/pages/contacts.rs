@@ -1,6 +1,6 @@
 //! Contacts: the list, the public part of each contact, and personal data for users who may see it.
 
-use super::{domains::history_table, registrar_link, verification_cases};
+use super::{domains::history_table, identity_number_fields, registrar_link, verification_cases};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
@@ -195,7 +195,7 @@ async fn page(
         false => Section::Paragraphs(
             names
                 .iter()
-                .map(|name| Inline::object_link(super::domains::path(name), name.as_str()).into())
+                .map(|name| Inline::object_link(super::domains::path(name), view::unicode_name(name)).into())
                 .collect(),
         ),
     };
@@ -253,6 +253,7 @@ fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
     properties.push(Property::new(ctx.t("address"), address.join(", ")));
     properties.push(Property::new(ctx.t("email"), data.email.as_str()));
     properties.extend(data.voice.as_ref().map(|voice| Property::new(ctx.t("phone"), voice.number.as_str())));
+    properties.extend(data.identity.as_ref().map(|identity| identity_number_fields::property(ctx, identity)));
     properties
 }
 
@@ -270,7 +271,7 @@ fn form_fields(ctx: &RequestContext, data: Option<&ContactData>) -> Vec<Field> {
         Field::new(name, ctx.t(label), input(name, default))
     };
     let voice = data.and_then(|data| data.voice.as_ref()).map(|voice| voice.number.clone());
-    vec![
+    let mut fields = vec![
         field("name", "full-name", of(|p| p.name.clone())).required(),
         field("org", "organisation", of(|p| p.org.clone().unwrap_or_default())),
         field("street", "street", of(|p| p.street.join("\n"))).kind(FieldKind::TextArea(2)),
@@ -282,13 +283,16 @@ fn form_fields(ctx: &RequestContext, data: Option<&ContactData>) -> Vec<Field> {
             .kind(FieldKind::Input("email"))
             .required(),
         field("voice", "phone", voice.unwrap_or_default()).hint(ctx.t("phone-hint")),
-    ]
+    ];
+    fields.extend(identity_number_fields::fields(ctx, data.and_then(|data| data.identity.as_ref())));
+    fields
 }
 
 /// The contact as the form has it. Elements that the form lacks stay as they are.
 fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
     let form = &ctx.form;
-    let is_ascii = form.0.iter().all(|(_, value)| value.is_ascii());
+    let is_ascii =
+        form.0.iter().all(|(name, value)| value.is_ascii() || name == "email" || name == "identity_number");
     let postal = PostalInfo {
         kind: if is_ascii { PostalInfoType::Int } else { PostalInfoType::Loc },
         name: form.get("name").into(),
@@ -304,6 +308,7 @@ fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
             old.as_ref().and_then(|old| old.voice.as_ref()).and_then(|voice| voice.extension.clone());
         Phone { number, extension }
     });
+    let identity = identity_number_fields::parse(ctx, old.as_ref().and_then(|old| old.identity.clone()));
     let (fax, disclose, kind) = old.map_or_else(Default::default, |old| (old.fax, old.disclose, old.kind));
     ContactData {
         postal: vec![postal],
@@ -312,7 +317,7 @@ fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
         email: form.get("email").into(),
         disclose,
         kind,
-        identity: None,
+        identity,
     }
 }
 

@@ -75,6 +75,7 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
 async fn staff_overview(ctx: &RequestContext) -> PageResult {
     let health = ctx.panel.services.control.cluster_status().await;
     let mut tasks = transfer_tasks(ctx)?;
+    tasks.extend(super::pending_creates::task(ctx)?);
     if crate::routes::can_open(ctx, "/approvals") {
         for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
             let title = ctx.t_args("task-approval", &[("what", pending.object.as_str().into())]);

@@ -266,6 +266,7 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
         ],
         authinfo: Some(Secret::new("aB3$k9Lq7xWz2Rt5Vn8Ye".into())),
         free: false,
+        idn_table: None,
         reason: String::new(),
     };
     let created = client.call(&create("Kept.Example")).await.unwrap();

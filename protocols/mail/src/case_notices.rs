@@ -44,7 +44,10 @@ pub(crate) fn sections(
             }
             _ => continue,
         };
-        args.push(("name", notice.name.as_ref().map(ToString::to_string).unwrap_or_default().into()));
+        args.push((
+            "name",
+            notice.name.as_ref().map(crate::template::domain_text).unwrap_or_default().into(),
+        ));
         args.push(("others", u64::from(notice.names.saturating_sub(1)).into()));
         args.extend(notice.until.into_iter().flat_map(|until| deadline(until, language)));
         sections.push(TemplateSection { template, args });

@@ -185,7 +185,7 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
         StaffAlert::DisclosureDeadline { request, name, due } => {
             let hours = (due.0 - now.0 + HOUR_MS / 2).max(0).unsigned_abs() / HOUR_MS.unsigned_abs();
             let args = vec![
-                ("name", name.to_string().into()),
+                ("name", crate::template::domain_text(name).into()),
                 ("request", request.to_string().into()),
                 ("date", day(*due, language).into()),
                 ("time", due.to_string()[HOUR_AND_MINUTE].to_owned().into()),
@@ -273,7 +273,7 @@ fn sections(
         }
         let claims = claims.iter().map(|claim| language.t(&format!("claim-{claim}"))).collect();
         let args: Vec<TemplateArg> = vec![
-            ("name", first.name.as_ref().map(ToString::to_string).unwrap_or_default().into()),
+            ("name", first.name.as_ref().map(crate::template::domain_text).unwrap_or_default().into()),
             ("others", names.saturating_sub(1).into()),
             ("claims", language.list(claims).into()),
             ("date", until.map(|at| day(at, language)).unwrap_or_default().into()),

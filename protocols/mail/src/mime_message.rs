@@ -3,7 +3,7 @@
 use crate::ComposeError;
 use lettre::Address;
 use mail_builder::{MessageBuilder, headers::text::Text};
-use registry::Timestamp;
+use registry::{Timestamp, view::ascii_email};
 use std::str::FromStr;
 
 /// A mail to one recipient, ready to be sent.
@@ -36,7 +36,7 @@ impl FromStr for Mailbox {
     fn from_str(text: &str) -> Result<Mailbox, ComposeError> {
         let named = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
         let (name, address) = named.unwrap_or(("", text));
-        let address = address.parse().map_err(|_| ComposeError::Mailbox(text.into()))?;
+        let address = ascii_email(address).parse().map_err(|_| ComposeError::Mailbox(text.into()))?;
         Ok(Mailbox { name: one_line(name).trim().to_owned(), address })
     }
 }
@@ -69,7 +69,7 @@ pub fn compose(
     headers: MailHeaders<'_>,
     text: &str,
 ) -> Result<EncodedMail, ComposeError> {
-    let to: Address = headers.to.parse().map_err(|_| ComposeError::Recipient)?;
+    let to: Address = ascii_email(headers.to).parse().map_err(|_| ComposeError::Recipient)?;
     let Mailbox { name, address } = &sender.from;
     let builder = MessageBuilder::new();
     let builder = match name.as_str() {
@@ -116,6 +116,12 @@ mod tests {
     fn a_body_carries_no_control_characters() {
         let mail = mail("a@example.net", "s", "one\u{1b}[2J\u{202e}two\nthree").unwrap();
         assert!(mail.contains("one [2J two\r\nthree"), "{mail}");
+    }
+
+    #[test]
+    fn a_non_ascii_domain_is_sent_as_a_labels() {
+        let made = mail("ada@bücher.example", "s", "text").unwrap();
+        assert!(made.contains("<ada@xn--bcher-kva.example>"), "{made}");
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub(crate) fn sections(
         let repository = repository_settings::load(view)?.name;
         let Some(message) = registrant_message::open(view, (keys, &repository), number)? else { continue };
         let words = format!("{} <{}>:\n\n{}", message.sender, message.email, message.text);
-        let args = vec![("name", name.to_string().into()), (QUOTE, words.into())];
+        let args = vec![("name", crate::template::domain_text(name).into()), (QUOTE, words.into())];
         sections.push(TemplateSection { template: "registrant-message", args });
     }
     Ok(sections)

@@ -46,7 +46,7 @@ impl DisclosureApplication {
         let is_line = !self.name.chars().any(char::is_control);
         [
             (is_valid_text(&self.name, NAME_MAX) && is_line, "name"),
-            (is_email(&self.email), "email"),
+            (is_email(&crate::view::ascii_email(&self.email)), "email"),
             (is_valid_text(&self.reason, REASON_MAX), "why"),
         ]
         .into_iter()

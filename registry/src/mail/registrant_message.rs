@@ -44,7 +44,7 @@ impl Message {
         let fits = |text: &str, max| !text.trim().is_empty() && text.chars().count() <= max;
         let checks = [
             (fits(&self.sender, SENDER_MAX) && !self.sender.contains(char::is_control), "sender"),
-            (is_email(&self.email), "email"),
+            (is_email(&crate::view::ascii_email(&self.email)), "email"),
             (fits(&self.text, TEXT_MAX), "text"),
         ];
         checks.into_iter().find(|(is_valid, _)| !is_valid).map(|(_, field)| field)

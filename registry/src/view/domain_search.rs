@@ -30,7 +30,8 @@ const READ_COST: usize = 10;
 const COMPUTED: [&str; 11] = [
     "ok",
     "inactive",
-    "pendingCreate", "pendingDelete",
+    "pendingCreate",
+    "pendingDelete",
     "pendingTransfer",
     "addPeriod",
     "autoRenewPeriod",
@@ -176,7 +177,13 @@ impl<'s> Search<'s> {
         let text = filter.name.as_deref().unwrap_or_default().to_lowercase();
         let is_prefix = text.ends_with('*') && !text.starts_with('*');
         let text = text.trim_matches('*').to_owned();
-        let (prefix, part) = if is_prefix && !text.is_ascii() { (String::new(), format!("^{text}")) } else if is_prefix { (text, String::new()) } else { (String::new(), text) };
+        let (prefix, part) = if is_prefix && !text.is_ascii() {
+            (String::new(), format!("^{text}"))
+        } else if is_prefix {
+            (text, String::new())
+        } else {
+            (String::new(), text)
+        };
         let missing =
             |about, object: &str| RuleError::from(Refusal::NotFound { about, object: object.to_owned() });
         let tld = |text: &String| {

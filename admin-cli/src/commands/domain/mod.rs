@@ -14,12 +14,12 @@ use crate::{
 use admin::Client;
 use clap::{ArgGroup, Args, Subcommand};
 use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, hold_statuses, lock_statuses, render_change};
-use registry::view::both_forms;
 use operations::{
-    ApproveCreate, ListPendingCreates, RejectCreate,
-    ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview, DomainView,
-    MoveDomain, RefundView, RenewDomain, RestoreDomain, SetPriceClass, ShowDomain, UpdateDomain,
+    ApproveCreate, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview,
+    DomainView, ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain, RestoreDomain,
+    SetPriceClass, ShowDomain, UpdateDomain,
 };
+use registry::view::both_forms;
 
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {
@@ -192,8 +192,12 @@ impl DomainCommand {
                 render_change(&request.name, what, &client.call(&request).await?)
             }
             DomainCommand::Pending(request) => pending_creates::list(&client, &request).await,
-            DomainCommand::Approve(request) => render_change(&request.name, "approved", &client.call(&request).await?),
-            DomainCommand::Reject(request) => render_change(&request.name, "rejected", &client.call(&request).await?),
+            DomainCommand::Approve(request) => {
+                render_change(&request.name, "approved", &client.call(&request).await?)
+            }
+            DomainCommand::Reject(request) => {
+                render_change(&request.name, "rejected", &client.call(&request).await?)
+            }
             DomainCommand::Move(request) => {
                 render_change(&request.name, "moved", &client.call(&request).await?)
             }

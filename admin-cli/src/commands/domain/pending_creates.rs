@@ -19,5 +19,8 @@ pub async fn list(client: &Client, request: &ListPendingCreates) -> Result<Comma
         [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string()]
     };
     let rows: Vec<_> = pending.iter().map(row).collect();
-    CommandOutput::new(&pending, columns(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE"], &rows))
+    CommandOutput::new(
+        &pending,
+        columns(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE"], &rows),
+    )
 }

@@ -140,7 +140,11 @@ fn read_idn_table(path: &Path) -> Result<String, CliError> {
     String::from_utf8(bytes).map_err(|error| {
         let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         let line = valid.split(|byte| *byte == b'\n').count() as u64;
-        CliError::Usage(table_file::located(path, Some(line), &"this is not UTF-8: save the file in that encoding"))
+        CliError::Usage(table_file::located(
+            path,
+            Some(line),
+            &"this is not UTF-8: save the file in that encoding",
+        ))
     })
 }
 

@@ -43,7 +43,11 @@ impl PolicyTables {
                 (None, Some(text)) => match lgr::compile(&name, text) {
                     Ok(compiled) => {
                         tables.push((table.clone(), compiled.clone()));
-                        read.uploads.push(IdnTableAdd { file: name, source: IdnSource(text.clone()), table: compiled });
+                        read.uploads.push(IdnTableAdd {
+                            file: name,
+                            source: IdnSource(text.clone()),
+                            table: compiled,
+                        });
                     }
                     Err(error) => {
                         let diagnostic = FileDiagnostic::at(error.line, error.fault.to_string());
@@ -67,9 +71,13 @@ impl PolicyTables {
         }
         read.notices.extend(read.set.tables.iter().filter_map(|(name, table)| {
             let lacks_ascii = !name.is_xml() && !table.repertoire.keys().any(|entry| entry.is_ascii());
-            let is_latin = table.repertoire.keys().any(|entry| entry.starts_with(|c| ('à'..='ž').contains(&c)));
+            let is_latin =
+                table.repertoire.keys().any(|entry| entry.starts_with(|c| ('à'..='ž').contains(&c)));
             (lacks_ascii && is_latin).then(|| {
-                format!("{} lists no ASCII characters, so its labels can't have any; add the line a-z 0-9 -", name.file)
+                format!(
+                    "{} lists no ASCII characters, so its labels can't have any; add the line a-z 0-9 -",
+                    name.file
+                )
             })
         }));
         Ok(read)

@@ -22,7 +22,9 @@ pub(super) fn find(
     tables: &TableSet,
 ) -> Result<Vec<PolicyChange>, ApiError> {
     let has_new_tables = old.idn != new.idn;
-    if !has_new_tables && (old.idn_only, old.label_length, &old.patterns) == (new.idn_only, new.label_length, &new.patterns) {
+    if !has_new_tables
+        && (old.idn_only, old.label_length, &old.patterns) == (new.idn_only, new.label_length, &new.patterns)
+    {
         return Ok(Vec::new());
     }
     let before = idn::table_set(view, &old.idn)?;
@@ -47,7 +49,8 @@ pub(super) fn find(
         {
             names.insert(0, ascii);
         }
-        let old_sets: BTreeSet<_> = names.iter().map(|name| before.variants.index_label(&unicode_label(name))).collect();
+        let old_sets: BTreeSet<_> =
+            names.iter().map(|name| before.variants.index_label(&unicode_label(name))).collect();
         if old_sets.len() > 1 {
             colliding.push(&Vec::from_iter(names.iter().map(|name| both_forms(name.as_str()))).join(", "));
         }

@@ -3,8 +3,8 @@
 use super::{
     change_warnings, diff,
     idn_tables::PolicyTables,
-    label_rule_conflicts,
     label_list_diff::ListDiff,
+    label_rule_conflicts,
     premium_and_reserved_lists::{LabelChanges, PolicyLists},
     stage_long_lists, state_conflicts,
 };
@@ -243,7 +243,8 @@ fn compare(
     for (label, is) in &entries {
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
-    let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, &tables.set, at)?;
+    let PolicyDescription { changes, warnings } =
+        describe_policy(view, policy.parts(), labels, &tables.set, at)?;
     let warnings = [notices, tables.notices, warnings].concat();
     let data = file.policy.data;
     let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
@@ -262,7 +263,12 @@ fn compare(
     Ok(Ok(PolicyDraft { plan, policy, entries, upload, tables: tables.uploads }))
 }
 
-fn explain_refusal(view: &View, name: &DomainName, file: &PolicyFile, refusal: &Refusal) -> Result<FileDiagnostic, ApiError> {
+fn explain_refusal(
+    view: &View,
+    name: &DomainName,
+    file: &PolicyFile,
+    refusal: &Refusal,
+) -> Result<FileDiagnostic, ApiError> {
     Ok(match refusal {
         Refusal::TldOverlaps { .. } => {
             FileDiagnostic::at(file.line("zone"), format!("{refusal}{}", adoption_hint(view, name.as_str())?))
@@ -295,7 +301,8 @@ pub(crate) fn describe(
         _ => return Ok(PolicyDescription::default()),
     };
     // a draft may name a table that was never uploaded
-    let stored: Vec<_> = policy.1.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
+    let stored: Vec<_> =
+        policy.1.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
     let tables = idn::table_set(view, &stored).unwrap_or_default();
     let mut description = describe_policy(view, policy, labels, &tables, context.services().backend.now())?;
     description.warnings.extend(change_warnings::missing_mail(context, policy.1));
@@ -323,7 +330,11 @@ fn describe_policy(
         change_warnings::publication(view, &zone, old, new)?,
     ];
     let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, (old, new), tables)).transpose()?;
-    let changes = [diff::with_affected_domains(view, &zone, old, new, at)?, labels.changes(), conflicts.unwrap_or_default()];
+    let changes = [
+        diff::with_affected_domains(view, &zone, old, new, at)?,
+        labels.changes(),
+        conflicts.unwrap_or_default(),
+    ];
     Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat() })
 }
 
@@ -351,7 +362,13 @@ fn default_roid_suffix(name: &DomainName) -> Option<String> {
 }
 
 /// The policy of the file. At `index`, nothing in the TLD prevented it.
-fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile, policy: Policy) -> NewPolicy {
+fn new_policy(
+    index: u64,
+    name: &DomainName,
+    old: Option<&Tld>,
+    file: &PolicyFile,
+    policy: Policy,
+) -> NewPolicy {
     let zone = name.to_string();
     let Some(old) = old else {
         let roid_suffix = file.roid_suffix.clone().or_else(|| default_roid_suffix(name)).unwrap_or_default();

@@ -68,7 +68,7 @@ impl DomainAction {
 
 /// The buttons of a domain's page.
 pub(super) async fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<Button> {
-    let mut buttons = Vec::new();
+    let mut buttons = crate::pages::pending_creates::buttons(ctx, name, domain);
     for (action, word, icon) in ACTIONS {
         if !is_possible(ctx, action, name, domain).await {
             continue;

@@ -235,6 +235,7 @@ fn create_request(ctx: &RequestContext, stored: &str) -> Result<CreateDomain, Pa
         ds: Vec::new(),
         authinfo: None,
         free: false,
+        idn_table: None,
         reason: String::new(),
     })
 }

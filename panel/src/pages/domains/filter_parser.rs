@@ -26,8 +26,7 @@ pub fn parse(text: &str, now: Timestamp) -> DomainFilter {
 }
 
 fn name_pattern(word: &str) -> String {
-    let ascii = registry::view::to_ascii(word).map_or_else(|_| word.to_owned(), |name| name.into_owned());
-    if ascii.contains('*') { ascii } else { format!("{ascii}*") }
+    if word.contains('*') { word.to_owned() } else { format!("{word}*") }
 }
 
 /// Reads a date, or a time span from now.
@@ -49,7 +48,7 @@ mod tests {
         assert_eq!(filter.name_server.as_deref(), Some("ns1.a.test"));
         assert_eq!(filter.expires_before, Timestamp::parse("2026-12-24"));
         assert_eq!(parse("*salt*", now).name.as_deref(), Some("*salt*"));
-        assert_eq!(parse("bücher", now).name.as_deref(), Some("xn--bcher-kva*"));
+        assert_eq!(parse("bücher", now).name.as_deref(), Some("bücher*"));
         assert_eq!(parse("", now), DomainFilter::default());
     }
 }

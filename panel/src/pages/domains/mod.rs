@@ -5,6 +5,7 @@ mod bulk;
 mod charges_card;
 mod create;
 mod filter_parser;
+mod idn_card;
 mod lifecycle_timeline;
 mod show;
 
@@ -75,6 +76,7 @@ pub fn unicode(name: &registry::DomainName) -> String {
 pub fn status(ctx: &RequestContext, statuses: &[&str]) -> Inline {
     let has = |word: &str| statuses.contains(&word);
     let (severity, shape, id) = match () {
+        () if has("pendingCreate") => (Severity::Warn, Shape::Half, "state-pending-create"),
         () if has("pendingRestore") => (Severity::Warn, Shape::Triangle, "state-restoring"),
         () if has("redemptionPeriod") => (Severity::Warn, Shape::Half, "state-restorable"),
         () if has("pendingDelete") => (Severity::Error, Shape::Square, "state-leaving"),

@@ -4,8 +4,8 @@
 use registry::{
     Command, Refusal, Reply, SvTrid, Timestamp,
     contact::{
-        self, ContactData, ContactDataError, ContactUpdate, Disclose, IdentityNumber, Phone, PostalInfo, PostalInfoType,
-        UpdatedContactData, info,
+        self, ContactData, ContactDataError, ContactUpdate, Disclose, IdentityNumber, Phone, PostalInfo,
+        PostalInfoType, UpdatedContactData, info,
     },
     domain::info::Visibility,
     verification::RegistrantKind,
@@ -81,7 +81,8 @@ pub fn parse(
         let handle = s.one("id", handle)?;
         let add = s.opt("add", add_or_remove)?.unwrap_or_default();
         let rem = s.opt("rem", add_or_remove)?.unwrap_or_default();
-        let change = Change { registrant_kind: extension.kind, identity, ..s.opt("chg", change)?.unwrap_or_default() };
+        let change =
+            Change { registrant_kind: extension.kind, identity, ..s.opt("chg", change)?.unwrap_or_default() };
         let subject = CommandSubject::new(Ns::Contact, &*handle);
         let build = move |ctx: &ReadContext<'_>| {
             let level =

@@ -15,7 +15,9 @@ use crate::{
 
 /// Parses `idnDataType`.
 pub fn parse(element: &Element<'_>) -> Result<IdnChoice, SyntaxError> {
-    element.seq(|s| Ok(IdnChoice { table: s.one("table", token(1, 255))?, u_name: s.opt("uname", token(1, 255))? }))
+    element.seq(|s| {
+        Ok(IdnChoice { table: s.one("table", token(1, 255))?, u_name: s.opt("uname", token(1, 255))? })
+    })
 }
 
 /// What info reports about an internationalized domain; `None` if it has no table.

@@ -82,13 +82,16 @@ impl Policy {
 
     /// The first pattern that matches a U-label or its index label.
     pub fn pattern_for(&self, label: &str, index: Option<&str>) -> Option<&LabelPattern> {
-        self.patterns.iter().find(|row| row.pattern.matches(label) || index.is_some_and(|it| row.pattern.matches(it)))
+        self.patterns
+            .iter()
+            .find(|row| row.pattern.matches(label) || index.is_some_and(|it| row.pattern.matches(it)))
     }
 
     /// Gives the tables that were read from a policy file the versions that they have in another policy.
     pub fn keep_table_versions(&mut self, old: &Policy) {
         for table in &mut self.idn {
-            table.digest = old.idn.iter().find(|known| known.file == table.file).map_or(table.digest, |it| it.digest);
+            table.digest =
+                old.idn.iter().find(|known| known.file == table.file).map_or(table.digest, |it| it.digest);
         }
     }
 

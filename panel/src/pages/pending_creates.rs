@@ -1,0 +1,171 @@
+//! Domains that wait for the approval of staff, and the forms that decide about them.
+
+use super::{domains, registrar_link};
+use crate::{
+    components::{
+        Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Severity, Shape, Table, TodoItem,
+    },
+    page_error::PageError,
+    page_response::PageResult,
+    preview::{self, Dialog},
+    request_context::RequestContext,
+    routes,
+};
+use operations::{ApproveCreate, ListPendingCreates, PendingCreateView, Query, RejectCreate};
+use registry::{
+    DomainName, Timestamp,
+    domain::{self, Domain},
+    tld, view,
+};
+
+const PATH: &str = "/pending-creates";
+/// How far the menu counts.
+const COUNT_MAX: usize = 1000;
+
+/// Whether any TLD needs approvals, or any domain still waits for one.
+pub fn is_enabled(ctx: &RequestContext) -> bool {
+    tld::any_policy(&ctx.view, |policy| policy.pending_create_days > 0).unwrap_or(false)
+        || domain::pending_creates(&ctx.view).next().is_some()
+}
+
+/// How many domains wait for staff.
+pub fn count(ctx: &RequestContext) -> Option<u64> {
+    ctx.is_staff().then(|| domain::pending_creates(&ctx.view).take(COUNT_MAX).count() as u64)
+}
+
+/// For the overview of staff: the domain with the next deadline.
+pub fn task(ctx: &RequestContext) -> Result<Option<(Timestamp, TodoItem)>, PageError> {
+    let first = domain::pending_creates(&ctx.view).next().transpose()?;
+    Ok(first.filter(|_| routes::can_open(ctx, PATH)).map(|(until, name)| {
+        let title = ctx.t_args("pending-create-task", &[("name", domains::unicode(&name).into())]);
+        let item = TodoItem {
+            severity: Severity::Warn,
+            shape: Shape::Half,
+            title: Inline::link(PATH, title).into(),
+            text: ctx.t("next-not-approved-text"),
+            when: ctx.texts.relative_time(ctx.state_time(), until).into(),
+        };
+        (until, item)
+    }))
+}
+
+/// The buttons on the page of a domain that waits.
+pub fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<Button> {
+    if domain.pending_create().is_none() || !may_decide(ctx) {
+        return Vec::new();
+    }
+    let button =
+        |word: &str| Button::new(format!("{PATH}/{name}/{word}"), ctx.t(&format!("pending-create-{word}")));
+    vec![button("approve").icon("checks").primary(), button("reject").icon("flag")]
+}
+
+fn may_decide(ctx: &RequestContext) -> bool {
+    ctx.is_staff() && ctx.has_permission(registry::auth::Permission::DomainWrite)
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let pending = ListPendingCreates::default().run(&ctx.operation_context()?).await?;
+    let mut columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("pending-create-registrant")),
+        Column::new(ctx.t("registrar")).secondary(),
+        Column::new(ctx.t("pending-create-deadline")),
+    ];
+    columns.extend(may_decide(&ctx).then(|| Column::new(ctx.t("pending-create-decision"))));
+    let title = ctx.t("menu-pending-creates");
+    let card = Card::new("pending", ctx.t("pending-create-waiting")).hint(ctx.t("pending-create-hint"));
+    let card = match pending.is_empty() {
+        true => card.section(Line::from(ctx.t("pending-create-none"))),
+        false => {
+            card.section(Table::new(title.clone(), columns).with_rows(pending.iter().map(|it| row(&ctx, it))))
+        }
+    };
+    Ok(Page::new("pending-creates", title).block(card).into())
+}
+
+fn row(ctx: &RequestContext, pending: &PendingCreateView) -> Vec<Cell> {
+    let (name, deadline) = (&pending.name, pending.deadline.0);
+    let registrant = match &pending.registrant {
+        Some(handle) => Inline::link(super::contacts::path(handle), handle.as_str()),
+        None => Inline::Muted("–".into()),
+    };
+    let mut cells = vec![
+        Cell::from(Inline::object_link(domains::path(name), view::unicode_name(name))),
+        registrant.into(),
+        registrar_link(ctx, &pending.registrar).into(),
+        Line::from(ctx.texts.date_time(deadline))
+            .and(Inline::Muted(ctx.texts.relative_time(ctx.state_time(), deadline)))
+            .into(),
+    ];
+    let action = |word: &str| {
+        Inline::button(format!("{PATH}/{name}/{word}"), ctx.t(&format!("pending-create-{word}")))
+    };
+    cells.extend(may_decide(ctx).then(|| Cell::from(Line::from(action("approve")).and(action("reject")))));
+    cells
+}
+
+/// The domain in the path, and what the path asks for.
+struct Decision {
+    name: DomainName,
+    approve: bool,
+}
+
+impl Decision {
+    fn from_path(ctx: &RequestContext) -> Result<Decision, PageError> {
+        let name = view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?;
+        match ctx.path.get("act") {
+            word @ ("approve" | "reject") if domain::by_name(&ctx.view, &name)?.is_some() => {
+                Ok(Decision { name, approve: word == "approve" })
+            }
+            _ => Err(PageError::NotFound),
+        }
+    }
+
+    fn word(&self) -> &'static str {
+        if self.approve { "approve" } else { "reject" }
+    }
+
+    fn path(&self) -> String {
+        format!("{PATH}/{}/{}", self.name, self.word())
+    }
+
+    fn title(&self, ctx: &RequestContext) -> String {
+        ctx.t_args(
+            &format!("pending-create-{}-title", self.word()),
+            &[("name", domains::unicode(&self.name).into())],
+        )
+    }
+
+    fn page(&self, ctx: &RequestContext) -> Page {
+        let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"))
+            .hint(ctx.t("pending-create-reason"));
+        let form = Form {
+            action: self.path(),
+            fields: vec![if self.approve { reason } else { reason.required() }],
+            button: ctx.t("see-the-plan"),
+            hint: ctx.t(&format!("pending-create-{}-hint", self.word())),
+            back: Some(Button::new(PATH, ctx.t("back"))),
+            ..Form::default()
+        };
+        Page::new("pending-creates", self.title(ctx))
+            .breadcrumb(PATH, ctx.t("menu-pending-creates"))
+            .block(preview::form_card(form))
+    }
+}
+
+pub async fn form(ctx: RequestContext) -> PageResult {
+    Ok(Decision::from_path(&ctx)?.page(&ctx).into())
+}
+
+pub async fn submit(ctx: RequestContext) -> PageResult {
+    let decision = Decision::from_path(&ctx)?;
+    let (name, reason) = (decision.name.to_string(), ctx.form.get("reason").to_owned());
+    let button = ctx.t(&format!("pending-create-{}", decision.word()));
+    let dialog =
+        Dialog::new(decision.title(&ctx), button, PATH).back(decision.path()).destructive(!decision.approve);
+    let form = Some(decision.page(&ctx));
+    match decision.approve {
+        true => preview::propose(&ctx, ApproveCreate { name, reason }, dialog, form).await,
+        false => preview::propose(&ctx, RejectCreate { name, reason }, dialog, form).await,
+    }
+}
