@@ -1,8 +1,8 @@
-//! One HTTP/1.1 connection with its limits.
+//! One HTTP/1.1 or HTTP/2 connection with its limits.
 
 use std::{convert::Infallible, sync::Arc, time::Duration};
 
-use hyper::service::service_fn;
+use hyper::{Request, body::Incoming, service::service_fn};
 use net::{
     ClientTimeouts, RateLimit, Service, Shutdown,
     http_connection::{ConnectionMetrics, HttpLimits},
@@ -10,7 +10,7 @@ use net::{
 use registry::Backend;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-use crate::{RdapService, http_handler};
+use crate::{http_handler, repositories::Repositories};
 
 /// Size of a request head in bytes. A larger one is answered with 431.
 const HEAD_MAX: usize = 16 * 1024;
@@ -21,10 +21,17 @@ const CONNECTION_TIME: Duration = Duration::from_secs(600);
 /// Time to answer that last request, including the client's time to read the response.
 const ENDING_TIME: Duration = Duration::from_secs(10);
 
+/// What is known about the other side of a connection.
+pub(crate) struct Client {
+    pub rate_limit: RateLimit,
+    pub is_tls: bool,
+    pub is_http2: bool,
+}
+
 pub(crate) async fn serve_connection<W, B>(
     stream: W,
-    shared: Arc<(B, Arc<RdapService>)>,
-    rate_limit: RateLimit,
+    repositories: Arc<Repositories<B>>,
+    client: Client,
     timeouts: ClientTimeouts,
     shutdown: Shutdown,
 ) where
@@ -39,12 +46,17 @@ pub(crate) async fn serve_connection<W, B>(
         max_age: CONNECTION_TIME,
         close_timeout: ENDING_TIME,
     };
-    let metrics = ConnectionMetrics { service: Service::Rdap, metrics: shared.1.metrics.clone() };
-    let service = service_fn(move |request| {
-        let (shared, rate_limit) = (Arc::clone(&shared), rate_limit.clone());
-        async move {
-            Ok::<_, Infallible>(http_handler::respond(&request, &shared.0, &shared.1, &rate_limit).await)
-        }
+    let metrics = repositories.select(None).service.metrics.clone();
+    let metrics = ConnectionMetrics { service: Service::Rdap, metrics };
+    let is_http2 = client.is_http2;
+    let shared = Arc::new((repositories, client));
+    let service = service_fn(move |request: Request<Incoming>| {
+        let (shared, (request, _)) = (Arc::clone(&shared), request.into_parts());
+        async move { Ok::<_, Infallible>(http_handler::respond(&request, &shared.0, &shared.1).await) }
     });
-    net::http_connection::serve_connection(stream, service, limits, &metrics, shutdown).await;
+    if is_http2 {
+        Box::pin(net::http_connection::serve_http2_connection(stream, service, limits, &metrics, shutdown)).await;
+    } else {
+        Box::pin(net::http_connection::serve_connection(stream, service, limits, &metrics, shutdown)).await;
+    }
 }

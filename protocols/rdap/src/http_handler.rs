@@ -5,48 +5,79 @@ use std::time::Instant;
 use bytes::Bytes;
 use http_body_util::Full;
 use hyper::{
-    Method, Request, Response, StatusCode, Uri,
+    Method, Response, StatusCode,
     header::{
-        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, X_CONTENT_TYPE_OPTIONS,
+        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, RETRY_AFTER,
+        VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
     },
+    http::request::Parts,
 };
-use net::RateLimit;
-use registry::{Backend, Freshness, Unavailable};
-use storage::View;
-use tracing::{error, warn};
+use registry::{Backend, Freshness};
 
 use crate::{
-    RdapService,
+    connection::Client,
+    disclosure, idn_tables, lookup,
+    repositories::{Repositories, Repository},
     request_path::{Query, RequestError},
     response::{RdapError, RdapResponse, ResponseContext},
+    search,
 };
 
-/// Answers a request. HEAD is handled like GET; hyper leaves out the body.
-pub(crate) async fn respond<I>(
-    request: &Request<I>,
-    backend: &impl Backend,
-    service: &RdapService,
-    rate_limit: &RateLimit,
-) -> Response<Full<Bytes>> {
-    let started = Instant::now();
-    let view = backend.view(Freshness::Local).await;
-    let context = ResponseContext::new(service, request.uri().path(), view.as_ref().ok());
-    let wait_s = rate_limit.take(1).err();
-    let rdap_response = match (wait_s, accept(request.method(), request.uri())) {
-        (Some(seconds), _) => RdapError::TooMany { seconds }.to_response(&context),
-        (None, Ok(query)) => look_up(view, &context, &query),
-        (None, Err(error)) => error.to_response(&context),
+pub(crate) type HttpResponse = Response<Full<Bytes>>;
+
+/// Answers a request. HEAD is handled like GET, without the body.
+pub(crate) async fn respond<B: Backend>(request: &Parts, repositories: &Repositories<B>, client: &Client) -> HttpResponse {
+    let mut response = match lookup::Resource::of(request) {
+        Some(resource) => Box::pin(lookup::respond(resource, request, repositories, client)).await,
+        None => respond_rdap(request, repositories, client).await,
     };
-    service.responses.count(rdap_response.label, 1);
-    service.responses.record_duration(started.elapsed());
-    let mut response = Response::new(Full::new(rdap_response.body));
-    *response.status_mut() = rdap_response.status;
     let headers = response.headers_mut();
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/rdap+json"));
-    headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    if rdap_response.status == StatusCode::METHOD_NOT_ALLOWED {
+    if request.uri.path() == "/" {
+        headers.insert(VARY, HeaderValue::from_static("Accept, Accept-Language"));
+    }
+    if request.method == Method::HEAD && client.is_http2 {
+        // Only with HTTP/1.1 does hyper leave the body out.
+        let length = hyper::body::Body::size_hint(&std::mem::take(response.body_mut())).lower();
+        response.headers_mut().insert(hyper::header::CONTENT_LENGTH, length.into());
+    }
+    response
+}
+
+async fn respond_rdap<B: Backend>(request: &Parts, repositories: &Repositories<B>, client: &Client) -> HttpResponse {
+    let started = Instant::now();
+    let query = accept(request);
+    let repository = repositories.select(query.as_ref().ok().and_then(Query::name));
+    let token = bearer_token(request);
+    let answer = match (client.rate_limit.take(1), query) {
+        (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
+        (Ok(()), Ok(query)) => answer(request, repository, client, (&query, token)).await,
+        (Ok(()), Err(error)) => Err(error),
+    };
+    let wait_s = answer.as_ref().err().and_then(RdapError::retry_after_s);
+    let service = &*repository.service;
+    let answer = match answer {
+        Ok(answer) => answer,
+        Err(error) => {
+            let view = repository.backend.view(Freshness::Local).await.ok();
+            error.to_response(&ResponseContext::new(service, request.uri.path(), view.as_ref()))
+        }
+    };
+    service.responses.count(answer.label, 1);
+    service.responses.record_duration(started.elapsed());
+    let mut response = Response::new(Full::new(answer.body));
+    *response.status_mut() = answer.status;
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(answer.media_type));
+    headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+    if answer.status == StatusCode::METHOD_NOT_ALLOWED {
         headers.insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
+    }
+    if answer.status == StatusCode::UNAUTHORIZED {
+        headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+    }
+    if token.is_some() {
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
     if let Some(seconds) = wait_s {
         headers.insert(RETRY_AFTER, seconds.into());
@@ -54,32 +85,65 @@ pub(crate) async fn respond<I>(
     response
 }
 
-fn accept(method: &Method, uri: &Uri) -> Result<Query, RdapError> {
-    if !matches!(*method, Method::GET | Method::HEAD) {
+fn accept(request: &Parts) -> Result<Query, RdapError> {
+    if !matches!(request.method, Method::GET | Method::HEAD) {
         return Err(RdapError::Method);
     }
-    Query::parse(uri.path()).map_err(|error| match error {
-        RequestError::TooLong => RdapError::UriTooLong,
-        RequestError::NotOffered => RdapError::NotOffered,
-        RequestError::NotImplemented => RdapError::NotImplemented,
-        error => RdapError::Malformed(error),
-    })
+    Ok(Query::parse(request.uri.path())?)
 }
 
-fn look_up(view: Result<View, Unavailable>, context: &ResponseContext<'_>, query: &Query) -> RdapResponse {
-    let view = match view {
-        Ok(view) => view,
-        Err(cause) => {
-            warn!(service = "rdap", %cause, "the state can't be read");
-            return RdapError::Unavailable.to_response(context);
-        }
+/// Other schemes are ignored: they may be meant for a proxy.
+fn bearer_token(request: &Parts) -> Option<&str> {
+    let (scheme, token) = request.headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+}
+
+async fn answer<B: Backend>(
+    request: &Parts,
+    repository: &Repository<B>,
+    client: &Client,
+    (query, token): (&Query, Option<&str>),
+) -> Result<RdapResponse, RdapError> {
+    let Repository { backend, service } = repository;
+    if let (Some(observer), Some(kind)) = (&service.observer, query.kind()) {
+        observer(kind, query.name());
+    }
+    let account = match token {
+        Some(token) => Some(Box::pin(disclosure::authenticate(repository, client, token)).await?),
+        None => None,
     };
-    match context.look_up(&view, query) {
-        Ok(Some(rdap_response)) => rdap_response,
-        Ok(None) => RdapError::NotFound.to_response(context),
-        Err(stop) => {
-            error!(service = "rdap", ?stop, "a query failed because the state is damaged");
-            RdapError::Internal.to_response(context)
+    match query {
+        Query::Search(class) => {
+            return Box::pin(search::respond(request, repository, client, (*class, account.is_some()))).await;
+        }
+        Query::Domain(name) if disclosure::states_ground(request) => {
+            let account = account.ok_or(RdapError::Unauthorized("A ground needs the token of a requester account."))?;
+            if let Some(disclosed) = Box::pin(disclosure::respond(request, repository, &account, name)).await? {
+                return Ok(disclosed);
+            }
+        }
+        _ => {}
+    }
+    let view = backend.view(Freshness::Local).await?;
+    let context = ResponseContext::new(service, request.uri.path(), Some(&view));
+    let found = match query {
+        Query::Domain(name) => context.domain(&view, name)?,
+        Query::NameServer(name) => context.name_server(&view, name)?,
+        Query::Entity(handle) => context.entity(&view, handle)?,
+        Query::Help => Some(context.help(&view)?),
+        Query::IdnTables { tld, file } => idn_tables::respond(&view, &service.base_url, tld, file)?,
+        Query::Search(_) => None,
+    };
+    found.ok_or(RdapError::NotFound)
+}
+
+impl From<RequestError> for RdapError {
+    fn from(error: RequestError) -> RdapError {
+        match error {
+            RequestError::TooLong => RdapError::UriTooLong,
+            RequestError::NotOffered => RdapError::NotOffered,
+            RequestError::NotImplemented => RdapError::NotImplemented,
+            error => RdapError::Malformed(error),
         }
     }
 }

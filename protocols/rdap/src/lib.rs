@@ -1,16 +1,21 @@
 //! RDAP: registration data as JSON over HTTP (RFC 7480, 9082, 9083). The form follows ICANN's response profile and
-//! technical implementation guide of 2024, with redaction according to RFC 9537.
+//! technical implementation guide of 2024, with redaction according to RFC 9537 and paging according to RFC 8977.
 //!
-//! Serves `/domain/NAME`, `/nameserver/NAME`, `/entity/HANDLE` (registrars) and `/help` for GET and HEAD. Answers come
-//! from this node's own state and say how recent it is. [`registry::view`] decides what the public may see. Not
-//! supported: searches, contacts as separate entities, limits on the number of queries (a listener limits connections),
-//! names of other registries.
+//! Serves look-ups and searches of domains, name servers and entities, the TLDs' IDN tables, and a look-up page for
+//! browsers. Answers come from this node's own state and say how recent it is. [`registry::view`] decides what the public
+//! may see. Not supported: sorting, reverse searches, names of other registries.
 
 mod connection;
+mod disclosure;
 mod http_handler;
+mod idn_tables;
+mod lookup;
 mod object;
+mod query_string;
+mod repositories;
 mod request_path;
 mod response;
+mod search;
 mod settings_and_caches;
 
 use std::sync::Arc;
@@ -18,7 +23,10 @@ use std::sync::Arc;
 use net::{Listener, Peer, Shutdown, Transport};
 use registry::Backend;
 
-pub use settings_and_caches::{RdapConfigError, RdapService};
+pub use disclosure::DisclosureKeys;
+pub use lookup::CATALOG;
+pub use request_path::QueryKind;
+pub use settings_and_caches::{QueryObserver, RdapConfigError, RdapService};
 
 /// Answers queries until `shutdown` is requested. Uses TLS, or plain TCP behind a proxy that handles TLS.
 pub async fn serve<T: Transport, B: Backend>(
@@ -28,11 +36,15 @@ pub async fn serve<T: Transport, B: Backend>(
     service: Arc<RdapService>,
     shutdown: Shutdown,
 ) {
-    let shared = Arc::new((backend, service));
+    let repositories = Arc::new(repositories::Repositories::single(backend, service));
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {
-        let rate_limit = rates.for_client(peer.address.ip());
-        connection::serve_connection(stream, Arc::clone(&shared), rate_limit, timeouts, shutdown)
+        let client = connection::Client {
+            rate_limit: rates.for_client(peer.address.ip()),
+            is_tls: T::IS_TLS,
+            is_http2: peer.tls_info.is_http2,
+        };
+        connection::serve_connection(stream, Arc::clone(&repositories), client, timeouts, shutdown)
     };
     listener.serve(transport, shutdown, connection).await;
 }

@@ -1,4 +1,4 @@
-//! Parses the path of a request (RFC 9082 section 3.1). Query strings are ignored (RFC 9082 section 4.3).
+//! Parses the path of a request (RFC 9082 section 3.1).
 
 use std::fmt;
 
@@ -15,6 +15,31 @@ pub(crate) enum Query {
     NameServer(DomainName),
     Entity(String),
     Help,
+    Search(SearchClass),
+    /// A TLD's IDN table, or with an empty file name their list.
+    IdnTables { tld: DomainName, file: String },
+}
+
+/// What a search finds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SearchClass {
+    Domains,
+    NameServers,
+    Entities,
+}
+
+/// The kinds of queries, for statistics.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QueryKind {
+    Domain,
+    NameServer,
+    Entity,
+    Help,
+    DomainSearch,
+    NameServerSearch,
+    EntitySearch,
+    /// A name on the look-up page.
+    Page,
 }
 
 /// Why a path is not a valid query.
@@ -29,6 +54,8 @@ pub(crate) enum RequestError {
     PercentEncoding,
     Name(NameError),
     Handle,
+    /// What is wrong with the query string.
+    Parameter(&'static str),
 }
 
 impl fmt::Display for RequestError {
@@ -37,7 +64,8 @@ impl fmt::Display for RequestError {
             RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
             RequestError::NotOffered => f.write_str("This service does not offer that resource."),
             RequestError::NotImplemented => f.write_str("This service does not support that kind of query."),
-            RequestError::PercentEncoding => f.write_str("The path is not percent-encoded UTF-8."),
+            RequestError::PercentEncoding => f.write_str("The URL is not percent-encoded UTF-8."),
+            RequestError::Parameter(reason) => f.write_str(reason),
             RequestError::Name(error) => write!(f, "The path has no valid domain name: {error}."),
             RequestError::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
         }
@@ -64,11 +92,40 @@ impl Query {
             ("domain", Some(object)) => Ok(Query::Domain(name(object)?)),
             ("nameserver", Some(object)) => Ok(Query::NameServer(name(object)?)),
             ("entity", Some(object)) => Ok(Query::Entity(handle(object)?)),
-            ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
+            ("domains", None) => Ok(Query::Search(SearchClass::Domains)),
+            ("nameservers", None) => Ok(Query::Search(SearchClass::NameServers)),
+            ("entities", None) => Ok(Query::Search(SearchClass::Entities)),
+            ("idn", Some(object)) => {
+                let (tld, file) = object.split_once('/').unwrap_or((object, ""));
+                Ok(Query::IdnTables { tld: name(tld)?, file: percent_decode(file)? })
+            }
+            ("ips" | "autnums", _) | ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
                 Err(RequestError::NotImplemented)
             }
             _ => Err(RequestError::NotOffered),
         }
+    }
+
+    /// The name that the query is about.
+    pub(crate) fn name(&self) -> Option<&DomainName> {
+        match self {
+            Query::Domain(name) | Query::NameServer(name) | Query::IdnTables { tld: name, .. } => Some(name),
+            Query::Entity(_) | Query::Help | Query::Search(_) => None,
+        }
+    }
+
+    /// `None` if it is no query of RDAP.
+    pub(crate) fn kind(&self) -> Option<QueryKind> {
+        Some(match self {
+            Query::Domain(_) => QueryKind::Domain,
+            Query::NameServer(_) => QueryKind::NameServer,
+            Query::Entity(_) => QueryKind::Entity,
+            Query::Help => QueryKind::Help,
+            Query::Search(SearchClass::Domains) => QueryKind::DomainSearch,
+            Query::Search(SearchClass::NameServers) => QueryKind::NameServerSearch,
+            Query::Search(SearchClass::Entities) => QueryKind::EntitySearch,
+            Query::IdnTables { .. } => return None,
+        })
     }
 }
 
@@ -83,7 +140,7 @@ fn handle(object: &str) -> Result<String, RequestError> {
 }
 
 /// RFC 3986 section 2.1.
-fn percent_decode(text: &str) -> Result<String, RequestError> {
+pub(crate) fn percent_decode(text: &str) -> Result<String, RequestError> {
     let mut decoded = Vec::with_capacity(text.len());
     let mut bytes = text.bytes();
     while let Some(byte) = bytes.next() {
@@ -139,7 +196,7 @@ mod tests {
             ("/help/more", RequestError::NotOffered),
             ("/domain", RequestError::NotOffered),
             ("/ip/192.0.2.1", RequestError::NotImplemented),
-            ("/domains", RequestError::NotImplemented),
+            ("/domains/reverse_search/entity", RequestError::NotImplemented),
             ("/domain/", RequestError::Name(NameError::Empty)),
             ("/domain//", RequestError::Name(NameError::Empty)),
             ("/domain/a.test/b", RequestError::Name(NameError::LabelCharacter)),

@@ -1,15 +1,19 @@
 //! The operator's settings for the service.
 
-use std::fmt;
+use std::{fmt, sync::Arc};
 
 use net::{Metrics, ResponseMetrics, Service};
-use registry::{engine::tables::REGISTRAR, view::ViewCache};
+use registry::{DomainName, engine::tables::REGISTRAR, view::ViewCache};
 use storage::RevisionCache;
 
 use crate::{
+    DisclosureKeys, QueryKind,
     object::{HTML, JSON},
     response::{METRIC_LABELS, Preambles, ResponseCache, Template, Terms},
 };
+
+/// Is called for each query, with the name that it is about.
+pub type QueryObserver = Arc<dyn Fn(QueryKind, Option<&DomainName>) + Send + Sync>;
 
 /// What the responses need besides the registry's state.
 pub struct RdapService {
@@ -23,6 +27,13 @@ pub struct RdapService {
     pub(crate) cache: ViewCache,
     pub(crate) responses: ResponseMetrics,
     pub(crate) metrics: Metrics,
+    /// The paragraphs of the terms, and their web page.
+    pub(crate) terms: Vec<String>,
+    pub(crate) terms_page: Option<String>,
+    pub(crate) panel_url: Option<String>,
+    pub(crate) cursor_secret: Vec<u8>,
+    pub(crate) disclosure: Option<DisclosureKeys>,
+    pub(crate) observer: Option<QueryObserver>,
 }
 
 /// Most registrars in that cache.
@@ -76,9 +87,10 @@ impl RdapService {
             // RFC 9083 requires a description in every notice.
             terms.push(format!("The terms of service are at {terms_url}"));
         }
-        let terms = Terms { text: &terms, url: &terms_url, media: terms_type(&base_url, &terms_url) };
+        let notice = Terms { text: &terms, url: &terms_url, media: terms_type(&base_url, &terms_url) };
+        let terms_page = (notice.media == HTML).then(|| terms_url.clone());
         let [icann_preambles, own_preambles] =
-            [true, false].map(|icann| Preambles::new(&base_url, terms, icann));
+            [true, false].map(|icann| Preambles::new(&base_url, notice, icann));
         let answers = metrics.responses(Service::Rdap, METRIC_LABELS);
         let registrars = RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS);
         let popular = ResponseCache::default();
@@ -92,7 +104,36 @@ impl RdapService {
             cache,
             responses: answers,
             metrics,
+            terms,
+            terms_page,
+            panel_url: None,
+            cursor_secret: crate::search::random::<32>().map(Vec::from).unwrap_or_default(),
+            disclosure: None,
+            observer: None,
         })
+    }
+
+    /// Links to the public forms of the control panel at this base URL.
+    #[must_use]
+    pub fn with_panel_url(self, url: Option<&str>) -> RdapService {
+        RdapService { panel_url: url.map(str::to_owned), ..self }
+    }
+
+    /// Servers with the same secret accept each other's cursors. Without one, a cursor works only here.
+    #[must_use]
+    pub fn with_cursor_secret(self, secret: &str) -> RdapService {
+        RdapService { cursor_secret: format!("RDAP cursor {secret}").into_bytes(), ..self }
+    }
+
+    /// Accepts the tokens of requester accounts over TLS.
+    #[must_use]
+    pub fn with_disclosure(self, disclosure: Option<DisclosureKeys>) -> RdapService {
+        RdapService { disclosure, ..self }
+    }
+
+    #[must_use]
+    pub fn observe_queries(self, observer: QueryObserver) -> RdapService {
+        RdapService { observer: Some(observer), ..self }
     }
 
     pub(crate) fn preambles(&self, icann: bool) -> &Preambles {

@@ -5,7 +5,7 @@ use crate::{
     ContactId, DomainName, HostId, RuleError, Timestamp, contact,
     contact::{Contact, ContactRole, DiscloseItem, PublicContact},
     domain::{Domain, HostAttribute, find_effective},
-    host,
+    host, idn,
     tld::{DnssecInterface, Policy, RegistrableRef},
     types::{
         ds_and_dnskey::{DnsKey, Ds},
@@ -42,6 +42,10 @@ pub struct PublicDomain {
     pub ds: Vec<Ds>,
     /// The keys from which the DS records were computed, in a TLD that accepts keys.
     pub keys: Vec<DnsKey>,
+    /// The registered variants of its name.
+    pub variants: Vec<DomainName>,
+    /// The tag of the IDN table that allows its label.
+    pub idn_table: Option<String>,
 }
 
 /// A contact in a domain's response.
@@ -104,6 +108,8 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
         contacts: contacts(db, suffix, &domain)?,
         name_servers: name_servers(db, suffix, &domain)?,
+        variants: if tld.policy.idn.is_empty() { Vec::new() } else { idn::registered_variants(db, tld, name)? },
+        idn_table: idn::table_of(db, tld, name.label())?.map(|table| table.tag().to_owned()),
         ds: domain.ds,
         keys: if tld.policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() },
     }))

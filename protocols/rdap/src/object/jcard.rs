@@ -60,6 +60,11 @@ impl<'a> JCard<'a> {
         self.text("email", address);
     }
 
+    /// A form through which the contact can be reached (RFC 8605).
+    pub(crate) fn contact_uri(&mut self, uri: &'a str) {
+        self.properties.push(Property { name: "contact-uri", parameter: None, kind: "uri", value: Value::Borrowed(uri) });
+    }
+
     /// `kind` is `voice` or `fax`. `number` is `+CC.NUMBER`, optionally followed by ` x` and an extension.
     pub(crate) fn telephone(&mut self, kind: &'static str, number: &str) {
         let value = Value::Owned(match number.split_once(" x") {

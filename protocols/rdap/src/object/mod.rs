@@ -29,8 +29,11 @@ pub(crate) struct Link<'a> {
 #[derive(Serialize)]
 pub(crate) struct Notice<'a> {
     pub title: &'static str,
+    #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
+    pub kind: Option<&'static str>,
     pub description: Vec<&'a str>,
-    pub links: [Link<'a>; 1],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub links: Vec<Link<'a>>,
 }
 
 /// RFC 9083 section 4.5.
@@ -72,7 +75,7 @@ pub(crate) struct Entity<'a> {
     pub object_class_name: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handle: Option<String>,
-    pub roles: [&'static str; 1],
+    pub roles: Vec<&'static str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub public_ids: Vec<PublicId>,
     pub vcard_array: JCard<'a>,
@@ -124,7 +127,36 @@ pub(crate) struct DomainBegin<'a> {
     pub ldh_name: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unicode_name: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub variants: Vec<Variants<'a>>,
     pub status: Vec<&'static str>,
+}
+
+/// A set of variants (RFC 9083 section 5.3).
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Variants<'a> {
+    pub relation: [&'static str; 2],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub idn_table: Option<&'a str>,
+    pub variant_names: Vec<VariantName<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct VariantName<'a> {
+    pub ldh_name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unicode_name: Option<String>,
+}
+
+/// An object with the list of what is left out of it.
+#[derive(Serialize)]
+pub(crate) struct Redacted<T> {
+    #[serde(flatten)]
+    pub object: T,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub redacted: Vec<Redaction>,
 }
 
 /// The part of a domain after its entities.
@@ -181,6 +213,9 @@ pub(crate) struct Redaction {
     /// For emptied elements: where the element is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub post_path: Option<Path>,
+    /// For replaced elements: where the replacement is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replacement_path: Option<Path>,
     pub path_lang: &'static str,
     pub method: &'static str,
     pub reason: RedactionReason,
@@ -216,6 +251,9 @@ pub(crate) struct Path {
 pub(crate) enum EntitySelector {
     Role(&'static str),
     Index(usize),
+    /// The entity is the main object.
+    Root,
+    SearchResult(usize),
 }
 
 impl Serialize for Path {
@@ -225,6 +263,8 @@ impl Serialize for Path {
             EntitySelector::Role(role) => {
                 serializer.collect_str(&format_args!("$.entities[?(@.roles[0]=='{role}')]{rest}"))
             }
+            EntitySelector::Root => serializer.collect_str(&format_args!("${rest}")),
+            EntitySelector::SearchResult(index) => serializer.collect_str(&format_args!("$.entitySearchResults[{index}]{rest}")),
             EntitySelector::Index(index) => {
                 serializer.collect_str(&format_args!("$.entities[{index}]{rest}"))
             }

@@ -14,7 +14,7 @@ use std::{
 
 use registry::{
     DomainName, Timestamp,
-    engine::tables::{CONTACT, DOMAIN, HOST, REGISTRAR, REPOSITORY, TLD},
+    engine::tables::{CONTACT, DOMAIN, HOST, IDN_LABEL, REGISTRAR, REPOSITORY, TLD},
     view::PublicDomain,
 };
 use storage::{RevisionCache, StorageError, View};
@@ -55,7 +55,7 @@ impl CachedResponse {
 impl Default for ResponseCache {
     fn default() -> ResponseCache {
         let tables =
-            [REPOSITORY.meta(), TLD.meta(), REGISTRAR.meta(), DOMAIN.meta(), HOST.meta(), CONTACT.meta()];
+            [REPOSITORY.meta(), TLD.meta(), REGISTRAR.meta(), DOMAIN.meta(), HOST.meta(), CONTACT.meta(), IDN_LABEL.meta()];
         ResponseCache {
             entries: RevisionCache::new(&tables, ENTRIES_MAX),
             last_tags: (0..ENTRIES_MAX).map(|_| AtomicU64::new(0)).collect(),

@@ -14,6 +14,8 @@ const RDAP: &str = "rdap_level_0";
 const ICANN: [&str; 2] = ["icann_rdap_response_profile_1", "icann_rdap_technical_implementation_guide_1"];
 /// The extension of RFC 9537.
 const REDACTED: &str = "redacted";
+/// The extension of RFC 8977.
+const PAGING: &str = "paging";
 
 /// The preambles of responses: the first members of the main object, without its closing brace.
 #[derive(Debug)]
@@ -22,6 +24,13 @@ pub(crate) struct Preambles {
     /// For a domain with redacted data.
     pub redacted: Template<1>,
     pub help: Template<1>,
+    /// For a service that offers searches.
+    pub help_with_search: Template<1>,
+    /// For a contact.
+    pub contact: Template<1>,
+    /// For the last page of a search, and for the others.
+    pub search: Template<1>,
+    pub partial_search: Template<1>,
     pub other: Template<1>,
 }
 
@@ -47,6 +56,7 @@ impl Preambles {
         let profiles = if icann { &ICANN[..] } else { &[] };
         let plain = [&[RDAP], profiles].concat();
         let redacted = [&plain[..], &[REDACTED]].concat();
+        let paged = [&redacted[..], &[PAGING]].concat();
         let domain = |uri: &str, conformance: &[&'static str]| {
             let mut notices = vec![terms.notice(uri)];
             if icann {
@@ -60,6 +70,10 @@ impl Preambles {
             redacted: Template::new(|[uri]| domain(uri, &redacted)),
             // help lists every extension of the service (RFC 9083 section 4.1)
             help: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri), query_guide(uri, &help)])),
+            help_with_search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri), query_guide(uri, &help), search_guide()])),
+            contact: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri)])),
+            search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri)])),
+            partial_search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri), more_pages()])),
             other: Template::new(|[uri]| preamble(&plain, &[terms.notice(uri)])),
         }
     }
@@ -78,7 +92,8 @@ impl Terms<'_> {
         Notice {
             title: "Terms of Service",
             description: self.text.iter().map(String::as_str).collect(),
-            links: [link(uri, "terms-of-service", self.url, self.media)],
+            kind: None,
+        links: vec![link(uri, "terms-of-service", self.url, self.media)],
         }
     }
 }
@@ -87,7 +102,8 @@ fn status_codes(uri: &str) -> Notice<'_> {
     Notice {
         title: "Status Codes",
         description: vec!["For more information on domain status codes, please visit https://icann.org/epp"],
-        links: [link(uri, "glossary", "https://icann.org/epp", HTML)],
+        kind: None,
+        links: vec![link(uri, "glossary", "https://icann.org/epp", HTML)],
     }
 }
 
@@ -95,7 +111,8 @@ fn complaint_form(uri: &str) -> Notice<'_> {
     Notice {
         title: "RDDS Inaccuracy Complaint Form",
         description: vec!["URL of the ICANN RDDS Inaccuracy Complaint Form: https://icann.org/wicf"],
-        links: [link(uri, "help", "https://icann.org/wicf", HTML)],
+        kind: None,
+        links: vec![link(uri, "help", "https://icann.org/wicf", HTML)],
     }
 }
 
@@ -106,9 +123,34 @@ fn query_guide<'a>(uri: &'a str, help: &'a str) -> Notice<'a> {
         description: vec![
             "domain/NAME: a registered domain name, as A-labels or U-labels",
             "nameserver/NAME: a name server",
-            "entity/HANDLE: a registrar, by IANA registrar ID or registry handle",
+            "entity/HANDLE: a registrar, by IANA registrar ID or registry handle, or a contact that is not redacted",
         ],
-        links: [link(uri, "self", help, JSON)],
+        kind: None,
+        links: vec![link(uri, "self", help, JSON)],
+    }
+}
+
+fn search_guide() -> Notice<'static> {
+    Notice {
+        title: "Searches",
+        kind: None,
+        description: vec![
+            "domains?name=PATTERN, domains?nsLdhName=PATTERN, domains?nsIp=ADDRESS",
+            "nameservers?name=PATTERN, nameservers?ip=ADDRESS",
+            "entities?fn=PATTERN, entities?handle=PATTERN",
+            "A pattern has at most one *. The policy of each TLD says who may search it.",
+        ],
+        links: Vec::new(),
+    }
+}
+
+/// Tells clients that don't know RFC 8977 that there is more.
+fn more_pages() -> Notice<'static> {
+    Notice {
+        title: "More Results",
+        kind: Some("result set truncated due to excessive load"),
+        description: vec!["Follow the next link in paging_metadata, even if this page is empty."],
+        links: Vec::new(),
     }
 }
 

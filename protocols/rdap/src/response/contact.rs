@@ -1,21 +1,22 @@
-//! The contacts in a domain's response, with the data that each discloses. A TLD with minimum data has none.
+//! Contacts, on their own and in a domain's response, with the data that each discloses. A TLD with minimum data has none.
 
 use registry::{
     contact::{ContactRole, PublicPostal},
-    view::{PublicDomain, PublicDomainContact},
+    view::{PublicDomain, PublicDomainContact, PublicEntity},
 };
 
-use crate::object::{Address, Entity, JCard};
+use super::ResponseContext;
+use crate::{object::{Address, Entity, JCard}, query_string::percent_encode};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Role {
+pub(crate) enum Role {
     Registrant,
     Contact(ContactRole),
 }
 
 impl Role {
     /// The role's name in RDAP (RFC 9083 section 10.2.4).
-    pub(super) fn as_str(self) -> &'static str {
+    pub(crate) fn as_str(self) -> &'static str {
         match self {
             Role::Registrant => "registrant",
             Role::Contact(ContactRole::Admin) => "administrative",
@@ -37,23 +38,35 @@ impl Role {
 
 /// Selects the contacts for the answer. ICANN's profile covers the registrant and the technical contact, so both appear
 /// even if redacted. It has no redactions for the other roles, so those appear only if they disclose who they are.
-pub(super) fn visible(domain: &PublicDomain) -> Vec<(Role, &PublicDomainContact)> {
+pub(crate) fn visible(domain: &PublicDomain) -> Vec<(Role, &PublicDomainContact)> {
     let registrant = domain.registrant.iter().map(|found| (Role::Registrant, found));
     let others =
         domain.contacts.iter().filter(|(role, found)| *role == ContactRole::Tech || found.roid.is_some());
     registrant.chain(others.map(|(role, found)| (Role::Contact(*role), found))).collect()
 }
 
-pub(super) fn entity(role: Role, contact: &PublicDomainContact) -> Entity<'_> {
-    Entity {
-        object_class_name: "entity",
-        handle: contact.roid.clone(),
-        roles: [role.as_str()],
-        public_ids: Vec::new(),
-        vcard_array: card(contact),
-        entities: Vec::new(),
-        events: Vec::new(),
-        links: Vec::new(),
+/// The roles of a contact in its domains, the registrant first.
+pub(super) fn roles(entity: &PublicEntity) -> impl Iterator<Item = Role> {
+    entity.is_registrant.then_some(Role::Registrant).into_iter().chain(entity.roles.iter().copied().map(Role::Contact))
+}
+
+impl ResponseContext<'_> {
+    pub(super) fn contact<'b>(&'b self, roles: Vec<&'static str>, contact: &'b PublicDomainContact) -> Entity<'b> {
+        let handle = contact.roid.as_deref().filter(|_| contact.is_queryable);
+        Entity {
+            object_class_name: "entity",
+            handle: contact.roid.clone(),
+            roles,
+            public_ids: Vec::new(),
+            vcard_array: card(contact),
+            entities: Vec::new(),
+            events: Vec::new(),
+            links: Vec::from_iter(handle.map(|handle| self.inner_self("entity", &percent_encode(handle)))),
+        }
+    }
+
+    pub(super) fn standalone_contact<'b>(&'b self, entity: &'b PublicEntity) -> Entity<'b> {
+        self.contact(roles(entity).map(Role::as_str).collect(), &entity.contact)
     }
 }
 

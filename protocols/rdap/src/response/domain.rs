@@ -15,19 +15,25 @@ use super::{
     json_template::{encode_onto, extend},
     redaction, status_mapping,
 };
-use crate::object::{DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Redaction, SecureDns};
+use crate::object::{DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Notice, Redaction, SecureDns, VariantName, Variants};
 
 /// A domain with its visible contacts and what is redacted of them.
 struct VisibleDomain<'a> {
     domain: &'a PublicDomain,
     contacts: Vec<(contact::Role, &'a PublicDomainContact)>,
     redacted: Vec<Redaction>,
+    /// The form that replaces the registrant's email address.
+    contact_form: Option<String>,
 }
 
 impl<'a> VisibleDomain<'a> {
-    fn new(domain: &'a PublicDomain) -> VisibleDomain<'a> {
+    fn new(domain: &'a PublicDomain, panel_url: Option<&str>) -> VisibleDomain<'a> {
         let contacts = contact::visible(domain);
-        VisibleDomain { redacted: redaction::for_contacts(&contacts, 1), contacts, domain }
+        let is_hidden = domain.registrant.as_ref().is_some_and(|registrant| registrant.public.email.is_none());
+        let panel_url = panel_url.filter(|_| domain.has_contact_form && is_hidden);
+        let contact_form = panel_url.map(|panel| format!("{panel}message?domain={}", domain.name));
+        let redacted = redaction::for_contacts(&contacts, 1, contact_form.is_some());
+        VisibleDomain { redacted, contacts, domain, contact_form }
     }
 }
 
@@ -50,25 +56,40 @@ impl EncodedDomain {
 
 impl ResponseContext<'_> {
     /// Returns the response for a domain, or `None` if it is not registered.
-    pub(super) fn domain(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
+    pub(crate) fn domain(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
         let (cache, at) = (&self.service.response_cache, Timestamp(db.header().state_time));
         if let Some(cached) = cache.find(db, name, at)? {
             return Ok(Some(self.assemble(&cached.parts, at)));
         }
         let Some(domain) = view::domain(db, &self.service.cache, name)? else { return Ok(None) };
         let registrar = self.registrar_template(db, &domain.registrar)?;
-        let visible = VisibleDomain::new(&domain);
+        let visible = VisibleDomain::new(&domain, self.service.panel_url.as_deref());
         if cache.is_repeated(db, name)? {
             let parts = self.encode(&visible, registrar);
             let response = self.assemble(&parts, at);
             cache.insert(db, &domain, at, parts)?;
             return Ok(Some(response));
         }
-        let mut body = self.domain_head(domain.icann, !visible.redacted.is_empty());
-        write_start(&mut body, &domain);
+        Ok(Some(RdapResponse::found(self.write_domain(&visible, &registrar, at))))
+    }
+
+    /// Returns the response for a domain with disclosed data. It never enters the cache.
+    pub(crate) fn disclosed_domain(&self, db: &View, domain: &PublicDomain, remark: &str) -> RdapResponse {
+        let visible = VisibleDomain::new(domain, self.service.panel_url.as_deref());
+        // The domain is from an earlier view, so its registrar must not enter the cache either.
+        let registrar = self.encode_registrar(&domain.registrar);
+        let mut body = self.write_domain(&visible, &registrar, view::state_time(db));
+        body.extend_from_slice(b",\"remarks\":");
+        encode_onto(&mut body, &[Notice { title: "Disclosure", kind: None, description: vec![remark], links: Vec::new() }]);
+        RdapResponse::found(body)
+    }
+
+    fn write_domain(&self, visible: &VisibleDomain<'_>, registrar: &Template<1>, at: Timestamp) -> Vec<u8> {
+        let mut body = self.domain_head(visible.domain.icann, !visible.redacted.is_empty());
+        write_start(&mut body, visible.domain);
         registrar.fill(&mut body, [&self.escaped]);
-        self.write_end(&mut body, &visible, &at.to_string());
-        Ok(Some(RdapResponse::found(body)))
+        self.write_end(&mut body, visible, &at.to_string());
+        body
     }
 
     fn encode(&self, visible: &VisibleDomain<'_>, registrar: Arc<Template<1>>) -> EncodedDomain {
@@ -100,7 +121,11 @@ impl ResponseContext<'_> {
     fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: &str) {
         for (role, found) in &visible.contacts {
             out.push(b',');
-            encode_onto(out, &contact::entity(*role, found));
+            let mut entity = self.contact(vec![role.as_str()], found);
+            if let (contact::Role::Registrant, Some(form)) = (role, &visible.contact_form) {
+                entity.vcard_array.contact_uri(form);
+            }
+            encode_onto(out, &entity);
         }
         out.push(b']');
         let domain = visible.domain;
@@ -137,10 +162,21 @@ fn write_start(out: &mut Vec<u8>, domain: &PublicDomain) {
         handle: &domain.roid,
         ldh_name: domain.name.as_str(),
         unicode_name: to_unicode(&domain.name),
+        variants: Vec::from_iter(variants(domain)),
         status: status_mapping::from_epp(&domain.statuses),
     };
     extend(out, &begin);
     out.extend_from_slice(b",\"entities\":[");
+}
+
+/// Blocked variants are not listed: there can be millions.
+fn variants(domain: &PublicDomain) -> Option<Variants<'_>> {
+    let names = domain.variants.iter().map(|name| VariantName { ldh_name: name.as_str(), unicode_name: to_unicode(name) });
+    (!domain.variants.is_empty()).then(|| Variants {
+        relation: ["registered", "conjoined"],
+        idn_table: domain.idn_table.as_deref(),
+        variant_names: names.collect(),
+    })
 }
 
 fn secure_dns(ds: &[Ds], keys: &[DnsKey]) -> SecureDns {

@@ -9,18 +9,20 @@ mod json_template;
 mod name_server;
 mod redaction;
 mod registrar_entity;
+mod search_results;
 mod status_mapping;
 
 use std::borrow::Cow;
 
 use bytes::Bytes;
 use hyper::StatusCode;
-use registry::{RuleError, Timestamp, view};
+use registry::Timestamp;
 use serde::Serialize;
-use storage::{Read, View};
+use storage::{StorageError, View};
 
 pub(crate) use cache::ResponseCache;
 pub(crate) use conformance_and_notices::{Preambles, Terms};
+pub(crate) use contact::visible as visible_contacts;
 pub(crate) use error::RdapError;
 pub(crate) use json_template::Template;
 
@@ -29,7 +31,6 @@ use json_template::{escaped, extend};
 use crate::{
     RdapService,
     object::{Event, EventDate, JSON, Link},
-    request_path::Query,
 };
 
 /// Typical size of a domain's response in bytes.
@@ -40,6 +41,7 @@ pub(crate) const METRIC_LABELS: &[&str] = &["found", "not_found", "invalid", "li
 
 pub(crate) struct RdapResponse {
     pub status: StatusCode,
+    pub media_type: &'static str,
     pub body: Bytes,
     /// The response's label in the metrics, one of [`METRIC_LABELS`].
     pub label: &'static str,
@@ -73,21 +75,10 @@ impl<'a> ResponseContext<'a> {
         ResponseContext { service, icann: false, escaped: escaped(&uri), uri }
     }
 
-    /// Answers a query. `None` if the object does not exist.
-    pub(crate) fn look_up(&self, db: &View, query: &Query) -> Result<Option<RdapResponse>, RuleError> {
-        let written = || Timestamp(db.header().state_time).to_string();
-        Ok(match query {
-            Query::Domain(name) => self.domain(db, name)?,
-            Query::NameServer(name) => {
-                view::host(db, name)?.map(|found| self.name_server(&found, &written()))
-            }
-            Query::Entity(handle) => self.entity(db, handle, &written())?,
-            Query::Help => Some(self.help()),
-        })
-    }
-
-    fn help(&self) -> RdapResponse {
-        RdapResponse::found(self.begin(&self.service.preambles(self.icann).help))
+    pub(crate) fn help(&self, db: &View) -> Result<RdapResponse, StorageError> {
+        let preambles = self.service.preambles(self.icann);
+        let has_search = self.service.cache.tlds(db)?.any(|policy| policy.rdap_search.allows(true));
+        Ok(RdapResponse::found(self.begin(if has_search { &preambles.help_with_search } else { &preambles.help })))
     }
 
     /// Returns a response with a preamble and an object.
@@ -137,16 +128,22 @@ impl RdapResponse {
 
     fn with(status: StatusCode, label: &'static str, mut body: Vec<u8>) -> RdapResponse {
         body.push(b'}');
-        RdapResponse { status, body: body.into(), label }
+        RdapResponse { status, media_type: JSON, body: body.into(), label }
+    }
+
+    /// A file that is not JSON.
+    pub(crate) fn file(media_type: &'static str, text: String) -> RdapResponse {
+        RdapResponse { status: StatusCode::OK, media_type, body: text.into(), label: "found" }
     }
 }
 
 /// Returns the events that have a date, and the time of the data, which is already text. The names are those of RFC
 /// 9083 section 10.2.3.
 fn events<'a>(dated: &[(&'static str, Option<Timestamp>)], at: &'a str) -> Vec<Event<'a>> {
-    let event = |&(event_action, at): &(_, Option<Timestamp>)| {
-        at.map(|at| Event { event_action, event_date: EventDate::Timestamp(at) })
-    };
     let last = Event { event_action: "last update of RDAP database", event_date: EventDate::Formatted(at) };
-    dated.iter().filter_map(event).chain([last]).collect()
+    dated_events(dated).chain([last]).collect()
+}
+
+fn dated_events<'a>(dated: &[(&'static str, Option<Timestamp>)]) -> impl Iterator<Item = Event<'a>> {
+    dated.iter().filter_map(|&(event_action, at)| Some(Event { event_action, event_date: EventDate::Timestamp(at?) }))
 }

@@ -3,24 +3,32 @@
 use std::net::IpAddr;
 
 use registry::{
-    DomainName,
-    view::{NameServerView, PublicHost, to_unicode},
+    DomainName, RuleError,
+    view::{self, NameServerView, PublicHost, to_unicode},
 };
 
+use storage::View;
+
 use super::{RdapResponse, ResponseContext, events, status_mapping};
-use crate::object::{IpAddresses, NameServer};
+use crate::object::{IpAddresses, Link, NameServer};
 
 impl ResponseContext<'_> {
-    pub(super) fn name_server(&self, host: &PublicHost, at: &str) -> RdapResponse {
-        let link = self.topmost_self("nameserver", host.name.as_str());
+    /// Returns the response for a host object, or `None` if there is none.
+    pub(crate) fn name_server(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
+        let Some(host) = view::host(db, name)? else { return Ok(None) };
+        let at = view::state_time(db).to_string();
+        let mut object = self.host_object(&host, self.topmost_self("nameserver", host.name.as_str()));
+        object.events = events(&[("registration", Some(host.created)), ("last changed", host.updated)], &at);
+        Ok(Some(self.found(&object)))
+    }
+
+    pub(super) fn host_object<'b>(&'b self, host: &'b PublicHost, link: Link<'b>) -> NameServer<'b> {
         let mut object = plain(&host.name, &host.addresses);
         object.handle = Some(&host.roid);
         object.status = status_mapping::from_epp(&host.statuses);
         object.links.push(link);
         object.entities.push(self.inner_registrar(&host.registrar));
-        let dated = [("registration", Some(host.created)), ("last changed", host.updated)];
-        object.events = events(&dated, at);
-        self.found(&object)
+        object
     }
 
     /// Returns a name server for a domain's response. Only host objects have a link, because only they can be queried.

@@ -5,10 +5,10 @@
 
 use registry::{
     contact::{DiscloseItem, PostalInfoType},
-    view::PublicDomainContact,
+    view::{PublicDomainContact, PublicEntity},
 };
 
-use super::contact::Role;
+use super::contact::{Role, roles};
 use crate::object::{EntitySelector, JoinedText, Path, RedactedName, Redaction, RedactionReason};
 
 /// How an element is hidden, with its path inside the entity.
@@ -16,9 +16,11 @@ use crate::object::{EntitySelector, JoinedText, Path, RedactedName, Redaction, R
 enum Method {
     Removal(&'static str),
     EmptyValue(&'static str),
+    /// The path of the element, and that of its replacement.
+    ReplacementValue(&'static str, &'static str),
 }
 
-use Method::{EmptyValue, Removal};
+use Method::{EmptyValue, Removal, ReplacementValue};
 
 /// The elements of each item. An item is disclosed or hidden as a whole.
 const NAME: &[(&str, Method)] = &[("Name", EmptyValue(".vcardArray[1][?(@[0]=='fn')][3]"))];
@@ -37,12 +39,14 @@ const FAX: &[(&str, Method)] = &[
     ("Fax Ext", Removal(".vcardArray[1][?(@[1].type=='fax')]")),
 ];
 const EMAIL: &[(&str, Method)] = &[("Email", Removal(".vcardArray[1][?(@[0]=='email')]"))];
+const EMAIL_AS_FORM: &[(&str, Method)] = &[("Email", ReplacementValue(".vcardArray[1][?(@[0]=='email')]", ".vcardArray[1][?(@[0]=='contact-uri')]"))];
 
 /// The technical contact's elements that have a registered name at IANA. For the registrant, all have one.
 const REGISTERED_TECH: &[&str] = &["Name", "Phone", "Phone Ext", "Email"];
 
-/// Returns the redactions of contacts. `first` is the index of the first contact in `entities`.
-pub(super) fn for_contacts(contacts: &[(Role, &PublicDomainContact)], first: usize) -> Vec<Redaction> {
+/// Returns the redactions of contacts. `first` is the index of the first contact in `entities`. `has_form`: a contact
+/// form replaces the registrant's email address.
+pub(super) fn for_contacts(contacts: &[(Role, &PublicDomainContact)], first: usize, has_form: bool) -> Vec<Redaction> {
     // A contact that discloses nothing has ten.
     let mut redactions = Vec::with_capacity(12 * contacts.len());
     for (i, (role, contact)) in contacts.iter().enumerate() {
@@ -50,7 +54,16 @@ pub(super) fn for_contacts(contacts: &[(Role, &PublicDomainContact)], first: usi
         // By role, as RFC 9537 section 5.2 advises. By position if several contacts have the same role.
         let selector =
             if alone { EntitySelector::Role(role.as_str()) } else { EntitySelector::Index(first + i) };
-        redact(&mut redactions, *role, contact, selector);
+        redact(&mut redactions, *role, contact, selector, has_form && *role == Role::Registrant);
+    }
+    redactions
+}
+
+/// Returns the redactions of a contact on its own, named after its first role.
+pub(super) fn for_entity(entity: &PublicEntity, selector: EntitySelector) -> Vec<Redaction> {
+    let mut redactions = Vec::new();
+    if let Some(role) = roles(entity).next() {
+        redact(&mut redactions, role, &entity.contact, selector, false);
     }
     redactions
 }
@@ -60,6 +73,7 @@ fn redact(
     role: Role,
     contact: &PublicDomainContact,
     entity: EntitySelector,
+    has_form: bool,
 ) {
     if contact.roid.is_none() {
         let name = JoinedText(["Registry ", role.label(), " ID"]);
@@ -72,7 +86,7 @@ fn redact(
         (DiscloseItem::Address(kind), ADDRESS),
         (DiscloseItem::Voice, VOICE),
         (DiscloseItem::Fax, FAX),
-        (DiscloseItem::Email, EMAIL),
+        (DiscloseItem::Email, if has_form { EMAIL_AS_FORM } else { EMAIL }),
     ];
     let hidden = items.into_iter().filter(|(item, _)| !contact.shows(*item));
     for (element, method) in hidden.flat_map(|(_, elements)| elements) {
@@ -91,10 +105,11 @@ fn name(role: Role, element: &'static str) -> RedactedName {
 
 fn redaction(name: RedactedName, method: Method, entity: EntitySelector) -> Redaction {
     let path = |rest| Some(Path { entity, rest });
-    let (word, pre_path, post_path) = match method {
-        Removal(rest) => ("removal", path(rest), None),
-        EmptyValue(rest) => ("emptyValue", None, path(rest)),
+    let (word, pre_path, post_path, replacement_path) = match method {
+        Removal(rest) => ("removal", path(rest), None, None),
+        EmptyValue(rest) => ("emptyValue", None, path(rest), None),
+        ReplacementValue(rest, replacement) => ("replacementValue", path(rest), None, path(replacement)),
     };
     let reason = RedactionReason { description: "Server policy" };
-    Redaction { name, pre_path, post_path, path_lang: "jsonpath", method: word, reason }
+    Redaction { name, pre_path, post_path, replacement_path, path_lang: "jsonpath", method: word, reason }
 }

@@ -1,5 +1,4 @@
-//! Registrars, on their own and inside other responses. Contacts can't be queried as entities: the responses for their
-//! domains show what they disclose.
+//! Entities on their own, and registrars inside other responses.
 
 use registry::{
     RuleError,
@@ -9,25 +8,26 @@ use registry::{
 use std::sync::Arc;
 use storage::{StorageError, View};
 
-use super::{RdapResponse, ResponseContext, Template, events, json_template::encode_onto};
-use crate::object::{Address, Entity, HTML, JCard, JSON, Link, PublicId};
+use super::{RdapResponse, ResponseContext, Template, events, json_template::{encode_onto, extend}, redaction};
+use crate::object::{Address, Entity, EntitySelector, HTML, JCard, JSON, Link, PublicId, Redacted};
 
 impl ResponseContext<'_> {
-    /// Finds a registrar by IANA ID or clID. `None` if there is none.
-    pub(super) fn entity(
-        &self,
-        db: &View,
-        handle: &str,
-        at: &str,
-    ) -> Result<Option<RdapResponse>, RuleError> {
-        let found = view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found));
-        Ok(found.map(|found| {
+    /// Finds a registrar by IANA ID or clID, or else a contact by ROID. `None` if there is none.
+    pub(crate) fn entity(&self, db: &View, handle: &str) -> Result<Option<RdapResponse>, RuleError> {
+        let at = view::state_time(db).to_string();
+        if let Some(found) = view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found)) {
             let link = self.topmost_self("entity", &found.rdap_handle());
             let mut object = self.registrar(&found, link);
             let dated = [("registration", Some(found.created)), ("last changed", found.updated)];
-            object.events = events(&dated, at);
-            self.found(&object)
-        }))
+            object.events = events(&dated, &at);
+            return Ok(Some(self.found(&object)));
+        }
+        let Some(found) = view::entity(db, &self.service.cache, handle)? else { return Ok(None) };
+        let mut object = self.standalone_contact(&found);
+        object.events = events(&[], &at);
+        let mut body = self.begin(&self.service.preambles(self.icann).contact);
+        extend(&mut body, &Redacted { object, redacted: redaction::for_entity(&found, EntitySelector::Root) });
+        Ok(Some(RdapResponse::found(body)))
     }
 
     /// Returns the registrar as it appears in the responses for its domains. Only the URI differs between them.
@@ -36,13 +36,15 @@ impl ResponseContext<'_> {
         db: &View,
         registrar: &PublicRegistrar,
     ) -> Result<Arc<Template<1>>, StorageError> {
-        self.service.registrars.get(db, registrar.id.0, || {
-            Ok(Template::new(|[uri]| {
-                let context = ResponseContext::for_uri(self.service, uri.to_owned());
-                let mut json = Vec::new();
-                encode_onto(&mut json, &context.inner_registrar(registrar));
-                json
-            }))
+        self.service.registrars.get(db, registrar.id.0, || Ok(self.encode_registrar(registrar)))
+    }
+
+    pub(super) fn encode_registrar(&self, registrar: &PublicRegistrar) -> Template<1> {
+        Template::new(|[uri]| {
+            let context = ResponseContext::for_uri(self.service, uri.to_owned());
+            let mut json = Vec::new();
+            encode_onto(&mut json, &context.inner_registrar(registrar));
+            json
         })
     }
 
@@ -61,7 +63,7 @@ impl ResponseContext<'_> {
         Entity {
             object_class_name: "entity",
             handle: Some(registrar.rdap_handle()),
-            roles: ["registrar"],
+            roles: vec!["registrar"],
             public_ids: Vec::from_iter(profile.iana_id.map(iana_id)),
             vcard_array: card(profile),
             entities: Vec::from_iter(abuse(registrar)),
@@ -123,7 +125,7 @@ fn abuse(registrar: &PublicRegistrar) -> Option<Entity<'_>> {
     Some(Entity {
         object_class_name: "entity",
         handle: None,
-        roles: ["abuse"],
+        roles: vec!["abuse"],
         public_ids: Vec::new(),
         vcard_array: card,
         entities: Vec::new(),

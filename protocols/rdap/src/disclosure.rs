@@ -1,0 +1,159 @@
+//! Requests with the token of a requester account. `/domain/NAME?ground=WORD` is a disclosure request like any other:
+//! it is committed before anything is shown, and the rules decide and notify the registrant.
+
+use std::sync::Arc;
+
+use hyper::{Method, http::request::Parts};
+use registry::{
+    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTridGenerator, contact,
+    contact::ContactData,
+    crypto::seal::Keys,
+    disclosure::{self, AccountRequest, CollectionCode, DisclosureCollect, DisclosureState, DisclosureSubmit, REASON_MAX, RequesterAccount},
+    tld::NameLocation,
+    verification::{Claim, Claims},
+    view::{self, PublicDomain},
+};
+use storage::View;
+
+use crate::{
+    RdapService,
+    connection::Client,
+    query_string::Parameters,
+    repositories::Repository,
+    request_path::RequestError,
+    response::{RdapError, RdapResponse, ResponseContext},
+    search::random,
+};
+
+/// How often a request is prepared, if the registrant's data changes meanwhile.
+const ATTEMPTS: usize = 3;
+
+/// What a node needs to accept tokens. An edge doesn't have it.
+#[derive(Clone)]
+pub struct DisclosureKeys {
+    pub keys: Arc<Keys>,
+    pub svtrids: Arc<SvTridGenerator>,
+}
+
+/// An account and its name.
+pub(crate) type Account = (String, RequesterAccount);
+
+fn keys_of(service: &RdapService) -> Result<&DisclosureKeys, RdapError> {
+    let reason = "This server has only public data and accepts no tokens. Ask the registry for the address of one that does.";
+    service.disclosure.as_ref().ok_or_else(|| RdapError::Forbidden(reason.into()))
+}
+
+/// Checks a token in the newest state, so that one that was replaced never works.
+pub(crate) async fn authenticate<B: Backend>(repository: &Repository<B>, client: &Client, token: &str) -> Result<Account, RdapError> {
+    if !client.is_tls {
+        return Err(RdapError::Forbidden("Tokens are accepted only over HTTPS. Have this one replaced.".into()));
+    }
+    keys_of(&repository.service)?;
+    let view = repository.backend.view(Freshness::Linearizable).await?;
+    let reason = "The token is not valid. Send it as: Authorization: Bearer ACCOUNT.TOKEN";
+    disclosure::authenticate(&view, token)?.ok_or(RdapError::Unauthorized(reason))
+}
+
+pub(crate) fn states_ground(request: &Parts) -> bool {
+    request.uri.query().is_some_and(|query| query.split('&').any(|pair| pair.starts_with("ground=")))
+}
+
+/// A command, and what is shown once it is granted.
+struct Prepared {
+    command: DisclosureSubmit,
+    code: String,
+    domain: PublicDomain,
+    data: ContactData,
+    fields: Claims,
+}
+
+/// `None`: there is nothing to disclose, so the public answer applies.
+pub(crate) async fn respond<B: Backend>(
+    request: &Parts,
+    Repository { backend, service }: &Repository<B>,
+    account: &Account,
+    name: &DomainName,
+) -> Result<Option<RdapResponse>, RdapError> {
+    let (parameters, svtrids) = (Parameters::parse(request.uri.query())?, &keys_of(service)?.svtrids);
+    for _ in 0..ATTEMPTS {
+        let prepared = prepare(&backend.view(Freshness::Linearizable).await?, service, account, (name, &parameters))?;
+        // HEAD shows nothing, so it discloses nothing.
+        let Some(Prepared { command, code, mut domain, data, fields }) = prepared.filter(|_| request.method == Method::GET) else {
+            return Ok(None);
+        };
+        let hash = command.code;
+        let command = Command::DisclosureSubmit(Box::new(command));
+        let number = match registry::execute(backend, command, Actor::System, svtrids.next()).await? {
+            Outcome::Done(Reply::Disclosure { number, state: DisclosureState::Granted, .. }) => number,
+            Outcome::Done(Reply::Disclosure { number, state, .. }) => {
+                let reason = format!("The policy or the domain has just changed. Request {number} is {}.", state.as_str());
+                return Err(RdapError::Forbidden(reason));
+            }
+            Outcome::Refused(refusal) => return Err(RdapError::Forbidden(format!("The request was refused: {refusal}."))),
+            _ => continue,
+        };
+        let collect = Command::DisclosureCollect(DisclosureCollect { number, code: hash });
+        backend.submit(collect, Actor::System, svtrids.next()).await?;
+        if let Some(registrant) = &mut domain.registrant {
+            registrant.disclose(data, fields);
+        }
+        let remark = format!("Request {number} discloses: {fields}. The code for the link in your email is {code}.");
+        let view = backend.view(Freshness::Local).await?;
+        let context = ResponseContext::new(service, request.uri.path(), Some(&view));
+        return Ok(Some(context.disclosed_domain(&view, &domain, &remark)));
+    }
+    Err(RdapError::Unavailable)
+}
+
+fn prepare(
+    db: &View,
+    service: &RdapService,
+    (account_name, account): &Account,
+    (name, parameters): (&DomainName, &Parameters),
+) -> Result<Option<Prepared>, RdapError> {
+    let Some(domain) = view::domain(db, &service.cache, name)? else { return Ok(None) };
+    let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(name) else { return Ok(None) };
+    let ground = parameters.get("ground").unwrap_or_default();
+    let Some(terms) = tld.policy.legal_basis(account.kind, ground).filter(|terms| terms.people == 0) else {
+        return Err(RdapError::Forbidden(
+            "This TLD discloses nothing at once to your account on that ground. Send a disclosure request, which staff decide.".into(),
+        ));
+    };
+    let fields = requested_fields(parameters)?.unwrap_or_else(|| terms.claims());
+    if fields.intersection(terms.claims()).is_empty() {
+        return Err(RdapError::Forbidden(format!("That ground allows only these fields: {}.", terms.claims())));
+    }
+    let reason = parameters.get("why").filter(|why| !why.trim().is_empty()).unwrap_or("RDAP query");
+    let wants_secrecy = match parameters.get("quiet") {
+        None | Some("false") => false,
+        Some("true") => true,
+        Some(_) => return Err(RequestError::Parameter("quiet is true or false.").into()),
+    };
+    if reason.chars().count() > REASON_MAX {
+        return Err(RequestError::Parameter("why has at most 4,000 characters.").into());
+    }
+    let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else { return Ok(None) };
+    let (repository, code) = (service.cache.repository(db)?, CollectionCode::format(random()?));
+    let keys = (&*keys_of(service)?.keys, repository.name.as_str());
+    let request = AccountRequest {
+        account: (account_name.as_str(), account),
+        name: name.as_str(),
+        legal_basis: ground,
+        fields,
+        reason,
+        is_urgent: false,
+        wants_secrecy,
+    };
+    let (command, _) = request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
+    let ((_, registrant), fields) = automatic;
+    let data = contact::open(keys.0, keys.1, &registrant.handle, &registrant.sealed)?;
+    Ok(Some(Prepared { command, code, domain, data, fields }))
+}
+
+fn requested_fields(parameters: &Parameters) -> Result<Option<Claims>, RequestError> {
+    let claim = |word: &str| {
+        let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == word);
+        found.ok_or(RequestError::Parameter("fields lists some of name, address, email and phone, with commas."))
+    };
+    parameters.get("fields").map(|words| words.split(',').map(claim).collect()).transpose()
+}

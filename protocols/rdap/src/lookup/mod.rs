@@ -1,0 +1,222 @@
+//! The look-up page for browsers. It shows what RDAP and DAS answer, from this node's own state, and needs no script and
+//! nothing from another server.
+
+mod domain_cards;
+mod page;
+mod typed_name;
+
+use std::time::Instant;
+
+use hyper::{
+    Method, Response, StatusCode,
+    header::{self, HeaderValue},
+    http::request::Parts,
+};
+use registry::{
+    Backend, DomainName, Freshness, tld,
+    tld::{NameLocation, branding::Branding},
+    view::{self, DasStatus},
+};
+use storage::View;
+use translations::Catalog;
+
+use crate::{
+    QueryKind, RdapService,
+    connection::Client,
+    http_handler::HttpResponse,
+    query_string::Parameters,
+    repositories::Repositories,
+    response::RdapError,
+};
+use page::{Card, Link, Page, Row, Texts, Value, Verdict};
+
+/// The texts of the page.
+pub static CATALOG: Catalog = Catalog::new(
+    "lookup",
+    &[
+        ("en", include_str!("../../lang/en.ftl")),
+        ("de", include_str!("../../lang/de.ftl")),
+        ("fr", include_str!("../../lang/fr.ftl")),
+        ("nl", include_str!("../../lang/nl.ftl")),
+    ],
+);
+
+/// In how many TLDs a word without a TLD is checked, and how many the page names.
+const TLDS_MAX: usize = 12;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Resource {
+    Lookup,
+    Registrars,
+    Logo,
+}
+
+impl Resource {
+    /// `None` for a request of RDAP.
+    pub(crate) fn of(request: &Parts) -> Option<Resource> {
+        let wants_html = || {
+            let accept = request.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
+            accept.is_some_and(|accept| accept.contains("text/html"))
+        };
+        match request.uri.path() {
+            _ if !matches!(request.method, Method::GET | Method::HEAD) => None,
+            "/" if wants_html() => Some(Resource::Lookup),
+            "/registrars" => Some(Resource::Registrars),
+            "/logo" => Some(Resource::Logo),
+            _ => None,
+        }
+    }
+}
+
+pub(crate) async fn respond<B: Backend>(
+    resource: Resource,
+    request: &Parts,
+    repositories: &Repositories<B>,
+    client: &Client,
+) -> HttpResponse {
+    let started = Instant::now();
+    let parameters = Parameters::parse(request.uri.query()).unwrap_or_default();
+    let typed = parameters.get("q").unwrap_or_default().trim();
+    let name = typed_name::parse(typed);
+    let repository = repositories.select(name.as_ref());
+    let (service, view) = (&*repository.service, repository.backend.view(Freshness::Local).await);
+    let branding = view.as_ref().ok().and_then(|db| Branding::load(db).ok()).unwrap_or_default();
+    if resource == Resource::Logo {
+        return logo(branding);
+    }
+    let texts = Texts::for_request(request, &parameters);
+    let mut page = Page::new(service, texts, branding, (resource, typed));
+    let filled = client.rate_limit.take(1).map_err(|seconds| RdapError::TooMany { seconds }).and_then(|()| {
+        let db = view?;
+        let mut lookup = Lookup { db: &db, service, client, page: &mut page };
+        lookup.add_policy_links()?;
+        match &name {
+            _ if resource == Resource::Registrars => lookup.registrars(),
+            _ if typed.is_empty() => Ok(()),
+            Some(name) => lookup.name(name),
+            None => lookup.refuse("error-invalid"),
+        }
+    });
+    let wait_s = filled.as_ref().err().and_then(RdapError::retry_after_s);
+    let (status, label) = filled.as_ref().err().map_or((StatusCode::OK, "found"), RdapError::kind);
+    match (&filled, wait_s) {
+        (Ok(()), _) => {}
+        (Err(_), Some(seconds)) => page.error = Some(texts.with("error-limited", &[("seconds", seconds.into())])),
+        (Err(_), None) => page.error = Some(texts.get("error-unavailable")),
+    }
+    service.responses.count(label, 1);
+    service.responses.record_duration(started.elapsed());
+    let mut response = page.response();
+    *response.status_mut() = status;
+    response.headers_mut().extend(wait_s.map(|seconds| (header::RETRY_AFTER, HeaderValue::from(seconds))));
+    response
+}
+
+fn logo(branding: Branding) -> HttpResponse {
+    let mut response = HttpResponse::default();
+    let Some(logo) = branding.logo else {
+        *response.status_mut() = StatusCode::NOT_FOUND;
+        return response;
+    };
+    response = Response::new(logo.bytes.into());
+    let headers = response.headers_mut();
+    headers.extend(HeaderValue::from_str(&logo.media_type).map(|value| (header::CONTENT_TYPE, value)));
+    // The page's link changes with the logo.
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=86400"));
+    // An SVG file may contain scripts.
+    let policy = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+    headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(policy));
+    response
+}
+
+/// Fills a page from one view of the state.
+struct Lookup<'a> {
+    db: &'a View,
+    service: &'a RdapService,
+    client: &'a Client,
+    page: &'a mut Page,
+}
+
+impl Lookup<'_> {
+    fn tld_names(&self) -> Result<Vec<DomainName>, RdapError> {
+        Ok(tld::all(self.db)?.into_iter().map(|(name, _)| name).take(TLDS_MAX).collect())
+    }
+
+    fn add_policy_links(&mut self) -> Result<(), RdapError> {
+        for tld in self.tld_names()? {
+            let shown = format!(".{}", view::unicode_name(tld.as_str()));
+            let href = self.service.panel_url.as_ref().map(|panel| format!("{panel}policy/{tld}"));
+            let text = self.page.texts.with("link-policy", &[("tld", shown.as_str().into())]);
+            self.page.policies.extend(href.map(|href| Link { text, href }));
+            self.page.tlds.push(shown);
+        }
+        Ok(())
+    }
+
+    fn refuse(&mut self, id: &str) -> Result<(), RdapError> {
+        self.page.error = Some(self.page.texts.with(id, &[("tlds", self.page.tlds.join(", ").into())]));
+        Ok(())
+    }
+
+    fn name(&mut self, typed: &DomainName) -> Result<(), RdapError> {
+        let name = match self.service.cache.tlds(self.db)?.locate(typed) {
+            _ if typed.is_single_label() => return self.label(typed),
+            NameLocation::Registrable { name, .. } | NameLocation::Below { domain: name, .. } => name,
+            NameLocation::Tld { .. } => return self.refuse("error-tld"),
+            NameLocation::Foreign => return self.refuse("error-foreign"),
+        };
+        if let Some(observer) = &self.service.observer {
+            observer(QueryKind::Page, Some(&name));
+        }
+        let texts = self.page.texts;
+        let mut verdict = Verdict::new(texts, &name, view::das(self.db, name.as_str())?);
+        if let Some(domain) = view::domain(self.db, &self.service.cache, &name)? {
+            verdict = Verdict::new(texts, &name, DasStatus::Registered);
+            verdict.text = domain_cards::summary(texts, &domain);
+            self.page.cards = domain_cards::all(texts, self.service, &domain);
+            self.page.json_url = Some(format!("domain/{name}"));
+        }
+        let at = texts.date_time(view::state_time(self.db));
+        self.page.as_of = Some(texts.with("as-of", &[("time", at.into())]));
+        self.page.title = format!("{} · {}", verdict.name, verdict.label);
+        self.page.verdict = Some(verdict);
+        Ok(())
+    }
+
+    /// Checks a word in each TLD. Each counts as a query.
+    fn label(&mut self, label: &DomainName) -> Result<(), RdapError> {
+        let tlds = self.tld_names()?;
+        let names: Vec<_> = tlds.iter().filter_map(|tld| DomainName::parse(&format!("{label}.{tld}")).ok()).collect();
+        match &names[..] {
+            [] => return self.refuse("error-invalid"),
+            [only] => return self.name(only),
+            [_, more @ ..] => {
+                let more = u32::try_from(more.len()).unwrap_or(u32::MAX);
+                self.client.rate_limit.take(more).map_err(|seconds| RdapError::TooMany { seconds })?;
+            }
+        }
+        for name in &names {
+            self.page.choices.push(Verdict::new(self.page.texts, name, view::das(self.db, name.as_str())?));
+        }
+        Ok(())
+    }
+
+    fn registrars(&mut self) -> Result<(), RdapError> {
+        let row = |registrar: view::PublicRegistrar| {
+            let profile = registrar.profile;
+            Row { label: profile.name, values: Vec::from_iter(profile.url.as_deref().map(Value::website)) }
+        };
+        let rows: Vec<Row> = view::active_registrars(self.db)?.into_iter().map(row).collect();
+        let title = self.page.texts.with("registrars-count", &[("count", rows.len().into())]);
+        self.page.cards = vec![Card { id: "registrars", title, rows, ..Card::default() }];
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn all_languages_have_the_same_texts() {
+        assert_eq!(super::CATALOG.inconsistencies(), Vec::<String>::new());
+    }
+}
