@@ -32,6 +32,7 @@ pub use crate::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
             NodeSection, TermsOfUse,
         },
+        https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},
         mail_and_verification_service::{MailConfig, MailTls, ServiceConfig},
         network_access::AccessConfig,

@@ -18,6 +18,8 @@ pub const NODE_KEY: &str = "node.key";
 /// The EPP certificate that `cluster init` issued.
 pub const EPP_CERTIFICATE: &str = "epp.crt";
 pub const EPP_KEY: &str = "epp.key";
+/// The directory with the ACME account and its certificates. No repository can have this name.
+pub const ACME: &str = "acme_certificates";
 /// The directory of sealing keys.
 pub const KEYS: &str = "keys";
 /// The commands that registrars sent to the node.

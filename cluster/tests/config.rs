@@ -87,12 +87,19 @@ fn a_written_file_reads_back() {
         addresses: addresses(0),
         epp_certificate: Some("tls/epp.crt".into()),
         epp_key: Some("/etc/tls/\"epp\".key".into()),
+        https: cluster::HttpsConfig {
+            rdap_https: vec!["192.0.2.1:443".parse().unwrap(), "[2001:db8::1]:443".parse().unwrap()],
+            acme_http: vec!["[::]:80".parse().unwrap()],
+            rdap: Some(cluster::CertificateSource::Acme(vec!["rdap.example".into()])),
+            ..cluster::HttpsConfig::default()
+        },
     };
     let mut edge = NodeSection {
         role: ConfiguredRole::Edge,
         addresses: addresses(100),
         epp_certificate: None,
         epp_key: None,
+        https: cluster::HttpsConfig::default(),
     };
     edge.addresses.epp = None;
     edge.addresses.das = None;
@@ -108,6 +115,8 @@ fn a_written_file_reads_back() {
         das_single_digit: true,
         state_cache_mib: 16,
         drills: true,
+        panel_url: Some("https://registry.example/".into()),
+        acme: Some(acme()),
         translations_dir: Some("texts".into()),
         repository: RepositoryConfig {
             name: "main-2".into(),
@@ -426,4 +435,39 @@ fn changed_keys_are_named_and_nothing_else() {
     let changed = ["limits.epp.connections", "node.1.epp_certificate", "node.1.epp_key", "node.1.whois"];
     assert_eq!(old.changed_keys(&new), changed);
     assert_eq!(new.changed_keys(&old), changed);
+}
+
+fn acme() -> cluster::AcmeConfig {
+    cluster::AcmeConfig {
+        directory: "https://acme.example/directory".into(),
+        email: Some("hostmaster@registry.example".into()),
+        ca_file: Some("ca.pem".into()),
+        external_account: Some(("kid".into(), "eab.key".into())),
+    }
+}
+
+#[test]
+fn https_errors_say_what_is_missing() {
+    let acme = "[acme]\ndirectory = 'https://acme.example/dir'\n";
+    let agreed = format!("{acme}agree_to_terms = true\n");
+    let ordered = "rdap_https = '[::]:443'\nrdap_acme = 'rdap.example'\n";
+    for (more, expected) in [
+        ("rdap_https = '[::]:443'".to_owned(), "node.1.rdap_https: needs rdap_certificate"),
+        ("rdap_https = ['rdap.example:443']".into(), "is not an IP address with a port"),
+        ("rdap_certificate = 'a'".into(), "needs rdap_key too"),
+        ("rdap_certificate = 'a'\nrdap_key = 'b'".into(), "has no rdap_https address"),
+        ("rdap_acme = '*.example'".into(), "is not a host name"),
+        (format!("{ordered}rdap_certificate = 'a'\nrdap_key = 'b'"), "remove one of them"),
+        (ordered.into(), "needs a section [acme]"),
+        (format!("{ordered}{acme}"), "add agree_to_terms = true"),
+        (format!("{ordered}{agreed}"), "needs acme_http"),
+        (format!("{ordered}acme_http = '192.0.2.1:443'\n{agreed}"), "already used by node.1.rdap_https"),
+    ] {
+        let text = format!(
+            "[cluster]\nname = 'a'\ndata_dir = '.'\n[repository]\nname = 'main'\nroid_suffix = 'X'\n\
+             [node.1]\nrole = 'edge'\nraft = '127.0.0.1:1'\nadmin = '127.0.0.1:2'\n{more}"
+        );
+        let error = ClusterFile::parse("cluster.toml".as_ref(), &text).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
 }

@@ -126,7 +126,7 @@ fn foreign_client(
     roots.add(CertificateDer::from_pem_file(trusted.file.node_dir(1).join("ca.crt")).unwrap()).unwrap();
     let chain = vec![CertificateDer::from_pem_file(dir.join(certificate)).unwrap()];
     let key = PrivateKeyDer::from_pem_file(dir.join(key)).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(tls_provider::default_provider());
     let builder =
         ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().unwrap();
     Arc::new(builder.with_root_certificates(roots).with_client_auth_cert(chain, key).unwrap())
@@ -151,7 +151,7 @@ async fn a_client_without_a_certificate_is_refused() {
     let cluster = Cluster::new();
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(cluster.file.node_dir(1).join("ca.crt")).unwrap()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(tls_provider::default_provider());
     let config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()

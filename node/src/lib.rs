@@ -5,7 +5,7 @@
 
 mod admin_listeners;
 mod backups;
-mod certificate_reload;
+mod certificates;
 mod command_log_search;
 mod data_dir;
 mod demo;
@@ -62,8 +62,8 @@ struct Cli {
 enum Command {
     /// Start a complete registry on this machine, with a year of demonstration data.
     ///
-    /// Ports on loopback: EPP 7700, WHOIS 7043, DAS 7044, RDAP 7080, zones 7053, metrics 7090,
-    /// administration 7091, peers 7001, control panel 7070.
+    /// Ports on loopback: EPP 7700, WHOIS 7043, DAS 7044, RDAP 7080 (HTTPS: 7081), zones 7053,
+    /// metrics 7090, administration 7091, peers 7001, control panel 7070.
     /// A second node uses these ports plus 100, a third plus 200. Edges start at plus 300.
     /// The next start uses the same data again.
     #[command(verbatim_doc_comment, after_long_help = dev::logins_help())]
@@ -159,7 +159,7 @@ pub fn main() -> ExitCode {
     };
     logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
-    rustls::crypto::ring::default_provider().install_default().ok();
+    tls_provider::install_default();
     self_restart::wait_for_downtime();
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {

@@ -1,6 +1,7 @@
 //! Dispatches the requests of other nodes that are not about consensus.
 
 use crate::{
+    certificates::ChallengeExchange,
     command_log_search::{self, COMMAND_LOG_REQUEST},
     drills::{DRILL_REQUEST, DrillRunner},
     jobs::{
@@ -14,17 +15,19 @@ use std::sync::Arc;
 use zeroize::Zeroizing;
 
 /// Starts to answer other nodes.
-pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, command_log: Option<CommandLog>) {
+pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, challenges: ChallengeExchange, command_log: Option<CommandLog>) {
     let (key_ring, drills, job_registry) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
     let handler: RequestHandler = Arc::new(move |from, role, request| {
         let (key_ring, drills, command_log) = (key_ring.clone(), drills.clone(), command_log.clone());
         let job_registry = job_registry.clone();
+        let challenges = challenges.clone();
         Box::pin(async move {
             match request.first() {
                 Some(&COMMAND_LOG_REQUEST) => {
                     Ok(command_log_search::handle_request(command_log, &request).await?)
                 }
                 Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),
+                Some(&raft::EDGE_REQUEST) => challenges.handle_request(from, role, &request),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&job_registry)),
                 _ => Ok(key_ring.handle_request(from, role, Zeroizing::new(request)).await?),
             }

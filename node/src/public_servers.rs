@@ -1,18 +1,18 @@
 //! Starts the public services of a node with their addresses and limits.
 
 use crate::{
-    certificate_reload::{Reloader, ServerCertificate},
+    certificates::{self, Certificates, ChallengeExchange, Reloader},
     dns_notify,
     fatal_error::FatalError,
     jobs::Jobs,
     metrics::NodeMetrics,
     raft_startup::RaftNode,
 };
-use cluster::{ClusterFile, NodeAddresses, ServiceLimits};
+use cluster::{ClusterFile, ServiceLimits, TlsService};
 use command_log::CommandLog;
 use net::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, Shutdown,
-    tls::ServerIdentity,
+    http_connection::ConnectionMetrics,
 };
 use operations::Services;
 use registry::{Backend, view::ViewCache};
@@ -48,6 +48,9 @@ pub struct ServerDependencies {
     pub node_metrics: NodeMetrics,
     /// The signals that reload the certificate, if they are handled.
     pub hangups: Option<Signal>,
+    pub challenges: ChallengeExchange,
+    /// Known to all nodes, edges too, but not to the public. It encrypts the cursors of RDAP searches.
+    pub cursor_secret: String,
     /// The state of the providers' name servers.
     pub watch: Arc<dns::SecondaryMonitor>,
     pub command_log: Option<CommandLog>,
@@ -94,21 +97,18 @@ impl Servers {
                 if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
             open.spawn(das::serve(listener, cluster.clone(), format, metrics, shutdown.clone()));
         }
-        if let Some(address) = addresses.rdap {
-            let base = addresses.rdap_url.clone().unwrap_or_else(|| format!("http://{address}/"));
-            let context =
-                rdap::RdapService::new(base, terms_url(file, addresses), terms(file), deps.metrics.clone());
-            let context = Arc::new(context.map_err(|e| FatalError::with_context(file.path.display(), e))?);
-            let listener = bind(Service::Rdap, address).await?;
-            open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), context, shutdown.clone()));
+        let certificates = Certificates::load(file, node, &deps.node_metrics)?;
+        open_rdap(&mut open, (file, cluster), &certificates, &deps, shutdown).await?;
+        for address in &file.nodes[&node].https.acme_http {
+            let (listener, names) = (bind(Service::Rdap, *address).await?, certificates::web_names(file, node).into());
+            let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
+            open.spawn(acme::serve(listener, deps.challenges.answers.clone(), names, metrics, shutdown.clone()));
         }
-        let mut certificate = None;
-        if let Some((address, files)) = addresses.epp.zip(file.epp_identity(node)) {
+        certificates.start_renewals(&mut open, file, (cluster, frame), &deps.challenges, shutdown)?;
+        if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
             let context = Arc::new(epp_context(file, cluster, &deps));
-            let ServerCertificate { tls, .. } =
-                certificate.insert(ServerCertificate::load(files, deps.node_metrics.clone())?);
             let listener = bind(Service::Epp, address).await?;
-            open.spawn(epp::serve(listener, tls.clone(), shutdown.clone(), cluster.clone(), context));
+            open.spawn(epp::serve(listener, certificate.epp.clone(), shutdown.clone(), cluster.clone(), context));
         }
         if let Some(address) = addresses.dns {
             let listener = bind(Service::Dns, address).await?;
@@ -124,7 +124,7 @@ impl Servers {
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
             open.spawn(dns::serve((listener, datagrams), cluster.clone(), context, shutdown.clone()));
         }
-        if let Some((address, certificate)) = addresses.panel.zip(certificate.as_ref()) {
+        if let Some((address, certificate)) = addresses.panel.zip(certificates.get(TlsService::Panel)) {
             let (listener, metrics) = (bind(Service::Panel, address).await?, deps.metrics.clone());
             let context = panel::PanelContext {
                 node,
@@ -137,10 +137,10 @@ impl Servers {
                     .unwrap_or_default(),
                 provider: deps.verification_provider,
             };
-            open.spawn(panel::serve(listener, certificate.web.clone(), shutdown.clone(), context, metrics));
+            open.spawn(panel::serve(listener, certificate.panel.clone(), shutdown.clone(), context, metrics));
         }
         if let Some(hangups) = deps.hangups {
-            let reload = Reloader { file: file.clone(), node, certificate };
+            let reload = Reloader { file: file.clone(), node, certificates };
             open.spawn(reload.run(hangups, shutdown.clone()));
         }
         Ok(Servers(open))
@@ -168,17 +168,59 @@ impl Servers {
 /// # Errors
 /// A port is in use, or a certificate can't be used.
 pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> {
-    if let Some((chain, key)) = file.epp_identity(node) {
-        ServerIdentity::load(&chain, &key)?.server_config()?;
-    }
+    certificates::preflight(file, node)?;
     // The peers' port is already open.
-    let addresses = file.nodes[&node].addresses.named().filter(|(service, _)| *service != "raft");
+    let addresses = file.nodes[&node].listeners().filter(|(service, _)| *service != "raft");
     for (service, address) in addresses {
         // Closed again at once. Clients that come too early are refused by the system and try another node.
         let address = address.listen_address();
         drop(TcpListener::bind(address).await.map_err(|e| FatalError::bind(service, address, &e))?);
     }
     Ok(())
+}
+
+/// Starts RDAP on all its addresses. They share the limits on queries.
+async fn open_rdap(
+    open: &mut JoinSet<()>,
+    (file, cluster): (&ClusterFile, &RaftNode),
+    certificates: &Certificates,
+    deps: &ServerDependencies,
+    shutdown: &Shutdown,
+) -> Result<(), FatalError> {
+    let (section, limits) = (&file.nodes[&cluster.id()], file.limits.rdap);
+    let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
+    let (mut rate_limiter, mut services) = (None, std::collections::BTreeMap::new());
+    for (address, certificate) in secure.chain(section.addresses.rdap.map(|at| (at, None))) {
+        let base = section.addresses.rdap_url.clone().unwrap_or_else(|| match certificate {
+            Some(_) => format!("https://{}/", section.https.rdap_https[0]),
+            None => format!("http://{address}/"),
+        });
+        if !services.contains_key(&base) {
+            services.insert(base.clone(), Arc::new(rdap_service(file, &base, section.role.holds_keys(), deps)?));
+        }
+        let listener = Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
+        let listener = listener.with_access(Arc::new(access(&file.access)), query_limits(limits));
+        let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
+        let (listener, service) = (listener.with_rate_limiter(shared), Arc::clone(&services[&base]));
+        match certificate {
+            Some(it) => open.spawn(rdap::serve(listener, it.rdap.clone(), cluster.clone(), service, shutdown.clone())),
+            None => open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), service, shutdown.clone())),
+        };
+    }
+    Ok(())
+}
+
+fn rdap_service(
+    file: &ClusterFile,
+    base: &str,
+    has_keys: bool,
+    deps: &ServerDependencies,
+) -> Result<rdap::RdapService, FatalError> {
+    let service = rdap::RdapService::new(base, terms_url(file, base), terms(file), deps.metrics.clone());
+    let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
+    let Services { keys, svtrids, .. } = &*deps.services;
+    let disclosure = has_keys.then(|| rdap::DisclosureKeys { keys: keys.clone(), svtrids: svtrids.clone() });
+    Ok(service.with_panel_url(file.panel_url()).with_cursor_secret(&deps.cursor_secret).with_disclosure(disclosure))
 }
 
 fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies) -> epp::EppService {
@@ -254,13 +296,8 @@ fn whois_terms(file: &ClusterFile) -> String {
 }
 
 /// Returns the address of the terms of service: the operator's page, or the help of this RDAP server.
-fn terms_url(file: &ClusterFile, addresses: &NodeAddresses) -> String {
-    let help = || {
-        let base = addresses.rdap_url.clone();
-        base.or_else(|| addresses.rdap.map(|a| format!("http://{a}/")))
-            .map_or_else(String::new, |b| format!("{b}help"))
-    };
-    file.terms.url.clone().unwrap_or_else(help)
+fn terms_url(file: &ClusterFile, base_url: &str) -> String {
+    file.terms.url.clone().unwrap_or_else(|| format!("{base_url}help"))
 }
 
 /// Returns the `svID` of the greeting: at most 64 characters, however long the cluster's name is.
@@ -282,7 +319,7 @@ mod tests {
                 roid_suffix = \"X\"\n";
             ClusterFile::parse("cluster.toml".as_ref(), &format!("{head}{more}{node}")).unwrap()
         };
-        let url = |file: &ClusterFile| terms_url(file, &file.nodes[&1].addresses);
+        let url = |file: &ClusterFile| terms_url(file, "http://127.0.0.1:3/");
         let plain = file("");
         assert_eq!((terms(&plain), &*whois_terms(&plain)), (DEFAULT_TERMS, DEFAULT_TERMS));
         assert_eq!(url(&plain), "http://127.0.0.1:3/help");

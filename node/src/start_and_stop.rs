@@ -5,7 +5,7 @@
 use crate::{
     admin_listeners::serve_admin,
     backups::BackupService,
-    certificate_reload,
+    certificates::{self, ChallengeExchange},
     data_dir::{MemoryLimits, NodeData},
     demo,
     dev_mode::DevMode,
@@ -76,7 +76,7 @@ fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions 
 /// Publishes the node's addresses and when its certificates expire.
 fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBundle, metrics: &NodeMetrics) {
     cluster.set_service_addresses(
-        section.addresses.named().map(|(service, at)| (service.to_owned(), at.to_string())).collect(),
+        section.listeners().map(|(service, at)| (service.to_owned(), at.to_string())).collect(),
     );
     for (name, certificate) in
         [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
@@ -136,7 +136,7 @@ async fn serve(
 ) -> Result<AfterStop, FatalError> {
     let section = &file.nodes[&bundle.node];
     open_files_and_huge_pages::prepare(&file.limits);
-    let hangups = certificate_reload::listen_for_sighup(demo)?;
+    let hangups = certificates::listen_for_sighup(demo)?;
     let mut registry = Registry::default();
     let node_metrics = NodeMetrics::register(&mut registry);
     let service_metrics = net::Metrics::register(&mut registry);
@@ -167,7 +167,8 @@ async fn serve(
     }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;
-    peer_request_dispatch::register_handler(&jobs, &drills, command_log.clone());
+    let challenges = ChallengeExchange::new(file, bundle.node);
+    peer_request_dispatch::register_handler(&jobs, &drills, challenges.clone(), command_log.clone());
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
@@ -188,6 +189,8 @@ async fn serve(
             metrics: service_metrics,
             node_metrics,
             hangups,
+            challenges,
+            cursor_secret: format!("{} {:?}", bundle.manifest.cluster_id, bundle.manifest.operator),
             watch,
             command_log,
             verification_provider: mail_settings.and_then(|settings| settings.provider),

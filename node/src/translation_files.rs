@@ -8,7 +8,7 @@ use std::{
 };
 use translations::Catalog;
 
-static CATALOGS: &[&Catalog] = &[&panel::i18n::CATALOG, &mail::CATALOG];
+static CATALOGS: &[&Catalog] = &[&panel::i18n::CATALOG, &mail::CATALOG, &rdap::CATALOG];
 
 /// Loads the files of `translations_dir`, and returns the warnings about them.
 pub fn load(dir: &Path) -> Result<Vec<String>, FatalError> {

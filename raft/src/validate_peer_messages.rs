@@ -85,7 +85,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                     | PeerRequest::Status
                     | PeerRequest::Digest { recompute: false, .. }
                     | PeerRequest::Moved { .. }
-            ),
+            ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST)),
         }
     }
 

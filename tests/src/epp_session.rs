@@ -5,9 +5,9 @@ use epp_client::{Login, Server, XmlElement};
 use rustls::{
     ClientConfig, DigitallySignedStruct, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
-    crypto::ring::default_provider,
     pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime},
 };
+use tls_provider::default_provider;
 use std::{
     io,
     net::{Ipv4Addr, SocketAddr},

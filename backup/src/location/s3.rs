@@ -50,8 +50,8 @@ impl S3Settings {
     }
 
     pub(super) fn open(self, url: &str) -> Result<Arc<dyn ObjectStore>, Error> {
-        // reqwest takes the process's default provider, and panics without one. An error means that there is one.
-        drop(rustls::crypto::ring::default_provider().install_default());
+        // reqwest takes the process's default provider, and panics without one.
+        tls_provider::install_default();
         if self.credentials == CredentialSource::Ec2 {
             tracing::warn!(
                 "no S3 keys are set, so the role of this EC2 instance is used; set AWS_EC2_METADATA_DISABLED=false to \

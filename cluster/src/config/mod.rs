@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod file;
+pub(crate) mod https;
 pub(crate) mod limits;
 pub(crate) mod mail_and_verification_service;
 pub(crate) mod network_access;

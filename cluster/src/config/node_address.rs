@@ -45,7 +45,7 @@ impl NodeAddress {
 }
 
 /// A name of one or more labels, in lower case.
-fn is_host(name: &str) -> bool {
+pub(super) fn is_host(name: &str) -> bool {
     let inner = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-' || b == b'_';
     let is_label = |label: &str| {
         (1..=63).contains(&label.len())

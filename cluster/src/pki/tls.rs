@@ -12,7 +12,7 @@ use rustls::{
         WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
-    crypto::{CryptoProvider, ring::default_provider},
+    crypto::CryptoProvider,
     pki_types::{CertificateDer, ServerName, UnixTime},
     server::{WebPkiClientVerifier, danger::ClientCertVerifier},
     version::TLS13,
@@ -112,7 +112,7 @@ pub fn identity_of(certificate: &CertificateDer<'_>) -> Option<PeerIdentity> {
 }
 
 pub(crate) fn provider() -> CryptoProvider {
-    default_provider()
+    tls_provider::default_provider()
 }
 
 fn roots(credentials: &TlsCredentials) -> Result<Arc<RootCertStore>, Error> {

@@ -7,7 +7,7 @@ use crate::{
     dev_mode::CLUSTER_NAME,
     fatal_error::FatalError,
 };
-use cluster::{
+use cluster::{CertificateSource, HttpsConfig, 
     ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
     ElectionProfile, LimitsConfig, NodeAddresses, NodeBundle, NodeSection, RepositoryConfig, TermsOfUse,
     paths,
@@ -150,7 +150,8 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         };
         let addresses = addresses(role, slot, options.port_offset)
             .ok_or_else(|| FatalError::new("--port-offset: a port would be above 65535"))?;
-        nodes.insert(id, NodeSection { role, addresses, epp_certificate: None, epp_key: None });
+        let https = https(role, &addresses);
+        nodes.insert(id, NodeSection { role, addresses, epp_certificate: None, epp_key: None, https });
     }
     Ok(ClusterFile {
         path: options.data_dir.join("cluster.toml"),
@@ -174,8 +175,21 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         backup: (!options.is_minimal).then(|| cluster::BackupConfig::to("backups")),
         mail: None,
         service: None,
+        acme: None,
+        panel_url: nodes.values().find_map(|node| node.addresses.panel).map(|at| format!("https://{at}/")),
         nodes,
     })
+}
+
+/// RDAP over HTTPS has the port after that of plain RDAP. Edges borrow the test certificate of node 1.
+fn https(role: ConfiguredRole, addresses: &NodeAddresses) -> HttpsConfig {
+    let dir = cluster::paths::node_dir("".as_ref(), 1);
+    let borrowed = CertificateSource::Files(dir.join(cluster::paths::EPP_CERTIFICATE), dir.join(cluster::paths::EPP_KEY));
+    HttpsConfig {
+        rdap_https: Vec::from_iter(addresses.rdap.map(|at| SocketAddr::new(at.ip(), at.port() + 1))),
+        rdap: (!role.holds_keys()).then_some(borrowed),
+        ..HttpsConfig::default()
+    }
 }
 
 /// All clients use the loopback address, so one source may open all connections. There are enough of them for load

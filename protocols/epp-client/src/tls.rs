@@ -2,13 +2,13 @@
 
 use rustls::{
     ClientConfig, RootCertStore, SupportedProtocolVersion,
-    crypto::ring::default_provider,
     pki_types::{
         CertificateDer, PrivateKeyDer,
         pem::{self, PemObject},
     },
     sign::CertifiedKey,
 };
+use tls_provider::default_provider;
 use std::{
     fs::File,
     io::{self, Read},

@@ -1,17 +1,17 @@
-//! Serves one HTTP/1.1 connection with its limits: size of the request head, idle time, slow readers, graceful
+//! Serves one HTTP connection with its limits: size of the request head, idle time, slow readers, graceful
 //! shutdown. The services that use it handle requests and responses.
 
-use std::{convert::Infallible, error::Error, io, pin::pin, time::Duration};
+use std::{convert::Infallible, error::Error, io, pin::pin, sync::{Arc, Mutex, PoisonError}, time::Duration};
 
 use hyper::{
     Request, Response,
     body::{Body, Incoming},
-    server::conn::http1,
+    server::conn::{http1, http2},
 };
-use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    time::timeout,
+    time::{Instant, timeout},
 };
 use tracing::debug;
 
@@ -45,7 +45,7 @@ pub struct ConnectionMetrics {
     pub metrics: Metrics,
 }
 
-/// Serves one connection until either side ends it.
+/// Serves one HTTP/1.1 connection until either side ends it.
 pub async fn serve_connection<W, S, B>(
     stream: W,
     service: S,
@@ -80,6 +80,55 @@ pub async fn serve_connection<W, S, B>(
             }
             debug!(service = metrics.service.name(), "a connection did not end in time and was closed");
         }
+    }
+}
+
+/// How many requests of one HTTP/2 connection may be open at a time.
+const STREAMS_MAX: u32 = 32;
+
+/// Serves one HTTP/2 connection until either side ends it, or no request has come for [`HttpLimits::head_timeout`].
+pub async fn serve_http2_connection<W, S, B>(
+    stream: W,
+    service: S,
+    limits: HttpLimits,
+    metrics: &ConnectionMetrics,
+    shutdown: Shutdown,
+) where
+    W: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    S: hyper::service::Service<Request<Incoming>, Response = Response<B>, Error = Infallible>,
+    S::Future: Send + 'static,
+    B: Body<Data = bytes::Bytes, Error = Infallible> + Send + 'static,
+{
+    let started = Instant::now();
+    let last_request = Arc::new(Mutex::new(started));
+    let touched = Arc::clone(&last_request);
+    let service = hyper::service::service_fn(move |request: Request<Incoming>| {
+        *touched.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        service.call(request)
+    });
+    let stream = TokioIo::new(WriteTimeout::new(stream, limits.write_timeout));
+    let mut http = http2::Builder::new(TokioExecutor::new());
+    http.timer(TokioTimer::new())
+        .max_concurrent_streams(STREAMS_MAX)
+        .max_header_list_size(u32::try_from(limits.head_bytes).unwrap_or(u32::MAX));
+    let mut connection = pin!(http.serve_connection(stream, service));
+    let mut deadline = ConnectionDeadline::new(shutdown, limits.head_timeout);
+    loop {
+        let interruption = match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
+            Ok(ended) => return metrics.record_end(&ended),
+            Err(interruption) => interruption,
+        };
+        let idle = last_request.lock().unwrap_or_else(PoisonError::into_inner).elapsed();
+        let left = limits.head_timeout.saturating_sub(idle).min(limits.max_age.saturating_sub(started.elapsed()));
+        if interruption == Interrupted::Shutdown || left.is_zero() {
+            break;
+        }
+        deadline.reset(left);
+    }
+    connection.as_mut().graceful_shutdown();
+    match timeout(limits.close_timeout, connection).await {
+        Ok(ended) => metrics.record_end(&ended),
+        Err(_) => metrics.metrics.record_close(metrics.service, CloseReason::Idle),
     }
 }
 

@@ -78,11 +78,16 @@ pub struct TlsInfo {
     pub certificate: Option<Fingerprint>,
     /// It uses TLS 1.2 instead of 1.3.
     pub is_tls12: bool,
+    /// It has chosen HTTP/2 in the handshake.
+    pub is_http2: bool,
 }
 
 /// Turns a TCP connection into the stream that the protocol runs on.
 pub trait Transport: Send + Sync + 'static {
     type Stream: AsyncRead + AsyncWrite + Unpin + Send + 'static;
+
+    /// Whether the stream is encrypted.
+    const IS_TLS: bool = false;
 
     /// Does the handshake. Returns the stream and what is known about the client.
     fn handshake(&self, tcp: TcpStream) -> impl Future<Output = io::Result<(Self::Stream, TlsInfo)>> + Send;
@@ -117,6 +122,7 @@ impl Tls {
 
 impl Transport for Tls {
     type Stream = TlsStream<TcpStream>;
+    const IS_TLS: bool = true;
 
     async fn handshake(&self, tcp: TcpStream) -> io::Result<(Self::Stream, TlsInfo)> {
         enable_keepalive(&tcp)?;
@@ -126,6 +132,7 @@ impl Transport for Tls {
         let tls_info = TlsInfo {
             certificate: certificate.map(|certificate| Fingerprint::of(certificate)),
             is_tls12: connection.protocol_version() == Some(ProtocolVersion::TLSv1_2),
+            is_http2: connection.alpn_protocol() == Some(b"h2".as_slice()),
         };
         Ok((stream, tls_info))
     }
@@ -201,6 +208,12 @@ impl Listener {
     pub fn with_access(self, access: Arc<AccessList>, queries: QueryRates) -> Listener {
         let rates = Arc::new(RateLimiter::new(Arc::clone(&access), queries));
         Listener { access, rate_limiter: rates, ..self }
+    }
+
+    /// Counts queries together with another listener of the same service.
+    #[must_use]
+    pub fn with_rate_limiter(self, rate_limiter: Arc<RateLimiter>) -> Listener {
+        Listener { rate_limiter, ..self }
     }
 
     /// The query limits. The service counts its queries there.

@@ -2,7 +2,7 @@
 //! certificate files.
 //!
 //! ChaCha20 is not offered with TLS 1.2, because ICANN's conformance tool complains about it. The crypto provider
-//! (ring) is passed explicitly, so that nothing depends on a process-wide default.
+//! is passed explicitly, so that nothing depends on a process-wide default.
 
 use std::{
     fmt,
@@ -11,15 +11,13 @@ use std::{
 };
 
 use rustls::{
-    ServerConfig,
-    crypto::{
-        CryptoProvider,
-        ring::{cipher_suite, default_provider},
-    },
+    CipherSuite, ServerConfig,
+    crypto::CryptoProvider,
     pki_types::{
         CertificateDer, PrivateKeyDer,
         pem::{Error as PemError, PemObject},
     },
+    server::ResolvesServerCertUsingSni,
     version::{TLS12, TLS13},
 };
 
@@ -106,20 +104,36 @@ impl ServerIdentity {
     }
 }
 
-/// The ring provider with only the cipher suites that we offer.
+/// The same configuration, which also offers HTTP/2.
+pub fn with_http2(config: &ServerConfig) -> Arc<ServerConfig> {
+    let mut config = config.clone();
+    config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+    Arc::new(config)
+}
+
+/// A configuration that ends every handshake, for a server that has no certificate yet.
+pub fn without_certificate() -> Result<Arc<ServerConfig>, rustls::Error> {
+    let builder = ServerConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions()?;
+    Ok(Arc::new(builder.with_no_client_auth().with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()))))
+}
+
+/// The cipher suites that we offer, in order.
+const SUITES: [CipherSuite; 7] = [
+    CipherSuite::TLS13_AES_128_GCM_SHA256,
+    CipherSuite::TLS13_AES_256_GCM_SHA384,
+    CipherSuite::TLS13_CHACHA20_POLY1305_SHA256,
+    CipherSuite::TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
+    CipherSuite::TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
+    CipherSuite::TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
+    CipherSuite::TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
+];
+
+/// The crypto provider with only the cipher suites that we offer.
 pub fn provider() -> CryptoProvider {
-    CryptoProvider {
-        cipher_suites: vec![
-            cipher_suite::TLS13_AES_128_GCM_SHA256,
-            cipher_suite::TLS13_AES_256_GCM_SHA384,
-            cipher_suite::TLS13_CHACHA20_POLY1305_SHA256,
-            cipher_suite::TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
-            cipher_suite::TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
-            cipher_suite::TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
-            cipher_suite::TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
-        ],
-        ..default_provider()
-    }
+    let all = tls_provider::default_provider();
+    let find = |id: &CipherSuite| all.cipher_suites.iter().copied().find(|suite| suite.suite() == *id);
+    let cipher_suites = SUITES.iter().filter_map(find).collect();
+    CryptoProvider { cipher_suites, ..all }
 }
 
 #[derive(Debug)]

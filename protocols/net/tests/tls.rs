@@ -77,7 +77,7 @@ impl ServerCertVerifier for AnyServer {
         Ok(HandshakeSignatureValid::assertion())
     }
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        rustls::crypto::ring::default_provider().signature_verification_algorithms.supported_schemes()
+        tls_provider::default_provider().signature_verification_algorithms.supported_schemes()
     }
 }
 
@@ -88,7 +88,7 @@ fn client(
     of: &'static SupportedProtocolVersion,
     identity: ClientIdentity,
 ) -> Arc<ClientConfig> {
-    let mut crypto = rustls::crypto::ring::default_provider();
+    let mut crypto = tls_provider::default_provider();
     crypto.cipher_suites.retain(|suite| suites.is_none_or(|only| suite.suite() == only));
     let builder = ClientConfig::builder_with_provider(Arc::new(crypto))
         .with_protocol_versions(&[of])

@@ -189,7 +189,7 @@ impl ScenarioRegistry {
     /// Opens a connection, optionally with a client certificate, and reads the greeting.
     pub async fn connect(&self, certificate: Option<Fingerprint>) -> Client {
         let (near, far) = duplex(PIPE);
-        let tls_info = TlsInfo { certificate, is_tls12: false };
+        let tls_info = TlsInfo { certificate, is_tls12: false, is_http2: false };
         let peer = Peer { address: ([192, 0, 2, 7], 4242).into(), tls_info };
         let (trigger, shutdown) = shutdown();
         let served = session::serve(far, peer, shutdown, self.solo.clone(), Arc::clone(&self.service));

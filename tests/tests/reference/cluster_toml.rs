@@ -5,7 +5,7 @@ use cluster::{ClusterFile, LimitsConfig};
 use std::{collections::BTreeMap, path::Path};
 
 /// Every section, with the keys that it needs.
-const SECTIONS: [(&str, &str); 12] = [
+const SECTIONS: [(&str, &str); 13] = [
     ("cluster", "name = 'c'\ndata_dir = 'data'"),
     ("repository", "name = 'main'\nroid_suffix = 'TEST'"),
     ("node.1", "role = 'voter'\nraft = '127.0.0.1:7001'\nadmin = '127.0.0.1:7091'"),
@@ -13,6 +13,7 @@ const SECTIONS: [(&str, &str); 12] = [
     ("backup", "to = 'backups'"),
     ("mail", "server = 'localhost'\nfrom = 'a@nic.example'\npages = 'https://nic.example/'"),
     ("service", "url = 'https://verify.example/'\nsecret_file = 'secret'"),
+    ("acme", "directory = 'https://acme.example/'\nagree_to_terms = true"),
     ("limits", ""),
     ("limits.epp", ""),
     ("limits.whois", ""),

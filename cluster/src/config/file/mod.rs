@@ -8,6 +8,7 @@ mod backup_section;
 mod changed_keys;
 pub(crate) mod edit_node_sections;
 mod error;
+mod https_keys;
 mod limits_section;
 mod mail_and_service_sections;
 mod parse;
@@ -17,7 +18,7 @@ mod write;
 pub use error::ConfigError;
 
 use crate::{
-    AccessConfig, BackupConfig, ConfiguredRole, ElectionProfile, LimitsConfig, MailConfig, NodeAddresses,
+    AccessConfig, AcmeConfig, BackupConfig, HttpsConfig, ConfiguredRole, ElectionProfile, LimitsConfig, MailConfig, NodeAddresses,
     RepositoryConfig, ServiceConfig, paths,
 };
 use std::{
@@ -64,6 +65,10 @@ pub struct ClusterFile {
     pub mail: Option<MailConfig>,
     /// `None` if no outside service verifies registrants.
     pub service: Option<ServiceConfig>,
+    /// `None` if no certificate comes from an ACME server.
+    pub acme: Option<AcmeConfig>,
+    /// As written in the file; see [`ClusterFile::panel_url`].
+    pub panel_url: Option<String>,
     /// By node ID.
     pub nodes: BTreeMap<u64, NodeSection>,
 }
@@ -83,6 +88,7 @@ pub struct NodeSection {
     /// The operator's own certificate for EPP. Replaces the one from `cluster init`.
     pub epp_certificate: Option<PathBuf>,
     pub epp_key: Option<PathBuf>,
+    pub https: HttpsConfig,
 }
 
 impl ClusterFile {

@@ -3,7 +3,7 @@
 
 use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    NodeSection, TermsOfUse, access_section, backup_section, limits_section, mail_and_service_sections,
+    NodeSection, TermsOfUse, access_section, backup_section, https_keys, limits_section, mail_and_service_sections,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
 use std::{
@@ -17,7 +17,7 @@ use toml::{
     de::{DeTable, DeValue},
 };
 
-const SECTIONS: &[&str] = &["cluster", "repository", "access", "limits", "backup", "mail", "service", "node"];
+const SECTIONS: &[&str] = &["cluster", "repository", "access", "limits", "backup", "mail", "service", "acme", "node"];
 /// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
 const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
 
@@ -30,6 +30,7 @@ const CLUSTER: &[&str] = &[
     "das_single_digit",
     "state_cache_mib",
     "drills",
+    "panel_url",
     "translations_dir",
 ];
 const REPOSITORY: &[&str] = &["name", "roid_suffix", "documentation_addresses", "terms", "terms_url"];
@@ -47,6 +48,15 @@ const NODE: &[&str] = &[
     "rdap_url",
     "epp_certificate",
     "epp_key",
+    "epp_acme",
+    "panel_certificate",
+    "panel_key",
+    "panel_acme",
+    "rdap_https",
+    "rdap_certificate",
+    "rdap_key",
+    "rdap_acme",
+    "acme_http",
 ];
 
 /// The line of every key, for errors that are found after parsing.
@@ -129,6 +139,8 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
         backup: backup_section::read(root)?,
         mail: mail_and_service_sections::read(root)?,
         service: mail_and_service_sections::read_service(root)?,
+        acme: https_keys::read_acme(root)?,
+        panel_url: cluster.optional_text("panel_url")?.map(str::to_owned),
         nodes: nodes(root)?,
     })
 }
@@ -169,6 +181,7 @@ fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
         },
         epp_certificate: section.optional_text("epp_certificate")?.map(PathBuf::from),
         epp_key: section.optional_text("epp_key")?.map(PathBuf::from),
+        https: https_keys::read(section)?,
     })
 }
 
@@ -299,7 +312,7 @@ impl<'a> Section<'a> {
         }
     }
 
-    fn flag(&self, key: &str) -> Result<Option<bool>, ConfigError> {
+    pub(super) fn flag(&self, key: &str) -> Result<Option<bool>, ConfigError> {
         match self.value(key) {
             None => Ok(None),
             Some(DeValue::Boolean(flag)) => Ok(Some(*flag)),

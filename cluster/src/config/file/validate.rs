@@ -24,6 +24,7 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
         validate_epp(*id, node, lines)?;
         validate_reachable(*id, node, lines)?;
     }
+    super::https_keys::validate(file, lines)?;
     validate_addresses(file, lines)
 }
 
@@ -134,7 +135,7 @@ fn is_wildcard(address: &NodeAddress) -> bool {
 fn validate_addresses(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigError> {
     let mut taken: Vec<(u64, &str, NodeAddress)> = Vec::new();
     for (id, node) in &file.nodes {
-        for (name, address) in node.addresses.named() {
+        for (name, address) in node.listeners() {
             let clash = taken.iter().find(|(other_id, _, other)| {
                 let any = is_wildcard(&address) || is_wildcard(other);
                 address.port() == other.port() && if any { id == other_id } else { address == *other }

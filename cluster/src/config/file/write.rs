@@ -1,7 +1,7 @@
 //! Writes a `cluster.toml` with explanatory comments. Parsing the text gives the same value again.
 
 use super::{
-    ClusterFile, NodeSection, access_section, backup_section, limits_section, mail_and_service_sections,
+    ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section, mail_and_service_sections,
 };
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -36,6 +36,9 @@ impl Display for ClusterFile {
         if let Some(dir) = &self.translations_dir {
             key(f, "translations_dir", &quoted(&dir.to_string_lossy()), "your own texts and languages")?;
         }
+        if let Some(url) = &self.panel_url {
+            key(f, "panel_url", &quoted(url), "the control panel, as the public reaches it")?;
+        }
         f.write_str("\n[repository]\n")?;
         let repository = &self.repository;
         key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;
@@ -63,6 +66,9 @@ impl Display for ClusterFile {
         if let Some(config) = &self.service {
             mail_and_service_sections::write_service(f, config)?;
         }
+        if let Some(config) = &self.acme {
+            https_keys::write_acme(f, config)?;
+        }
         self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
     }
 }
@@ -89,7 +95,7 @@ fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {
         key(f, "epp_certificate", &quoted(&certificate.to_string_lossy()), "PEM chain")?;
         key(f, "epp_key", &quoted(&secret.to_string_lossy()), "PEM")?;
     }
-    Ok(())
+    https_keys::write(f, &node.https)
 }
 
 fn purpose(service: &str) -> &'static str {

@@ -153,7 +153,7 @@ impl<B: Backend> TestServer<B> {
 
     fn pipe_from(&self, address: &str, certificate: Option<Fingerprint>) -> Pipe {
         let (near, far) = duplex(1 << 16);
-        let tls_info = TlsInfo { certificate, is_tls12: false };
+        let tls_info = TlsInfo { certificate, is_tls12: false, is_http2: false };
         let peer = Peer { address: (address.parse::<IpAddr>().unwrap(), 4242).into(), tls_info };
         let (trigger, shutdown) = shutdown();
         let served = session::serve(far, peer, shutdown, self.backend.clone(), Arc::clone(&self.service));

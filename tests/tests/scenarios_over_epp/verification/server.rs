@@ -116,7 +116,7 @@ impl Server {
     fn connect(&mut self, registrar: &'static str, fixture: &Fixture, context: &Arc<EppService>) {
         let _entered = self.runtime.enter();
         let (near, far) = duplex(PIPE_BYTES);
-        let tls_info = TlsInfo { certificate: None, is_tls12: false };
+        let tls_info = TlsInfo { certificate: None, is_tls12: false, is_http2: false };
         let peer = Peer { address: ([192, 0, 2, 7], 4242).into(), tls_info };
         let (trigger, shutdown) = net::shutdown();
         tokio::spawn(session::serve(far, peer, shutdown, fixture.backend.clone(), Arc::clone(context)));

@@ -1,0 +1,109 @@
+//! The jobs that get and renew this node's certificates from the ACME server.
+
+use super::{Certificates, ChallengeExchange, ServerCertificate, acme_file, acme_names};
+use crate::{fatal_error::FatalError, raft_startup::RaftNode};
+use acme::{AcmeError, CertificateFile, Client, Settings};
+use cluster::{CertificateSource, ClusterFile, TlsService, paths};
+use job::{Job, JobRegistry, JobSpec};
+use net::Shutdown;
+use std::{
+    sync::Arc,
+    time::{Duration, SystemTime, UNIX_EPOCH},
+};
+use tokio::task::JoinSet;
+
+/// The pauses keep failed validations within what public servers allow in an hour.
+const SPEC: JobSpec = JobSpec {
+    every: Duration::from_secs(3600),
+    deadline: Duration::from_secs(900),
+    retry: Duration::from_secs(120),
+    retry_max: Duration::from_secs(3600),
+    grace: Duration::from_secs(3600),
+};
+
+pub(super) fn unix_time() -> i64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| i64::try_from(since.as_secs()).unwrap_or(0))
+}
+
+/// This node's client, if it orders any certificate.
+pub fn client(file: &ClusterFile, node: u64) -> Result<Option<Client>, FatalError> {
+    let is_needed = TlsService::ALL.into_iter().any(|service| !acme_names(file, node, service).is_empty());
+    let Some(config) = file.acme.clone().filter(|_| is_needed) else { return Ok(None) };
+    let settings = Settings {
+        directory: config.directory,
+        email: config.email,
+        ca_file: config.ca_file.map(|path| file.resolve(&path)),
+        external_account: config.external_account.map(|(id, path)| (id, file.resolve(&path))),
+        account_file: file.node_dir(node).join(paths::ACME).join("account.json"),
+    };
+    Client::new(settings).map(Some).map_err(FatalError::new)
+}
+
+impl Certificates {
+    /// Starts a job for each certificate that comes from the ACME server.
+    pub fn start_renewals(
+        &self,
+        tasks: &mut JoinSet<()>,
+        file: &ClusterFile,
+        (cluster, jobs): (&RaftNode, &JobRegistry),
+        exchange: &ChallengeExchange,
+        shutdown: &Shutdown,
+    ) -> Result<(), FatalError> {
+        let Some((client, config)) = client(file, cluster.id())?.map(Arc::new).zip(file.acme.as_ref()) else {
+            return Ok(());
+        };
+        for (service, certificate) in &self.0 {
+            let CertificateSource::Acme(names) = &certificate.source else { continue };
+            let path = acme_file(file, cluster.id(), *service);
+            let renewal = Renewal {
+                certificate: certificate.clone(),
+                file: CertificateFile { path, directory: config.directory.clone(), names: names.clone() },
+                client: client.clone(),
+                exchange: exchange.clone(),
+                cluster: cluster.clone(),
+            };
+            let (job, mut shutdown) = (jobs.register(&format!("acme-{service}"), SPEC), shutdown.clone());
+            tasks.spawn(async move {
+                tokio::select! {
+                    () = shutdown.requested() => {}
+                    () = renewal.run(job) => {}
+                }
+            });
+        }
+        Ok(())
+    }
+}
+
+struct Renewal {
+    certificate: ServerCertificate,
+    file: CertificateFile,
+    client: Arc<Client>,
+    exchange: ChallengeExchange,
+    cluster: RaftNode,
+}
+
+impl Renewal {
+    async fn run(&self, mut job: Job) {
+        job.next_in(Duration::ZERO);
+        loop {
+            job.wait().await;
+            // A certificate that is due at once means a wrong clock. Don't order again and again.
+            if let Some(left_s) = job.run(Box::pin(self.renew_if_due())).await.filter(|left_s| *left_s > 0) {
+                job.next_in(SPEC.every.min(Duration::from_secs(left_s.unsigned_abs())));
+            }
+        }
+    }
+
+    /// Returns the seconds until the next renewal.
+    async fn renew_if_due(&self) -> Result<i64, AcmeError> {
+        let now = unix_time();
+        if self.file.renew_at() > now {
+            return Ok((self.file.renew_at() - now).max(1));
+        }
+        self.client.renew(&self.file, |challenge| self.exchange.publish(&self.cluster, challenge)).await?;
+        let fingerprint = self.certificate.install(&self.file.path, &self.file.path)?;
+        let (service, names) = (self.certificate.owner.name(), self.file.names.join(" "));
+        tracing::info!(service, names, %fingerprint, "new connections get a new certificate from the ACME server");
+        Ok(self.file.renew_at() - unix_time())
+    }
+}

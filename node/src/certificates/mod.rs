@@ -1,0 +1,127 @@
+//! The certificates of EPP, the control panel and RDAP. Each comes from files or from an ACME server, and is replaced
+//! without a restart. Open connections continue.
+
+mod acme_challenges;
+mod acme_renewal;
+mod reload;
+
+pub use acme_challenges::ChallengeExchange;
+pub use acme_renewal::client as acme_client;
+pub use reload::{Reloader, listen_for_sighup};
+
+use crate::{fatal_error::FatalError, metrics::NodeMetrics};
+use cluster::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
+use net::{
+    Fingerprint, Tls,
+    tls::{self, ServerIdentity, TlsError},
+};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
+
+/// A certificate in use. Clones share it.
+#[derive(Clone)]
+pub struct ServerCertificate {
+    /// Asks for a client certificate.
+    pub epp: Tls,
+    /// For browsers.
+    pub panel: Tls,
+    /// Also offers HTTP/2.
+    pub rdap: Tls,
+    owner: TlsService,
+    source: CertificateSource,
+    metrics: NodeMetrics,
+}
+
+impl ServerCertificate {
+    /// Uses a chain and its key for new connections.
+    ///
+    /// # Errors
+    /// A file can't be used. The error names it, and nothing has changed.
+    fn install(&self, chain: &Path, key: &Path) -> Result<Fingerprint, TlsError> {
+        let identity = ServerIdentity::load(chain, key)?;
+        // A chain expires with the first of its certificates.
+        let (fingerprint, ends) = (identity.fingerprint(), identity.chain().iter().filter_map(expiry_of).min());
+        let web = identity.web_config()?;
+        self.epp.replace(identity.server_config()?);
+        self.rdap.replace(tls::with_http2(&web));
+        self.panel.replace(web);
+        self.metrics.set_certificate_expiry(self.owner.name(), ends);
+        Ok(fingerprint)
+    }
+}
+
+/// The certificates of this node, by the service that each is configured for.
+#[derive(Clone)]
+pub struct Certificates(BTreeMap<TlsService, ServerCertificate>);
+
+impl Certificates {
+    /// Reads the certificates. Until the ACME server has issued its first one, a service has the certificate from
+    /// `cluster init`, or on an edge none.
+    ///
+    /// # Errors
+    /// A configured file can't be used.
+    pub fn load(file: &ClusterFile, node: u64, metrics: &NodeMetrics) -> Result<Certificates, FatalError> {
+        let mut all = BTreeMap::new();
+        for owner in TlsService::ALL {
+            let Some(source) = file.certificate_source(node, owner) else { continue };
+            let none = tls::without_certificate()?;
+            let [epp, panel, rdap] = [(); 3].map(|()| Tls::new(none.clone()));
+            let certificate = ServerCertificate { epp, panel, rdap, owner, source, metrics: metrics.clone() };
+            if let CertificateSource::Files(chain, key) = &certificate.source {
+                certificate.install(chain, key)?;
+            } else {
+                let (issued, dir) = (acme_file(file, node, owner), file.node_dir(node));
+                if certificate.install(&issued, &issued).is_err() {
+                    certificate.install(&dir.join(paths::EPP_CERTIFICATE), &dir.join(paths::EPP_KEY)).ok();
+                    // no client trusts it, so the alert must fire
+                    metrics.set_certificate_expiry(owner.name(), Some(acme_renewal::unix_time()));
+                }
+            }
+            all.insert(owner, certificate);
+        }
+        Ok(Certificates(all))
+    }
+
+    /// The certificate of a service: its own, or else that of EPP.
+    pub fn get(&self, service: TlsService) -> Option<&ServerCertificate> {
+        self.0.get(&service).or_else(|| self.0.get(&TlsService::Epp))
+    }
+}
+
+/// Checks the files that [`Certificates::load`] and the ACME client need.
+pub fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> {
+    for service in TlsService::ALL {
+        if let Some(CertificateSource::Files(chain, key)) = file.certificate_source(node, service) {
+            ServerIdentity::load(&chain, &key)?.server_config()?;
+        }
+    }
+    acme_client(file, node).map(drop)
+}
+
+fn acme_file(file: &ClusterFile, node: u64, service: TlsService) -> PathBuf {
+    file.node_dir(node).join(paths::ACME).join(format!("{service}.pem"))
+}
+
+/// The names that a service's own certificate is ordered for.
+fn acme_names(file: &ClusterFile, node: u64, service: TlsService) -> Vec<String> {
+    match file.certificate_source(node, service) {
+        Some(CertificateSource::Acme(names)) => names,
+        _ => Vec::new(),
+    }
+}
+
+/// The names under which browsers reach this node over HTTPS, as far as `cluster.toml` says.
+pub fn web_names(file: &ClusterFile, node: u64) -> Vec<String> {
+    let mut names = rdap_names(file, node);
+    names.extend(acme_names(file, node, TlsService::Panel));
+    names
+}
+
+fn rdap_names(file: &ClusterFile, node: u64) -> Vec<String> {
+    let url = file.nodes[&node].addresses.rdap_url.as_ref().and_then(|url| url.parse::<hyper::Uri>().ok());
+    let mut names = acme_names(file, node, TlsService::Rdap);
+    names.extend(url.as_ref().and_then(hyper::Uri::host).map(str::to_ascii_lowercase));
+    names
+}
