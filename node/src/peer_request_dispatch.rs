@@ -15,7 +15,12 @@ use std::sync::Arc;
 use zeroize::Zeroizing;
 
 /// Starts to answer other nodes.
-pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, challenges: ChallengeExchange, command_log: Option<CommandLog>) {
+pub fn register_handler(
+    jobs: &Jobs,
+    drills: &Arc<DrillRunner>,
+    challenges: ChallengeExchange,
+    command_log: Option<CommandLog>,
+) {
     let (key_ring, drills, job_registry) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
     let handler: RequestHandler = Arc::new(move |from, role, request| {
         let (key_ring, drills, command_log) = (key_ring.clone(), drills.clone(), command_log.clone());

@@ -100,15 +100,28 @@ impl Servers {
         let certificates = Certificates::load(file, node, &deps.node_metrics)?;
         open_rdap(&mut open, (file, cluster), &certificates, &deps, shutdown).await?;
         for address in &file.nodes[&node].https.acme_http {
-            let (listener, names) = (bind(Service::Rdap, *address).await?, certificates::web_names(file, node).into());
+            let (listener, names) =
+                (bind(Service::Rdap, *address).await?, certificates::web_names(file, node).into());
             let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
-            open.spawn(acme::serve(listener, deps.challenges.answers.clone(), names, metrics, shutdown.clone()));
+            open.spawn(acme::serve(
+                listener,
+                deps.challenges.answers.clone(),
+                names,
+                metrics,
+                shutdown.clone(),
+            ));
         }
         certificates.start_renewals(&mut open, file, (cluster, frame), &deps.challenges, shutdown)?;
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
             let context = Arc::new(epp_context(file, cluster, &deps));
             let listener = bind(Service::Epp, address).await?;
-            open.spawn(epp::serve(listener, certificate.epp.clone(), shutdown.clone(), cluster.clone(), context));
+            open.spawn(epp::serve(
+                listener,
+                certificate.epp.clone(),
+                shutdown.clone(),
+                cluster.clone(),
+                context,
+            ));
         }
         if let Some(address) = addresses.dns {
             let listener = bind(Service::Dns, address).await?;
@@ -196,14 +209,18 @@ async fn open_rdap(
             None => format!("http://{address}/"),
         });
         if !services.contains_key(&base) {
-            services.insert(base.clone(), Arc::new(rdap_service(file, &base, section.role.holds_keys(), deps)?));
+            services
+                .insert(base.clone(), Arc::new(rdap_service(file, &base, section.role.holds_keys(), deps)?));
         }
-        let listener = Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
+        let listener =
+            Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
         let listener = listener.with_access(Arc::new(access(&file.access)), query_limits(limits));
         let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
         let (listener, service) = (listener.with_rate_limiter(shared), Arc::clone(&services[&base]));
         match certificate {
-            Some(it) => open.spawn(rdap::serve(listener, it.rdap.clone(), cluster.clone(), service, shutdown.clone())),
+            Some(it) => {
+                open.spawn(rdap::serve(listener, it.rdap.clone(), cluster.clone(), service, shutdown.clone()))
+            }
             None => open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), service, shutdown.clone())),
         };
     }
@@ -220,7 +237,10 @@ fn rdap_service(
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
     let Services { keys, svtrids, .. } = &*deps.services;
     let disclosure = has_keys.then(|| rdap::DisclosureKeys { keys: keys.clone(), svtrids: svtrids.clone() });
-    Ok(service.with_panel_url(file.panel_url()).with_cursor_secret(&deps.cursor_secret).with_disclosure(disclosure))
+    Ok(service
+        .with_panel_url(file.panel_url())
+        .with_cursor_secret(&deps.cursor_secret)
+        .with_disclosure(disclosure))
 }
 
 fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies) -> epp::EppService {

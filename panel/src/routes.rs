@@ -251,6 +251,8 @@ post("/registrars/{handle}/billing", Staff(AccountCredit), registrar_edit_forms:
         post("/requesters/new", Staff(DisclosureApprove), requester_accounts::create),
         get("/requesters/{id}/change", Staff(DisclosureApprove), requester_accounts::edit),
         post("/requesters/{id}/change", Staff(DisclosureApprove), requester_accounts::change),
+        get("/message", Public, crate::pages::registrant_message::new),
+        post("/message", Public, crate::pages::registrant_message::send),
         get("/holder/{link}", Public, disclosure_log_for_registrants::show),
         post("/holder/{link}", Public, disclosure_log_for_registrants::submit_objection),
         get("/policy/{zone}", Public, public_data_policy::show),

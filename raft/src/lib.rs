@@ -74,7 +74,9 @@ pub use memtable_flusher::{FlushCallback, FlushErrorCallback, Flusher};
 pub use midnight_view::MidnightView;
 pub use node_status::RaftStatus;
 pub use node_version::NodeRelease;
-pub use non_consensus_requests::{AppRequestError, EDGE_REQUEST, HandlerReply, HandlerResult, RequestHandler};
+pub use non_consensus_requests::{
+    AppRequestError, EDGE_REQUEST, HandlerReply, HandlerResult, RequestHandler,
+};
 pub use openraft_type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
 pub use recover_lost_cluster::{RecoveredLog, bootstrap_from_state, flush_store, highest_member};
 pub use snapshot_transfer::DiskWorkMode;

@@ -79,13 +79,15 @@ impl<C: TypeConfig> PeerRequest<C> {
             RaftRole::Voter => true,
             RaftRole::Standby => !self.is_consensus(),
             // an edge can't order a full recomputation, because it keeps a thread busy
-            RaftRole::Edge => matches!(
-                self,
-                PeerRequest::ReadIndex { .. }
-                    | PeerRequest::Status
-                    | PeerRequest::Digest { recompute: false, .. }
-                    | PeerRequest::Moved { .. }
-            ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST)),
+            RaftRole::Edge => {
+                matches!(
+                    self,
+                    PeerRequest::ReadIndex { .. }
+                        | PeerRequest::Status
+                        | PeerRequest::Digest { recompute: false, .. }
+                        | PeerRequest::Moved { .. }
+                ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST))
+            }
         }
     }
 

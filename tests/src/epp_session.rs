@@ -7,13 +7,13 @@ use rustls::{
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime},
 };
-use tls_provider::default_provider;
 use std::{
     io,
     net::{Ipv4Addr, SocketAddr},
     ops::{Deref, DerefMut},
     sync::Arc,
 };
+use tls_provider::default_provider;
 
 /// A client's certificate chain and its key.
 pub type ClientIdentity = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);

@@ -5,8 +5,8 @@ use rustls::{
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     pki_types::{CertificateDer, ServerName, UnixTime},
 };
-use tls_provider::default_provider;
 use std::{io, net::SocketAddr, sync::Arc};
+use tls_provider::default_provider;
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 

@@ -57,7 +57,13 @@ impl PendingNode {
         keys: Option<&Path>,
     ) -> Result<PendingNode, ProvisionError> {
         let file = ClusterFile::load(config)?;
-        let section = NodeSection { role, addresses, epp_certificate: None, epp_key: None, https: crate::HttpsConfig::default() };
+        let section = NodeSection {
+            role,
+            addresses,
+            epp_certificate: None,
+            epp_key: None,
+            https: crate::HttpsConfig::default(),
+        };
         let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
         // Check the file with a provisional number. Errors such as a used address don't depend on it.
         let provisional = file.nodes.keys().max().map_or(1, |last| last + 1);

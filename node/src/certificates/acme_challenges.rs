@@ -37,8 +37,10 @@ impl ChallengeExchange {
     pub(super) async fn publish(&self, cluster: &RaftNode, challenge: Challenge) {
         let request = [vec![EDGE_REQUEST], codec::encode(&challenge)].concat();
         self.answers.insert(cluster.id(), challenge);
-        let others: Vec<u64> = cluster.status().members.into_keys().filter(|node| *node != cluster.id()).collect();
-        let replies = join_all(others.iter().map(|node| cluster.request(*node, request.clone(), TIMEOUT))).await;
+        let others: Vec<u64> =
+            cluster.status().members.into_keys().filter(|node| *node != cluster.id()).collect();
+        let replies =
+            join_all(others.iter().map(|node| cluster.request(*node, request.clone(), TIMEOUT))).await;
         for (node, reply) in others.iter().zip(replies) {
             if let Err(reason) = reply {
                 tracing::info!(node, %reason, "this node won't answer the ACME challenge");
@@ -48,11 +50,16 @@ impl ChallengeExchange {
 
     /// Accepts another node's challenge.
     pub fn handle_request(&self, from: u64, role: RaftRole, request: &[u8]) -> HandlerResult {
-        let challenge: Challenge = codec::decode(request.get(1..).unwrap_or_default()).map_err(|_| ChallengeError::Malformed)?;
+        let challenge: Challenge =
+            codec::decode(request.get(1..).unwrap_or_default()).map_err(|_| ChallengeError::Malformed)?;
         if role == RaftRole::Edge && !self.edge_names.contains(&challenge.name) {
             return Err(ChallengeError::Name.into());
         }
-        if self.answers.insert(from, challenge) { Ok(Vec::new()) } else { Err(ChallengeError::Malformed.into()) }
+        if self.answers.insert(from, challenge) {
+            Ok(Vec::new())
+        } else {
+            Err(ChallengeError::Malformed.into())
+        }
     }
 }
 
@@ -62,10 +69,13 @@ mod tests {
 
     #[test]
     fn an_edge_gets_answers_only_for_rdap() {
-        let exchange = ChallengeExchange { answers: Arc::default(), edge_names: ["rdap.example".to_owned()].into() };
+        let exchange =
+            ChallengeExchange { answers: Arc::default(), edge_names: ["rdap.example".to_owned()].into() };
         let is_accepted = |role, name: &str| {
             let challenge = Challenge { name: name.into(), key_authorization: "token.key".into() };
-            exchange.handle_request(4, role, &[vec![EDGE_REQUEST], codec::encode(&challenge)].concat()).is_ok()
+            exchange
+                .handle_request(4, role, &[vec![EDGE_REQUEST], codec::encode(&challenge)].concat())
+                .is_ok()
         };
         assert!(is_accepted(RaftRole::Edge, "rdap.example") && is_accepted(RaftRole::Voter, "epp.example"));
         assert!(!is_accepted(RaftRole::Edge, "epp.example"));

@@ -42,7 +42,8 @@ impl ServerCertificate {
     fn install(&self, chain: &Path, key: &Path) -> Result<Fingerprint, TlsError> {
         let identity = ServerIdentity::load(chain, key)?;
         // A chain expires with the first of its certificates.
-        let (fingerprint, ends) = (identity.fingerprint(), identity.chain().iter().filter_map(expiry_of).min());
+        let (fingerprint, ends) =
+            (identity.fingerprint(), identity.chain().iter().filter_map(expiry_of).min());
         let web = identity.web_config()?;
         self.epp.replace(identity.server_config()?);
         self.rdap.replace(tls::with_http2(&web));

@@ -51,7 +51,9 @@ impl Reloader {
             }
         }
         if self.certificates.0.is_empty() {
-            tracing::info!("SIGHUP: this node serves nothing over TLS, so there is no certificate to read again");
+            tracing::info!(
+                "SIGHUP: this node serves nothing over TLS, so there is no certificate to read again"
+            );
         }
         self.certificates.0.values().for_each(ServerCertificate::reload);
     }
@@ -66,7 +68,9 @@ impl Reloader {
                 (&certificate.source, newer.certificate_source(self.node, *service))
             {
                 certificate.source = files;
-                changed.retain(|key| *key != format!("{own}{service}_certificate") && *key != format!("{own}{service}_key"));
+                changed.retain(|key| {
+                    *key != format!("{own}{service}_certificate") && *key != format!("{own}{service}_key")
+                });
             }
         }
         if !changed.is_empty() {

@@ -7,10 +7,10 @@ use crate::{
     dev_mode::CLUSTER_NAME,
     fatal_error::FatalError,
 };
-use cluster::{CertificateSource, HttpsConfig, 
-    ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    ElectionProfile, LimitsConfig, NodeAddresses, NodeBundle, NodeSection, RepositoryConfig, TermsOfUse,
-    paths,
+use cluster::{
+    CertificateSource, ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB,
+    DEFAULT_STATE_CACHE_MIB, ElectionProfile, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle,
+    NodeSection, RepositoryConfig, TermsOfUse, paths,
 };
 use std::{
     collections::BTreeMap,
@@ -184,7 +184,10 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
 /// RDAP over HTTPS has the port after that of plain RDAP. Edges borrow the test certificate of node 1.
 fn https(role: ConfiguredRole, addresses: &NodeAddresses) -> HttpsConfig {
     let dir = cluster::paths::node_dir("".as_ref(), 1);
-    let borrowed = CertificateSource::Files(dir.join(cluster::paths::EPP_CERTIFICATE), dir.join(cluster::paths::EPP_KEY));
+    let borrowed = CertificateSource::Files(
+        dir.join(cluster::paths::EPP_CERTIFICATE),
+        dir.join(cluster::paths::EPP_KEY),
+    );
     HttpsConfig {
         rdap_https: Vec::from_iter(addresses.rdap.map(|at| SocketAddr::new(at.ip(), at.port() + 1))),
         rdap: (!role.holds_keys()).then_some(borrowed),

@@ -24,6 +24,7 @@ pub mod policy_drafts;
 pub mod poll_messages;
 pub mod prices;
 pub mod public_data_policy;
+pub mod registrant_message;
 pub mod registrar_edit_forms;
 pub mod registrar_epp_access;
 pub mod registrars;

@@ -37,7 +37,9 @@ pub struct Challenges(Mutex<BTreeMap<u64, VecDeque<(Instant, Challenge)>>>);
 impl Challenges {
     /// Starts to answer a challenge. Returns `false` if it is malformed.
     pub fn insert(&self, node: u64, challenge: Challenge) -> bool {
-        if challenge.token().is_none() || challenge.name.len().max(challenge.key_authorization.len()) > TEXT_MAX {
+        if challenge.token().is_none()
+            || challenge.name.len().max(challenge.key_authorization.len()) > TEXT_MAX
+        {
             return false;
         }
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -62,7 +64,8 @@ mod tests {
     #[test]
     fn an_answer_is_for_one_name_and_no_node_displaces_another() {
         let challenges = Challenges::default();
-        let challenge = |text: &str| Challenge { name: "rdap.example".into(), key_authorization: text.into() };
+        let challenge =
+            |text: &str| Challenge { name: "rdap.example".into(), key_authorization: text.into() };
         assert!(challenges.insert(1, challenge("first.key")));
         assert!((0..100).all(|n| challenges.insert(2, challenge(&format!("t{n}.key")))));
         assert_eq!(challenges.key_authorization("RDAP.example", "first").as_deref(), Some("first.key"));

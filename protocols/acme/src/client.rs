@@ -46,10 +46,12 @@ impl Client {
         let external_account = settings.external_account.as_ref().map(|(id, file)| {
             let text = fs::read_to_string(file).map_err(AcmeError::file(file))?;
             let key = URL_SAFE_NO_PAD.decode(text.trim().trim_end_matches('='));
-            let key = key.map_err(|_| AcmeError::file(file)(io::Error::other("the key is not in base64url")))?;
+            let key =
+                key.map_err(|_| AcmeError::file(file)(io::Error::other("the key is not in base64url")))?;
             Ok::<_, AcmeError>(ExternalAccountKey::new(id.clone(), &key))
         });
-        let (external_account, http) = (external_account.transpose()?, HttpClient::new(settings.ca_file.as_deref())?);
+        let (external_account, http) =
+            (external_account.transpose()?, HttpClient::new(settings.ca_file.as_deref())?);
         Ok(Client { settings, http, external_account, ordering: Mutex::default() })
     }
 
@@ -89,9 +91,11 @@ impl Client {
         let identifiers: Vec<Identifier> = names.iter().cloned().map(Identifier::Dns).collect();
         let order = NewOrder::new(&identifiers);
         if let Some(credentials) = self.stored_account() {
-            let account = Account::builder_with_http(Box::new(self.http.clone())).from_credentials(credentials).await?;
+            let account =
+                Account::builder_with_http(Box::new(self.http.clone())).from_credentials(credentials).await?;
             match account.new_order(&order).await {
-                Err(Error::Api(problem)) if problem.r#type.as_ref().is_some_and(|it| it.ends_with(":accountDoesNotExist")) => {}
+                Err(Error::Api(problem))
+                    if problem.r#type.as_ref().is_some_and(|it| it.ends_with(":accountDoesNotExist")) => {}
                 result => return Ok(result?),
             }
         }
@@ -99,7 +103,8 @@ impl Client {
     }
 
     fn stored_account(&self) -> Option<AccountCredentials> {
-        let stored: AccountFile = serde_json::from_slice(&fs::read(&self.settings.account_file).ok()?).ok()?;
+        let stored: AccountFile =
+            serde_json::from_slice(&fs::read(&self.settings.account_file).ok()?).ok()?;
         (stored.directory == self.settings.directory).then_some(stored.credentials)
     }
 
@@ -107,9 +112,11 @@ impl Client {
         let Settings { directory, email, account_file, .. } = &self.settings;
         let mailto = email.as_ref().map(|email| format!("mailto:{email}"));
         let contact = Vec::from_iter(mailto.as_deref());
-        let new = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
+        let new =
+            NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
         let builder = Account::builder_with_http(Box::new(self.http.clone()));
-        let (account, credentials) = builder.create(&new, directory.clone(), self.external_account.as_ref()).await?;
+        let (account, credentials) =
+            builder.create(&new, directory.clone(), self.external_account.as_ref()).await?;
         let json = serde_json::to_vec(&AccountFile { directory: directory.clone(), credentials });
         let draft = write_draft(account_file, &json.map_err(Error::from)?)?;
         fs::rename(draft, account_file).map_err(AcmeError::file(account_file))?;
@@ -124,7 +131,10 @@ async fn failed_validation(order: &mut Order) -> Option<AcmeError> {
         let mut authorization = authorization.ok()?;
         let state = authorization.refresh().await.ok()?;
         if let Some(problem) = state.challenges.iter().find_map(|challenge| challenge.error.as_ref()) {
-            return Some(AcmeError::Validation { name: state.identifier().to_string(), reason: problem.to_string() });
+            return Some(AcmeError::Validation {
+                name: state.identifier().to_string(),
+                reason: problem.to_string(),
+            });
         }
     }
     None

@@ -63,6 +63,7 @@ fn read_certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
 
 /// reqwest's own message names only the URL.
 fn with_causes(error: &(dyn std::error::Error + 'static)) -> Error {
-    let causes: Vec<String> = std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect();
+    let causes: Vec<String> =
+        std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect();
     Error::Other(causes.join(": ").into())
 }

@@ -28,7 +28,9 @@ pub enum AcmeError {
     Protocol(#[from] instant_acme::Error),
     #[error("the ACME server offers no HTTP-01 challenge for {0}")]
     NoHttpChallenge(String),
-    #[error("the ACME server could not validate {name}: {reason}; port 80 of that name must lead to acme_http")]
+    #[error(
+        "the ACME server could not validate {name}: {reason}; port 80 of that name must lead to acme_http"
+    )]
     Validation { name: String, reason: String },
     #[error("the ACME server refused the order")]
     Refused,

@@ -34,7 +34,8 @@ pub async fn serve(
 ) {
     let connection = move |stream, _: net::Peer, shutdown| {
         let (challenges, own_names, metrics) = (challenges.clone(), own_names.clone(), metrics.clone());
-        let service = service_fn(move |request| ready(Ok::<_, Infallible>(respond(&request, &challenges, &own_names))));
+        let service =
+            service_fn(move |request| ready(Ok::<_, Infallible>(respond(&request, &challenges, &own_names))));
         async move { serve_connection(stream, service, LIMITS, &metrics, shutdown).await }
     };
     listener.serve(PlainTcp, shutdown, connection).await;
@@ -53,7 +54,8 @@ fn respond<B>(request: &Request<B>, challenges: &Challenges, own_names: &[String
     let target = request.uri().path_and_query().map_or("/", |target| target.as_str());
     let location = name.and_then(|name| HeaderValue::from_str(&format!("https://{name}{target}")).ok());
     let mut response = Response::new(Full::default());
-    *response.status_mut() = if location.is_some() { StatusCode::MOVED_PERMANENTLY } else { StatusCode::NOT_FOUND };
+    *response.status_mut() =
+        if location.is_some() { StatusCode::MOVED_PERMANENTLY } else { StatusCode::NOT_FOUND };
     response.headers_mut().extend(location.map(|location| (LOCATION, location)));
     response
 }

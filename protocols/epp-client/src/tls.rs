@@ -8,13 +8,13 @@ use rustls::{
     },
     sign::CertifiedKey,
 };
-use tls_provider::default_provider;
 use std::{
     fs::File,
     io::{self, Read},
     path::{Path, PathBuf},
     sync::Arc,
 };
+use tls_provider::default_provider;
 
 /// The maximum size of a file of certificates or of a key, in bytes.
 const FILE_MAX: u64 = 1 << 20;

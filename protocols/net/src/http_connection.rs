@@ -1,7 +1,14 @@
 //! Serves one HTTP connection with its limits: size of the request head, idle time, slow readers, graceful
 //! shutdown. The services that use it handle requests and responses.
 
-use std::{convert::Infallible, error::Error, io, pin::pin, sync::{Arc, Mutex, PoisonError}, time::Duration};
+use std::{
+    convert::Infallible,
+    error::Error,
+    io,
+    pin::pin,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
 
 use hyper::{
     Request, Response,
@@ -119,7 +126,8 @@ pub async fn serve_http2_connection<W, S, B>(
             Err(interruption) => interruption,
         };
         let idle = last_request.lock().unwrap_or_else(PoisonError::into_inner).elapsed();
-        let left = limits.head_timeout.saturating_sub(idle).min(limits.max_age.saturating_sub(started.elapsed()));
+        let left =
+            limits.head_timeout.saturating_sub(idle).min(limits.max_age.saturating_sub(started.elapsed()));
         if interruption == Interrupted::Shutdown || left.is_zero() {
             break;
         }

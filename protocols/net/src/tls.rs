@@ -113,8 +113,11 @@ pub fn with_http2(config: &ServerConfig) -> Arc<ServerConfig> {
 
 /// A configuration that ends every handshake, for a server that has no certificate yet.
 pub fn without_certificate() -> Result<Arc<ServerConfig>, rustls::Error> {
-    let builder = ServerConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions()?;
-    Ok(Arc::new(builder.with_no_client_auth().with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()))))
+    let builder =
+        ServerConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions()?;
+    Ok(Arc::new(
+        builder.with_no_client_auth().with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new())),
+    ))
 }
 
 /// The cipher suites that we offer, in order.

@@ -55,7 +55,8 @@ pub(crate) async fn serve_connection<W, B>(
         async move { Ok::<_, Infallible>(http_handler::respond(&request, &shared.0, &shared.1).await) }
     });
     if is_http2 {
-        Box::pin(net::http_connection::serve_http2_connection(stream, service, limits, &metrics, shutdown)).await;
+        Box::pin(net::http_connection::serve_http2_connection(stream, service, limits, &metrics, shutdown))
+            .await;
     } else {
         Box::pin(net::http_connection::serve_connection(stream, service, limits, &metrics, shutdown)).await;
     }

@@ -8,7 +8,10 @@ use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTridGenerator, contact,
     contact::ContactData,
     crypto::seal::Keys,
-    disclosure::{self, AccountRequest, CollectionCode, DisclosureCollect, DisclosureState, DisclosureSubmit, REASON_MAX, RequesterAccount},
+    disclosure::{
+        self, AccountRequest, CollectionCode, DisclosureCollect, DisclosureState, DisclosureSubmit,
+        REASON_MAX, RequesterAccount,
+    },
     tld::NameLocation,
     verification::{Claim, Claims},
     view::{self, PublicDomain},
@@ -44,9 +47,15 @@ fn keys_of(service: &RdapService) -> Result<&DisclosureKeys, RdapError> {
 }
 
 /// Checks a token in the newest state, so that one that was replaced never works.
-pub(crate) async fn authenticate<B: Backend>(repository: &Repository<B>, client: &Client, token: &str) -> Result<Account, RdapError> {
+pub(crate) async fn authenticate<B: Backend>(
+    repository: &Repository<B>,
+    client: &Client,
+    token: &str,
+) -> Result<Account, RdapError> {
     if !client.is_tls {
-        return Err(RdapError::Forbidden("Tokens are accepted only over HTTPS. Have this one replaced.".into()));
+        return Err(RdapError::Forbidden(
+            "Tokens are accepted only over HTTPS. Have this one replaced.".into(),
+        ));
     }
     keys_of(&repository.service)?;
     let view = repository.backend.view(Freshness::Linearizable).await?;
@@ -76,9 +85,12 @@ pub(crate) async fn respond<B: Backend>(
 ) -> Result<Option<RdapResponse>, RdapError> {
     let (parameters, svtrids) = (Parameters::parse(request.uri.query())?, &keys_of(service)?.svtrids);
     for _ in 0..ATTEMPTS {
-        let prepared = prepare(&backend.view(Freshness::Linearizable).await?, service, account, (name, &parameters))?;
+        let prepared =
+            prepare(&backend.view(Freshness::Linearizable).await?, service, account, (name, &parameters))?;
         // HEAD shows nothing, so it discloses nothing.
-        let Some(Prepared { command, code, mut domain, data, fields }) = prepared.filter(|_| request.method == Method::GET) else {
+        let Some(Prepared { command, code, mut domain, data, fields }) =
+            prepared.filter(|_| request.method == Method::GET)
+        else {
             return Ok(None);
         };
         let hash = command.code;
@@ -86,10 +98,15 @@ pub(crate) async fn respond<B: Backend>(
         let number = match registry::execute(backend, command, Actor::System, svtrids.next()).await? {
             Outcome::Done(Reply::Disclosure { number, state: DisclosureState::Granted, .. }) => number,
             Outcome::Done(Reply::Disclosure { number, state, .. }) => {
-                let reason = format!("The policy or the domain has just changed. Request {number} is {}.", state.as_str());
+                let reason = format!(
+                    "The policy or the domain has just changed. Request {number} is {}.",
+                    state.as_str()
+                );
                 return Err(RdapError::Forbidden(reason));
             }
-            Outcome::Refused(refusal) => return Err(RdapError::Forbidden(format!("The request was refused: {refusal}."))),
+            Outcome::Refused(refusal) => {
+                return Err(RdapError::Forbidden(format!("The request was refused: {refusal}.")));
+            }
             _ => continue,
         };
         let collect = Command::DisclosureCollect(DisclosureCollect { number, code: hash });
@@ -97,7 +114,8 @@ pub(crate) async fn respond<B: Backend>(
         if let Some(registrant) = &mut domain.registrant {
             registrant.disclose(data, fields);
         }
-        let remark = format!("Request {number} discloses: {fields}. The code for the link in your email is {code}.");
+        let remark =
+            format!("Request {number} discloses: {fields}. The code for the link in your email is {code}.");
         let view = backend.view(Freshness::Local).await?;
         let context = ResponseContext::new(service, request.uri.path(), Some(&view));
         return Ok(Some(context.disclosed_domain(&view, &domain, &remark)));
@@ -121,7 +139,10 @@ fn prepare(
     };
     let fields = requested_fields(parameters)?.unwrap_or_else(|| terms.claims());
     if fields.intersection(terms.claims()).is_empty() {
-        return Err(RdapError::Forbidden(format!("That ground allows only these fields: {}.", terms.claims())));
+        return Err(RdapError::Forbidden(format!(
+            "That ground allows only these fields: {}.",
+            terms.claims()
+        )));
     }
     let reason = parameters.get("why").filter(|why| !why.trim().is_empty()).unwrap_or("RDAP query");
     let wants_secrecy = match parameters.get("quiet") {
@@ -132,7 +153,9 @@ fn prepare(
     if reason.chars().count() > REASON_MAX {
         return Err(RequestError::Parameter("why has at most 4,000 characters.").into());
     }
-    let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else { return Ok(None) };
+    let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else {
+        return Ok(None);
+    };
     let (repository, code) = (service.cache.repository(db)?, CollectionCode::format(random()?));
     let keys = (&*keys_of(service)?.keys, repository.name.as_str());
     let request = AccountRequest {
@@ -144,7 +167,8 @@ fn prepare(
         is_urgent: false,
         wants_secrecy,
     };
-    let (command, _) = request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
+    let (command, _) =
+        request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
     let ((_, registrant), fields) = automatic;
     let data = contact::open(keys.0, keys.1, &registrant.handle, &registrant.sealed)?;
     Ok(Some(Prepared { command, code, domain, data, fields }))
@@ -153,7 +177,9 @@ fn prepare(
 fn requested_fields(parameters: &Parameters) -> Result<Option<Claims>, RequestError> {
     let claim = |word: &str| {
         let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == word);
-        found.ok_or(RequestError::Parameter("fields lists some of name, address, email and phone, with commas."))
+        found.ok_or(RequestError::Parameter(
+            "fields lists some of name, address, email and phone, with commas.",
+        ))
     };
     parameters.get("fields").map(|words| words.split(',').map(claim).collect()).transpose()
 }

@@ -7,8 +7,8 @@ use http_body_util::Full;
 use hyper::{
     Method, Response, StatusCode,
     header::{
-        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, RETRY_AFTER,
-        VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
+        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, HeaderValue,
+        RETRY_AFTER, VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
     },
     http::request::Parts,
 };
@@ -26,7 +26,11 @@ use crate::{
 pub(crate) type HttpResponse = Response<Full<Bytes>>;
 
 /// Answers a request. HEAD is handled like GET, without the body.
-pub(crate) async fn respond<B: Backend>(request: &Parts, repositories: &Repositories<B>, client: &Client) -> HttpResponse {
+pub(crate) async fn respond<B: Backend>(
+    request: &Parts,
+    repositories: &Repositories<B>,
+    client: &Client,
+) -> HttpResponse {
     let mut response = match lookup::Resource::of(request) {
         Some(resource) => Box::pin(lookup::respond(resource, request, repositories, client)).await,
         None => respond_rdap(request, repositories, client).await,
@@ -44,7 +48,11 @@ pub(crate) async fn respond<B: Backend>(request: &Parts, repositories: &Reposito
     response
 }
 
-async fn respond_rdap<B: Backend>(request: &Parts, repositories: &Repositories<B>, client: &Client) -> HttpResponse {
+async fn respond_rdap<B: Backend>(
+    request: &Parts,
+    repositories: &Repositories<B>,
+    client: &Client,
+) -> HttpResponse {
     let started = Instant::now();
     let query = accept(request);
     let repository = repositories.select(query.as_ref().ok().and_then(Query::name));
@@ -117,8 +125,11 @@ async fn answer<B: Backend>(
             return Box::pin(search::respond(request, repository, client, (*class, account.is_some()))).await;
         }
         Query::Domain(name) if disclosure::states_ground(request) => {
-            let account = account.ok_or(RdapError::Unauthorized("A ground needs the token of a requester account."))?;
-            if let Some(disclosed) = Box::pin(disclosure::respond(request, repository, &account, name)).await? {
+            let account =
+                account.ok_or(RdapError::Unauthorized("A ground needs the token of a requester account."))?;
+            if let Some(disclosed) =
+                Box::pin(disclosure::respond(request, repository, &account, name)).await?
+            {
                 return Ok(disclosed);
             }
         }

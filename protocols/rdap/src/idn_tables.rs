@@ -8,7 +8,12 @@ use storage::{StorageError, View};
 use crate::response::RdapResponse;
 
 /// `file` is empty for the list. `None` if there is no such table.
-pub(crate) fn respond(db: &View, base_url: &str, name: &DomainName, file: &str) -> Result<Option<RdapResponse>, StorageError> {
+pub(crate) fn respond(
+    db: &View,
+    base_url: &str,
+    name: &DomainName,
+    file: &str,
+) -> Result<Option<RdapResponse>, StorageError> {
     let Some(tld) = tld::by_name(db, name)? else { return Ok(None) };
     let tables = idn::published_tables(db, &tld)?;
     if let Some(table) = tables.iter().find(|table| *table.file == *file) {
@@ -19,7 +24,13 @@ pub(crate) fn respond(db: &View, base_url: &str, name: &DomainName, file: &str) 
     }
     let mut text = format!("IDN tables of .{name}\n\n");
     for table in &tables {
-        let _ = writeln!(text, "{}, version {}: {base_url}idn/{name}/{}", table.tag(), table.version(), table.file);
+        let _ = writeln!(
+            text,
+            "{}, version {}: {base_url}idn/{name}/{}",
+            table.tag(),
+            table.version(),
+            table.file
+        );
     }
     let _ = writeln!(text, "\n{}", idn::policy_statement(&tld.policy));
     Ok(Some(RdapResponse::file("text/plain; charset=utf-8", text)))

@@ -17,7 +17,10 @@ pub(crate) enum Query {
     Help,
     Search(SearchClass),
     /// A TLD's IDN table, or with an empty file name their list.
-    IdnTables { tld: DomainName, file: String },
+    IdnTables {
+        tld: DomainName,
+        file: String,
+    },
 }
 
 /// What a search finds.
@@ -99,9 +102,9 @@ impl Query {
                 let (tld, file) = object.split_once('/').unwrap_or((object, ""));
                 Ok(Query::IdnTables { tld: name(tld)?, file: percent_decode(file)? })
             }
-            ("ips" | "autnums", _) | ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
-                Err(RequestError::NotImplemented)
-            }
+            ("ips" | "autnums", _)
+            | ("ip" | "autnum", Some(_))
+            | ("domains" | "nameservers" | "entities", _) => Err(RequestError::NotImplemented),
             _ => Err(RequestError::NotOffered),
         }
     }

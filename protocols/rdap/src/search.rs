@@ -61,7 +61,8 @@ pub(crate) async fn respond<B: Backend>(
     let parameters = Parameters::parse(request.uri.query())?;
     let (query, target) = parse(class, &parameters)?;
     let (page_number, from) = match parameters.get("cursor") {
-        Some(cursor) => open_cursor(service, &target, cursor).ok_or(RequestError::Parameter("The cursor is not from this search."))?,
+        Some(cursor) => open_cursor(service, &target, cursor)
+            .ok_or(RequestError::Parameter("The cursor is not from this search."))?,
         None => (1, SearchPosition::default()),
     };
     client.rate_limit.take(EXTRA_QUERIES).map_err(|seconds| RdapError::TooMany { seconds })?;
@@ -74,7 +75,11 @@ pub(crate) async fn respond<B: Backend>(
         let page = view::search(&view, &service.cache, (&query, &from), has_token)?;
         let next = page.next.as_ref().map(|next| seal_cursor(&service, &target, (page_number + 1, next)));
         let next = next.transpose()?.map(|cursor| format!("{}{target}&cursor={cursor}", service.base_url));
-        let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(class, &page.results, (page_number, next));
+        let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
+            class,
+            &page.results,
+            (page_number, next),
+        );
         let pause = started.elapsed();
         tokio::spawn(async move {
             tokio::time::sleep(pause).await;
@@ -91,7 +96,9 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
         return Err(RdapError::NotImplemented);
     }
     let (path, keys, usage): (_, &[&str], _) = match class {
-        SearchClass::Domains => ("domains", &["name", "nsLdhName", "nsIp"], "Give one of name, nsLdhName and nsIp."),
+        SearchClass::Domains => {
+            ("domains", &["name", "nsLdhName", "nsIp"], "Give one of name, nsLdhName and nsIp.")
+        }
         SearchClass::NameServers => ("nameservers", &["name", "ip"], "Give one of name and ip."),
         SearchClass::Entities => ("entities", &["fn", "handle"], "Give one of fn and handle."),
     };
@@ -103,7 +110,9 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
     };
     let query = match (class, key) {
         (SearchClass::Domains, "name") => SearchQuery::Domains(Pattern::parse_name(value)?),
-        (_, "nsLdhName") => SearchQuery::DomainsByNameServer(NameServerFilter::Name(Pattern::parse_name(value)?)),
+        (_, "nsLdhName") => {
+            SearchQuery::DomainsByNameServer(NameServerFilter::Name(Pattern::parse_name(value)?))
+        }
         (_, "nsIp") => SearchQuery::DomainsByNameServer(address()?),
         (_, "name") => SearchQuery::NameServers(NameServerFilter::Name(Pattern::parse_name(value)?)),
         (_, "ip") => SearchQuery::NameServers(address()?),
@@ -116,7 +125,9 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
 impl From<PatternError> for RdapError {
     fn from(error: PatternError) -> RdapError {
         match error {
-            PatternError::Invalid => RequestError::Parameter("A pattern has 1 to 255 printable characters.").into(),
+            PatternError::Invalid => {
+                RequestError::Parameter("A pattern has 1 to 255 printable characters.").into()
+            }
             PatternError::SeveralWildcards => RdapError::SeveralWildcards,
         }
     }
@@ -127,7 +138,11 @@ fn cursor_key(service: &RdapService) -> Option<LessSafeKey> {
 }
 
 /// A position may name a domain of a TLD that the caller can't search, so a cursor is encrypted.
-fn seal_cursor(service: &RdapService, target: &str, cursor: (u32, &SearchPosition)) -> Result<String, RdapError> {
+fn seal_cursor(
+    service: &RdapService,
+    target: &str,
+    cursor: (u32, &SearchPosition),
+) -> Result<String, RdapError> {
     let mut text = serde_json::to_vec(&cursor).map_err(|_| RdapError::Internal)?;
     text.resize(text.len().next_multiple_of(CURSOR_BLOCK), b' ');
     let (key, nonce) = (cursor_key(service).ok_or(RdapError::Internal)?, random::<NONCE_LEN>()?);
@@ -139,6 +154,8 @@ fn seal_cursor(service: &RdapService, target: &str, cursor: (u32, &SearchPositio
 fn open_cursor(service: &RdapService, target: &str, cursor: &str) -> Option<(u32, SearchPosition)> {
     let mut bytes = URL_SAFE_NO_PAD.decode(cursor).ok()?;
     let (nonce, sealed) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
-    let text = cursor_key(service)?.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(target), sealed).ok()?;
+    let text = cursor_key(service)?
+        .open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(target), sealed)
+        .ok()?;
     serde_json::from_slice(text).ok()
 }

@@ -108,7 +108,11 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
         contacts: contacts(db, suffix, &domain)?,
         name_servers: name_servers(db, suffix, &domain)?,
-        variants: if tld.policy.idn.is_empty() { Vec::new() } else { idn::registered_variants(db, tld, name)? },
+        variants: if tld.policy.idn.is_empty() {
+            Vec::new()
+        } else {
+            idn::registered_variants(db, tld, name)?
+        },
         idn_table: idn::table_of(db, tld, name.label())?.map(|table| table.tag().to_owned()),
         ds: domain.ds,
         keys: if tld.policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() },

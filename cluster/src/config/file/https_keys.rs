@@ -23,7 +23,9 @@ impl NodeSection {
     /// Every address that the node listens on, with its key.
     pub fn listeners(&self) -> impl Iterator<Item = (&'static str, NodeAddress)> {
         let lists = [("rdap_https", &self.https.rdap_https), ("acme_http", &self.https.acme_http)];
-        let more = lists.into_iter().flat_map(|(name, list)| list.iter().map(move |at| (name, NodeAddress::Ip(*at))));
+        let more = lists
+            .into_iter()
+            .flat_map(|(name, list)| list.iter().map(move |at| (name, NodeAddress::Ip(*at))));
         self.addresses.named().chain(more)
     }
 }
@@ -34,12 +36,16 @@ impl ClusterFile {
         let https = &self.nodes.get(&id)?.https;
         let source = match (service, &https.epp_acme) {
             (TlsService::Epp, Some(names)) => return Some(CertificateSource::Acme(names.clone())),
-            (TlsService::Epp, None) => return self.epp_identity(id).map(|(chain, key)| CertificateSource::Files(chain, key)),
+            (TlsService::Epp, None) => {
+                return self.epp_identity(id).map(|(chain, key)| CertificateSource::Files(chain, key));
+            }
             (TlsService::Panel, _) => https.panel.as_ref()?,
             (TlsService::Rdap, _) => https.rdap.as_ref()?,
         };
         Some(match source {
-            CertificateSource::Files(chain, key) => CertificateSource::Files(self.resolve(chain), self.resolve(key)),
+            CertificateSource::Files(chain, key) => {
+                CertificateSource::Files(self.resolve(chain), self.resolve(key))
+            }
             CertificateSource::Acme(_) => source.clone(),
         })
     }
@@ -68,7 +74,8 @@ pub(super) fn read_acme(root: &Section<'_>) -> Result<Option<AcmeConfig>, Config
         directory: directory.to_owned(),
         email: email.map(str::to_owned),
         ca_file: section.optional_text("ca_file")?.map(PathBuf::from),
-        external_account: pair(&section, "eab_key_id", "eab_key_file")?.map(|(id, file)| (id.into(), file.into())),
+        external_account: pair(&section, "eab_key_id", "eab_key_file")?
+            .map(|(id, file)| (id.into(), file.into())),
     }))
 }
 
@@ -82,7 +89,11 @@ pub(super) fn read(node: &Section<'_>) -> Result<HttpsConfig, ConfigError> {
     })
 }
 
-fn pair<'a>(section: &Section<'a>, one: &str, other: &str) -> Result<Option<(&'a str, &'a str)>, ConfigError> {
+fn pair<'a>(
+    section: &Section<'a>,
+    one: &str,
+    other: &str,
+) -> Result<Option<(&'a str, &'a str)>, ConfigError> {
     match (section.optional_text(one)?, section.optional_text(other)?) {
         (Some(_), None) => Err(section.error(one, format!("needs {other} too"))),
         (None, Some(_)) => Err(section.error(other, format!("needs {one} too"))),
@@ -97,7 +108,9 @@ fn list<'a>(node: &Section<'a>, key: &str) -> Result<Option<Vec<&'a str>>, Confi
         Err(_) => node.texts(key)?,
     };
     match &all {
-        Some(all) if !(1..=LIST_MAX).contains(&all.len()) => Err(node.error(key, format!("must have 1 to {LIST_MAX} entries"))),
+        Some(all) if !(1..=LIST_MAX).contains(&all.len()) => {
+            Err(node.error(key, format!("must have 1 to {LIST_MAX} entries")))
+        }
         _ => Ok(all),
     }
 }
@@ -118,7 +131,9 @@ fn names(node: &Section<'_>, service: TlsService) -> Result<Option<Vec<String>>,
     }
     let names: Vec<String> = names.into_iter().map(str::to_ascii_lowercase).collect();
     match names.iter().find(|name| !is_host(name)) {
-        Some(name) => Err(node.error(&key, format!("{name:?} is not a host name in ASCII, such as \"rdap.example\""))),
+        Some(name) => {
+            Err(node.error(&key, format!("{name:?} is not a host name in ASCII, such as \"rdap.example\"")))
+        }
         None => Ok(Some(names)),
     }
 }
@@ -130,8 +145,14 @@ fn source(node: &Section<'_>, service: TlsService) -> Result<Option<CertificateS
 }
 
 pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigError> {
-    if file.panel_url.as_ref().is_some_and(|url| !is_url(url) || url.contains(['?', '#']) || !url.ends_with('/')) {
-        return Err(lines.error("cluster.panel_url", "must be a base URL such as \"https://registry.example/\""));
+    if file
+        .panel_url
+        .as_ref()
+        .is_some_and(|url| !is_url(url) || url.contains(['?', '#']) || !url.ends_with('/'))
+    {
+        return Err(
+            lines.error("cluster.panel_url", "must be a base URL such as \"https://registry.example/\"")
+        );
     }
     let has_responder = file.nodes.values().any(|node| !node.https.acme_http.is_empty());
     for (id, NodeSection { addresses, https, .. }) in &file.nodes {
@@ -149,11 +170,17 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
             let is_acme = matches!(source, CertificateSource::Acme(_));
             let key = format!("{service}_{}", if is_acme { "acme" } else { "certificate" });
             if !is_on {
-                return error(&key, &format!("this node has no {address} address, so it needs no certificate"));
+                return error(
+                    &key,
+                    &format!("this node has no {address} address, so it needs no certificate"),
+                );
             } else if is_acme && file.acme.is_none() {
                 return error(&key, "needs a section [acme] with the directory of an ACME server");
             } else if is_acme && !has_responder {
-                return error(&key, "needs acme_http, such as \"[::]:80\", on the nodes that these names lead to");
+                return error(
+                    &key,
+                    "needs acme_http, such as \"[::]:80\", on the nodes that these names lead to",
+                );
             }
         }
     }

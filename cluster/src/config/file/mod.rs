@@ -18,8 +18,8 @@ mod write;
 pub use error::ConfigError;
 
 use crate::{
-    AccessConfig, AcmeConfig, BackupConfig, HttpsConfig, ConfiguredRole, ElectionProfile, LimitsConfig, MailConfig, NodeAddresses,
-    RepositoryConfig, ServiceConfig, paths,
+    AccessConfig, AcmeConfig, BackupConfig, ConfiguredRole, ElectionProfile, HttpsConfig, LimitsConfig,
+    MailConfig, NodeAddresses, RepositoryConfig, ServiceConfig, paths,
 };
 use std::{
     collections::BTreeMap,

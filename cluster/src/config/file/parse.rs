@@ -3,7 +3,8 @@
 
 use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    NodeSection, TermsOfUse, access_section, backup_section, https_keys, limits_section, mail_and_service_sections,
+    NodeSection, TermsOfUse, access_section, backup_section, https_keys, limits_section,
+    mail_and_service_sections,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
 use std::{
@@ -17,7 +18,8 @@ use toml::{
     de::{DeTable, DeValue},
 };
 
-const SECTIONS: &[&str] = &["cluster", "repository", "access", "limits", "backup", "mail", "service", "acme", "node"];
+const SECTIONS: &[&str] =
+    &["cluster", "repository", "access", "limits", "backup", "mail", "service", "acme", "node"];
 /// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
 const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
 

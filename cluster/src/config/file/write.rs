@@ -1,7 +1,8 @@
 //! Writes a `cluster.toml` with explanatory comments. Parsing the text gives the same value again.
 
 use super::{
-    ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section, mail_and_service_sections,
+    ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section,
+    mail_and_service_sections,
 };
 use std::fmt::{self, Display, Formatter, Write};
 

@@ -20,13 +20,23 @@ pub(super) fn summary(texts: Texts, domain: &PublicDomain) -> String {
     } else {
         "summary-registered"
     };
-    let args = [("date", texts.date(domain.created).into()), ("registrar", domain.registrar.profile.name.as_str().into())];
+    let args = [
+        ("date", texts.date(domain.created).into()),
+        ("registrar", domain.registrar.profile.name.as_str().into()),
+    ];
     texts.with(id, &args)
 }
 
 pub(super) fn all(texts: Texts, service: &RdapService, domain: &PublicDomain) -> Vec<Card> {
     let cards = Cards { texts, panel_url: service.panel_url.as_deref(), domain };
-    let mut all = vec![cards.dates(), cards.statuses(), cards.registrar(), cards.registrant(), cards.name_servers(), cards.dnssec()];
+    let mut all = vec![
+        cards.dates(),
+        cards.statuses(),
+        cards.registrar(),
+        cards.registrant(),
+        cards.name_servers(),
+        cards.dnssec(),
+    ];
     all.extend(cards.variants());
     all
 }
@@ -44,12 +54,17 @@ impl Cards<'_> {
 
     /// Leaves out the rows without a value.
     fn rows<const N: usize>(&self, rows: [(&str, Option<Value>); N]) -> Vec<Row> {
-        rows.into_iter().filter_map(|(id, value)| Some(Row { label: self.texts.get(id), values: vec![value?] })).collect()
+        rows.into_iter()
+            .filter_map(|(id, value)| Some(Row { label: self.texts.get(id), values: vec![value?] }))
+            .collect()
     }
 
     /// A link to a form of the control panel.
     fn form(&self, id: &str, path: &str) -> Option<Link> {
-        Some(Link { text: self.texts.get(id), href: format!("{}{path}?domain={}", self.panel_url?, self.domain.name) })
+        Some(Link {
+            text: self.texts.get(id),
+            href: format!("{}{path}?domain={}", self.panel_url?, self.domain.name),
+        })
     }
 
     fn dates(&self) -> Card {
@@ -64,7 +79,10 @@ impl Cards<'_> {
     }
 
     fn statuses(&self) -> Card {
-        let item = |status: &&str| Value { detail: Some((*status).to_owned()), ..Value::text(self.texts.get(&format!("status-{status}"))) };
+        let item = |status: &&str| Value {
+            detail: Some((*status).to_owned()),
+            ..Value::text(self.texts.get(&format!("status-{status}")))
+        };
         Card { items: self.domain.statuses.iter().map(item).collect(), ..self.card("status") }
     }
 
@@ -84,11 +102,17 @@ impl Cards<'_> {
             return Card { note: Some(self.texts.get("registrant-at-registrar")), ..self.card("registrant") };
         };
         let mut rows = self.contact_rows(registrant);
-        for (role, contact) in visible_contacts(self.domain).into_iter().skip(1).filter(|(_, it)| it.roid.is_some()) {
+        for (role, contact) in
+            visible_contacts(self.domain).into_iter().skip(1).filter(|(_, it)| it.roid.is_some())
+        {
             let values = self.contact_rows(contact).into_iter().flat_map(|row| row.values).collect();
             rows.push(Row { label: self.texts.get(&format!("role-{}", role.as_str())), values });
         }
-        let note = self.texts.get(if registrant.roid.is_some() { "registrant-partly-hidden" } else { "registrant-hidden" });
+        let note = self.texts.get(if registrant.roid.is_some() {
+            "registrant-partly-hidden"
+        } else {
+            "registrant-hidden"
+        });
         let message = self.form("link-message", "message").filter(|_| self.domain.has_contact_form);
         let actions = message.into_iter().chain(self.form("link-disclosure", "disclosure/new")).collect();
         Card { note: Some(note), rows, actions, ..self.card("registrant") }
@@ -98,7 +122,8 @@ impl Cards<'_> {
         let (public, postal) = (&contact.public, contact.public.preferred());
         let address = postal.map(|postal| {
             let place = [&postal.postal_code, &postal.city, &postal.state].into_iter().flatten();
-            let parts: Vec<&str> = postal.street.iter().chain(place).chain([&postal.country]).map(String::as_str).collect();
+            let parts: Vec<&str> =
+                postal.street.iter().chain(place).chain([&postal.country]).map(String::as_str).collect();
             Value::text(parts.join(", "))
         });
         self.rows([
@@ -117,20 +142,29 @@ impl Cards<'_> {
             Value { detail, ..Value::text(unicode_name(server.name.as_str())) }
         };
         let items: Vec<Value> = self.domain.name_servers.iter().map(item).collect();
-        Card { note: items.is_empty().then(|| self.texts.get("name-servers-none")), items, ..self.card("name-servers") }
+        Card {
+            note: items.is_empty().then(|| self.texts.get("name-servers-none")),
+            items,
+            ..self.card("name-servers")
+        }
     }
 
     fn dnssec(&self) -> Card {
         let item = |ds: &registry::types::ds_and_dnskey::Ds| {
-            let args = [("tag", ds.key_tag.to_string().into()), ("algorithm", ds.algorithm.to_string().into())];
+            let args =
+                [("tag", ds.key_tag.to_string().into()), ("algorithm", ds.algorithm.to_string().into())];
             Value { detail: Some(ds.digest_hex()), ..Value::text(self.texts.with("dnssec-key", &args)) }
         };
-        let note = self.texts.get(if self.domain.ds.is_empty() { "dnssec-unsigned" } else { "dnssec-signed" });
+        let note =
+            self.texts.get(if self.domain.ds.is_empty() { "dnssec-unsigned" } else { "dnssec-signed" });
         Card { note: Some(note), items: self.domain.ds.iter().map(item).collect(), ..self.card("dnssec") }
     }
 
     fn variants(&self) -> Option<Card> {
-        let item = |name| Value { href: Some(self.texts.name_href(name)), ..Value::text(unicode_name(registry::DomainName::as_str(name))) };
+        let item = |name| Value {
+            href: Some(self.texts.name_href(name)),
+            ..Value::text(unicode_name(registry::DomainName::as_str(name)))
+        };
         let items: Vec<Value> = self.domain.variants.iter().map(item).collect();
         (!items.is_empty()).then(|| Card { items, ..self.card("variants") })
     }

@@ -21,12 +21,8 @@ use storage::View;
 use translations::Catalog;
 
 use crate::{
-    QueryKind, RdapService,
-    connection::Client,
-    http_handler::HttpResponse,
-    query_string::Parameters,
-    repositories::Repositories,
-    response::RdapError,
+    QueryKind, RdapService, connection::Client, http_handler::HttpResponse, query_string::Parameters,
+    repositories::Repositories, response::RdapError,
 };
 use page::{Card, Link, Page, Row, Texts, Value, Verdict};
 
@@ -101,7 +97,9 @@ pub(crate) async fn respond<B: Backend>(
     let (status, label) = filled.as_ref().err().map_or((StatusCode::OK, "found"), RdapError::kind);
     match (&filled, wait_s) {
         (Ok(()), _) => {}
-        (Err(_), Some(seconds)) => page.error = Some(texts.with("error-limited", &[("seconds", seconds.into())])),
+        (Err(_), Some(seconds)) => {
+            page.error = Some(texts.with("error-limited", &[("seconds", seconds.into())]))
+        }
         (Err(_), None) => page.error = Some(texts.get("error-unavailable")),
     }
     service.responses.count(label, 1);
@@ -186,7 +184,8 @@ impl Lookup<'_> {
     /// Checks a word in each TLD. Each counts as a query.
     fn label(&mut self, label: &DomainName) -> Result<(), RdapError> {
         let tlds = self.tld_names()?;
-        let names: Vec<_> = tlds.iter().filter_map(|tld| DomainName::parse(&format!("{label}.{tld}")).ok()).collect();
+        let names: Vec<_> =
+            tlds.iter().filter_map(|tld| DomainName::parse(&format!("{label}.{tld}")).ok()).collect();
         match &names[..] {
             [] => return self.refuse("error-invalid"),
             [only] => return self.name(only),

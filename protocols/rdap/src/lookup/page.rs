@@ -184,7 +184,12 @@ pub(super) struct Page {
 }
 
 impl Page {
-    pub(super) fn new(service: &RdapService, texts: Texts, branding: Branding, (resource, typed): (Resource, &str)) -> Page {
+    pub(super) fn new(
+        service: &RdapService,
+        texts: Texts,
+        branding: Branding,
+        (resource, typed): (Resource, &str),
+    ) -> Page {
         let is_lookup = resource == Resource::Lookup;
         let (path, id) = if is_lookup { ("./", "lookup") } else { ("registrars", "registrars") };
         let language = |language: &'static Language| LanguageLink {
@@ -195,7 +200,10 @@ impl Page {
         };
         let link = |id: &str, href: String| Link { text: texts.get(id), href };
         let forms = service.panel_url.iter().flat_map(|panel| {
-            [link("link-disclosure", format!("{panel}disclosure/new")), link("link-abuse", format!("{panel}abuse"))]
+            [
+                link("link-disclosure", format!("{panel}disclosure/new")),
+                link("link-abuse", format!("{panel}abuse")),
+            ]
         });
         let color = branding.color.map(|color| format!(":root {{ --brand: {color}; }}")).unwrap_or_default();
         Page {
@@ -205,7 +213,9 @@ impl Page {
             lede: texts.get(&format!("{id}-lede")),
             is_lookup,
             registry: branding.name.unwrap_or_else(|| texts.get("registry")),
-            logo_url: branding.logo.map(|logo| format!("logo?v={}", hex(&digest(&SHA256, &logo.bytes).as_ref()[..6]))),
+            logo_url: branding
+                .logo
+                .map(|logo| format!("logo?v={}", hex(&digest(&SHA256, &logo.bytes).as_ref()[..6]))),
             style: format!("{STYLE}{color}"),
             home: texts.href("./", ""),
             registrars_url: texts.href("registrars", ""),
@@ -238,7 +248,8 @@ impl Page {
         let mut response: HttpResponse = Response::new(self.render().unwrap_or_default().into());
         let headers = response.headers_mut();
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"));
-        headers.extend(HeaderValue::from_str(&policy).map(|policy| (header::CONTENT_SECURITY_POLICY, policy)));
+        headers
+            .extend(HeaderValue::from_str(&policy).map(|policy| (header::CONTENT_SECURITY_POLICY, policy)));
         headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
         // Registrars must not learn which names somebody has checked.
         headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("no-referrer"));

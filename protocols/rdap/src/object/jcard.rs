@@ -62,7 +62,12 @@ impl<'a> JCard<'a> {
 
     /// A form through which the contact can be reached (RFC 8605).
     pub(crate) fn contact_uri(&mut self, uri: &'a str) {
-        self.properties.push(Property { name: "contact-uri", parameter: None, kind: "uri", value: Value::Borrowed(uri) });
+        self.properties.push(Property {
+            name: "contact-uri",
+            parameter: None,
+            kind: "uri",
+            value: Value::Borrowed(uri),
+        });
     }
 
     /// `kind` is `voice` or `fax`. `number` is `+CC.NUMBER`, optionally followed by ` x` and an extension.

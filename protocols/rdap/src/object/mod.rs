@@ -264,7 +264,9 @@ impl Serialize for Path {
                 serializer.collect_str(&format_args!("$.entities[?(@.roles[0]=='{role}')]{rest}"))
             }
             EntitySelector::Root => serializer.collect_str(&format_args!("${rest}")),
-            EntitySelector::SearchResult(index) => serializer.collect_str(&format_args!("$.entitySearchResults[{index}]{rest}")),
+            EntitySelector::SearchResult(index) => {
+                serializer.collect_str(&format_args!("$.entitySearchResults[{index}]{rest}"))
+            }
             EntitySelector::Index(index) => {
                 serializer.collect_str(&format_args!("$.entities[{index}]{rest}"))
             }

@@ -54,8 +54,15 @@ impl CachedResponse {
 
 impl Default for ResponseCache {
     fn default() -> ResponseCache {
-        let tables =
-            [REPOSITORY.meta(), TLD.meta(), REGISTRAR.meta(), DOMAIN.meta(), HOST.meta(), CONTACT.meta(), IDN_LABEL.meta()];
+        let tables = [
+            REPOSITORY.meta(),
+            TLD.meta(),
+            REGISTRAR.meta(),
+            DOMAIN.meta(),
+            HOST.meta(),
+            CONTACT.meta(),
+            IDN_LABEL.meta(),
+        ];
         ResponseCache {
             entries: RevisionCache::new(&tables, ENTRIES_MAX),
             last_tags: (0..ENTRIES_MAX).map(|_| AtomicU64::new(0)).collect(),

@@ -70,7 +70,9 @@ impl Preambles {
             redacted: Template::new(|[uri]| domain(uri, &redacted)),
             // help lists every extension of the service (RFC 9083 section 4.1)
             help: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri), query_guide(uri, &help)])),
-            help_with_search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri), query_guide(uri, &help), search_guide()])),
+            help_with_search: Template::new(|[uri]| {
+                preamble(&paged, &[terms.notice(uri), query_guide(uri, &help), search_guide()])
+            }),
             contact: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri)])),
             search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri)])),
             partial_search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri), more_pages()])),
@@ -93,7 +95,7 @@ impl Terms<'_> {
             title: "Terms of Service",
             description: self.text.iter().map(String::as_str).collect(),
             kind: None,
-        links: vec![link(uri, "terms-of-service", self.url, self.media)],
+            links: vec![link(uri, "terms-of-service", self.url, self.media)],
         }
     }
 }

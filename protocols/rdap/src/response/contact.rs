@@ -6,7 +6,10 @@ use registry::{
 };
 
 use super::ResponseContext;
-use crate::{object::{Address, Entity, JCard}, query_string::percent_encode};
+use crate::{
+    object::{Address, Entity, JCard},
+    query_string::percent_encode,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
@@ -47,11 +50,19 @@ pub(crate) fn visible(domain: &PublicDomain) -> Vec<(Role, &PublicDomainContact)
 
 /// The roles of a contact in its domains, the registrant first.
 pub(super) fn roles(entity: &PublicEntity) -> impl Iterator<Item = Role> {
-    entity.is_registrant.then_some(Role::Registrant).into_iter().chain(entity.roles.iter().copied().map(Role::Contact))
+    entity
+        .is_registrant
+        .then_some(Role::Registrant)
+        .into_iter()
+        .chain(entity.roles.iter().copied().map(Role::Contact))
 }
 
 impl ResponseContext<'_> {
-    pub(super) fn contact<'b>(&'b self, roles: Vec<&'static str>, contact: &'b PublicDomainContact) -> Entity<'b> {
+    pub(super) fn contact<'b>(
+        &'b self,
+        roles: Vec<&'static str>,
+        contact: &'b PublicDomainContact,
+    ) -> Entity<'b> {
         let handle = contact.roid.as_deref().filter(|_| contact.is_queryable);
         Entity {
             object_class_name: "entity",

@@ -15,7 +15,9 @@ use super::{
     json_template::{encode_onto, extend},
     redaction, status_mapping,
 };
-use crate::object::{DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Notice, Redaction, SecureDns, VariantName, Variants};
+use crate::object::{
+    DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Notice, Redaction, SecureDns, VariantName, Variants,
+};
 
 /// A domain with its visible contacts and what is redacted of them.
 struct VisibleDomain<'a> {
@@ -29,7 +31,8 @@ struct VisibleDomain<'a> {
 impl<'a> VisibleDomain<'a> {
     fn new(domain: &'a PublicDomain, panel_url: Option<&str>) -> VisibleDomain<'a> {
         let contacts = contact::visible(domain);
-        let is_hidden = domain.registrant.as_ref().is_some_and(|registrant| registrant.public.email.is_none());
+        let is_hidden =
+            domain.registrant.as_ref().is_some_and(|registrant| registrant.public.email.is_none());
         let panel_url = panel_url.filter(|_| domain.has_contact_form && is_hidden);
         let contact_form = panel_url.map(|panel| format!("{panel}message?domain={}", domain.name));
         let redacted = redaction::for_contacts(&contacts, 1, contact_form.is_some());
@@ -80,7 +83,10 @@ impl ResponseContext<'_> {
         let registrar = self.encode_registrar(&domain.registrar);
         let mut body = self.write_domain(&visible, &registrar, view::state_time(db));
         body.extend_from_slice(b",\"remarks\":");
-        encode_onto(&mut body, &[Notice { title: "Disclosure", kind: None, description: vec![remark], links: Vec::new() }]);
+        encode_onto(
+            &mut body,
+            &[Notice { title: "Disclosure", kind: None, description: vec![remark], links: Vec::new() }],
+        );
         RdapResponse::found(body)
     }
 
@@ -171,7 +177,10 @@ fn write_start(out: &mut Vec<u8>, domain: &PublicDomain) {
 
 /// Blocked variants are not listed: there can be millions.
 fn variants(domain: &PublicDomain) -> Option<Variants<'_>> {
-    let names = domain.variants.iter().map(|name| VariantName { ldh_name: name.as_str(), unicode_name: to_unicode(name) });
+    let names = domain
+        .variants
+        .iter()
+        .map(|name| VariantName { ldh_name: name.as_str(), unicode_name: to_unicode(name) });
     (!domain.variants.is_empty()).then(|| Variants {
         relation: ["registered", "conjoined"],
         idn_table: domain.idn_table.as_deref(),

@@ -78,7 +78,11 @@ impl<'a> ResponseContext<'a> {
     pub(crate) fn help(&self, db: &View) -> Result<RdapResponse, StorageError> {
         let preambles = self.service.preambles(self.icann);
         let has_search = self.service.cache.tlds(db)?.any(|policy| policy.rdap_search.allows(true));
-        Ok(RdapResponse::found(self.begin(if has_search { &preambles.help_with_search } else { &preambles.help })))
+        Ok(RdapResponse::found(self.begin(if has_search {
+            &preambles.help_with_search
+        } else {
+            &preambles.help
+        })))
     }
 
     /// Returns a response with a preamble and an object.
@@ -145,5 +149,7 @@ fn events<'a>(dated: &[(&'static str, Option<Timestamp>)], at: &'a str) -> Vec<E
 }
 
 fn dated_events<'a>(dated: &[(&'static str, Option<Timestamp>)]) -> impl Iterator<Item = Event<'a>> {
-    dated.iter().filter_map(|&(event_action, at)| Some(Event { event_action, event_date: EventDate::Timestamp(at?) }))
+    dated
+        .iter()
+        .filter_map(|&(event_action, at)| Some(Event { event_action, event_date: EventDate::Timestamp(at?) }))
 }

@@ -14,7 +14,11 @@ use crate::object::{IpAddresses, Link, NameServer};
 
 impl ResponseContext<'_> {
     /// Returns the response for a host object, or `None` if there is none.
-    pub(crate) fn name_server(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
+    pub(crate) fn name_server(
+        &self,
+        db: &View,
+        name: &DomainName,
+    ) -> Result<Option<RdapResponse>, RuleError> {
         let Some(host) = view::host(db, name)? else { return Ok(None) };
         let at = view::state_time(db).to_string();
         let mut object = self.host_object(&host, self.topmost_self("nameserver", host.name.as_str()));

@@ -39,14 +39,21 @@ const FAX: &[(&str, Method)] = &[
     ("Fax Ext", Removal(".vcardArray[1][?(@[1].type=='fax')]")),
 ];
 const EMAIL: &[(&str, Method)] = &[("Email", Removal(".vcardArray[1][?(@[0]=='email')]"))];
-const EMAIL_AS_FORM: &[(&str, Method)] = &[("Email", ReplacementValue(".vcardArray[1][?(@[0]=='email')]", ".vcardArray[1][?(@[0]=='contact-uri')]"))];
+const EMAIL_AS_FORM: &[(&str, Method)] = &[(
+    "Email",
+    ReplacementValue(".vcardArray[1][?(@[0]=='email')]", ".vcardArray[1][?(@[0]=='contact-uri')]"),
+)];
 
 /// The technical contact's elements that have a registered name at IANA. For the registrant, all have one.
 const REGISTERED_TECH: &[&str] = &["Name", "Phone", "Phone Ext", "Email"];
 
 /// Returns the redactions of contacts. `first` is the index of the first contact in `entities`. `has_form`: a contact
 /// form replaces the registrant's email address.
-pub(super) fn for_contacts(contacts: &[(Role, &PublicDomainContact)], first: usize, has_form: bool) -> Vec<Redaction> {
+pub(super) fn for_contacts(
+    contacts: &[(Role, &PublicDomainContact)],
+    first: usize,
+    has_form: bool,
+) -> Vec<Redaction> {
     // A contact that discloses nothing has ten.
     let mut redactions = Vec::with_capacity(12 * contacts.len());
     for (i, (role, contact)) in contacts.iter().enumerate() {

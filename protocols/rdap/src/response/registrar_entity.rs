@@ -8,14 +8,20 @@ use registry::{
 use std::sync::Arc;
 use storage::{StorageError, View};
 
-use super::{RdapResponse, ResponseContext, Template, events, json_template::{encode_onto, extend}, redaction};
+use super::{
+    RdapResponse, ResponseContext, Template, events,
+    json_template::{encode_onto, extend},
+    redaction,
+};
 use crate::object::{Address, Entity, EntitySelector, HTML, JCard, JSON, Link, PublicId, Redacted};
 
 impl ResponseContext<'_> {
     /// Finds a registrar by IANA ID or clID, or else a contact by ROID. `None` if there is none.
     pub(crate) fn entity(&self, db: &View, handle: &str) -> Result<Option<RdapResponse>, RuleError> {
         let at = view::state_time(db).to_string();
-        if let Some(found) = view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found)) {
+        if let Some(found) =
+            view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found))
+        {
             let link = self.topmost_self("entity", &found.rdap_handle());
             let mut object = self.registrar(&found, link);
             let dated = [("registration", Some(found.created)), ("last changed", found.updated)];
@@ -26,7 +32,10 @@ impl ResponseContext<'_> {
         let mut object = self.standalone_contact(&found);
         object.events = events(&[], &at);
         let mut body = self.begin(&self.service.preambles(self.icann).contact);
-        extend(&mut body, &Redacted { object, redacted: redaction::for_entity(&found, EntitySelector::Root) });
+        extend(
+            &mut body,
+            &Redacted { object, redacted: redaction::for_entity(&found, EntitySelector::Root) },
+        );
         Ok(Some(RdapResponse::found(body)))
     }
 

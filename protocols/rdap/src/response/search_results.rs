@@ -73,7 +73,9 @@ impl ResponseContext<'_> {
                     let link = self.inner_self("nameserver", host.name.as_str());
                     encode_onto(&mut body, &self.host_object(host, link));
                 }
-                SearchResult::Registrar(registrar) => encode_onto(&mut body, &self.inner_registrar(registrar)),
+                SearchResult::Registrar(registrar) => {
+                    encode_onto(&mut body, &self.inner_registrar(registrar))
+                }
                 SearchResult::Contact(found) => {
                     let redacted = redaction::for_entity(found, EntitySelector::SearchResult(index));
                     encode_onto(&mut body, &Redacted { object: self.standalone_contact(found), redacted });
@@ -94,7 +96,11 @@ impl ResponseContext<'_> {
                 variants: Vec::new(),
                 status: status_mapping::from_epp(&domain.statuses),
             },
-            events: dated_events(&[("registration", Some(domain.created)), ("expiration", Some(domain.expiry))]).collect(),
+            events: dated_events(&[
+                ("registration", Some(domain.created)),
+                ("expiration", Some(domain.expiry)),
+            ])
+            .collect(),
             nameservers: domain.name_servers.iter().map(|server| self.inner_name_server(server)).collect(),
             links: [self.inner_self("domain", domain.name.as_str())],
         }
