@@ -215,6 +215,10 @@ impl NodeControl for NodeController {
         self.drills.last()
     }
 
+    fn panel_url(&self) -> Option<String> {
+        self.mail.as_ref().map(|mail| mail.pages.clone())
+    }
+
     fn mail_server(&self) -> Option<String> {
         self.mail.as_ref().map(|mail| format!("{:?}", mail.server))
     }

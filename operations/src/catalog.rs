@@ -93,6 +93,9 @@ catalog! {
     Workflow "contact/search" => SearchContacts -> ContactsFound, [ContactReveal];
     Mutation "contact/update" => UpdateContact -> Receipt, [ContactWrite];
     Mutation "contact/delete" => DeleteContact -> Receipt, [ContactWrite];
+    Workflow "privacy/request" => ShowDataSubject -> Vec<SubjectRecord>, [ContactReveal];
+    Mutation "privacy/erase" => EraseDataSubject -> Receipt, [ContactWrite];
+    Workflow "privacy/registrant" => ShowRegistrantHistory -> Vec<HoldingView>, [ContactReveal];
 
     Query "money/accounts" => ListAccounts -> Vec<AccountView>, [AccountRead];
     Mutation "money/account" => SetAccount -> Receipt, [AccountCredit];
@@ -136,6 +139,9 @@ catalog! {
     Mutation "person/add" => AddUser -> Receipt, [UserManage];
     Mutation "person/update" => UpdateUser -> Receipt, [];
     Mutation "person/password" => SetUserCredentials -> Receipt, [];
+    Mutation "person/invite" => InviteUser -> Receipt, [UserManage];
+    Query "person/invitation" => ShowInvitation -> InvitationView, [UserManage];
+    Mutation "person/email" => SetUserEmail -> Receipt, [];
     Mutation "person/remove" => RemoveUser -> Receipt, [UserManage];
     Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
     Query "person/show" => ShowUser -> UserView, [UserRead];

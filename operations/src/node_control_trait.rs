@@ -116,6 +116,11 @@ pub trait NodeControl: Send + Sync {
         None
     }
 
+    /// The base URL of the control panel in mails, if the node sends any.
+    fn panel_url(&self) -> Option<String> {
+        None
+    }
+
     /// The SMTP server, if the node has one.
     fn mail_server(&self) -> Option<String> {
         None

@@ -1,6 +1,6 @@
 //! The settings for verification, mail, disclosure and retention that hold in all TLDs.
 
-use crate::{ApiError, Context, Query, Workflow};
+use crate::{ApiError, Context, Mutation, Prepared, Query, Workflow};
 use clap::Args;
 use registry::{
     Command,
@@ -55,10 +55,26 @@ pub struct UpdateSettings {
 
 impl Workflow for UpdateSettings {
     async fn execute(self, context: &Context) -> Result<SettingsView, ApiError> {
+        let settings = self.settings(context).await?;
+        let reply = settings_view(&settings);
+        context.write(Command::SettingsSet(Box::new(repository_settings::SettingsSet { settings }))).await?;
+        Ok(reply)
+    }
+}
+
+impl Mutation for UpdateSettings {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let set = repository_settings::SettingsSet { settings: self.settings(context).await? };
+        Ok(Prepared::new(Command::SettingsSet(Box::new(set))))
+    }
+}
+
+impl UpdateSettings {
+    async fn settings(self, context: &Context) -> Result<RepositorySettings, ApiError> {
         let old = repository_settings::load(&context.view().await?)?.settings;
         let domains =
             self.mail_domains.map(|all| all.iter().map(|one| one.to_ascii_lowercase().into()).collect());
-        let settings = RepositorySettings {
+        Ok(RepositorySettings {
             email_change_hours: self.email_change_hours.unwrap_or(old.email_change_hours),
             mails_a_day: self.mails_a_day.unwrap_or(old.mails_a_day),
             quiet_days: self.quiet_days.unwrap_or(old.quiet_days),
@@ -69,10 +85,7 @@ impl Workflow for UpdateSettings {
                 unused_host_days: self.unused_host_days.unwrap_or(old.retention.unused_host_days),
                 former_contact_days: self.former_contact_days.unwrap_or(old.retention.former_contact_days),
             },
-        };
-        let set = repository_settings::SettingsSet { settings: settings.clone() };
-        context.write(Command::SettingsSet(Box::new(set))).await?;
-        Ok(settings_view(&settings))
+        })
     }
 }
 

@@ -49,8 +49,14 @@ pub struct AddUser {
 
 impl Mutation for AddUser {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::UserAdd(Box::new(self.command(context).await?))))
+    }
+}
+
+impl AddUser {
+    pub(crate) async fn command(self, context: &Context) -> Result<auth::UserAdd, ApiError> {
         let code_secret = context.seal_totp_secret(&self.name, self.code_secret.as_ref())?;
-        let add = auth::UserAdd {
+        Ok(auth::UserAdd {
             role: find_role(&context.view().await?, &self.role)?,
             registrar: self.registrar,
             until: self.until.map(|until| until.0),
@@ -59,8 +65,7 @@ impl Mutation for AddUser {
             password: context.seal_password(&self.name, self.password).await?,
             totp_secret: code_secret,
             name: self.name,
-        };
-        Ok(Prepared::new(Command::UserAdd(Box::new(add))))
+        })
     }
 }
 
@@ -79,7 +84,7 @@ pub struct UpdateUser {
     /// Remove the end date
     #[arg(long)]
     pub no_end: bool,
-    /// The language of the control panel
+    /// The language of mail and the control panel; auto: the browser's
     #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
     /// A client certificate to accept for this API: in PEM, or its SHA-256 fingerprint.
@@ -171,7 +176,7 @@ impl Query for ListUsers {
             None => None,
         };
         let users = auth::users_of_tenant(&view, employer)?;
-        Ok(users.into_iter().map(|user| to_view(&view, user, at)).collect::<Result<_, _>>()?)
+        Ok(users.into_iter().map(|user| to_view(context, &view, user, at)).collect::<Result<_, _>>()?)
     }
 }
 
@@ -188,7 +193,7 @@ impl Query for ShowUser {
         let (view, at) = (context.view().await?, context.services().backend.now());
         let found = auth::user_by_name(&view, &self.name)?;
         let user = found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.name })?;
-        Ok(to_view(&view, user, at)?)
+        Ok(to_view(context, &view, user, at)?)
     }
 }
 
@@ -212,6 +217,20 @@ pub struct UserView {
     pub uses_panel: bool,
     /// How many control panel sessions are open.
     pub sessions: usize,
+    /// The confirmed e-mail address. An edge can't read it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unconfirmed_email: Option<String>,
+    /// When the invitation expires, if the user has not accepted it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invited_until: Option<DateTime>,
+    /// How many recovery codes are unused.
+    #[serde(default)]
+    pub recovery_codes: usize,
+    /// The names of the user's passkeys.
+    #[serde(default)]
+    pub passkeys: Vec<String>,
 }
 
 fn find_role(view: &View, text: &str) -> Result<Role, ApiError> {
@@ -246,12 +265,18 @@ impl Context {
     }
 }
 
-fn to_view(view: &View, user: User, at: Timestamp) -> Result<UserView, StorageError> {
+fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<UserView, StorageError> {
     let mut sessions = 0;
     for (token, _) in auth::sessions(view, &user.name)? {
         sessions += usize::from(auth::session(view, &token, at)?.is_some());
     }
+    let found = auth::sign_in::load(view, &user.name)?;
     Ok(UserView {
+    email: context.services().user_email(&user.name, found.email.as_ref()),
+    unconfirmed_email: context.services().user_email(&user.name, found.unconfirmed_email()),
+    invited_until: found.link(auth::sign_in::UserLinkKind::Invitation).map(|link| DateTime(link.until())),
+    recovery_codes: found.recovery_codes.len(),
+    passkeys: found.passkeys.iter().map(|passkey| passkey.label.clone()).collect(),
         role: auth::role_name(view, user.role)?,
         permissions: auth::permissions(view, user.role)?.iter().map(ToString::to_string).collect(),
         registrar: user.registrar.map(|id| registrar::handle_of(view, id)).transpose()?,

@@ -21,6 +21,7 @@ pub(crate) mod mail;
 pub(crate) mod man_pages_and_completion;
 pub(crate) mod migration;
 pub(crate) mod object_history;
+pub(crate) mod privacy;
 pub(crate) mod registrar;
 pub(crate) mod restore_hold;
 pub(crate) mod tld;

@@ -16,7 +16,7 @@ use crate::{
 use clap::{Args, Subcommand};
 use cluster::PendingUserCertificate;
 use operations::{
-    AddUser, ListUsers, RemoveUser, Secret, SetUserCredentials, ShowUser, UpdateUser, UserView,
+    AddUser, InviteUser, SetUserEmail, ShowInvitation, ListUsers, RemoveUser, Secret, SetUserCredentials, ShowUser, UpdateUser, UserView,
 };
 use registry::{
     Timestamp,
@@ -33,6 +33,19 @@ pub enum UserCommand {
     /// generated for the control panel, and shown once.
     #[command(after_long_help = add_help())]
     Add(Box<AddUserArgs>),
+    /// Invite a user by a link, so that nobody else sees their password.
+    ///
+    /// The link works once, for 7 days. It is printed, and mailed if the cluster has a mail server.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin user invite olga --role owner --registrar alpha --email olga@alpha.example\n  \
+        namingo-admin user invite olga")]
+    Invite(InviteUser),
+    /// Show the link of an invitation that you made, for example after its approval.
+    #[command(after_long_help = "Example:\n  namingo-admin user invitation olga")]
+    Invitation(ShowInvitation),
+    /// Change or remove the e-mail address for a user's password resets.
+    #[command(after_long_help = "Example:\n  namingo-admin user email ada ada@registry.example")]
+    Email(SetUserEmail),
     /// List the users of the registry, or of a registrar.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user list\n  \
@@ -160,6 +173,18 @@ impl UserCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             UserCommand::Add(add) => add.run(target).await,
+            UserCommand::Invite(request) => {
+                target.client()?.call(&request).await?;
+                show_invitation(target, &ShowInvitation { name: request.name }).await
+            }
+            UserCommand::Invitation(request) => show_invitation(target, &request).await,
+            UserCommand::Email(request) => {
+                let what = match request.email {
+                    Some(_) => "must confirm the address with the mailed link",
+                    None => "has no e-mail address any more",
+                };
+                CommandOutput::receipt(&target.client()?.call(&request).await?, &format!("{} {what}", request.name))
+            }
             UserCommand::List(request) => {
                 let all = target.client()?.call(&request).await?;
                 let rows: Vec<_> = all.iter().map(row).collect();
@@ -209,6 +234,17 @@ impl UserCommand {
 
 async fn update(target: &TargetNode, request: &UpdateUser, what: &str) -> Result<CommandOutput, CliError> {
     CommandOutput::receipt(&target.client()?.call(request).await?, &format!("{} {what}", request.name))
+}
+
+async fn show_invitation(target: &TargetNode, request: &ShowInvitation) -> Result<CommandOutput, CliError> {
+    let reply = target.client()?.call(request).await?;
+    let panel = reply.panel.as_deref().unwrap_or("https://PANEL");
+    let text = KeyValues::default()
+        .with("invited", &request.name)
+        .with("link", &format!("{panel}{}", reply.path.expose()))
+        .with("until", &reply.until)
+        .with("mailed", if reply.is_mailed { "yes" } else { "no; pass the link on" });
+    CommandOutput::new(&reply, text.text())
 }
 
 fn generate_totp_secret() -> Result<Secret, CliError> {
@@ -281,7 +317,12 @@ fn render(user: &UserView) -> String {
         .with_optional("until", user.until)
         .with_optional("removed", user.removed)
         .with("panel", if user.uses_panel { "has a password and a TOTP secret" } else { "no access" })
-        .with("sessions", &user.sessions)
+        .with_optional("invited until", user.invited_until)
+.with_optional("e-mail", user.email.as_ref())
+.with_optional("unconfirmed e-mail", user.unconfirmed_email.as_ref())
+.with("recovery codes", &user.recovery_codes)
+.with_each("passkey", &user.passkeys)
+.with("sessions", &user.sessions)
         .with_each("certificate", user.certificates.iter().map(registrar::render_certificate))
         .with_each("Unix user", &user.unix_users)
         .with("language", &user.language)

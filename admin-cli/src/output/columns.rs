@@ -29,13 +29,13 @@ fn write_line<const N: usize>(out: &mut String, cells: &[&str; N], widths: &[usi
 /// `name  value` lines; names without a value are left out.
 #[derive(Debug, Default)]
 pub struct KeyValues {
-    lines: Vec<(&'static str, String)>,
+    lines: Vec<(String, String)>,
 }
 
 impl KeyValues {
     #[must_use]
-    pub fn with(mut self, name: &'static str, value: &(impl ToString + ?Sized)) -> KeyValues {
-        self.lines.push((name, value.to_string()));
+    pub fn with(mut self, name: &str, value: &(impl ToString + ?Sized)) -> KeyValues {
+        self.lines.push((name.to_owned(), value.to_string()));
         self
     }
 
@@ -55,7 +55,7 @@ impl KeyValues {
         values: impl IntoIterator<Item = impl ToString>,
     ) -> KeyValues {
         for (i, value) in values.into_iter().enumerate() {
-            self.lines.push((if i == 0 { name } else { "" }, value.to_string()));
+            self.lines.push((if i == 0 { name.to_owned() } else { String::new() }, value.to_string()));
         }
         self
     }

@@ -161,8 +161,8 @@ pub fn user(
         registrar: registrar.map(Into::into),
         until: None,
         certificate: None,
-        language: "en".into(),
-        password: Some(password),
+        language: auth::sign_in::BROWSER_LANGUAGE.into(),
+password: Some(password),
         totp_secret: Some(totp_secret),
     })))
 }

@@ -4,13 +4,14 @@ use super::{Seeder, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Reply, Staff,
-    auth::approval::ApprovalRequest,
+    auth::{Role, UserAdd, approval::ApprovalRequest, sign_in::{self, UserInvite}},
+retention::RetentionSettings,
     billing::ManualEntry,
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
         Requester,
     },
-    tld::{DraftKey, DraftSave},
+    tld::{DraftKey, DraftSave, repository_settings::{self, RepositorySettings, SettingsSet}},
     verification::Claim,
 };
 
@@ -36,6 +37,22 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         keys: vec![DraftKey { key: "redemption_days".into(), was: "30".into(), value: "40".into() }],
     };
     seeder.execute(Command::DraftSave(Box::new(draft)), colleague("")).await?;
+    let owner = UserAdd {
+        name: "tulip-owner".into(),
+        role: Role::Owner,
+        registrar: Some("tulip".into()),
+        until: None,
+        certificate: None,
+        language: sign_in::BROWSER_LANGUAGE.into(),
+        password: None,
+        totp_secret: None,
+    };
+    let invite = UserInvite { name: owner.name.clone(), add: Some(owner), email: None };
+    let staff = Actor::Operator { who: Staff::User("staff".into()), reason: "Their first user".into() };
+    seeder.execute(Command::UserInvite(Box::new(invite)), staff).await?;
+    let retention = RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };
+    let settings = RepositorySettings { retention, ..repository_settings::load(&seeder.view())?.settings };
+    seeder.execute(Command::SettingsSet(Box::new(SettingsSet { settings })), Actor::System).await?;
     for (name, email, reason, domain) in REQUESTS {
         let (name, email, reason) = (name.into(), email.into(), reason.into());
         let application = DisclosureApplication { name, email, reason, language: "en".into() };

@@ -15,6 +15,7 @@ mod month_end;
 mod readiness_check;
 mod reencrypt;
 mod reseal_migrated_contacts;
+mod retention;
 mod usage_statistics;
 mod zone_publish;
 
@@ -87,6 +88,7 @@ impl Jobs {
         tasks.spawn(self.clone().publish_zones());
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
+tasks.spawn(self.clone().apply_retention());
         tasks.spawn(self.clone().count_usage(command_log));
         tasks.spawn(self.clone().send_mail(mail, file.name == CLUSTER_NAME));
     }

@@ -166,3 +166,21 @@ balance =
 prices =
     .subject = Ihre Preise ändern sich
     .text = Die Registry ändert Preise, die Sie zahlen. { details }
+
+## To users of the control panel
+
+user-invitation =
+    .subject = Einladung zum Control Panel der Registry
+    .text = Sie sind zum Control Panel der Registry eingeladen. Ihr Benutzername ist { $user }. Öffnen Sie diesen Link innerhalb von 7 Tagen, um Ihr Passwort zu wählen und eine Authenticator-App einzurichten. Er gilt einmal.
+user-password-reset =
+    .subject = Passwort zurücksetzen
+    .text = Jemand möchte das Passwort von { $user } zurücksetzen. Falls Sie das nicht waren, ignorieren Sie diese E-Mail. Andernfalls öffnen Sie diesen Link innerhalb einer Stunde. Er gilt einmal, und Ihr zweiter Faktor bleibt unverändert.
+user-email-confirmation =
+    .subject = Bestätigen Sie Ihre E-Mail-Adresse
+    .text = Diese Adresse wurde für den Benutzer { $user } im Control Panel der Registry eingetragen. Wenn Sie das sind, bestätigen Sie sie innerhalb von 24 Stunden mit diesem Link. Andernfalls ignorieren Sie diese E-Mail.
+user-email-change =
+    .subject = Ihre E-Mail-Adresse wird geändert
+    .text = Für { $user } wurde eine neue E-Mail-Adresse eingetragen. Nach der Bestätigung gehen Links zum Zurücksetzen des Passworts dorthin. Falls Sie das nicht erwartet haben, ändern Sie Ihr Passwort, was den Vorgang abbricht, und informieren Sie Ihren Administrator.
+user-credentials-changed =
+    .subject = Ihre Anmeldedaten wurden geändert
+    .text = Das Passwort oder ein zweiter Faktor von { $user } wurde geändert. Falls Sie das nicht erwartet haben, informieren Sie sofort Ihren Administrator.

@@ -166,3 +166,21 @@ balance =
 prices =
     .subject = Vos prix changent
     .text = Le registre modifie des prix que vous payez. { details }
+
+## To users of the control panel
+
+user-invitation =
+    .subject = Invitation au panneau de contrôle du registre
+    .text = Vous êtes invité au panneau de contrôle du registre. Votre nom d’utilisateur est { $user }. Ouvrez ce lien dans les 7 jours pour choisir votre mot de passe et configurer une application d’authentification. Il est à usage unique.
+user-password-reset =
+    .subject = Réinitialisez votre mot de passe
+    .text = Quelqu’un a demandé à réinitialiser le mot de passe de { $user }. Si ce n’est pas vous, ignorez cet e-mail. Sinon, ouvrez ce lien dans l’heure. Il est à usage unique et votre second facteur reste inchangé.
+user-email-confirmation =
+    .subject = Confirmez votre adresse e-mail
+    .text = Cette adresse a été saisie pour l’utilisateur { $user } du panneau de contrôle du registre. Si c’est vous, ouvrez ce lien dans les 24 heures pour la confirmer. Sinon, ignorez cet e-mail.
+user-email-change =
+    .subject = Votre adresse e-mail va changer
+    .text = Une nouvelle adresse e-mail a été saisie pour { $user }. Une fois confirmée, elle recevra les réinitialisations du mot de passe. Si vous ne vous y attendiez pas, changez votre mot de passe, ce qui annule la demande, et prévenez votre administrateur.
+user-credentials-changed =
+    .subject = Vos informations de connexion ont été modifiées
+    .text = Le mot de passe ou un second facteur de { $user } a été modifié. Si vous ne vous y attendiez pas, prévenez immédiatement votre administrateur.

@@ -166,3 +166,21 @@ balance =
 prices =
     .subject = Uw prijzen veranderen
     .text = De registry wijzigt prijzen die u betaalt. { details }
+
+## To users of the control panel
+
+user-invitation =
+    .subject = Uitnodiging voor het controlepaneel van de registry
+    .text = U bent uitgenodigd voor het controlepaneel van de registry. Uw gebruikersnaam is { $user }. Open deze link binnen 7 dagen om uw wachtwoord te kiezen en een authenticator-app in te stellen. Hij werkt één keer.
+user-password-reset =
+    .subject = Stel uw wachtwoord opnieuw in
+    .text = Iemand heeft gevraagd het wachtwoord van { $user } opnieuw in te stellen. Was u dat niet, negeer dan deze e-mail. Open anders deze link binnen een uur. Hij werkt één keer en uw tweede factor blijft ongewijzigd.
+user-email-confirmation =
+    .subject = Bevestig uw e-mailadres
+    .text = Dit adres is ingevoerd voor de gebruiker { $user } van het controlepaneel van de registry. Bent u dat, open dan binnen 24 uur deze link om het te bevestigen. Zo niet, negeer dan deze e-mail.
+user-email-change =
+    .subject = Uw e-mailadres wordt gewijzigd
+    .text = Voor { $user } is een nieuw e-mailadres ingevoerd. Na bevestiging gaat wachtwoordherstel daarheen. Verwachtte u dit niet, wijzig dan uw wachtwoord, waarmee het verzoek vervalt, en waarschuw uw beheerder.
+user-credentials-changed =
+    .subject = Uw inloggegevens zijn gewijzigd
+    .text = Het wachtwoord of een tweede factor van { $user } is gewijzigd. Verwachtte u dit niet, waarschuw dan direct uw beheerder.

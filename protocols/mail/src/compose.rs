@@ -114,6 +114,10 @@ fn registrant_mail(
     settings: &MailSettings,
     mail: &registry::mail::Mail,
 ) -> Result<Result<Option<DraftParts>, SealError>, RuleError> {
+    if let [MailNotice { to: MailRecipient::User { name }, kind: MailNoticeKind::User(about), .. }] = &*mail.notices {
+        let draft = crate::user_mail::draft(view, (keys, &settings.pages), name, *about)?;
+        return Ok(draft.map(|draft| draft.map(|(to, text)| (to, text, None))));
+    }
     let (reader, addressed) = match outbox::open(view, keys, mail)? {
         Ok(Some(delivery)) => delivery,
         Ok(None) => return Ok(Ok(None)),

@@ -18,6 +18,7 @@ mod send_loop;
 mod settings;
 pub mod smtp;
 pub mod template;
+mod user_mail;
 pub mod verification_provider;
 mod verification_provider_backoff;
 

@@ -149,7 +149,10 @@ impl MailContent {
             }
         }
         if let Some(link) = &self.link {
-            paragraphs(&mut text, &language.t("link"));
+            // a user's mail introduces its link itself
+            if !sections.iter().any(|part| part.template.starts_with("user-")) {
+                paragraphs(&mut text, &language.t("link"));
+            }
             // alone in its line and never broken, so that every program finds its end
             let _ = write!(text, "{link}\n\n");
         }

@@ -29,7 +29,7 @@ pub use panel_session::{
     SessionTouch, last_code, session, sessions, token,
 };
 pub use password_and_totp_login::{
-    Credentials, TOTP_SECRET_LEN, TotpSecret, authenticate, reseal, seal_password, seal_totp_secret,
+    TOTP_SECRET_LEN, TotpSecret, verify_password, reseal, seal_password, seal_totp_secret,
     validate_password, verify_totp,
 };
 pub use permissions_and_builtin_roles::{Permission, Role, Tenant};

@@ -57,6 +57,12 @@ impl TotpSecret {
         self.0.secret().to_base32()
     }
 
+    /// The number of a code; `None`: it is not valid at this time. Spaces don't matter.
+    pub fn verify(&self, code: &str, at: Timestamp) -> Option<u64> {
+        let digits: String = code.chars().filter(|c| !c.is_whitespace()).collect();
+        self.0.check(&digits, seconds(at))
+    }
+
     /// The code at an instant.
     pub fn code(&self, at: Timestamp) -> String {
         self.0.generate(seconds(at)).to_string()
@@ -122,16 +128,6 @@ pub fn reseal(
     Ok((password.transpose()?, secret.transpose()?))
 }
 
-/// What somebody enters to log in as a user.
-#[derive(Clone, Copy)]
-pub struct Credentials<'a> {
-    pub name: &'a str,
-    pub password: &'a str,
-    pub code: &'a str,
-    /// The real time. Authenticators follow it even while the registry's clock stands still.
-    pub entered: Timestamp,
-}
-
 /// Why a log-in could not be checked.
 #[derive(Debug)]
 pub enum LoginError {
@@ -139,36 +135,31 @@ pub enum LoginError {
     Storage(StorageError),
 }
 
-/// The user who logs in, and the number of the code for [`super::SessionBegin`]. `None`: something is wrong, and the
-/// caller doesn't learn what. Takes about 20 ms of one core, for unknown names too: callers run it on a bounded pool.
+/// The user whose name and password these are. `None`: one of them is wrong, and the caller doesn't learn which. Takes
+/// about 20 ms of one core, for unknown names too: callers run it on a bounded pool.
 ///
 /// # Errors
 /// This node lacks the key, or a record can't be decrypted.
-pub fn authenticate(
+pub fn verify_password(
     db: &impl Read,
     (keys, repository): (&Keys, &str),
-    credentials: Credentials<'_>,
+    (name, password): (&str, &str),
     at: Timestamp,
-) -> Result<Option<(User, u64)>, LoginError> {
-    let user = active_user(db, credentials.name, at).map_err(LoginError::Storage)?;
+) -> Result<Option<User>, LoginError> {
+    let user = active_user(db, name, at).map_err(LoginError::Storage)?;
     let Some((user, sealed)) = user.and_then(|p| p.password.clone().map(|sealed| (p, sealed))) else {
-        password_hash::verify_dummy(credentials.password);
+        password_hash::verify_dummy(password);
         return Ok(None);
     };
-    let is_right =
-        password_hash::verify(keys, repository, &password_owner(&user.name), &sealed, credentials.password);
-    if !is_right.map_err(LoginError::Seal)? {
-        return Ok(None);
-    }
-    let code = verify_totp((keys, repository), &user, credentials.code, credentials.entered)
-        .map_err(LoginError::Seal)?;
-    Ok(code.map(|code| (user, code)))
+    let is_right = password_hash::verify(keys, repository, &password_owner(&user.name), &sealed, password);
+    Ok(is_right.map_err(LoginError::Seal)?.then_some(user))
 }
 
-/// The number of a user's one-time code; `None`: the code is not valid now.
+/// The number of a user's one-time code; `None`: the code is not valid now. `at` is the real time, which
+/// authenticators follow even while the registry's clock stands still.
 ///
 /// # Errors
-/// As [`authenticate`].
+/// As [`verify_password`].
 pub fn verify_totp(
     (keys, repository): (&Keys, &str),
     user: &User,
@@ -178,8 +169,7 @@ pub fn verify_totp(
     let Some(sealed) = &user.totp_secret else { return Ok(None) };
     let bytes = keys.open(&totp_context(repository, &user.name), sealed)?;
     let secret = TotpSecret::from_bytes(&bytes).ok_or(SealError::Broken { epoch: sealed.epoch })?;
-    let digits: String = code.chars().filter(|c| !c.is_whitespace()).collect();
-    Ok(secret.0.check(&digits, seconds(at)))
+    Ok(secret.verify(code, at))
 }
 
 #[cfg(test)]

@@ -25,12 +25,16 @@ impl DisclosureRequest {
             (Some(_), Some(answer)) => {
                 let copy = self.documents.copy.as_ref().map(|_| answer.at.plus_ms(COLLECT_MS));
                 let notice = answer.notify_at.filter(|_| !answer.is_notified);
-                let delete_documents_at =
-                    (!self.documents.is_empty()).then(|| answer.at.plus_years(RETENTION_YEARS));
+                let delete_documents_at = self.documents_kept_until().filter(|_| !self.documents.is_empty());
                 [copy, notice, delete_documents_at].into_iter().flatten().min()
             }
         };
         at.map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
+    }
+
+    /// When its documents are deleted, once it is decided.
+    pub fn documents_kept_until(&self) -> Option<Timestamp> {
+        self.decision.as_ref().map(|answer| answer.at.plus_years(RETENTION_YEARS))
     }
 
     fn next_warning(&self, received: Timestamp) -> Option<Timestamp> {

@@ -7,7 +7,7 @@ use super::{
 use crate::random::random;
 use registry::{
     Actor, Command, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, auth,
-    auth::{Credentials, Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
+    auth::{ Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
     contact,
     contact::{ContactCreate, ContactData, PostalInfo, PostalInfoType, PreparedContact},
     crypto::{
@@ -195,10 +195,9 @@ fn reencrypts_everything_in_batches_after_rotation() {
     let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
     assert!(password_hash::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
     let code = TotpSecret::new([5; TOTP_SECRET_LEN]).code(Timestamp(START));
-    let proof =
-        Credentials { name: "ada", password: "ada-long-secret", code: &code, entered: Timestamp(START) };
-    let proved = auth::authenticate(&view, (&only_new, "main"), proof, Timestamp(START)).unwrap();
-    assert_eq!(proved.map(|(user, _)| user.name), Some("ada".into()));
+    let keys = (&only_new, "main");
+    let ada = auth::verify_password(&view, keys, ("ada", "ada-long-secret"), Timestamp(START)).unwrap().unwrap();
+    assert!(auth::verify_totp(keys, &ada, &code, Timestamp(START)).unwrap().is_some());
 }
 
 #[test]

@@ -1,0 +1,101 @@
+//! `namingo-admin privacy …`
+
+use crate::{
+    output::{
+        columns::KeyValues,
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use clap::Subcommand;
+use operations::{EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord};
+use serde_json::json;
+
+#[derive(Debug, Subcommand)]
+pub enum PrivacyCommand {
+    /// Answer a data subject's request: show everything about a person, and erase what may be erased.
+    ///
+    /// Ask a voter or a standby: an edge has no keys.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin privacy request ada@example.com --reason \"ticket 916\"\n  \
+        namingo-admin privacy request ada@example.com --reason \"ticket 916\" --erase")]
+    Request {
+        #[command(flatten)]
+        subject: ShowDataSubject,
+        /// Erase the unused contacts and the former versions. This can't be undone
+        #[arg(long)]
+        erase: bool,
+    },
+    /// Show who held a domain on a day, with their data of that time.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin privacy registrant example.test --on 2026-03-01 --reason \"court order 33/27\"")]
+    Registrant(ShowRegistrantHistory),
+}
+
+impl PrivacyCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            PrivacyCommand::Request { subject, erase } => {
+                let records = client.call(&subject).await?;
+                let erasable = records.iter().filter(|record| record.kept_because.is_none()).count();
+                let receipt = match erase && erasable > 0 {
+                    true => Some(client.call(&EraseDataSubject { subject }).await?),
+                    false => None,
+                };
+                let mut parts: Vec<_> = records.iter().map(|record| render_record(record, receipt.is_some())).collect();
+                let total = records.len();
+                parts.push(match &receipt {
+                    Some(receipt) => format!("records: {total}; erased: {erasable} (svTRID {})", receipt.svtrid),
+                    None if erasable > 0 => format!("records: {total}; --erase would erase {erasable}"),
+                    None => format!("records: {total}; nothing can be erased"),
+                });
+                CommandOutput::new(&json!({ "records": records, "erasure": receipt }), parts.join("\n"))
+            }
+            PrivacyCommand::Registrant(request) => {
+                let all = client.call(&request).await?;
+                let text = match all.is_empty() {
+                    true => format!("{} was not registered here on {}", request.name, request.on.0.date()),
+                    false => all.iter().map(render_holding).collect::<Vec<_>>().join("\n"),
+                };
+                CommandOutput::new(&all, text)
+            }
+        }
+    }
+}
+
+fn with_fields(head: KeyValues, fields: &[PersonalField]) -> String {
+    let text = fields.iter().fold(head, |all, field| all.with(&field.name.replace('_', " "), &field.value)).text();
+    format!("{}\n", text.trim_end())
+}
+
+fn render_record(record: &SubjectRecord, is_erased: bool) -> String {
+    let erasure = match record.kept_because.as_deref() {
+        None if is_erased => "done",
+        None => "possible",
+        Some("domain") => "no: a domain uses it",
+        Some("locked") => "no: the registry has locked the contact",
+        Some("pending") => "no: a transfer or a new e-mail address is pending",
+        Some("verification") => "no: a verification case is open",
+        Some("disclosure") => "no: a disclosure request is in progress",
+        Some("user") => "no: remove the user, or their address",
+        Some("journal") => "no: the journal is permanent, but has only the contact's handle",
+        Some(_) => "no: the registry must be able to account for it",
+    };
+    let head = KeyValues::default()
+        .with(&record.kind.replace('_', " "), &record.id)
+        .with("erasure", erasure)
+        .with_optional("kept until", record.kept_until.filter(|_| erasure != "done"));
+    with_fields(head, &record.fields)
+}
+
+fn render_holding(holding: &HoldingView) -> String {
+    let is_gone = holding.registrant.is_some() && holding.data.is_empty();
+    let head = KeyValues::default()
+        .with("from", &holding.from)
+        .with("until", &holding.until)
+        .with("registrar", &holding.registrar)
+        .with("registrant", holding.registrant.as_deref().unwrap_or("none"))
+        .with_optional("data", is_gone.then_some("not kept, or erased"));
+    with_fields(head, &holding.data)
+}

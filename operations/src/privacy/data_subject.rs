@@ -1,0 +1,98 @@
+//! A data subject's request for access or erasure.
+
+use super::{PersonalField, find_records::{Findings, Subject}};
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow, context::scan};
+use clap::Args;
+use registry::{
+    Command,
+    auth::Permission,
+    contact::is_email,
+    retention::data_subject::{ERASE_MAX, SubjectAccess},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Shows everything that the registry holds about a person. The journal keeps who asked, why, and the contacts' handles.
+#[derive(Args, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[command(group = clap::ArgGroup::new("person").required(true).multiple(true))]
+pub struct ShowDataSubject {
+    /// The person's e-mail addresses, present and former
+    #[arg(value_name = "ADDRESS", group = "person")]
+    pub emails: Vec<String>,
+    /// A further contact that is the person's, with all its former versions
+    #[arg(long = "contact", value_name = "HANDLE", group = "person")]
+    pub contacts: Vec<String>,
+    /// The reason, kept in the journal for ever. Name a ticket, not the person
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+}
+
+/// Prints no personal data.
+impl std::fmt::Debug for ShowDataSubject {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("ShowDataSubject")
+    }
+}
+
+/// Erases a person's unused contacts and former versions. This can't be undone.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EraseDataSubject {
+    /// The person, and the reason. The sponsors of deleted contacts read the reason.
+    pub subject: ShowDataSubject,
+}
+
+/// Something that the registry holds about the person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SubjectRecord {
+    /// A stable word, such as `contact`, `former_contact`, `disclosure_request` or `user`.
+    pub kind: String,
+    /// Its handle, number or name.
+    pub id: String,
+    /// A stable word for why it can't be erased now; absent if it can.
+    pub kept_because: Option<String>,
+    /// When it is erased without a request, if that is known.
+    pub kept_until: Option<DateTime>,
+    pub fields: Vec<PersonalField>,
+}
+
+impl ShowDataSubject {
+    async fn find(&self, context: &Context, with_history: bool) -> Result<Findings, ApiError> {
+        if self.emails.len() + self.contacts.len() == 0 || !self.emails.iter().all(|email| is_email(email)) {
+            let message = "enter the person's e-mail address, such as ada@example.com, or a contact's handle";
+            return Err(ApiError::bad_request("email", message));
+        }
+        let subject = Subject::new(context.clone(), &self.emails, &self.contacts, with_history);
+        let view = context.view().await?;
+        context.ensure_permission(&view, Permission::ContactReveal)?;
+        scan(view, move |view| subject.find(view)).await
+    }
+}
+
+impl Workflow for ShowDataSubject {
+    /// Shows the data only after the journal has recorded the access.
+    async fn execute(self, context: &Context) -> Result<Vec<SubjectRecord>, ApiError> {
+        let Findings { records, handles, .. } = self.find(context, true).await?;
+        let access = Command::SubjectAccess(SubjectAccess { handles: handles.into_values().collect() });
+        context.submit(Prepared::with_reason(access, self.reason)).await?;
+        Ok(records)
+    }
+}
+
+impl Mutation for EraseDataSubject {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let mut erase = self.subject.find(context, false).await?.erase;
+        let count = erase.contacts.len() + erase.versions.len();
+        if count == 0 {
+            return Err(ApiError::bad_request("nothing_to_erase", "none of this person's data can be erased now"));
+        }
+        if count > ERASE_MAX {
+            let message = format!("{count} records can be erased, but only {ERASE_MAX} at a time; name contacts by their handles");
+            return Err(ApiError::bad_request("too_many_records", message));
+        }
+        erase.handles.sort_unstable();
+        erase.handles.dedup();
+        Ok(Prepared::with_reason(Command::SubjectErase(Box::new(erase)), self.subject.reason))
+    }
+}

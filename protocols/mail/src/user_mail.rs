@@ -1,0 +1,50 @@
+//! Mails to users of the control panel: invitations, password resets, and notices about their account.
+
+use crate::template::{MailContent, MailLanguage, TemplateSection};
+use registry::{
+    RuleError,
+    auth::{
+        self,
+        sign_in::{self, LinkChannel, UserLinkKind, UserMail},
+    },
+    crypto::seal::{Keys, SealError},
+    tld::repository_settings,
+    view,
+};
+use storage::View;
+
+/// The address and the content. `None`: the link is no longer valid, or the user has no address any more.
+pub(crate) fn draft(
+    view: &View,
+    (keys, pages): (&Keys, &str),
+    name: &str,
+    about: UserMail,
+) -> Result<Result<Option<(String, MailContent)>, SealError>, RuleError> {
+    let now = view::state_time(view);
+    let Some(user) = auth::active_user(view, name, now)? else { return Ok(Ok(None)) };
+    let found = sign_in::load(view, name)?;
+    let (template, link) = match about {
+        UserMail::CredentialsChanged => ("user-credentials-changed", None),
+        UserMail::EmailChangeRequested => ("user-email-change", None),
+        UserMail::Link(serial) => match found.valid_link(serial, now) {
+            Some(link) if link.kind == UserLinkKind::Invitation => ("user-invitation", Some(link)),
+            Some(link) if link.kind == UserLinkKind::PasswordReset => ("user-password-reset", Some(link)),
+            Some(link) => ("user-email-confirmation", Some(link)),
+            None => return Ok(Ok(None)),
+        },
+    };
+    let Some(address) = link.and_then(|link| link.email.as_ref()).or(found.email.as_ref()) else {
+        return Ok(Ok(None));
+    };
+    let repository = repository_settings::load(view)?.name;
+    Ok(sign_in::open_email((keys, &repository), name, address).and_then(|address| {
+        let path = link.map(|link| link.path(keys, name, LinkChannel::Mail)).transpose()?;
+        let content = MailContent {
+            language: MailLanguage::from_tag(&user.language),
+            sections: vec![TemplateSection { template, args: vec![("user", name.into())] }],
+            link: path.map(|path| format!("{pages}{path}")),
+            registrar: None,
+        };
+        Ok(Some((address, content)))
+    }))
+}
