@@ -114,9 +114,9 @@ enum Command {
     /// Contacts: read, lock or delete them.
     #[command(subcommand)]
     Contact(crate::commands::contact::ContactCommand),
-/// Personal data: answer a data subject's request, or look up a former registrant.
-#[command(subcommand)]
-Privacy(crate::commands::privacy::PrivacyCommand),
+    /// Personal data: answer a data subject's request, or look up a former registrant.
+    #[command(subcommand)]
+    Privacy(crate::commands::privacy::PrivacyCommand),
     /// Verification of registrants: open cases, deadlines and decisions.
     #[command(subcommand)]
     Verification(crate::commands::verification::VerificationCommand),
@@ -213,7 +213,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Domain(command) => command.run(target).await,
         Command::Host(command) => command.run(target).await,
         Command::Contact(command) => command.run(target).await,
-Command::Privacy(command) => command.run(target).await,
+        Command::Privacy(command) => command.run(target).await,
         Command::Verification(command) => command.run(target).await,
         Command::Disclosure(command) => command.run(target).await,
         Command::History(command) => command.run(target).await,

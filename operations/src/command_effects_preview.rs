@@ -96,11 +96,20 @@ pub enum Effect {
     },
     SetSettings(RepositorySettings),
     /// A link goes to a user's new address. `None`: the address is removed.
-    UserEmail { user: String, email: Option<String> },
+    UserEmail {
+        user: String,
+        email: Option<String>,
+    },
     /// A user is invited. If `is_reset`, an existing one loses password and second factors.
-    Invite { user: String, is_reset: bool },
+    Invite {
+        user: String,
+        is_reset: bool,
+    },
     /// Personal data is erased for good.
-    Erase { contacts: usize, versions: usize },
+    Erase {
+        contacts: usize,
+        versions: usize,
+    },
     /// `source` is the digest of the data.
     BeginImport {
         tlds: Vec<String>,
@@ -184,12 +193,20 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         }
         Command::SettingsSet(set) => Effect::SetSettings(set.settings),
         Command::UserEmailSet(set) => user_email(context, view, set.name, set.email.as_ref()),
-        Command::RegistrarAccredit(it) => return effects(context, view, &Command::UserInvite(Box::new(it.user))),
-        Command::UserInvite(it) => {
-            let email = it.email.as_ref().map(|email| user_email(context, view, it.name.clone(), Some(email)));
-            return Ok([Effect::Invite { user: it.name, is_reset: it.add.is_none() }].into_iter().chain(email).collect());
+        Command::RegistrarAccredit(it) => {
+            return effects(context, view, &Command::UserInvite(Box::new(it.user)));
         }
-        Command::SubjectErase(it) => Effect::Erase { contacts: it.contacts.len(), versions: it.versions.len() },
+        Command::UserInvite(it) => {
+            let email =
+                it.email.as_ref().map(|email| user_email(context, view, it.name.clone(), Some(email)));
+            return Ok([Effect::Invite { user: it.name, is_reset: it.add.is_none() }]
+                .into_iter()
+                .chain(email)
+                .collect());
+        }
+        Command::SubjectErase(it) => {
+            Effect::Erase { contacts: it.contacts.len(), versions: it.versions.len() }
+        }
         Command::ImportBegin(begin) => Effect::BeginImport { tlds: begin.tlds, source: begin.source },
         Command::KeyRetire(retire) => Effect::RetireKey { epoch: retire.epoch, at: retire.at },
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
@@ -199,9 +216,17 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
 }
 
 /// The address is masked for users who may not read it, and on a node without keys.
-fn user_email(context: &Context, view: &View, user: String, sealed: Option<&registry::crypto::seal::Sealed>) -> Effect {
-    let may_read = [Permission::UserRead, Permission::UserManage].iter().any(|it| context.ensure_permission(view, *it).is_ok());
-    let open = |_| context.services().user_email(&user, sealed).filter(|_| may_read).unwrap_or_else(|| "…".into());
+fn user_email(
+    context: &Context,
+    view: &View,
+    user: String,
+    sealed: Option<&registry::crypto::seal::Sealed>,
+) -> Effect {
+    let may_read = [Permission::UserRead, Permission::UserManage]
+        .iter()
+        .any(|it| context.ensure_permission(view, *it).is_ok());
+    let open =
+        |_| context.services().user_email(&user, sealed).filter(|_| may_read).unwrap_or_else(|| "…".into());
     Effect::UserEmail { email: sealed.map(open), user }
 }
 
@@ -226,8 +251,12 @@ impl Display for Effect {
             Effect::UserEmail { user, email: Some(email) } => write!(f, "mail a link for {user} to {email}"),
             Effect::UserEmail { user, email: None } => write!(f, "remove the e-mail address of {user}"),
             Effect::Invite { user, is_reset: false } => write!(f, "invite {user}"),
-            Effect::Invite { user, .. } => write!(f, "remove the password and second factors of {user}, and invite them again"),
-            Effect::Erase { contacts, versions } => write!(f, "erase for good: contacts: {contacts}, former versions: {versions}"),
+            Effect::Invite { user, .. } => {
+                write!(f, "remove the password and second factors of {user}, and invite them again")
+            }
+            Effect::Erase { contacts, versions } => {
+                write!(f, "erase for good: contacts: {contacts}, former versions: {versions}")
+            }
             Effect::SetSeller(seller) => write_seller(f, seller),
             Effect::CreateToken { tld, terms, registrars, uses } => {
                 write_token(f, terms, *uses)?;

@@ -272,11 +272,11 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
     }
     let found = auth::sign_in::load(view, &user.name)?;
     Ok(UserView {
-    email: context.services().user_email(&user.name, found.email.as_ref()),
-    unconfirmed_email: context.services().user_email(&user.name, found.unconfirmed_email()),
-    invited_until: found.link(auth::sign_in::UserLinkKind::Invitation).map(|link| DateTime(link.until())),
-    recovery_codes: found.recovery_codes.len(),
-    passkeys: found.passkeys.iter().map(|passkey| passkey.label.clone()).collect(),
+        email: context.services().user_email(&user.name, found.email.as_ref()),
+        unconfirmed_email: context.services().user_email(&user.name, found.unconfirmed_email()),
+        invited_until: found.link(auth::sign_in::UserLinkKind::Invitation).map(|link| DateTime(link.until())),
+        recovery_codes: found.recovery_codes.len(),
+        passkeys: found.passkeys.iter().map(|passkey| passkey.label.clone()).collect(),
         role: auth::role_name(view, user.role)?,
         permissions: auth::permissions(view, user.role)?.iter().map(ToString::to_string).collect(),
         registrar: user.registrar.map(|id| registrar::handle_of(view, id)).transpose()?,

@@ -48,7 +48,15 @@ impl InviteUser {
             return Ok(UserInvite { name, add: None, email });
         };
         let language = language.or_else(|| Some(sign_in::BROWSER_LANGUAGE.into()));
-        let add = AddUser { name: name.clone(), role, registrar, until, language, password: None, code_secret: None };
+        let add = AddUser {
+            name: name.clone(),
+            role,
+            registrar,
+            until,
+            language,
+            password: None,
+            code_secret: None,
+        };
         Ok(UserInvite { name, add: Some(add.command(context).await?), email })
     }
 }
@@ -69,7 +77,11 @@ pub struct AccreditRegistrar {
 impl Mutation for AccreditRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let Command::RegistrarCreate(registrar) = self.registrar.prepare(context).await?.command else {
-            return Err(ApiError::new(crate::ApiErrorKind::Internal, "internal", "no registrar was prepared"));
+            return Err(ApiError::new(
+                crate::ApiErrorKind::Internal,
+                "internal",
+                "no registrar was prepared",
+            ));
         };
         let accredit = RegistrarAccredit { registrar: *registrar, user: self.user.command(context).await? };
         Ok(Prepared::new(Command::RegistrarAccredit(Box::new(accredit))))

@@ -130,6 +130,15 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::RequesterContact { name, email } => vec![("requester-person", name), ("email", email)],
         Effect::MoveAllObjects { from, to } => vec![("from", from), ("to", to)],
         Effect::RevokeAttestations { since } => vec![("distrust-since", ctx.texts.date(since))],
+        Effect::UserEmail { email, .. } => vec![("accounts-email", email.unwrap_or_default())],
+        Effect::Invite { user, is_reset } => {
+            let text = if is_reset { "accounts-effect-reset" } else { "accounts-effect-invite" };
+            vec![("accounts-invitation", ctx.t_args(text, &[("name", user.into())]))]
+        }
+        Effect::Erase { contacts, versions } => vec![
+            ("privacy-erased-contacts", contacts.to_string()),
+            ("privacy-erased-versions", versions.to_string()),
+        ],
         Effect::OpenCase { level } => vec![("case-level", level)],
         Effect::ReviewClaims { verified, failed, insufficient } => {
             let all = [

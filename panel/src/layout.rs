@@ -92,6 +92,7 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
         &[
             ("approvals", "checks", "/approvals"),
             ("disclosure", "inbox", "/disclosure"),
+            ("privacy", "shield", "/privacy"),
             ("journal", "scroll", "/journal"),
             ("people", "key", "/people"),
         ],

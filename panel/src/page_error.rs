@@ -17,6 +17,8 @@ pub enum PageError {
     NotFound,
     /// A mailed link is forged or has expired. The page doesn't say which.
     InvalidLink,
+    /// The same for an invitation, a password reset or the confirmation of a user's address.
+    InvalidUserLink,
     /// The user's role doesn't allow it.
     Forbidden,
     /// The request came from another site.
@@ -86,7 +88,7 @@ impl PageError {
         match self {
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
-            PageError::NotFound | PageError::InvalidLink => 404,
+            PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
             PageError::Invalid(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
@@ -99,6 +101,7 @@ impl PageError {
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",
+            PageError::InvalidUserLink => "accounts-invalid-link",
             PageError::Forbidden => "problem-forbidden",
             PageError::CrossSite => "problem-foreign",
             PageError::Busy => "problem-busy",
@@ -120,6 +123,11 @@ impl PageError {
             _ => ctx.t(&format!("{id}-text")),
         };
         let page = Page::new("", ctx.t(id)).block(Alert::new(Severity::Error, text));
+        if matches!(self, PageError::InvalidUserLink) {
+            return page.block(crate::components::Block::Footer(
+                crate::components::Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into(),
+            ));
+        }
         if ctx.is_public { page } else { page.button(Button::new("/", ctx.t("to-overview"))) }
     }
 }

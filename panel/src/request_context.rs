@@ -98,6 +98,8 @@ pub struct RequestContext {
     pub query: Params,
     pub form: Params,
     pub peer: IpAddr,
+    /// The panel's host and port, as the browser names them.
+    pub host: String,
     /// The page is public, so no session was looked up.
     pub is_public: bool,
     /// The bearer token of an API client.

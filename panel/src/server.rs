@@ -203,8 +203,14 @@ async fn build_context(
         });
     }
     let query = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri).map(|Query(fields)| fields);
+    let chosen = current_user.as_ref().and_then(|current| Texts::for_tag(&current.user.language));
     Ok(RequestContext {
-        texts: Texts::from_accept_language(text("accept-language").unwrap_or_default()),
+        texts: chosen
+            .unwrap_or_else(|| Texts::from_accept_language(text("accept-language").unwrap_or_default())),
+        host: text("host")
+            .or(parts.uri.authority().map(|authority| authority.as_str()))
+            .unwrap_or_default()
+            .to_ascii_lowercase(),
         view,
         current_user,
         // secret links must not reach the log

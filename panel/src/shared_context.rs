@@ -35,6 +35,8 @@ pub struct PanelMemory {
     pub(crate) disclosure_throttle: LinkThrottle<3600>,
     /// Messages to registrants, by the hour.
     pub(crate) message_throttle: LinkThrottle<3600>,
+    /// Requests for a password reset, by the hour.
+    pub(crate) reset_throttle: LinkThrottle<3600>,
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
     /// The SHA-256 of the key in login links. `None`: there are no such links.

@@ -60,6 +60,34 @@
     print();
   });
 
+  // Passkeys: the browser answers the form's challenge, and the form carries the answer.
+  const bytes = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+  const base64 = (data) => data && btoa(String.fromCharCode(...new Uint8Array(data))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  for (const form of window.PublicKeyCredential ? document.querySelectorAll("form[data-passkey]") : []) {
+    form.hidden = false;
+    form.addEventListener("submit", async (event) => {
+      event.preventDefault();
+      event.stopPropagation();
+      const options = JSON.parse(form.dataset.options, (_, value) => value ?? undefined);
+      const publicKey = options.publicKey ?? options;
+      publicKey.challenge = bytes(publicKey.challenge);
+      for (const item of [publicKey.user, ...(publicKey.excludeCredentials ?? [])]) if (item) item.id = bytes(item.id);
+      if (publicKey.user) publicKey.user.displayName ||= publicKey.user.name;
+      try {
+        const { id, response } = await navigator.credentials[form.dataset.passkey]({ publicKey });
+        const isNew = form.dataset.passkey === "create";
+        const answer = isNew ? { transports: [] } : { id };
+        const parts = isNew ? ["attestationObject"] : ["authenticatorData", "signature", "userHandle"];
+        for (const part of ["clientDataJSON", ...parts]) answer[part] = base64(response[part]);
+        form.elements.passkey.value = JSON.stringify({ ...answer, clientExtensionResults: {} });
+        form.submit();
+      } catch {
+        const place = form.querySelector("[data-error]");
+        place.textContent = place.dataset.error;
+      }
+    });
+  }
+
   // A form is sent once.
   document.addEventListener("submit", (event) => {
     const form = event.target;

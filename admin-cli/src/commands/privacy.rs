@@ -8,7 +8,9 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord};
+use operations::{
+    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord,
+};
 use serde_json::json;
 
 #[derive(Debug, Subcommand)]
@@ -43,10 +45,13 @@ impl PrivacyCommand {
                     true => Some(client.call(&EraseDataSubject { subject }).await?),
                     false => None,
                 };
-                let mut parts: Vec<_> = records.iter().map(|record| render_record(record, receipt.is_some())).collect();
+                let mut parts: Vec<_> =
+                    records.iter().map(|record| render_record(record, receipt.is_some())).collect();
                 let total = records.len();
                 parts.push(match &receipt {
-                    Some(receipt) => format!("records: {total}; erased: {erasable} (svTRID {})", receipt.svtrid),
+                    Some(receipt) => {
+                        format!("records: {total}; erased: {erasable} (svTRID {})", receipt.svtrid)
+                    }
                     None if erasable > 0 => format!("records: {total}; --erase would erase {erasable}"),
                     None => format!("records: {total}; nothing can be erased"),
                 });
@@ -65,7 +70,8 @@ impl PrivacyCommand {
 }
 
 fn with_fields(head: KeyValues, fields: &[PersonalField]) -> String {
-    let text = fields.iter().fold(head, |all, field| all.with(&field.name.replace('_', " "), &field.value)).text();
+    let text =
+        fields.iter().fold(head, |all, field| all.with(&field.name.replace('_', " "), &field.value)).text();
     format!("{}\n", text.trim_end())
 }
 

@@ -16,7 +16,8 @@ use crate::{
 use clap::{Args, Subcommand};
 use cluster::PendingUserCertificate;
 use operations::{
-    AddUser, InviteUser, SetUserEmail, ShowInvitation, ListUsers, RemoveUser, Secret, SetUserCredentials, ShowUser, UpdateUser, UserView,
+    AddUser, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation,
+    ShowUser, UpdateUser, UserView,
 };
 use registry::{
     Timestamp,
@@ -183,7 +184,10 @@ impl UserCommand {
                     Some(_) => "must confirm the address with the mailed link",
                     None => "has no e-mail address any more",
                 };
-                CommandOutput::receipt(&target.client()?.call(&request).await?, &format!("{} {what}", request.name))
+                CommandOutput::receipt(
+                    &target.client()?.call(&request).await?,
+                    &format!("{} {what}", request.name),
+                )
             }
             UserCommand::List(request) => {
                 let all = target.client()?.call(&request).await?;
@@ -318,11 +322,11 @@ fn render(user: &UserView) -> String {
         .with_optional("removed", user.removed)
         .with("panel", if user.uses_panel { "has a password and a TOTP secret" } else { "no access" })
         .with_optional("invited until", user.invited_until)
-.with_optional("e-mail", user.email.as_ref())
-.with_optional("unconfirmed e-mail", user.unconfirmed_email.as_ref())
-.with("recovery codes", &user.recovery_codes)
-.with_each("passkey", &user.passkeys)
-.with("sessions", &user.sessions)
+        .with_optional("e-mail", user.email.as_ref())
+        .with_optional("unconfirmed e-mail", user.unconfirmed_email.as_ref())
+        .with("recovery codes", &user.recovery_codes)
+        .with_each("passkey", &user.passkeys)
+        .with("sessions", &user.sessions)
         .with_each("certificate", user.certificates.iter().map(registrar::render_certificate))
         .with_each("Unix user", &user.unix_users)
         .with("language", &user.language)

@@ -162,7 +162,7 @@ pub fn user(
         until: None,
         certificate: None,
         language: auth::sign_in::BROWSER_LANGUAGE.into(),
-password: Some(password),
+        password: Some(password),
         totp_secret: Some(totp_secret),
     })))
 }

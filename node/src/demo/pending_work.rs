@@ -4,14 +4,21 @@ use super::{Seeder, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Reply, Staff,
-    auth::{Role, UserAdd, approval::ApprovalRequest, sign_in::{self, UserInvite}},
-retention::RetentionSettings,
+    auth::{
+        Role, UserAdd,
+        approval::ApprovalRequest,
+        sign_in::{self, UserInvite},
+    },
     billing::ManualEntry,
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
         Requester,
     },
-    tld::{DraftKey, DraftSave, repository_settings::{self, RepositorySettings, SettingsSet}},
+    retention::RetentionSettings,
+    tld::{
+        DraftKey, DraftSave,
+        repository_settings::{self, RepositorySettings, SettingsSet},
+    },
     verification::Claim,
 };
 
@@ -50,7 +57,8 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let invite = UserInvite { name: owner.name.clone(), add: Some(owner), email: None };
     let staff = Actor::Operator { who: Staff::User("staff".into()), reason: "Their first user".into() };
     seeder.execute(Command::UserInvite(Box::new(invite)), staff).await?;
-    let retention = RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };
+    let retention =
+        RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };
     let settings = RepositorySettings { retention, ..repository_settings::load(&seeder.view())?.settings };
     seeder.execute(Command::SettingsSet(Box::new(SettingsSet { settings })), Actor::System).await?;
     for (name, email, reason, domain) in REQUESTS {

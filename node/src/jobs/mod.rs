@@ -88,7 +88,7 @@ impl Jobs {
         tasks.spawn(self.clone().publish_zones());
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
-tasks.spawn(self.clone().apply_retention());
+        tasks.spawn(self.clone().apply_retention());
         tasks.spawn(self.clone().count_usage(command_log));
         tasks.spawn(self.clone().send_mail(mail, file.name == CLUSTER_NAME));
     }

@@ -42,7 +42,8 @@ impl Jobs {
                 return Err(JobError::LostLeadership);
             }
             let store = self.cluster.store().clone();
-            let (sweep, next) = tokio::task::spawn_blocking(move || retention::next_sweep(&store.view(), at)).await??;
+            let (sweep, next) =
+                tokio::task::spawn_blocking(move || retention::next_sweep(&store.view(), at)).await??;
             if !sweep.is_empty() {
                 match self.submit(Command::RetentionSweep(Box::new(sweep)), Actor::System).await? {
                     Outcome::Done(_) => {}

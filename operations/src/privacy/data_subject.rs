@@ -1,6 +1,9 @@
 //! A data subject's request for access or erasure.
 
-use super::{PersonalField, find_records::{Findings, Subject}};
+use super::{
+    PersonalField,
+    find_records::{Findings, Subject},
+};
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow, context::scan};
 use clap::Args;
 use registry::{
@@ -85,10 +88,15 @@ impl Mutation for EraseDataSubject {
         let mut erase = self.subject.find(context, false).await?.erase;
         let count = erase.contacts.len() + erase.versions.len();
         if count == 0 {
-            return Err(ApiError::bad_request("nothing_to_erase", "none of this person's data can be erased now"));
+            return Err(ApiError::bad_request(
+                "nothing_to_erase",
+                "none of this person's data can be erased now",
+            ));
         }
         if count > ERASE_MAX {
-            let message = format!("{count} records can be erased, but only {ERASE_MAX} at a time; name contacts by their handles");
+            let message = format!(
+                "{count} records can be erased, but only {ERASE_MAX} at a time; name contacts by their handles"
+            );
             return Err(ApiError::bad_request("too_many_records", message));
         }
         erase.handles.sort_unstable();

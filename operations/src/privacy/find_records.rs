@@ -58,11 +58,18 @@ impl Findings {
         fields: Vec<PersonalField>,
     ) -> Result<(), ApiError> {
         if self.records.len() == RECORDS_MAX {
-            let message = format!("more than {RECORDS_MAX} records have this address; name contacts by their handles");
+            let message =
+                format!("more than {RECORDS_MAX} records have this address; name contacts by their handles");
             return Err(ApiError::bad_request("too_many_records", message));
         }
         let (kept_because, kept_until) = (kept_because.map(str::to_owned), kept_until.map(DateTime));
-        self.records.push(SubjectRecord { kind: kind.into(), id: id.into(), kept_because, kept_until, fields });
+        self.records.push(SubjectRecord {
+            kind: kind.into(),
+            id: id.into(),
+            kept_because,
+            kept_until,
+            fields,
+        });
         Ok(())
     }
 }
@@ -72,9 +79,19 @@ fn person_name(data: &ContactData) -> String {
 }
 
 impl Subject {
-    pub(super) fn new(context: Context, emails: &[String], handles: &[String], with_history: bool) -> Subject {
+    pub(super) fn new(
+        context: Context,
+        emails: &[String],
+        handles: &[String],
+        with_history: bool,
+    ) -> Subject {
         let emails = emails.iter().map(|email| email.to_lowercase()).collect();
-        Subject { context, emails, handles: handles.iter().map(|handle| fold_handle(handle)).collect(), with_history }
+        Subject {
+            context,
+            emails,
+            handles: handles.iter().map(|handle| fold_handle(handle)).collect(),
+            with_history,
+        }
     }
 
     fn keys(&self) -> (&Keys, &str) {
@@ -129,16 +146,25 @@ impl Subject {
     }
 
     /// Domains, verification, recipients of the data, and changes.
-    fn contact_details(&self, view: &View, id: ContactId, contact: &Contact) -> Result<Vec<PersonalField>, ApiError> {
+    fn contact_details(
+        &self,
+        view: &View,
+        id: ContactId,
+        contact: &Contact,
+    ) -> Result<Vec<PersonalField>, ApiError> {
         let (keys, repository) = self.keys();
-        let mut fields = vec![field("registrar", registrar::handle_of(view, contact.sponsor)?), field("created", contact.created)];
+        let mut fields = vec![
+            field("registrar", registrar::handle_of(view, contact.sponsor)?),
+            field("created", contact.created),
+        ];
         for name in view::domains_of_contact(view, id).take(DOMAINS_MAX) {
             fields.push(field("domain", name?));
         }
         for claim in Claim::ALL {
             let Some(verified) = contact.verification.verified_claim(claim) else { continue };
             let reference = verified.reference.as_ref();
-            let reference = reference.map(|sealed| contact::open_reference(keys, repository, &contact.handle, sealed));
+            let reference =
+                reference.map(|sealed| contact::open_reference(keys, repository, &contact.handle, sealed));
             let reference = reference.transpose()?.map(|text| format!(", {text}")).unwrap_or_default();
             fields.push(field("verified", format!("{claim}, {}{reference}", verified.since)));
         }
@@ -184,7 +210,10 @@ impl Subject {
         Ok(())
     }
 
-    fn application(&self, request: &disclosure::DisclosureRequest) -> Result<Option<DisclosureApplication>, ApiError> {
+    fn application(
+        &self,
+        request: &disclosure::DisclosureRequest,
+    ) -> Result<Option<DisclosureApplication>, ApiError> {
         let open = |sealed| disclosure::open(self.keys(), (&request.code, DocumentKind::Application), sealed);
         Ok(request.documents.application.as_ref().map(open).transpose()?)
     }
@@ -205,8 +234,13 @@ impl Subject {
             }
             let is_registrant = request.registrant().is_some_and(|id| found.names.contains_key(&id));
             if let Some(sealed) = request.documents.objection.as_ref().filter(|_| is_registrant) {
-                let text: String = disclosure::open(self.keys(), (&request.code, DocumentKind::Objection), sealed)?;
-                found.add(("objection", &id), kept, vec![field("domain", &request.name), field("text", text)])?;
+                let text: String =
+                    disclosure::open(self.keys(), (&request.code, DocumentKind::Objection), sealed)?;
+                found.add(
+                    ("objection", &id),
+                    kept,
+                    vec![field("domain", &request.name), field("text", text)],
+                )?;
             }
         }
         for (name, account) in disclosure::list_accounts(view)? {
@@ -223,8 +257,11 @@ impl Subject {
         for row in view.range(&USER_SIGN_IN, ..) {
             let (name, user) = row?;
             let mut fields = Vec::new();
-            for (label, sealed) in [("email", user.email.as_ref()), ("unconfirmed_email", user.unconfirmed_email())] {
-                let address = sealed.map(|sealed| sign_in::open_email(self.keys(), &name, sealed)).transpose()?;
+            for (label, sealed) in
+                [("email", user.email.as_ref()), ("unconfirmed_email", user.unconfirmed_email())]
+            {
+                let address =
+                    sealed.map(|sealed| sign_in::open_email(self.keys(), &name, sealed)).transpose()?;
                 fields.extend(address.filter(|address| self.has_address(address)).map(|it| field(label, it)));
             }
             if !fields.is_empty() {
@@ -241,7 +278,9 @@ fn former_domains(view: &View, found: &mut Findings) -> Result<(), ApiError> {
     for row in view.range(&JOURNAL, ..) {
         for event in row?.1.events {
             let Event::Domain { name, change } = event else { continue };
-            let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else { continue };
+            let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {
+                continue;
+            };
             let ids = was.contacts.iter().flatten().map(|(_, id)| *id).chain(was.registrant.flatten());
             for id in ids.filter(|id| found.names.contains_key(id)) {
                 named.entry(id).or_default().insert(name.clone());

@@ -36,7 +36,8 @@ fn contact_fields(data: &ContactData) -> Vec<PersonalField> {
     for postal in &data.postal {
         fields.push(field("name", &postal.name));
         fields.extend(postal.org.iter().map(|org| field("organization", org)));
-        let place = postal.postal_code.iter().chain([&postal.city]).chain(&postal.state).chain([&postal.country]);
+        let place =
+            postal.postal_code.iter().chain([&postal.city]).chain(&postal.state).chain([&postal.country]);
         let lines: Vec<&str> = postal.street_lines().chain(place).map(String::as_str).collect();
         fields.push(field("address", lines.join(", ")));
     }

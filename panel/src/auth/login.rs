@@ -1,21 +1,20 @@
-//! Login with name, password and one-time code. Sensitive changes need step-up authentication: another code.
+//! Login with name, password and a second factor. Sensitive changes need step-up authentication: a second factor again.
 
+use super::second_factor::{self, Proof};
 use crate::{
     bulk_preview,
-    components::{Alert, Block, Button, Field, FieldKind, Form, Page, Severity},
+    components::{Alert, Block, Button, Field, FieldKind, Form, Inline, Line, Page, Severity},
     encrypted_form_field,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
     request_context::{CurrentUser, RequestContext},
 };
-use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, Freshness, Refusal, Timestamp,
-    auth::{self, Credentials, SessionBegin, SessionEnd, SessionStepUp, User},
+    Command, Refusal, Timestamp,
+    auth::{self, SessionEnd, User},
 };
 use serde::{Deserialize, Serialize};
-use std::time::UNIX_EPOCH;
 
 /// How long the second step of a login can take.
 const CODE_TIMEOUT_MS: i64 = 10 * 60_000;
@@ -28,11 +27,6 @@ struct PasswordStep {
     name: String,
     password: String,
     at: Timestamp,
-}
-
-/// The time for one-time codes. The registry's clock may stand still or be moved, but an authenticator's does not.
-fn wall_clock() -> Timestamp {
-    Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
 }
 
 /// Accepts only paths of the panel, so that a login never redirects to another site.
@@ -66,61 +60,63 @@ fn password_page(ctx: &RequestContext, to: &str, error_id: Option<&str>) -> Page
     if let Some(id) = error_id {
         page = page.block(Alert::new(Severity::Error, ctx.t(id)));
     }
-    page.block(Block::StandaloneForm { form, footer: ctx.t("log-in-foot").into() })
+    if ctx.query.has("reset") {
+        page = page.block(Alert::new(Severity::Ok, ctx.t("accounts-password-was-reset")));
+    }
+    let footer = Line::from(Inline::link("/login/forgot", ctx.t("accounts-forgot-password")))
+        .and(ctx.t("log-in-foot"));
+    page.block(Block::StandaloneForm { form, footer })
 }
 
 fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>) -> Result<Page, PageError> {
-    let error = error_id.map(|id| ctx.t(id)).unwrap_or_default();
-    let code = Field::new("code", ctx.t("code"), "").autocomplete("one-time-code").required();
+    let hidden = [
+        Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_PURPOSE, first)?),
+        Field::hidden("to", local_path(ctx.form.get("to"))),
+    ];
     let form = Form {
         action: "/login".into(),
-        fields: vec![
-            code.hint(ctx.t("code-hint")).error_if_named("code", &error),
-            Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_PURPOSE, first)?),
-            Field::hidden("to", local_path(ctx.form.get("to"))),
-        ],
+        fields: [second_factor::code_field(ctx, error_id)].into_iter().chain(hidden.clone()).collect(),
         button: ctx.t("log-in"),
         ..Form::default()
     };
+    let mut page = Page::new("door", ctx.t("code-title")).subtitle(ctx.t("accounts-code-text"));
+    page = page.block(Block::StandaloneForm { form, footer: Line::default() });
+    page.blocks.extend(second_factor::alternatives(ctx, &first.name, "/login", &hidden));
     let footer = ctx.t_args("code-foot", &[("name", first.name.as_str().into())]);
-    let footer = crate::components::Line::from(footer)
-        .and(crate::components::Inline::link("/login", ctx.t("not-you")));
-    Ok(Page::new("door", ctx.t("code-title"))
-        .subtitle(ctx.t("code-text"))
-        .block(Block::StandaloneForm { form, footer }))
+    Ok(page.block(Block::Footer(Line::from(footer).and(Inline::link("/login", ctx.t("not-you"))))))
 }
 
-/// Checks name, password and code together. The response doesn't say which of them was wrong.
+/// Checks name, password and second factor together. The response doesn't say which of them was wrong.
 pub async fn login(ctx: RequestContext) -> PageResult {
     let now = ctx.panel.services.backend.now();
     if !ctx.form.has("first") {
-        let first = PasswordStep {
-            name: ctx.form.get("name").into(),
-            password: ctx.form.raw("password").into(),
-            at: now,
-        };
-        return Ok(code_page(&ctx, &first, None)?.into());
+        let (name, password) = (ctx.form.get("name").to_lowercase(), ctx.form.raw("password").into());
+        return Ok(code_page(&ctx, &PasswordStep { name, password, at: now }, None)?.into());
     }
+    let again =
+        |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, ctx.form.get("to"), Some(id)))));
     let first: Option<PasswordStep> = encrypted_form_field::open(&ctx, SEAL_PURPOSE, ctx.form.get("first"));
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
-        return Ok(PageResponse::InvalidForm(Box::new(password_page(
-            &ctx,
-            ctx.form.get("to"),
-            Some("log-in-late"),
-        ))));
+        return again("log-in-late");
     };
-    let Some((user, code)) = authenticate(&ctx, &first, now).await? else {
-        return Ok(PageResponse::InvalidForm(Box::new(password_page(
-            &ctx,
-            ctx.form.get("to"),
-            Some("log-in-wrong"),
-        ))));
+    let throttle_keys =
+        vec![format!("address {}", net::source_block(ctx.peer)), format!("name {}", first.name)];
+    let with_proof =
+        |ctx: &RequestContext, user: User| Ok(second_factor::verify(ctx, &user)?.map(|proof| (user, proof)));
+    let Some((user, proof)) =
+        check_password(&ctx, throttle_keys, (&first.name, &first.password), with_proof).await?
+    else {
+        tracing::info!(peer = %ctx.peer, "a log-in to the panel failed");
+        return again("log-in-wrong");
     };
-    match begin_session(&ctx, &user, code, local_path(ctx.form.get("to"))).await? {
-        Ok(response) => Ok(response),
+    // whoever needed a recovery code should see how many are left, and replace the authenticator
+    let to = if ctx.form.has("recovery") { "/me?saved=recovery" } else { local_path(ctx.form.get("to")) };
+    match second_factor::open_session(&ctx, &user, proof, None).await? {
+        Ok(cookie) => Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie }),
         Err(Refusal::CodeUsed) => {
             Ok(PageResponse::InvalidForm(Box::new(code_page(&ctx, &first, Some("code-used"))?)))
         }
+        Err(Refusal::AuthenticationFailed) => again("log-in-wrong"),
         Err(refusal) => Err(PageError::Refused(refusal)),
     }
 }
@@ -132,45 +128,39 @@ pub async fn begin_session(
     code: u64,
     to: &str,
 ) -> Result<Result<PageResponse, Refusal>, PageError> {
-    let secret: [u8; 32] = ctx.panel.random_bytes();
-    let begin = SessionBegin { user: user.name.clone(), token: auth::token(&secret), code };
-    match ctx.submit(Command::SessionBegin(begin), user.actor("")).await? {
-        Ok(_) => {}
-        Err(refusal) => return Ok(Err(refusal)),
-    }
-    // the next page must know the session
-    ctx.panel.services.backend.view(Freshness::Linearizable).await?;
-    Ok(Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie: URL_SAFE_NO_PAD.encode(secret) }))
+    let cookie = second_factor::open_session(ctx, user, Proof::Totp(code), None).await?;
+    Ok(cookie.map(|cookie| PageResponse::RedirectWithCookie { to: to.into(), cookie }))
 }
 
-async fn authenticate(
+/// Checks a password, and then whatever `more` checks. If one of them is wrong, the next attempt has to wait.
+async fn check_password<T: Send + 'static>(
     ctx: &RequestContext,
-    first: &PasswordStep,
-    now: Timestamp,
-) -> Result<Option<(User, u64)>, PageError> {
-    let throttle_keys = [format!("address {}", net::source_block(ctx.peer)), format!("name {}", first.name)];
+    throttle_keys: Vec<String>,
+    (name, password): (&str, &str),
+    more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
+) -> Result<Option<T>, PageError> {
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
-    let (panel, view, repository) = (ctx.panel.clone(), ctx.view.clone(), ctx.panel.repository(&ctx.view)?);
-    let (name, password, code) =
-        (first.name.clone(), first.password.clone(), ctx.form.get("code").to_owned());
+    let (ctx, name, password) = (ctx.clone(), name.to_owned(), password.to_owned());
     let verified = tokio::task::spawn_blocking(move || {
-        let _permit = permit;
-        let credentials =
-            Credentials { name: &name, password: &password, code: &code, entered: wall_clock() };
-        let verified = auth::authenticate(&view, (&panel.services.keys, &repository), credentials, now);
+        let (_permit, services) = (permit, &ctx.panel.services);
+        let keys = (&*services.keys, services.repository.as_str());
+        let user = auth::verify_password(&ctx.view, keys, (&name, &password), services.backend.now());
+        let user = user.map_err(|error| PageError::Internal(format!("{error:?}")))?;
+        let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {
-            panel.memory.login_throttle.record_failure(&throttle_keys);
+            ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         }
-        verified.map_err(|error| format!("{error:?}"))
+        verified
     });
-    let verified = verified
-        .await
-        .map_err(|error| PageError::Internal(error.to_string()))?
-        .map_err(PageError::Internal)?;
-    if verified.is_none() {
-        tracing::info!(peer = %ctx.peer, "a log-in to the panel failed");
-    }
-    Ok(verified)
+    verified.await.map_err(|error| PageError::Internal(error.to_string()))?
+}
+
+/// Whether this is the password of the user who is logged in.
+pub async fn is_own_password(ctx: &RequestContext, password: &str) -> Result<bool, PageError> {
+    let name = &ctx.current_user()?.user.name;
+    let checked =
+        check_password(ctx, vec![format!("proof {name}")], (name, password), |_, _| Ok(Some(()))).await?;
+    Ok(checked.is_some())
 }
 
 pub async fn logout(ctx: RequestContext) -> PageResult {
@@ -187,22 +177,21 @@ pub async fn logout(ctx: RequestContext) -> PageResult {
 /// What follows after the code: the field `ticket` or `batch` with a preview, or `to` with a page of the panel.
 pub type Continuation<'a> = (&'static str, &'a str);
 
-/// Asks for a one-time code before a sensitive change.
+/// Asks for a second factor before a sensitive change.
 pub fn step_up_page(ctx: &RequestContext, next: Continuation<'_>, error_id: Option<&str>) -> Page {
-    let error = error_id.map(|id| ctx.t(id)).unwrap_or_default();
-    let code = Field::new("code", ctx.t("code"), "").autocomplete("one-time-code").required();
+    let hidden = [Field::hidden(next.0, next.1)];
     let form = Form {
         action: "/prove".into(),
-        fields: vec![
-            code.hint(ctx.t("code-hint")).error_if_named("code", &error),
-            Field::hidden(next.0, next.1),
-        ],
+        fields: [second_factor::code_field(ctx, error_id)].into_iter().chain(hidden.clone()).collect(),
         button: ctx.t("continue"),
         back: Some(Button::new("/", ctx.t("back"))),
         ..Form::default()
     };
-    let card = preview::form_card(form);
-    Page::new("", ctx.t("prove-title")).subtitle(ctx.t("prove-text")).block(card)
+    let mut page =
+        Page::new("", ctx.t("prove-title")).subtitle(ctx.t("prove-text")).block(preview::form_card(form));
+    let name = ctx.current_user.as_ref().map_or("", |current| &current.user.name);
+    page.blocks.extend(second_factor::alternatives(ctx, name, "/prove", &hidden));
+    page
 }
 
 pub async fn step_up(ctx: RequestContext) -> PageResult {
@@ -215,26 +204,23 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     // counted apart from logins, so that an attacker can't delay a user who is logged in
     let throttle_keys = [format!("proof {}", user.name)];
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let code =
-        auth::verify_totp((&ctx.panel.services.keys, &repository), user, ctx.form.get("code"), wall_clock());
-    let Some(code) = code.map_err(|error| PageError::Internal(error.to_string()))? else {
+    let again = |id| {
+        let page = step_up_page(&ctx, next, Some(id).filter(|_| ctx.form.has("code")));
+        Ok(match ctx.form.has("code") {
+            true => PageResponse::InvalidForm(Box::new(page)),
+            false => PageResponse::form_error(page, ctx.t("accounts-factor-wrong")),
+        })
+    };
+    let Some(proof) = second_factor::verify(&ctx, user)? else {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
-        return Ok(PageResponse::InvalidForm(Box::new(step_up_page(&ctx, next, Some("code-wrong")))));
+        return again("code-wrong");
     };
     drop(permit);
-    let secret: [u8; 32] = ctx.panel.random_bytes();
-    let command =
-        SessionStepUp { user: user.name.clone(), token: *token, new_token: auth::token(&secret), code };
-    match ctx.submit(Command::SessionStepUp(command), user.actor("")).await? {
-        Ok(_) => {}
-        Err(Refusal::CodeUsed) => {
-            return Ok(PageResponse::InvalidForm(Box::new(step_up_page(&ctx, next, Some("code-used")))));
-        }
+    let cookie = match second_factor::open_session(&ctx, user, proof, Some(*token)).await? {
+        Ok(cookie) => cookie,
+        Err(Refusal::CodeUsed | Refusal::AuthenticationFailed) => return again("code-used"),
         Err(refusal) => return Err(PageError::Refused(refusal)),
-    }
-    ctx.panel.services.backend.view(Freshness::Linearizable).await?;
-    let cookie = URL_SAFE_NO_PAD.encode(secret);
+    };
     match next {
         ("to", to) => Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie }),
         ("batch", ticket) => {

@@ -5,3 +5,7 @@ pub(crate) mod demo_login_link;
 pub(crate) mod invalid_link_throttle;
 pub(crate) mod login;
 pub(crate) mod login_throttle;
+pub(crate) mod new_credentials;
+pub(crate) mod passkey;
+pub(crate) mod second_factor;
+pub(crate) mod user_link;

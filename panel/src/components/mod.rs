@@ -5,6 +5,7 @@ pub mod chart;
 mod form;
 mod inline;
 mod page;
+mod passkey_form;
 mod qr_code;
 mod table;
 
@@ -13,6 +14,7 @@ pub use chart::Chart;
 pub use form::{Field, FieldKind, Form};
 pub use inline::{Icon, Inline, Line, Severity, Shape};
 pub use page::{Alert, Block, Button, Page, Stat, Tab};
+pub use passkey_form::PasskeyForm;
 pub use qr_code::QrCode;
 pub use table::{Cell, Column, Row, Table};
 
@@ -21,5 +23,5 @@ macro_rules! html_safe {
     ($($type:ty),*) => { $(impl askama::filters::HtmlSafe for $type {})* };
 }
 
-html_safe!(QrCode);
+html_safe!(PasskeyForm, QrCode);
 html_safe!(Inline, Icon, Line, Block, Button, Alert, Section, Card, Table, Chart, Form, Field, Shape);

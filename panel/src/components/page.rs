@@ -124,6 +124,14 @@ pub enum Block {
         form: Form,
         footer: Line,
     },
+    /// The text at the end of a page without a menu.
+    Footer(Line),
+    /// A small form behind a summary that opens.
+    CollapsedForm {
+        summary: String,
+        form: Form,
+    },
+    Passkey(super::PasskeyForm),
     /// Blocks that scripts refresh every few seconds.
     Live(Vec<Block>),
     /// Blocks that scripts replace while the user types.

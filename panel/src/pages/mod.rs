@@ -1,6 +1,7 @@
 //! The pages, one file for each kind of object. Users see only what belongs to their registrar.
 
 pub mod account_statement;
+pub mod accreditation;
 pub mod approvals;
 mod background_jobs;
 pub mod cluster_status;
@@ -18,11 +19,13 @@ mod identity_number_fields;
 pub mod invoices;
 pub mod journal;
 pub mod my_account;
+pub mod my_credentials;
 pub mod overview;
 pub mod pending_creates;
 pub mod policy_drafts;
 pub mod poll_messages;
 pub mod prices;
+pub mod privacy;
 pub mod public_data_policy;
 pub mod registrant_message;
 pub mod registrar_edit_forms;

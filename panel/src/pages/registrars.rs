@@ -13,13 +13,13 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{
-    CreateRegistrar, DateTime, DeleteRegistrar, Mutation, ResumeRegistrar, RevokeRegistrarAttestations,
-    Secret, SuspendRegistrar, UpdateRegistrar,
+    DateTime, DeleteRegistrar, Mutation, ResumeRegistrar, RevokeRegistrarAttestations, SuspendRegistrar,
+    UpdateRegistrar,
 };
 use registry::{
     RegistrarId, Timestamp,
     audit::history::{ObjectKind, history},
-    auth::{self, Permission},
+    auth::Permission,
     registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
     view::DomainFilter,
 };
@@ -107,16 +107,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     ];
     let mut right = Vec::new();
     if ctx.has_permission(Permission::UserRead) {
-        let rows = auth::users_of_tenant(&ctx.view, Some(id))?;
-        let columns = vec![Column::key(ctx.t("user-name")), Column::new(ctx.t("role"))];
-        let row = |user: &auth::User| {
-            let role = super::roles::label(&ctx, user.role)?;
-            let name = Inline::object_link(format!("/people/{}", user.name), user.name.as_str());
-            Ok::<_, PageError>(vec![Cell::from(name), role.into()])
-        };
-        let rows = rows.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-        let table = Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows);
-        right.push(Card::new("people", ctx.t("menu-people")).section(table).into());
+        right.push(super::users::registrar_card(&ctx, id, &registrar.handle)?.into());
     }
     if super::verification_cases::is_enabled(&ctx) {
         right.push(attestation_card(&ctx, &registrar).into());
@@ -316,62 +307,4 @@ pub async fn revoke_attestations(ctx: RequestContext) -> PageResult {
     };
     let (since, reason) = (DateTime(since), ctx.form.get("reason").into());
     propose(ctx, "distrust", |registrar| RevokeRegistrarAttestations { registrar, since, reason }).await
-}
-
-fn new_page(ctx: &RequestContext) -> Page {
-    let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), ctx.form.get(name));
-    let form = Form {
-        action: "/registrars/new".into(),
-        fields: vec![
-            input("name", "full-name").required(),
-            input("handle", "client-id").hint(ctx.t("client-id-hint")).required(),
-            input("iana", "iana-id"),
-            input("url", "website"),
-            input("email", "email").kind(FieldKind::Input("email")),
-            input("abuse_email", "abuse-email").kind(FieldKind::Input("email")),
-            input("abuse_phone", "abuse-phone").hint(ctx.t("phone-hint")),
-            input("password", "epp-password").hint(ctx.t("epp-password-hint")).required(),
-            input("reason", "reason").required(),
-        ],
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new("/registrars", ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("registrars", ctx.t("accredit"))
-        .breadcrumb("/registrars", ctx.t("menu-registrars"))
-        .block(preview::form_card(form))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx).into())
-}
-
-pub async fn create(ctx: RequestContext) -> PageResult {
-    let (form, page) = (&ctx.form, new_page(&ctx));
-    let iana_id = match ctx.number("iana", "iana-id") {
-        Ok(number) => number,
-        Err(error) => return Ok(PageResponse::form_error(page, error)),
-    };
-    let create = CreateRegistrar {
-        handle: form.get("handle").into(),
-        name: form.get("name").into(),
-        iana_id,
-        url: form.non_empty("url"),
-        whois_server: None,
-        rdap_url: None,
-        abuse_email: form.non_empty("abuse_email"),
-        abuse_phone: form.non_empty("abuse_phone"),
-        address: None,
-        phone: None,
-        fax: None,
-        email: form.non_empty("email"),
-        certificate: None,
-        allow_from: Vec::new(),
-        sessions_max: None,
-        password: Secret::new(form.get("password").into()),
-    };
-    let title = ctx.t_args("accredit-title", &[("name", form.get("name").into())]);
-    let dialog = Dialog::new(title, ctx.t("accredit-button"), path(&create.handle)).back("/registrars/new");
-    preview::propose(&ctx, with_reason(&ctx, create), dialog, Some(page)).await
 }

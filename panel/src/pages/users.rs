@@ -1,35 +1,51 @@
-//! Users, their roles, and their credentials.
+//! Users, their roles, and their invitations.
 
-use super::{domains::history_table, roles};
+use super::{domains::history_table, my_credentials::stepped_up, roles};
 use crate::{
     components::{
-        Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Property, Section, Severity, Shape,
-        Table,
+        Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
+        Severity, Shape, Table,
     },
+    i18n::Texts,
     page_error::PageError,
-    page_response::PageResult,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog, with_reason},
     request_context::RequestContext,
+    server::percent_encode,
 };
-use operations::{AddUser, RemoveUser, Secret, SetUserCredentials, UpdateUser};
+use operations::{InviteUser, Query, RemoveUser, SetUserEmail, ShowInvitation, UpdateUser};
 use registry::{
+    RegistrarId,
     audit::history::{ObjectKind, history},
-    auth::{self, Permission, TotpSecret, User},
+    auth::{
+        self, Permission, User,
+        sign_in::{self, SignIn, UserLinkKind},
+    },
     registrar,
 };
 
-/// The length of a generated password, and its characters.
-const PASSWORD_LEN: usize = 20;
-const ALPHABET: &[u8] = b"abcdefghjkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
-
-fn path(name: &str) -> String {
+pub fn path(name: &str) -> String {
     format!("/people/{name}")
+}
+
+fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
+    let invited_until =
+        sign_in::load(&ctx.view, &user.name)?.link(UserLinkKind::Invitation).map(sign_in::UserLink::until);
+    Ok(match invited_until {
+        _ if !user.is_active(ctx.state_time()) => {
+            Inline::Status(Severity::Idle, Shape::Square, ctx.t("removed"))
+        }
+        Some(until) if until <= ctx.state_time() => Inline::warning(ctx.t("accounts-invitation-expired")),
+        Some(_) => Inline::Status(Severity::Info, Shape::Half, ctx.t("accounts-invited")),
+        None => Inline::ok(ctx.t("active")),
+    })
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     let columns = vec![
         Column::key(ctx.t("user-name")),
         Column::new(ctx.t("role")),
+        Column::new(ctx.t("state")),
         Column::new(ctx.t("last-used")).secondary(),
         Column::new(ctx.t("until-when")).tertiary(),
     ];
@@ -39,6 +55,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(&user.name), user.name.as_str())),
             roles::label(&ctx, user.role)?.into(),
+            status(&ctx, user)?.into(),
             used.map(|at| ctx.texts.date_time(at)).into(),
             user.until.map(|at| ctx.texts.date(at)).into(),
         ])
@@ -51,7 +68,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         page = page.button(Button::new("/roles", ctx.t("roles")).icon("key"));
     }
     if crate::routes::can_open(&ctx, "/people/new") {
-        page = page.button(Button::new("/people/new", ctx.t("add-person")).icon("plus").primary());
+        page = page.button(Button::new("/people/new", ctx.t("accounts-invite-user")).icon("plus").primary());
     }
     Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
 }
@@ -63,113 +80,223 @@ fn find(ctx: &RequestContext) -> Result<User, PageError> {
     found.filter(|user| own.is_none() || user.registrar == own).ok_or(PageError::NotFound)
 }
 
+/// The users of a registrar, on its page.
+pub(super) fn registrar_card(ctx: &RequestContext, id: RegistrarId, handle: &str) -> Result<Card, PageError> {
+    let row = |user: &User| {
+        let name = Inline::object_link(path(&user.name), user.name.as_str());
+        Ok::<_, PageError>(vec![
+            Cell::from(name),
+            roles::label(ctx, user.role)?.into(),
+            status(ctx, user)?.into(),
+        ])
+    };
+    let rows = auth::users_of_tenant(&ctx.view, Some(id))?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+    let mut card = Card::new("people", ctx.t("menu-people"));
+    if ctx.has_permission(Permission::UserManage) {
+        card = card.header_end(Inline::link(
+            format!("/people/new?registrar={handle}"),
+            ctx.t("accounts-invite-user"),
+        ));
+    }
+    let columns =
+        vec![Column::key(ctx.t("user-name")), Column::new(ctx.t("role")), Column::new(ctx.t("state"))];
+    Ok(match rows.is_empty() {
+        true => card.section(Line::from(ctx.t("accounts-no-users"))),
+        false => card.section(Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows)),
+    })
+}
+
 fn reason_field(ctx: &RequestContext) -> Option<Field> {
     ctx.is_staff().then(|| Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required())
 }
 
+pub(super) fn email_field(ctx: &RequestContext, name: &'static str) -> Field {
+    let field = Field::new(name, ctx.t("accounts-email"), ctx.form.get(name)).kind(FieldKind::Input("email"));
+    field.hint(ctx.t(match ctx.panel.services.control.mail_server() {
+        Some(_) => "accounts-invitation-email-hint",
+        None => "accounts-invitation-no-mail-hint",
+    }))
+}
+
+pub(super) fn language_field(ctx: &RequestContext, value: &str) -> Field {
+    let browser = (sign_in::BROWSER_LANGUAGE.to_owned(), ctx.t("accounts-browser-language"));
+    let all = Texts::all().map(|texts| (texts.tag().to_owned(), texts.name()));
+    Field::new("language", ctx.t("accounts-language"), value)
+        .kind(FieldKind::Select([browser].into_iter().chain(all).collect()))
+}
+
+/// The confirmed address, and the one that waits for its confirmation.
+pub(super) fn email_state(ctx: &RequestContext, user: &str, found: &SignIn) -> Line {
+    let [confirmed, pending] = [found.email.as_ref(), found.unconfirmed_email()]
+        .map(|sealed| ctx.panel.services.user_email(user, sealed));
+    let pending = pending.map(|address| ctx.t_args("accounts-unconfirmed", &[("email", address.into())]));
+    let line = Line::from(confirmed.map(Inline::ok)).and(pending.map(Inline::warning));
+    if line.is_empty() { Inline::warning(ctx.t("accounts-is-not-set")).into() } else { line }
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let user = find(&ctx)?;
-    let works_for = match user.registrar {
-        Some(id) => registrar::handle_of(&ctx.view, id)?,
-        None => ctx.t("registry"),
-    };
-    let state = match user.is_active(ctx.state_time()) {
-        true => Inline::ok(ctx.t("active")),
-        false => Inline::Status(Severity::Idle, Shape::Square, ctx.t("removed")),
+    let found = sign_in::load(&ctx.view, &user.name)?;
+    let works_for: Line = match user.registrar {
+        Some(id) if user.removed.is_none() => {
+            super::registrar_link(&ctx, &registrar::handle_of(&ctx.view, id)?).into()
+        }
+        Some(id) => registrar::handle_of(&ctx.view, id)?.into(),
+        None => ctx.t("registry").into(),
     };
     let mut properties = vec![
         Property::new(ctx.t("works-for"), works_for),
         Property::new(ctx.t("role"), roles::label(&ctx, user.role)?),
+        Property::new(ctx.t("accounts-email"), email_state(&ctx, &user.name, &found)),
+        Property::new(ctx.t("accounts-passkeys"), found.passkeys.len().to_string()),
+        Property::new(ctx.t("accounts-recovery-codes"), found.recovery_codes.len().to_string()),
         Property::new(ctx.t("created"), ctx.texts.date_time(user.created)),
     ];
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
     let history_page = history(&ctx.view, ObjectKind::User, &user.name, None, 10)?;
-    let left = vec![
-        Card::new("about", ctx.t("details")).section(Section::Properties(properties)).into(),
+    let mut left: Vec<Block> =
+        invitation_card(&ctx, &user.name).await?.map(Block::Card).into_iter().collect();
+    left.push(Card::new("about", ctx.t("details")).section(Section::Properties(properties)).into());
+    left.push(
         Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries)).into(),
-    ];
-    let mut right: Vec<Block> = Vec::new();
-    if ctx.has_permission(Permission::UserManage) && user.removed.is_none() {
-        let to = path(&user.name);
-        let form = |word: &str, mut fields: Vec<Field>, destructive| {
-            fields.extend(reason_field(&ctx));
-            let (button, action) = (ctx.t(&format!("person-{word}")), format!("{to}/{word}"));
-            Section::Form(Form { action, fields, button, destructive, ..Form::default() })
+    );
+    let is_managed = ctx.has_permission(Permission::UserManage) && user.removed.is_none();
+    let right = if is_managed { forms(&ctx, &user, &found)? } else { Vec::new() };
+    let page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
+    Ok(page.subtitle(status(&ctx, &user)?).block(Block::Columns("aside", left, right)).into())
+}
+
+/// The link of an open invitation, for the user who made it. It is a credential, so it needs a recent second factor.
+async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card>, PageError> {
+    let Ok(invitation) = (ShowInvitation { name: name.into() }).run(&ctx.operation_context()?).await else {
+        return Ok(None);
+    };
+    if !ctx.has_permission(Permission::UserManage) {
+        return Ok(None);
+    }
+    let text =
+        if invitation.is_mailed { "accounts-invitation-mailed" } else { "accounts-invitation-pass-on" };
+    let link = match ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now()) {
+        true => {
+            let panel = invitation.panel.unwrap_or_else(|| format!("https://{}", ctx.host));
+            Inline::Code(format!("{panel}{}", invitation.path.expose()))
+        }
+        false => Inline::button(format!("{}/invitation", path(name)), ctx.t("accounts-show-link")),
+    };
+    let expiry =
+        ctx.t_args("accounts-link-expires", &[("date", ctx.texts.date_time(invitation.until.0).into())]);
+    let lines = vec![ctx.t_args(text, &[("name", name.into())]).into(), link.into()];
+    Ok(Some(
+        Card::new("invitation", ctx.t("accounts-invitation"))
+            .section(Section::Paragraphs(lines))
+            .footer(expiry),
+    ))
+}
+
+pub async fn reveal_invitation(ctx: RequestContext) -> PageResult {
+    let to = path(&find(&ctx)?.name);
+    stepped_up(&ctx, &to, async { Ok(PageResponse::Redirect(to.clone())) }).await
+}
+
+fn forms(ctx: &RequestContext, user: &User, found: &SignIn) -> Result<Vec<Block>, PageError> {
+    let form = |word: &'static str, field: Option<Field>, button: &str| Form {
+        action: format!("{}/{word}", path(&user.name)),
+        fields: field.into_iter().chain(reason_field(ctx)).map(|field| field.in_form(word)).collect(),
+        button: ctx.t(button),
+        destructive: word == "remove",
+        ..Form::default()
+    };
+    let role = Field::new("role", ctx.t("role"), auth::role_name(&ctx.view, user.role)?);
+    let role = role.kind(roles::options(ctx, user.registrar.is_none())?);
+    let mut cards = vec![Card::new("role", ctx.t("role")).section(form("role", Some(role), "person-role"))];
+    let (is_other, is_invited) =
+        (ctx.current_user()?.user.name != user.name, found.link(UserLinkKind::Invitation).is_some());
+    if is_other {
+        let (title, text) = match is_invited {
+            true => ("accounts-invite-again", "accounts-invite-again-text"),
+            false => ("accounts-reset-sign-in", "accounts-reset-sign-in-text"),
         };
-        let choice = Field::new("role", ctx.t("role"), auth::role_name(&ctx.view, user.role)?)
-            .kind(roles::options(&ctx, user.registrar.is_none())?);
-        right.push(Card::new("role", ctx.t("role")).section(form("role", vec![choice], false)).into());
-        let fresh = credential_fields(&ctx);
-        right.push(Card::new("secrets", ctx.t("new-secrets")).section(form("secrets", fresh, false)).into());
-        right.push(
-            Card::new("remove", ctx.t("person-remove")).section(form("remove", Vec::new(), true)).into(),
+        let email = found.email.is_none().then(|| email_field(ctx, "email"));
+        cards.push(
+            Card::new("secrets", ctx.t(title))
+                .section(Line::from(ctx.t(text)))
+                .section(form("secrets", email, title)),
         );
     }
-    let page =
-        Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people")).subtitle(state);
-    Ok(page.block(Block::Columns("aside", left, right)).into())
+    if is_other && ctx.is_staff() && !is_invited {
+        let email = Field::new("email", ctx.t("accounts-email"), "").kind(FieldKind::Input("email"));
+        let form =
+            form("email", Some(email.hint(ctx.t("accounts-email-change-hint"))), "accounts-change-email");
+        cards.push(Card::new("email", ctx.t("accounts-change-email")).section(form));
+    }
+    cards.push(Card::new("remove", ctx.t("person-remove")).section(form("remove", None, "person-remove")));
+    Ok(cards.into_iter().map(Block::Card).collect())
 }
 
-/// A generated password and TOTP secret, which the current user passes on.
-pub fn credential_fields(ctx: &RequestContext) -> Vec<Field> {
-    let bytes: [u8; 32] = ctx.panel.random_bytes();
-    let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
-    let password: String = bytes[..PASSWORD_LEN].iter().map(character).collect();
-    let codes = TotpSecret::new(ctx.panel.random_bytes()).to_base32();
-    let input = |name: &str, default: String| ctx.form.non_empty(name).unwrap_or(default);
-    vec![
-        Field::new("password", ctx.t("password"), input("password", password))
-            .hint(ctx.t("new-password-hint")),
-        Field::new("codes", ctx.t("code-secret"), input("codes", codes)).hint(ctx.t("code-secret-hint")),
-    ]
+/// The clID of the registrar that a new user works for. Staff name it in the query.
+fn employer(ctx: &RequestContext) -> Result<Option<String>, PageError> {
+    match (ctx.registrar(), ctx.query.non_empty("registrar")) {
+        (Some(id), _) => Ok(Some(registrar::handle_of(&ctx.view, id)?)),
+        (None, Some(handle)) => {
+            Ok(Some(registrar::by_handle(&ctx.view, &handle)?.ok_or(PageError::NotFound)?.1.handle))
+        }
+        (None, None) => Ok(None),
+    }
 }
 
-/// The password and TOTP secret of the form.
-pub fn credentials(ctx: &RequestContext, name: &str) -> SetUserCredentials {
-    let secret = |text: &str| Some(Secret::new(text.to_owned()));
-    let (password, code_secret) = (secret(ctx.form.raw("password")), secret(ctx.form.get("codes")));
-    SetUserCredentials { name: name.to_owned(), password, code_secret }
+fn new_path(employer: Option<&str>) -> String {
+    employer.map_or_else(
+        || "/people/new".into(),
+        |handle| format!("/people/new?registrar={}", percent_encode(handle)),
+    )
 }
 
-fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+fn new_page(ctx: &RequestContext, employer: Option<&str>) -> Result<Page, PageError> {
     let mut fields = vec![
         Field::new("name", ctx.t("user-name"), ctx.form.get("name"))
             .hint(ctx.t("person-name-hint"))
             .required(),
-        Field::new("role", ctx.t("role"), ctx.form.get("role")).kind(roles::options(ctx, ctx.is_staff())?),
+        email_field(ctx, "email"),
+        Field::new("role", ctx.t("role"), ctx.form.get("role"))
+            .kind(roles::options(ctx, employer.is_none())?),
+        language_field(ctx, ctx.form.get("language")),
     ];
-    fields.extend(credential_fields(ctx));
     fields.extend(reason_field(ctx));
+    let (back, text) = match employer.filter(|_| ctx.is_staff()) {
+        Some(handle) => (super::registrars::path(handle), handle.to_owned()),
+        None => ("/people".into(), ctx.t("menu-people")),
+    };
     let form = Form {
-        action: "/people/new".into(),
+        action: new_path(employer),
         fields,
         button: ctx.t("see-the-plan"),
-        hint: ctx.t("add-person-hint"),
-        back: Some(Button::new("/people", ctx.t("back"))),
+        back: Some(Button::new(back.clone(), ctx.t("back"))),
         ..Form::default()
     };
-    Ok(Page::new("people", ctx.t("add-person"))
-        .breadcrumb("/people", ctx.t("menu-people"))
-        .block(preview::form_card(form)))
+    let page = Page::new("people", ctx.t("accounts-invite-user")).subtitle(ctx.t("accounts-invite-text"));
+    Ok(page.breadcrumb(back, text).block(preview::form_card(form)))
 }
 
 pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx)?.into())
+    Ok(new_page(&ctx, employer(&ctx)?.as_deref())?.into())
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let SetUserCredentials { name, password, code_secret } = credentials(&ctx, ctx.form.get("name"));
-    let dialog = dialog(&ctx, "add-person-title", &name).back("/people/new");
-    let add = AddUser {
-        name,
-        role: ctx.form.get("role").into(),
-        registrar: ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?,
-        until: None,
-        language: Some(ctx.texts.tag().into()),
-        password,
-        code_secret,
-    };
-    preview::propose(&ctx, with_reason(&ctx, add), dialog, Some(new_page(&ctx)?)).await
+    let (name, registrar) = (ctx.form.get("name").to_lowercase(), employer(&ctx)?);
+    let page = new_page(&ctx, registrar.as_deref())?;
+    let dialog = invite_dialog(&ctx, &name).back(new_path(registrar.as_deref()));
+    let (role, email, language) =
+        (Some(ctx.form.get("role").into()), ctx.form.non_empty("email"), ctx.form.non_empty("language"));
+    let invite = InviteUser { name, role, registrar, email, until: None, language };
+    preview::propose(&ctx, with_reason(&ctx, invite), dialog, Some(page)).await
+}
+
+fn invite_dialog(ctx: &RequestContext, name: &str) -> Dialog {
+    Dialog::new(
+        ctx.t_args("accounts-invite-title", &[("name", name.into())]),
+        ctx.t("accounts-invite"),
+        path(name),
+    )
 }
 
 fn dialog(ctx: &RequestContext, title: &str, name: &str) -> Dialog {
@@ -183,10 +310,18 @@ pub async fn change_role(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, with_reason(&ctx, update), dialog, None).await
 }
 
-pub async fn change_credentials(ctx: RequestContext) -> PageResult {
+pub async fn invite_again(ctx: RequestContext) -> PageResult {
+    let user = find(&ctx)?;
+    let dialog = invite_dialog(&ctx, &user.name).destructive(user.password.is_some());
+    let invite = InviteUser { name: user.name, email: ctx.form.non_empty("email"), ..InviteUser::default() };
+    preview::propose(&ctx, with_reason(&ctx, invite), dialog, None).await
+}
+
+pub async fn change_email(ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
-    let dialog = dialog(&ctx, "person-secrets-title", &name);
-    preview::propose(&ctx, with_reason(&ctx, credentials(&ctx, &name)), dialog, None).await
+    let dialog = dialog(&ctx, "accounts-email-title", &name);
+    let set = SetUserEmail { name, email: ctx.form.non_empty("email") };
+    preview::propose(&ctx, with_reason(&ctx, set), dialog, None).await
 }
 
 pub async fn remove(ctx: RequestContext) -> PageResult {

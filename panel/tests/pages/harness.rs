@@ -469,7 +469,7 @@ pub fn add_user(name: &str, role: Role, registrar: Option<&str>) -> Command {
         registrar: registrar.map(str::to_owned),
         until: None,
         certificate: None,
-        language: "en".into(),
+        language: auth::sign_in::BROWSER_LANGUAGE.into(),
         password: None,
         totp_secret: None,
     }))

@@ -114,7 +114,9 @@ fn registrant_mail(
     settings: &MailSettings,
     mail: &registry::mail::Mail,
 ) -> Result<Result<Option<DraftParts>, SealError>, RuleError> {
-    if let [MailNotice { to: MailRecipient::User { name }, kind: MailNoticeKind::User(about), .. }] = &*mail.notices {
+    if let [MailNotice { to: MailRecipient::User { name }, kind: MailNoticeKind::User(about), .. }] =
+        &*mail.notices
+    {
         let draft = crate::user_mail::draft(view, (keys, &settings.pages), name, *about)?;
         return Ok(draft.map(|draft| draft.map(|(to, text)| (to, text, None))));
     }

@@ -29,8 +29,8 @@ pub use panel_session::{
     SessionTouch, last_code, session, sessions, token,
 };
 pub use password_and_totp_login::{
-    TOTP_SECRET_LEN, TotpSecret, verify_password, reseal, seal_password, seal_totp_secret,
-    validate_password, verify_totp,
+    TOTP_SECRET_LEN, TotpSecret, reseal, seal_password, seal_totp_secret, validate_password, verify_password,
+    verify_totp,
 };
 pub use permissions_and_builtin_roles::{Permission, Role, Tenant};
 pub(crate) use required_permissions::ensure_permitted;

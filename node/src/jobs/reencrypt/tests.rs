@@ -7,7 +7,7 @@ use super::{
 use crate::random::random;
 use registry::{
     Actor, Command, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, auth,
-    auth::{ Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
+    auth::{Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
     contact,
     contact::{ContactCreate, ContactData, PostalInfo, PostalInfoType, PreparedContact},
     crypto::{
@@ -196,7 +196,8 @@ fn reencrypts_everything_in_batches_after_rotation() {
     assert!(password_hash::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
     let code = TotpSecret::new([5; TOTP_SECRET_LEN]).code(Timestamp(START));
     let keys = (&only_new, "main");
-    let ada = auth::verify_password(&view, keys, ("ada", "ada-long-secret"), Timestamp(START)).unwrap().unwrap();
+    let ada =
+        auth::verify_password(&view, keys, ("ada", "ada-long-secret"), Timestamp(START)).unwrap().unwrap();
     assert!(auth::verify_totp(keys, &ada, &code, Timestamp(START)).unwrap().is_some());
 }
 

@@ -1,0 +1,100 @@
+//! Asks for a second factor and checks it: a TOTP code, a passkey or a recovery code.
+
+use super::passkey;
+use crate::{
+    components::{Block, Field, Form},
+    page_error::PageError,
+    request_context::RequestContext,
+};
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use registry::{
+    Command, Freshness, Refusal, Timestamp,
+    auth::{
+        self, SessionBegin, SessionStepUp, SessionToken, User,
+        sign_in::{self, RecoveryCode, SecondFactor, SessionAuthenticate},
+    },
+};
+use std::time::UNIX_EPOCH;
+
+/// A second factor that is right. Only the rules know whether it was used before.
+pub enum Proof {
+    /// The number of the code.
+    Totp(u64),
+    Other(SecondFactor),
+}
+
+/// The time for one-time codes. The registry's clock may stand still or be moved, but an authenticator's does not.
+pub fn wall_clock() -> Timestamp {
+    Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
+}
+
+pub fn code_field(ctx: &RequestContext, error_id: Option<&str>) -> Field {
+    let error = error_id.map(|id| ctx.t(id)).unwrap_or_default();
+    let code = Field::new("code", ctx.t("code"), "").autocomplete("one-time-code").required();
+    code.hint(ctx.t("code-hint")).error_if_named("code", &error)
+}
+
+/// The forms for a passkey and a recovery code. They send `hidden` to `action`, as the form for the TOTP code does.
+pub fn alternatives(ctx: &RequestContext, user: &str, action: &str, hidden: &[Field]) -> Vec<Block> {
+    let form = |button: String, own: Option<Field>| Form {
+        action: action.into(),
+        fields: own.into_iter().chain(hidden.iter().cloned()).collect(),
+        button,
+        ..Form::default()
+    };
+    let passkey = passkey::request_form(ctx, user, form(ctx.t("accounts-use-passkey"), None));
+    let code = Field::new("recovery", ctx.t("accounts-recovery-code"), "")
+        .hint(ctx.t("accounts-recovery-code-hint"));
+    let recovery = Block::CollapsedForm {
+        summary: ctx.t("accounts-use-recovery-code"),
+        form: form(ctx.t("accounts-verify"), Some(code.required())),
+    };
+    passkey.map(Block::Passkey).into_iter().chain([recovery]).collect()
+}
+
+/// Checks whichever second factor the form has.
+pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageError> {
+    let found = sign_in::load(&ctx.view, &user.name)?;
+    if ctx.form.has("passkey") {
+        return Ok(passkey::verify_request(ctx, &user.name, &found.passkeys).map(Proof::Other));
+    }
+    if ctx.form.has("recovery") {
+        let code = RecoveryCode::hash(&user.name, ctx.form.get("recovery"));
+        return Ok(found
+            .recovery_codes
+            .contains(&code)
+            .then_some(Proof::Other(SecondFactor::RecoveryCode(code))));
+    }
+    let keys = (&*ctx.panel.services.keys, ctx.panel.services.repository.as_str());
+    let code = auth::verify_totp(keys, user, ctx.form.get("code"), wall_clock());
+    Ok(code.map_err(|error| PageError::Internal(error.to_string()))?.map(Proof::Totp))
+}
+
+/// Starts a session, or steps up the one that it `replaces`. Returns the new cookie.
+pub async fn open_session(
+    ctx: &RequestContext,
+    user: &User,
+    proof: Proof,
+    replaces: Option<SessionToken>,
+) -> Result<Result<String, Refusal>, PageError> {
+    let secret: [u8; 32] = ctx.panel.random_bytes();
+    let (name, token) = (user.name.clone(), auth::token(&secret));
+    let command = match (proof, replaces) {
+        (Proof::Totp(code), None) => Command::SessionBegin(SessionBegin { user: name, token, code }),
+        (Proof::Totp(code), Some(old)) => {
+            Command::SessionStepUp(SessionStepUp { user: name, token: old, new_token: token, code })
+        }
+        (Proof::Other(factor), _) => Command::SessionAuthenticate(Box::new(SessionAuthenticate {
+            user: name,
+            token,
+            replaces,
+            factor,
+        })),
+    };
+    if let Err(refusal) = ctx.submit(command, user.actor("")).await? {
+        return Ok(Err(refusal));
+    }
+    // the next page must know the session
+    ctx.panel.services.backend.view(Freshness::Linearizable).await?;
+    Ok(Ok(URL_SAFE_NO_PAD.encode(secret)))
+}

@@ -1,0 +1,170 @@
+//! The pages behind a user's links: accept an invitation, reset the password, confirm an e-mail address.
+//!
+//! Opening a page changes nothing, because mail filters open links, too.
+
+use super::{
+    new_credentials::{self, Authenticator, FieldError},
+    second_factor::{self, Proof},
+};
+use crate::{
+    components::{Block, Field, Form, Inline, Line, Page},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::RequestContext,
+    server::percent_encode,
+};
+use registry::{
+    Actor, Command,
+    auth::sign_in::{
+        self, LinkAction, LinkChannel, OpenedUserLink, PasswordResetRequest, UserLinkKind, UserLinkUse,
+    },
+};
+
+async fn open(ctx: &RequestContext) -> Result<OpenedUserLink, PageError> {
+    let (throttle, services) = (&ctx.panel.memory.link_throttle, &ctx.panel.services);
+    if throttle.is_blocked(ctx.peer) {
+        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
+    }
+    let view = ctx.latest_view().await;
+    let opened = sign_in::open_link(&view, &services.keys, ctx.path.get("link"), services.backend.now())?;
+    opened.ok_or_else(|| {
+        throttle.record_failure(ctx.peer);
+        PageError::InvalidUserLink
+    })
+}
+
+fn back_to_sign_in(ctx: &RequestContext) -> Line {
+    Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into()
+}
+
+fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>) -> Result<Page, PageError> {
+    let name = opened.user.name.as_str();
+    let text = |id: &str| ctx.t_args(id, &[("name", name.into())]);
+    let (page, fields, button) = match opened.link.kind {
+        UserLinkKind::Invitation => {
+            let app = Authenticator::new(ctx, name);
+            let mut page = Page::new("door", ctx.t("accounts-set-up")).subtitle(text("accounts-set-up-text"));
+            page.subtitle.extend(app.instructions());
+            let fields = app.fields()?.into_iter().chain(new_credentials::password_fields(ctx)).collect();
+            (page, fields, "accounts-create-account")
+        }
+        UserLinkKind::PasswordReset => {
+            let page = Page::new("door", ctx.t("accounts-choose-password"))
+                .subtitle(text("accounts-choose-password-text"));
+            (page, new_credentials::password_fields(ctx), "accounts-change-password")
+        }
+        UserLinkKind::EmailConfirmation => {
+            let address = ctx.panel.services.user_email(name, opened.link.email.as_ref());
+            let page = Page::new("door", ctx.t("accounts-confirm-email"))
+                .subtitle(text("accounts-confirm-email-text"));
+            (page.subtitle(address.map(Inline::Strong)), Vec::new(), "accounts-confirm")
+        }
+    };
+    let form = Form {
+        action: format!("/user/{}", percent_encode(ctx.path.get("link"))),
+        fields: new_credentials::with_error(ctx, fields, error),
+        button: ctx.t(button),
+        ..Form::default()
+    };
+    let expiry =
+        ctx.t_args("accounts-link-expires", &[("date", ctx.texts.date_time(opened.link.until()).into())]);
+    Ok(page.block(Block::StandaloneForm { form, footer: expiry.into() }))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let opened = open(&ctx).await?;
+    Ok(page(&ctx, &opened, None)?.into())
+}
+
+pub async fn submit(ctx: RequestContext) -> PageResult {
+    let opened = open(&ctx).await?;
+    let done = match opened.link.kind {
+        UserLinkKind::Invitation => accept(&ctx, &opened).await?,
+        UserLinkKind::PasswordReset => match new_credentials::password(&ctx, &opened.user.name).await? {
+            Ok(password) => {
+                use_link(&ctx, &opened, LinkAction::ResetPassword(password)).await?;
+                Ok(PageResponse::RedirectWithCookie { to: "/login?reset=yes".into(), cookie: String::new() })
+            }
+            Err(error) => Err(error),
+        },
+        UserLinkKind::EmailConfirmation => {
+            use_link(&ctx, &opened, LinkAction::ConfirmEmail).await?;
+            let page = Page::new("door", ctx.t("accounts-email-confirmed"));
+            Ok(page.subtitle(Inline::link("/me", ctx.t("accounts-to-account"))).into())
+        }
+    };
+    done.or_else(|error| Ok(PageResponse::InvalidForm(Box::new(page(&ctx, &opened, Some(error))?))))
+}
+
+async fn use_link(
+    ctx: &RequestContext,
+    opened: &OpenedUserLink,
+    action: LinkAction,
+) -> Result<(), PageError> {
+    let command = UserLinkUse { name: opened.user.name.clone(), serial: opened.link.serial, action };
+    let reply = ctx.submit(Command::UserLinkUse(Box::new(command)), Actor::System).await?;
+    reply.map_err(|_| PageError::InvalidUserLink)?;
+    // the next page must show the change
+    ctx.latest_view().await;
+    Ok(())
+}
+
+/// Stores the user's own credentials, signs them in, and shows their recovery codes.
+async fn accept(
+    ctx: &RequestContext,
+    opened: &OpenedUserLink,
+) -> Result<Result<PageResponse, FieldError>, PageError> {
+    let name = &opened.user.name;
+    let (totp_secret, code) = match Authenticator::new(ctx, name).verify()? {
+        Ok(verified) => verified,
+        Err(error) => return Ok(Err(error)),
+    };
+    let password = match new_credentials::password(ctx, name).await? {
+        Ok(password) => password,
+        Err(error) => return Ok(Err(error)),
+    };
+    let (recovery_codes, page) = new_credentials::recovery_codes(ctx, name, "/");
+    let was_mailed = opened.channel == LinkChannel::Mail;
+    use_link(ctx, opened, LinkAction::AcceptInvitation { password, totp_secret, recovery_codes, was_mailed })
+        .await?;
+    // the codes must be shown even if no session begins; the user can then sign in
+    let session = second_factor::open_session(ctx, &opened.user, Proof::Totp(code), None).await;
+    let cookie = session.ok().and_then(Result::ok).unwrap_or_default();
+    Ok(Ok(PageResponse::PageWithCookie { page: Box::new(page), cookie }))
+}
+
+pub async fn forgot_password(ctx: RequestContext) -> PageResult {
+    let page = Page::new("door", ctx.t("accounts-reset-password"));
+    if ctx.panel.services.control.mail_server().is_none() {
+        return Ok(page
+            .subtitle(ctx.t("accounts-reset-without-mail"))
+            .subtitle(back_to_sign_in(&ctx))
+            .into());
+    }
+    let name = Field::new("name", ctx.t("user-name"), "");
+    let form = Form {
+        action: "/login/forgot".into(),
+        fields: vec![name.autocomplete("username").required()],
+        button: ctx.t("accounts-send-link"),
+        ..Form::default()
+    };
+    let form = Block::StandaloneForm { form, footer: back_to_sign_in(&ctx) };
+    Ok(page.subtitle(ctx.t("accounts-reset-text")).block(form).into())
+}
+
+/// Neither the response nor its timing says whether the user exists.
+pub async fn request_reset(ctx: RequestContext) -> PageResult {
+    let throttle = &ctx.panel.memory.reset_throttle;
+    if !throttle.admit(ctx.peer) {
+        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
+    }
+    let (services, name) = (ctx.panel.services.clone(), ctx.form.get("name").to_lowercase());
+    if registry::auth::user_by_name(&ctx.view, &name)?.is_some() {
+        let command = Command::PasswordResetRequest(PasswordResetRequest { name });
+        tokio::spawn(async move {
+            services.backend.execute(command, Actor::System, services.svtrids.next()).await.is_ok()
+        });
+    }
+    let page = Page::new("door", ctx.t("accounts-check-mail")).subtitle(ctx.t("accounts-reset-sent"));
+    Ok(page.subtitle(ctx.t("accounts-reset-no-mail")).subtitle(back_to_sign_in(&ctx)).into())
+}
