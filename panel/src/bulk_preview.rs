@@ -8,13 +8,15 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Severity, Stat, Table,
     },
     csv_export::CsvRow,
-    encrypted_form_field,
-    i18n::{format_count, group_digits},
+    dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
+    effect_cards, encrypted_form_field,
+    i18n::{Texts, format_count},
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
-    preview::{self, dry_run, find_outcomes, fingerprint},
+    preview::{self, find_outcomes},
     refusal_messages,
     request_context::RequestContext,
+    review_summary,
 };
 use futures_util::future::join_all;
 use operations::approval_request;
@@ -22,7 +24,6 @@ use registry::{
     Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
     audit::history::{CommandPreview, FieldChange},
     auth::approval::exceeds_daily_holds,
-    billing::{Currency, LedgerEntry, Money},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -56,6 +57,8 @@ pub struct BulkProposal {
 #[derive(Serialize, Deserialize)]
 struct BulkTicket {
     batch: BulkProposal,
+    /// The commands that are executed first.
+    before: Vec<Step>,
     /// For each command, its svTRID and the fingerprint of its preview.
     planned: Vec<(SvTrid, [u8; 32])>,
     at: Timestamp,
@@ -78,49 +81,59 @@ struct Included {
 async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, PageError> + Send + 'static,
 ) -> Result<T, PageError> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| PageError::Internal(error.to_string()))?
+    let texts = Texts::current();
+    tokio::task::spawn_blocking(move || texts.sync_scope(work)).await.map_err(|error| PageError::Internal(error.to_string()))?
 }
 
 /// Shows what the commands would do. Domains whose command would be refused are skipped.
 pub async fn preview(ctx: &RequestContext, batch: BulkProposal) -> PageResult {
+    preview_with_steps(ctx, batch, Vec::new()).await
+}
+
+/// Like [`preview`], with commands that must run first, such as the creation of name servers that all domains get.
+pub async fn preview_with_steps(ctx: &RequestContext, batch: BulkProposal, before: Vec<Step>) -> PageResult {
     let (ctx, view) = (ctx.clone(), ctx.latest_view().await);
-    run_blocking(move || preview_page(&ctx, &view, batch, None).map(PageResponse::from)).await
+    run_blocking(move || preview_page(&ctx, &view, batch, before).map(PageResponse::from)).await
+}
+
+/// Why the steps of a bulk action would be refused. Ask before the preview, so that the form can show it.
+pub fn check_steps(ctx: &RequestContext, steps: &[Step], reason: &str) -> Result<Option<Alert>, PageError> {
+    let previews = DryRun::new(ctx, &ctx.view, reason)?.run_steps(steps)?;
+    Ok(first_refusal(&previews).map(|refusal| preview::refusal_alert(ctx, refusal)))
 }
 
 fn preview_page(
     ctx: &RequestContext,
     view: &View,
     mut batch: BulkProposal,
-    alert: Option<Alert>,
+    before: Vec<Step>,
 ) -> Result<Page, PageError> {
     let (mut included, mut skipped, mut planned) = (Vec::new(), Vec::new(), Vec::new());
     let (mut commands, mut needs_approval) = (Vec::new(), false);
     skipped.extend(
         batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
     );
+    let mut dry_run = DryRun::new(ctx, view, &batch.reason)?;
+    let step_previews = dry_run.run_steps(&before)?;
     for (name, mut command) in std::mem::take(&mut batch.commands) {
-        let (effects, requires_approval) = preview::dry_run_with_fee(ctx, view, &mut command, &batch.reason)?;
+        let (effects, requires_approval) = dry_run.run_with_fee(&mut command)?;
         match &effects.outcome {
-            Outcome::Refused(refusal) => {
-                skipped.push(Skipped { name, reason: refusal_messages::refusal_message(ctx.texts, refusal) });
-            }
-            _ => {
+            Outcome::Done(_) => {
                 needs_approval |= requires_approval;
                 planned.push((ctx.panel.services.svtrids.next(), fingerprint(&effects)));
                 commands.push((name.clone(), command));
                 included.push(Included { name, effects });
             }
+            failed => skipped.push(Skipped { name, reason: preview::failure_message(ctx, failed) }),
         }
     }
     batch.commands = commands;
     let (by, at) = (ctx.current_user()?.user.actor(""), ctx.panel.services.backend.now());
     needs_approval |= exceeds_daily_holds(view, &by, batch.commands.iter().map(|(_, command)| command), at)?;
-    let mut page = Page::new("domains", batch.title.clone()).subtitle(ctx.t("plan-lede"));
-    page.blocks.extend(alert.map(Block::Alert));
-    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
-    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
-    page = page.block(Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 });
-    page = page.block(Block::Stats(summary_stats(ctx, &included, skipped.len(), needs_approval)?));
+    let mut page = Page::new("domains", batch.title.clone())
+        .subtitle(ctx.t("plan-lede"))
+        .block(preview::steps_block(ctx, needs_approval))
+        .block(Block::Stats(summary_stats(ctx, &included, skipped.len(), needs_approval)?));
     if !skipped.is_empty() {
         page = page.block(skipped_card(ctx, skipped));
     }
@@ -128,7 +141,8 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
     page = page.block(included_card(ctx, &included));
-    let ticket = BulkTicket { batch, planned, at, needs_approval };
+    page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
+    let ticket = BulkTicket { batch, before, planned, at, needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
 }
 
@@ -165,15 +179,6 @@ fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Re
     })
 }
 
-/// The sum of the ledger entries in each currency.
-fn totals_by_currency<'e>(entries: impl Iterator<Item = &'e LedgerEntry>) -> BTreeMap<Currency, i64> {
-    let mut sums = BTreeMap::new();
-    for entry in entries {
-        *sums.entry(entry.money.currency).or_default() += entry.money.units;
-    }
-    sums
-}
-
 fn summary_stats(
     ctx: &RequestContext,
     included: &[Included],
@@ -185,25 +190,8 @@ fn summary_stats(
         n => ctx.t_args("batch-left-out", &[("n", (n as u64).into())]),
     };
     let mut all = vec![Stat::new(ctx.t("names"), format_count(included.len() as u64), left)];
-    let sums = totals_by_currency(included.iter().flat_map(|item| &item.effects.entries));
-    let charged = |units: i64| if units > 0 { "plan-refunded" } else { "plan-charged" };
-    for (currency, units) in &sums {
-        let sum = group_digits(&currency.format_amount(units.abs()));
-        let left = match ctx.registrar() {
-            Some(own) => registry::billing::account(&ctx.view, own, *currency)?.map(|account| {
-                let left = Money { units: account.available() + units, currency: *currency };
-                ctx.t_args("batch-funds", &[("amount", group_digits(&left.to_string()).into())])
-            }),
-            None => None,
-        };
-        let stat = Stat::new(ctx.t(charged(*units)), sum, left.unwrap_or_default());
-        all.push(Stat { unit: currency.to_string(), ..stat });
-    }
-    if sums.is_empty() {
-        all.push(Stat::new(ctx.t("plan-charged"), ctx.t("nothing"), ctx.t("plan-charged-nothing")));
-    }
-    let approval = if needs_approval { "plan-approval-one" } else { "plan-approval-none" };
-    all.push(Stat::new(ctx.t("plan-approval"), ctx.t(approval), ctx.t(&format!("{approval}-text"))));
+    let previews: Vec<&CommandPreview> = included.iter().map(|item| &item.effects).collect();
+    all.extend(review_summary::stats(ctx, &previews, needs_approval)?);
     Ok(all)
 }
 
@@ -221,29 +209,27 @@ fn describe_change(ctx: &RequestContext, change: &FieldChange) -> String {
     };
     match (&change.before, &change.after) {
         (None, None) => field,
+        (None, after) => format!("{field}: {}", value(after)),
         (before, after) => format!("{field}: {} → {}", value(before), value(after)),
     }
 }
 
 fn included_card(ctx: &RequestContext, included: &[Included]) -> Card {
     let title = ctx.t_args("batch-names", &[("n", (included.len() as u64).into())]);
-    let columns =
-        vec![Column::key(ctx.t("name")), Column::new(ctx.t("what-changes")), Column::number(ctx.t("amount"))];
+    let mut columns = vec![Column::key(ctx.t("name")), Column::new(ctx.t("what-changes"))];
+    if included.iter().any(|item| !review_summary::cost(ctx, &item.effects).is_empty()) {
+        columns.push(Column::number(ctx.t("amount")));
+    }
     let row = |Included { name, effects }: &Included| {
         let fields = effects.objects.iter().flat_map(|object| &object.changes);
         let changes = fields.map(|change| describe_change(ctx, change)).collect::<Vec<_>>().join("; ");
-        let sums = totals_by_currency(effects.entries.iter()).into_iter();
-        let sums = sums.map(|(currency, units)| group_digits(&Money { units: -units, currency }.to_string()));
-        vec![
-            Cell::from(name.as_str()),
-            Inline::Muted(changes).into(),
-            sums.collect::<Vec<_>>().join(", ").into(),
-        ]
+        vec![Cell::from(name.as_str()), Inline::Muted(changes).into(), review_summary::cost(ctx, effects).into()]
     };
     Card::new("names", title.clone()).section(Table::new(title, columns).with_rows(included.iter().map(row)))
 }
 
 /// The outcome for one domain.
+#[derive(Clone)]
 enum ItemOutcome {
     Done,
     AwaitsApproval,
@@ -256,20 +242,22 @@ enum ItemOutcome {
 /// Executes the previewed commands that are not done yet.
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket");
-    let ticket = open_ticket(&ctx, text)?;
+    let mut ticket = open_ticket(&ctx, text)?;
+    let retry = |warning: String| -> PageResult {
+        Ok(PageResponse::InvalidForm(Box::new(confirm_page(&ctx, text, Alert::new(Severity::Warn, warning))?)))
+    };
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
-        Err(error) => {
-            let alert = Alert::new(Severity::Warn, refusal_messages::unavailable_message(ctx.texts, &error));
-            return Ok(PageResponse::InvalidForm(Box::new(confirm_page(&ctx, text, alert)?)));
-        }
+        Err(error) => return retry(refusal_messages::unavailable_message(ctx.texts, &error)),
     };
-    let ids = ticket.planned.iter().map(|(id, _)| *id).collect();
-    let known = find_outcomes(&ctx, view.clone(), ids, ticket.at).await?;
+    let ids = ticket.planned.iter().map(|(id, _)| *id).chain(ticket.before.iter().map(|step| step.svtrid));
+    let mut known = find_outcomes(&ctx, view.clone(), ids.collect(), ticket.at).await?;
+    drop_executed(&mut ticket.before, &known);
+    known.retain(|id, _| ticket.planned.iter().any(|(planned, _)| planned == id));
     if preview::is_expired(&ctx, ticket.at) && known.is_empty() {
         let (task, alert) = (ctx.clone(), Alert::new(Severity::Warn, ctx.t("plan-stale")));
-        let page = run_blocking(move || preview_page(&task, &view, ticket.batch, Some(alert))).await?;
-        return Ok(PageResponse::InvalidForm(Box::new(page)));
+        let page = run_blocking(move || preview_page(&task, &view, ticket.batch, ticket.before)).await?;
+        return Ok(PageResponse::InvalidForm(Box::new(page.alert(alert))));
     }
     let needs_code = ctx.is_staff() || ticket.planned.len() > STEP_UP_THRESHOLD;
     if needs_code
@@ -278,66 +266,75 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     {
         return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
     }
-    let mut outcomes = Vec::with_capacity(ticket.planned.len());
-    let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).collect();
+    let task = ctx.clone();
+    let (settled, ticket) =
+        run_blocking(move || Ok((settled_outcomes(&task, &view, &ticket, known)?, ticket))).await?;
+    let by = ctx.current_user()?.user.actor(&ticket.batch.reason);
+    match execute_steps(&ctx, &by, &ticket.before).await {
+        Ok(None) => {}
+        Ok(Some(failed)) => return retry(preview::failure_message(&ctx, &failed)),
+        Err(error) => return retry(refusal_messages::unavailable_message(ctx.texts, &error)),
+    }
+    let mut outcomes = Vec::with_capacity(settled.len());
+    let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).zip(settled).collect();
     for chunk in all.chunks(CONCURRENCY) {
-        let chunk = chunk.iter().map(|((_, command), (id, expected))| {
-            execute(&ctx, &view, &ticket, command, (*id, expected), known.get(id).cloned())
-        });
-        for item in join_all(chunk).await {
-            outcomes.push(item?);
+        let mut pending = Vec::new();
+        for (((_, command), (svtrid, _)), settled) in chunk {
+            let command = if ticket.needs_approval { approval_request(command.clone()) } else { command.clone() };
+            pending.push(execute(&ctx, &by, command, *svtrid, settled.clone()));
         }
+        outcomes.extend(join_all(pending).await);
     }
     // the next pages must show the changes
-    ctx.latest_view().await;
-    result_page(&ctx, &ticket, &outcomes)
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    result_page(&latest, &ticket, &outcomes)
+}
+
+/// For each command, its outcome if it must not be submitted: it was submitted before, or its domain or price has changed
+/// since the review.
+fn settled_outcomes(
+    ctx: &RequestContext,
+    view: &View,
+    ticket: &BulkTicket,
+    mut known: BTreeMap<SvTrid, Outcome>,
+) -> Result<Vec<Option<ItemOutcome>>, PageError> {
+    let mut dry_run = DryRun::new(ctx, view, &ticket.batch.reason)?;
+    dry_run.run_steps(&ticket.before)?;
+    let mut settled = Vec::new();
+    for ((_, command), (svtrid, reviewed)) in ticket.batch.commands.iter().zip(&ticket.planned) {
+        if let Some(outcome) = known.remove(svtrid) {
+            settled.push(Some(item_outcome(ctx, &outcome)));
+            continue;
+        }
+        let (effects, _) = dry_run.run(command)?;
+        let has_changed = !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *reviewed;
+        settled.push(has_changed.then(|| ItemOutcome::Failed(ctx.t("batch-changed"))));
+    }
+    Ok(settled)
 }
 
 async fn execute(
     ctx: &RequestContext,
-    view: &View,
-    ticket: &BulkTicket,
-    command: &Command,
-    (svtrid, planned): (SvTrid, &[u8; 32]),
-    known: Option<Outcome>,
-) -> Result<ItemOutcome, PageError> {
-    let reason = &ticket.batch.reason;
-    let outcome = match known {
-        Some(outcome) => outcome,
-        None => {
-            let (effects, _) = dry_run(ctx, view, command, reason)?;
-            if !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *planned {
-                return Ok(ItemOutcome::Failed(ctx.t("batch-changed")));
-            }
-            let command = match ticket.needs_approval {
-                true => approval_request(command.clone()),
-                false => command.clone(),
-            };
-            match ctx
-                .panel
-                .services
-                .backend
-                .submit(command, ctx.current_user()?.user.actor(reason), svtrid)
-                .await
-            {
-                Ok(outcome) => outcome,
-                Err(error) => {
-                    return Ok(ItemOutcome::Unknown(refusal_messages::unavailable_message(
-                        ctx.texts, &error,
-                    )));
-                }
-            }
-        }
-    };
-    Ok(match outcome {
+    by: &registry::Actor,
+    command: Command,
+    svtrid: SvTrid,
+    settled: Option<ItemOutcome>,
+) -> ItemOutcome {
+    if let Some(settled) = settled {
+        return settled;
+    }
+    match ctx.panel.services.backend.submit(command, by.clone(), svtrid).await {
+        Ok(outcome) => item_outcome(ctx, &outcome),
+        Err(error) => ItemOutcome::Unknown(refusal_messages::unavailable_message(ctx.texts, &error)),
+    }
+}
+
+fn item_outcome(ctx: &RequestContext, outcome: &Outcome) -> ItemOutcome {
+    match outcome {
         Outcome::Done(RegistryReply::ApprovalRequested { .. }) => ItemOutcome::AwaitsApproval,
         Outcome::Done(_) => ItemOutcome::Done,
-        Outcome::Refused(refusal) => {
-            ItemOutcome::Failed(refusal_messages::refusal_message(ctx.texts, &refusal))
-        }
-        Outcome::Internal => ItemOutcome::Failed(ctx.t("outcome-internal")),
-        Outcome::Expired | Outcome::Superseded => ItemOutcome::Failed(ctx.t("outcome-late")),
-    })
+        failed => ItemOutcome::Failed(preview::failure_message(ctx, failed)),
+    }
 }
 
 fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcome]) -> PageResult {
@@ -376,9 +373,8 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         let (outcome, error) = words(item);
         let state =
             if matches!(item, ItemOutcome::Done) { Inline::ok(outcome) } else { Inline::warning(outcome) };
-        let path = registry::view::to_ascii(name).map_or_else(|_| name.clone(), |name| name.into_owned());
         vec![
-            Cell::from(Inline::object_link(format!("/domains/{path}"), name.as_str())).sub(error.as_str()),
+            Cell::from(crate::pages::domains::link_if_visible(ctx, name)).sub(error.as_str()),
             state.into(),
             error.into(),
         ]

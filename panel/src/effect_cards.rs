@@ -2,16 +2,17 @@
 
 use crate::{
     components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
+    dry_run::Step,
     i18n::{format_count, group_digits},
     page_error::PageError,
-    pages::{account_statement, policy_drafts, requester_accounts, verification_cases},
+    pages::{account_statement, contacts, policy_drafts, requester_accounts, verification_cases},
     preview,
     request_context::RequestContext,
 };
 use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
 use registry::{
     Command,
-    audit::history::{ChangeKind, CommandPreview, ObjectDiff},
+    audit::history::{ChangeKind, CommandPreview, ObjectDiff, ObjectKind},
     billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
     tld::ReservationType,
     types::ds_and_dnskey::hex,
@@ -36,11 +37,26 @@ pub async fn blocks(
     let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
     let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
-    let objects = preview.objects.iter().enumerate();
-    blocks.extend(
-        objects.filter_map(|(at, object)| object_card(ctx, object, at, &details.policy)).map(Block::Card),
-    );
+    for (at, object) in preview.objects.iter().enumerate() {
+        let object = contacts::with_personal_data(ctx, command, object)?;
+        blocks.extend(object_card(ctx, &object, format!("change-{at}"), &details.policy).map(Block::Card));
+    }
     Ok(blocks)
+}
+
+/// The objects that the steps of a change create or update.
+pub fn step_cards<'s>(
+    ctx: &RequestContext,
+    steps: impl Iterator<Item = (&'s Step, &'s CommandPreview)>,
+) -> Result<Vec<Block>, PageError> {
+    let mut cards = Vec::new();
+    for (step, preview) in steps {
+        for object in &preview.objects {
+            let object = contacts::with_personal_data(ctx, &step.command, object)?;
+            cards.extend(object_card(ctx, &object, format!("step-{}", cards.len()), &[]).map(Block::Card));
+        }
+    }
+    Ok(cards)
 }
 
 /// `prices` is the table of the prices that a policy changes.
@@ -68,12 +84,12 @@ pub fn detail_blocks(ctx: &RequestContext, details: &CommandDetails, prices: Opt
 fn object_card(
     ctx: &RequestContext,
     object: &ObjectDiff,
-    at: usize,
+    id: String,
     policy: &[PolicyChange],
 ) -> Option<Card> {
     let mut changes = object.changes.clone();
     changes.retain(|change| policy.iter().all(|shown| shown.key != change.field));
-    if changes.is_empty() && !policy.is_empty() {
+    if changes.is_empty() && object.change_kind == ChangeKind::Changed {
         return None;
     }
     let title = match object.change_kind {
@@ -81,9 +97,14 @@ fn object_card(
         ChangeKind::Changed => "plan-changed",
         ChangeKind::Deleted => "plan-deleted",
     };
+    let title = match (object.change_kind, object.kind) {
+        (ChangeKind::Created, ObjectKind::Contact) => "review-new-contact",
+        (ChangeKind::Created, ObjectKind::Host) => "review-new-host",
+        _ => title,
+    };
     let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
     let table = preview::diff_table(ctx, title.clone(), &changes).diff_style();
-    Some(Card::new(format!("change-{at}"), title).section(table))
+    Some(Card::new(id, title).section(table))
 }
 
 /// The keys, prices and lists that change, and from when.

@@ -47,6 +47,11 @@ impl Texts {
         CURRENT.scope(self, answer).await
     }
 
+    /// Makes this the current language during work on a blocking thread.
+    pub fn sync_scope<T>(self, work: impl FnOnce() -> T) -> T {
+        CURRENT.sync_scope(self, work)
+    }
+
     pub fn tag(self) -> &'static str {
         self.0.tag()
     }

@@ -1,14 +1,14 @@
 //! The frame of every page: the bar, the menu, and how old the data is.
 
 use crate::{
-    components::{Alert, Icon, Inline, Line, Page, Severity, Shape},
+    components::{Alert, Icon, Page, Shape},
     i18n::{Texts, format_count},
     pages::{roles, verification_cases},
     request_context::RequestContext,
     routes,
 };
 use askama::Template;
-use registry::{SvTrid, auth::approval, disclosure, tld};
+use registry::{auth::approval, disclosure, tld};
 
 /// State time advances at least every second, so an older state is stale.
 const STALE_AFTER_MS: i64 = 3000;
@@ -169,12 +169,6 @@ fn freshness_badge(ctx: &RequestContext) -> FreshnessBadge {
     FreshnessBadge { shape: Shape::Triangle, strong, text: node, title }
 }
 
-/// Confirms the change that led to this page. Only its svTRID comes from the URL.
-fn confirmation_alert(ctx: &RequestContext) -> Option<Alert> {
-    let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
-    Some(Alert::new(Severity::Ok, Line::from(ctx.t("done-note")).and(Inline::Code(svtrid.to_string()))))
-}
-
 /// The whole document.
 pub fn render(ctx: &RequestContext, page: &Page) -> String {
     let tlds = || tld::all(&ctx.view).unwrap_or_default();
@@ -206,7 +200,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
         tagline,
         search_text: if page.menu_key == "search" { ctx.query.get("q") } else { "" },
         freshness: freshness_badge(ctx),
-        confirmation: confirmation_alert(ctx),
+        confirmation: crate::done_notice::from_query(ctx),
     };
     layout.render().unwrap_or_else(|error| {
         tracing::error!(%error, "a page could not be written");

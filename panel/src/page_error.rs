@@ -109,7 +109,9 @@ impl PageError {
             PageError::Invalid(_) | PageError::Refused(_) => "problem-refused",
             PageError::Unavailable(_) => "problem-unavailable",
             PageError::Internal(error) => {
-                tracing::error!(%error, page = %ctx.url, "a page of the panel met a fault");
+                // the query may be a search for personal data
+                let page = ctx.url.split('?').next().unwrap_or_default();
+                tracing::error!(%error, page, "a page of the panel met a fault");
                 "problem-fault"
             }
         };

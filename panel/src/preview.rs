@@ -8,31 +8,29 @@
 use crate::{
     auth::login,
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Section, Severity, Stat, Table,
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Page, Property, Section,
+        Severity, Table,
     },
+    done_notice,
+    dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal, lacks_only_approval},
     effect_cards, encrypted_form_field,
-    i18n::group_digits,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     refusal_messages,
     request_context::RequestContext,
+    review_summary,
 };
 use operations::{ApiError, Mutation, Prepared, approval_request};
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp,
-    audit::history::{self, CommandPreview, FieldChange},
+    Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
+    audit::history::{CommandPreview, FieldChange},
     auth::{self, required_permission},
-    billing::{Decimal, FeeLimit, LedgerEntry, LedgerEntryKind, Money, PurchaseTerms},
-    engine::{
-        event::{BillableService, Payment},
-        journal,
-    },
+    engine::{event::BillableService, journal},
     view,
 };
-use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use storage::{View, codec};
+use storage::View;
 
 /// How long a preview can be confirmed. An older one is computed and shown again.
 const PREVIEW_TTL_MS: i64 = 30 * 60_000;
@@ -40,7 +38,7 @@ const PREVIEW_TTL_MS: i64 = 30 * 60_000;
 const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
 
 /// The texts and links of a preview page.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Dialog {
     /// `Renew example.test`
     title: String,
@@ -51,13 +49,22 @@ pub struct Dialog {
     back: String,
     /// The page that follows when the command is done.
     done: String,
+    /// What the command does, if no form has said it.
+    explanation: Option<String>,
+    /// A label and a secret, which the user sees once it is valid.
+    secret: Option<(String, String)>,
+    /// The label of a checkbox that the user must check.
+    acknowledgement: Option<String>,
+    /// The commands that are executed before and after the main one.
+    before: Vec<Step>,
+    after: Vec<Step>,
 }
 
 impl Dialog {
     /// A dialog that leads to the page `to`, whether the user confirms or goes back.
     pub fn new(title: String, button: String, to: impl Into<String>) -> Dialog {
         let done = to.into();
-        Dialog { title, button, destructive: false, back: done.clone(), done }
+        Dialog { title, button, back: done.clone(), done, ..Dialog::default() }
     }
 
     #[must_use]
@@ -68,6 +75,29 @@ impl Dialog {
     #[must_use]
     pub fn destructive(self, destructive: bool) -> Dialog {
         Dialog { destructive, ..self }
+    }
+
+    #[must_use]
+    pub fn explain(self, explanation: String) -> Dialog {
+        Dialog { explanation: Some(explanation), ..self }
+    }
+
+    /// Shows a secret after the command is done.
+    #[must_use]
+    pub fn reveal(self, label: String, secret: impl Into<String>) -> Dialog {
+        Dialog { secret: Some((label, secret.into())), ..self }
+    }
+
+    /// Makes the user check a box with this label before confirming.
+    #[must_use]
+    pub fn acknowledge(self, label: String) -> Dialog {
+        Dialog { acknowledgement: Some(label), ..self }
+    }
+
+    /// Adds free commands that run before and after the main one, with the same confirmation.
+    #[must_use]
+    pub fn with_steps(self, before: Vec<Step>, after: Vec<Step>) -> Dialog {
+        Dialog { before, after, ..self }
     }
 }
 
@@ -143,91 +173,98 @@ pub async fn build(
 ) -> Result<Result<Page, Alert>, PageError> {
     let Prepared { mut command, reason, .. } = match prepared {
         Ok(prepared) => prepared,
-        Err(ApiError { refusal: Some(refusal), .. }) => return Ok(Err(refusal_alert(ctx, &refusal))),
-        Err(error) => match PageError::from(error) {
-            PageError::Invalid(message) => return Ok(Err(Alert::new(Severity::Error, message))),
-            error => return Err(error),
-        },
+        Err(error) => return Ok(Err(error_alert(ctx, error)?)),
     };
     let view = ctx.latest_view().await;
-    let (preview, needs_approval) = dry_run_with_fee(ctx, &view, &mut command, &reason)?;
-    if let Outcome::Refused(refusal) = &preview.outcome {
+    let review = Review::new(ctx, &view, &mut command, &reason, &dialog)?;
+    if let Some(refusal) = review.refusal() {
         return Ok(Err(refusal_alert(ctx, refusal)));
     }
     let (svtrid, at) = (ctx.panel.services.svtrids.next(), ctx.panel.services.backend.now());
-    let ticket =
-        Ticket { command, reason, dialog, svtrid, at, fingerprint: fingerprint(&preview), needs_approval };
-    Ok(Ok(preview_page(ctx, view, &ticket, &preview).await?))
+    let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
+    let ticket = Ticket { command, reason, dialog, svtrid, at, fingerprint, needs_approval };
+    Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
 }
 
-/// Dry-runs a command. If it must state its fee, the fee is added: the user sees it in the preview, and pays no more.
-pub fn dry_run_with_fee(
-    ctx: &RequestContext,
-    view: &View,
-    command: &mut Command,
-    reason: &str,
-) -> Result<(CommandPreview, bool), PageError> {
-    let attempt = dry_run(ctx, view, command, reason)?;
-    let Outcome::Refused(Refusal::FeeRequired { total, .. }) = &attempt.0.outcome else { return Ok(attempt) };
-    let amount = Decimal::parse(&total.currency.format_amount(total.units)).unwrap_or_default();
-    let fee = Some(FeeLimit { amount, currency: Some(total.currency.as_str().into()) });
-    *command = command.clone().with_terms(PurchaseTerms { fee, ..PurchaseTerms::default() });
-    dry_run(ctx, view, command, reason)
-}
-
-/// The effects of a command, and whether it needs four-eyes approval.
-pub fn dry_run(
-    ctx: &RequestContext,
-    view: &View,
-    command: &Command,
-    reason: &str,
-) -> Result<(CommandPreview, bool), PageError> {
-    let by = ctx.current_user()?.user.actor(reason);
-    let at = ctx.panel.services.backend.now();
-    let mut checked = command.clone();
-    registry::contact::IdentityCheck::attach(view, &ctx.panel.services.keys, &mut checked)?;
-    let command = &checked;
-    let preview = history::preview_command(view, &by, command, at)?;
-    if !lacks_only_approval(command, &preview.outcome) {
-        return Ok((preview, false));
+/// Executes a harmless change at once, without a review, and leads to the page `to`. If the request is invalid or is
+/// refused, `form` is shown again with the error.
+pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, form: Page) -> PageResult {
+    let refused = |alert| Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
+    let prepared = match request.prepare(&ctx.operation_context()?).await {
+        Ok(prepared) => prepared,
+        Err(error) => return refused(error_alert(ctx, error)?),
+    };
+    let (by, services) = (ctx.current_user()?.user.actor(&prepared.reason), &ctx.panel.services);
+    let svtrid = services.svtrids.next();
+    match services.backend.submit(prepared.command, by, svtrid).await? {
+        Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
+        failed => refused(Alert::new(Severity::Error, failure_message(ctx, &failed))),
     }
-    // the effects once it is approved
-    let preview = history::preview_command(view, &Actor::operator("plan").with_reason(reason), command, at)?;
-    Ok((preview, true))
 }
 
-fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::Refused(refusal) if operations::can_await_approval(command, refusal))
+/// The alert for a request that the user can correct.
+pub fn error_alert(ctx: &RequestContext, error: ApiError) -> Result<Alert, PageError> {
+    if let Some(refusal) = &error.refusal {
+        return Ok(refusal_alert(ctx, refusal));
+    }
+    match PageError::from(error) {
+        PageError::Invalid(message) => Ok(Alert::new(Severity::Error, message)),
+        error => Err(error),
+    }
 }
 
-/// A fingerprint that stays equal until somebody changes one of the objects, or the price.
-pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
-    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind as u8, &o.name, o.before)).collect();
-    let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
-    let encoded = codec::encode(&(objects, &preview.charges, &preview.refunds, money));
-    let mut bytes = [0; 32];
-    bytes.copy_from_slice(digest(&SHA256, &encoded).as_ref());
-    bytes
+/// The dry run of a command and its steps.
+struct Review {
+    before: Vec<CommandPreview>,
+    main: CommandPreview,
+    after: Vec<CommandPreview>,
+    needs_approval: bool,
+}
+
+impl Review {
+    fn new(
+        ctx: &RequestContext,
+        view: &View,
+        command: &mut Command,
+        reason: &str,
+        dialog: &Dialog,
+    ) -> Result<Review, PageError> {
+        let mut dry_run = DryRun::new(ctx, view, reason)?;
+        let before = dry_run.run_steps(&dialog.before)?;
+        let (main, needs_approval) = dry_run.run_with_fee(command)?;
+        Ok(Review { before, main, after: dry_run.run_steps(&dialog.after)?, needs_approval })
+    }
+
+    fn of_ticket(ctx: &RequestContext, view: &View, ticket: &mut Ticket) -> Result<Review, PageError> {
+        Review::new(ctx, view, &mut ticket.command, &ticket.reason, &ticket.dialog)
+    }
+
+    fn refusal(&self) -> Option<&Refusal> {
+        first_refusal(self.before.iter().chain([&self.main]).chain(&self.after))
+    }
 }
 
 async fn preview_page(
     ctx: &RequestContext,
     view: View,
     ticket: &Ticket,
-    preview: &CommandPreview,
+    review: &Review,
 ) -> Result<Page, PageError> {
     let (dialog, needs_approval) = (&ticket.dialog, ticket.needs_approval);
     let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
-    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
-    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
     let mut page = Page::new("", dialog.title.clone())
-        .subtitle(ctx.t("plan-lede"))
-        .block(Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 })
-        .block(Block::Stats(summary_stats(ctx, preview, needs_approval)));
-    page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, preview).await?);
+        .subtitle(crate::components::Line::from(dialog.explanation.clone()).and(ctx.t("plan-lede")))
+        .block(steps_block(ctx, needs_approval))
+        .block(Block::Stats(review_summary::stats(ctx, &[&review.main], needs_approval)?));
+    page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, &review.main).await?);
+    let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
+    page.blocks.extend(effect_cards::step_cards(ctx, steps)?);
+    let mut fields = vec![Field::hidden("ticket", sealed)];
+    let checkbox = |label: &String| Field::new("acknowledged", label.clone(), "").kind(FieldKind::Checkbox);
+    fields.extend(dialog.acknowledgement.as_ref().map(checkbox));
     let form = Form {
         action: "/apply".into(),
-        fields: vec![Field::hidden("ticket", sealed)],
+        fields,
         button: if needs_approval { ctx.t("send-for-approval") } else { dialog.button.clone() },
         destructive: dialog.destructive && !needs_approval,
         hint: ctx.t("plan-hint"),
@@ -238,63 +275,18 @@ async fn preview_page(
     Ok(page.block(Block::ConfirmBar(form)))
 }
 
+/// Details, review, done.
+pub fn steps_block(ctx: &RequestContext, needs_approval: bool) -> Block {
+    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
+    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
+    Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 }
+}
+
 /// The preview once more, below a warning that says why nothing was done.
-async fn retry_response(
-    ctx: &RequestContext,
-    view: View,
-    ticket: &Ticket,
-    preview: &CommandPreview,
-    warning: String,
-) -> PageResult {
-    let page = preview_page(ctx, view, ticket, preview).await?;
+async fn retry_response(ctx: &RequestContext, view: View, mut ticket: Ticket, warning: String) -> PageResult {
+    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+    let page = preview_page(ctx, view, &ticket, &review).await?;
     Ok(PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Warn, warning)))))
-}
-
-fn summary_stats(ctx: &RequestContext, preview: &CommandPreview, needs_approval: bool) -> Vec<Stat> {
-    let paid = |all: &[Payment]| {
-        let one = |payment: &Payment| {
-            let years = i64::from(payment.years);
-            ctx.t_args(&format!("service-{}", service_name(payment.service)), &[("years", years.into())])
-        };
-        all.iter().map(one).collect::<Vec<_>>().join(", ")
-    };
-    let stat = |term: &str, value: String, text: String| Stat::new(ctx.t(term), value, text);
-    let charged = match (preview.charges.is_empty(), sum_entries(preview, |entry| entry.money.units < 0)) {
-        (true, _) => stat("plan-charged", ctx.t("nothing"), ctx.t("plan-charged-nothing")),
-        (false, None) => stat("plan-charged", paid(&preview.charges), ctx.t("plan-charged-text")),
-        (false, Some(sum)) => stat("plan-charged", sum, paid(&preview.charges)),
-    };
-    let mut all = vec![charged];
-    if !preview.refunds.is_empty() {
-        let sum = sum_entries(preview, |entry| entry.money.units > 0);
-        let (value, text) = match sum {
-            Some(sum) => (sum, paid(&preview.refunds)),
-            None => (paid(&preview.refunds), ctx.t("plan-refunded-text")),
-        };
-        all.push(stat("plan-refunded", value, text));
-    }
-    if let Some(sum) = sum_entries(preview, |entry| matches!(entry.kind, LedgerEntryKind::Payment)) {
-        all.push(stat("plan-booked", sum, ctx.t("plan-booked-text")));
-    }
-    let approval = if needs_approval { "plan-approval-one" } else { "plan-approval-none" };
-    all.push(stat("plan-approval", ctx.t(approval), ctx.t(&format!("{approval}-text"))));
-    let notified = preview.notices.len() as u64;
-    let text = ctx.t_args("plan-told-text", &[("n", notified.into())]);
-    all.push(stat(
-        "plan-told",
-        if notified == 0 { ctx.t("nobody") } else { crate::i18n::format_count(notified) },
-        text,
-    ));
-    all
-}
-
-/// The sum of some entries.
-fn sum_entries(preview: &CommandPreview, which: fn(&LedgerEntry) -> bool) -> Option<String> {
-    let all: Vec<Money> =
-        preview.entries.iter().filter(|entry| which(entry)).map(|entry| entry.money).collect();
-    let currency = all.first()?.currency;
-    let units = all.iter().map(|money| money.units).sum::<i64>().abs();
-    Some(group_digits(&Money { units, currency }.to_string()))
 }
 
 pub fn service_name(what: BillableService) -> &'static str {
@@ -310,7 +302,7 @@ pub fn service_name(what: BillableService) -> &'static str {
 /// The label of a field of the history.
 pub fn field_label(ctx: &RequestContext, field: &str) -> String {
     let id = format!("field-{}", field.to_lowercase().replace(' ', "-"));
-    ctx.texts.find(&id, &[]).unwrap_or_else(|| field.to_owned())
+    refusal_messages::capitalize(&ctx.texts.find(&id, &[]).unwrap_or_else(|| field.to_owned()))
 }
 
 /// Whether a preview is so old that the user must see it again.
@@ -320,6 +312,12 @@ pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
 
 /// The fields that change, with their values before and after.
 pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
+    if changes.iter().all(|change| change.before.is_none() && change.after.is_some()) {
+        let table = Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
+        let value = |change: &FieldChange| change.after.as_deref().map(|text| format_timestamps(ctx, text));
+        let row = |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
+        return table.with_rows(changes.iter().map(row));
+    }
     let columns = ["field", "before", "after"].map(|id| ctx.t(id));
     let [field, before, after] = columns;
     let table = Table::new(caption, vec![Column::key(field), Column::new(before), Column::new(after)]);
@@ -360,69 +358,84 @@ pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
 /// # Errors
 /// The ticket was altered, or belongs to another user.
 pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
-    let ticket = open_ticket(ctx, text)?;
-    let Ticket { command, reason, .. } = &ticket;
+    let mut ticket = open_ticket(ctx, text)?;
     let view = ctx.latest_view().await;
-    let (preview, _) = dry_run(ctx, &view, command, reason)?;
-    preview_page(ctx, view, &ticket, &preview).await
+    let review = Review::of_ticket(ctx, &view, &mut ticket)?;
+    preview_page(ctx, view, &ticket, &review).await
 }
 
 /// Executes a confirmed command.
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket").to_owned();
-    let (ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
-    let Ticket { command, reason, .. } = &ticket;
-    let now = ctx.panel.services.backend.now();
+    let (mut ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
+    let (by, now) = (current.user.actor(&ticket.reason), ctx.panel.services.backend.now());
     if !current.session.is_stepped_up(now)
-        && (requires_step_up(&ticket)
-            || auth::requires_approval(&ctx.view, &current.user.actor(reason), command, now)?)
+        && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
         return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
     }
-
+    if ticket.dialog.acknowledgement.is_some() && !ctx.form.has("acknowledged") {
+        return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
+    }
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
-        Err(error) => {
-            let (preview, _) = dry_run(&ctx, &ctx.view, command, reason)?;
-            let warning = refusal_messages::unavailable_message(ctx.texts, &error);
-            return retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await;
-        }
+        Err(error) => return unavailable_response(&ctx, ticket, &error).await,
     };
-    let mut known = find_outcomes(&ctx, view.clone(), [ticket.svtrid].into(), ticket.at).await?;
-    if let Some(outcome) = known.remove(&ticket.svtrid) {
-        return outcome_response(&ctx, &ticket, outcome).await;
-    }
-    let (preview, needs_approval) = dry_run(&ctx, &view, command, reason)?;
-    if let Outcome::Refused(_) = preview.outcome {
-        return outcome_response(&ctx, &ticket, preview.outcome).await;
-    }
-    if fingerprint(&preview) != ticket.fingerprint
-        || needs_approval != ticket.needs_approval
-        || is_expired(&ctx, ticket.at)
-    {
-        let fresh = Ticket {
-            svtrid: ctx.panel.services.svtrids.next(),
-            at: now,
-            fingerprint: fingerprint(&preview),
-            needs_approval,
-            ..ticket
-        };
-        let warning = ctx.t("plan-stale");
-        return retry_response(&ctx, view, &fresh, &preview, warning).await;
+    let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
+    let ids = steps.chain([ticket.svtrid]).collect();
+    let mut known = find_outcomes(&ctx, view.clone(), ids, ticket.at).await?;
+    drop_executed(&mut ticket.dialog.before, &known);
+    drop_executed(&mut ticket.dialog.after, &known);
+    let outcome = known.remove(&ticket.svtrid);
+    if outcome.is_none() {
+        let review = Review::of_ticket(&ctx, &view, &mut ticket)?;
+        if let Some(refusal) = review.refusal() {
+            return outcome_response(&ctx, &ticket, Outcome::Refused(refusal.clone())).await;
+        }
+        let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
+        if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval) || is_expired(&ctx, ticket.at)
+        {
+            let svtrid = ctx.panel.services.svtrids.next();
+            let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
+            return retry_response(&ctx, view, fresh, ctx.t("plan-stale")).await;
+        }
     }
     drop(view);
-    let by = current.user.actor(reason);
-    let command = match ticket.needs_approval {
-        true => approval_request(command.clone()),
-        false => command.clone(),
-    };
-    match ctx.panel.services.backend.submit(command, by, ticket.svtrid).await {
-        Ok(outcome) => outcome_response(&ctx, &ticket, outcome).await,
-        Err(error) => {
-            let warning = refusal_messages::unavailable_message(ctx.texts, &error);
-            retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await
+    match submit(&ctx, &by, &ticket, outcome).await {
+        Ok((outcome, None)) => outcome_response(&ctx, &ticket, outcome).await,
+        Ok((_, Some(failed))) => {
+            let text = ctx.t_args("review-partly-done", &[("why", failure_message(&ctx, &failed).into())]);
+            let button = Button::new(ticket.dialog.done, ctx.t("continue")).primary();
+            let page = Page::new("", ticket.dialog.title).block(Alert::new(Severity::Warn, text));
+            Ok(PageResponse::InvalidForm(Box::new(page.button(button))))
         }
+        Err(error) => unavailable_response(&ctx, ticket, &error).await,
     }
+}
+
+/// Executes a command with its steps. `known` is its outcome if it was submitted before. Returns its outcome, and that
+/// of a later step that failed.
+async fn submit(
+    ctx: &RequestContext,
+    by: &registry::Actor,
+    ticket: &Ticket,
+    known: Option<Outcome>,
+) -> Result<(Outcome, Option<Outcome>), Unavailable> {
+    if let Some(failed) = execute_steps(ctx, by, &ticket.dialog.before).await? {
+        return Ok((failed, None));
+    }
+    let command = ticket.command.clone();
+    let command = if ticket.needs_approval { approval_request(command) } else { command };
+    let outcome = match known {
+        Some(outcome) => outcome,
+        None => ctx.panel.services.backend.submit(command, by.clone(), ticket.svtrid).await?,
+    };
+    let after = if matches!(outcome, Outcome::Done(_)) { ticket.dialog.after.as_slice() } else { &[] };
+    Ok((outcome, execute_steps(ctx, by, after).await?))
+}
+
+async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
+    retry_response(ctx, ctx.view.clone(), ticket, refusal_messages::unavailable_message(ctx.texts, error)).await
 }
 
 /// The outcomes of the commands that were submitted already. `since`: when they were previewed.
@@ -464,49 +477,65 @@ fn requires_step_up(ticket: &Ticket) -> bool {
         )
 }
 
+/// Why a command was not executed.
+pub fn failure_message(ctx: &RequestContext, outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
+        Outcome::Expired | Outcome::Superseded => ctx.t("outcome-late"),
+        Outcome::Internal | Outcome::Done(_) => ctx.t("outcome-internal"),
+    }
+}
+
 async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
-    let Dialog { title, back, done, .. } = &ticket.dialog;
-    let failed = |text: String| {
+    let Dialog { title, back, done, secret, .. } = &ticket.dialog;
+    let Outcome::Done(reply) = outcome else {
         let button = Button::new(back.clone(), ctx.t("back")).primary();
-        let alert = Alert::new(Severity::Error, text);
-        Ok(PageResponse::InvalidForm(Box::new(
-            Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button),
-        )))
+        let alert = Alert::new(Severity::Error, failure_message(ctx, &outcome));
+        let page = Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button);
+        return Ok(PageResponse::InvalidForm(Box::new(page)));
     };
-    let outcome = match outcome {
-        Outcome::Done(reply) => Outcome::Done(reply.split_fees().0),
-        other => other,
+    let to = match reply.split_fees().0 {
+        RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
+        RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
+        _ => done.clone(),
     };
-    let to = match outcome {
-        Outcome::Refused(refusal) => return failed(refusal_messages::refusal_message(ctx.texts, &refusal)),
-        Outcome::Internal => return failed(ctx.t("outcome-internal")),
-        Outcome::Expired | Outcome::Superseded => return failed(ctx.t("outcome-late")),
-        Outcome::Done(RegistryReply::ApprovalRequested { number, .. }) => format!("/approvals/{number}"),
-        Outcome::Done(RegistryReply::DomainDeleted { pending: false }) => "/domains".to_owned(),
-        Outcome::Done(_) => done.clone(),
-    };
-    // the next page must show the change
+    let Some((label, secret)) = secret else { return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await) };
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
+    Ok(Page::new("", title.clone())
+        .button(Button::new(to, ctx.t("continue")).primary())
+        .block(done_notice::for_change(&latest, ticket.svtrid))
+        .block(Card::untitled().section(secret).footer(ctx.t("done-secret-hint")))
+        .into())
+}
+
+/// Leads to a page that says what a change did, once this node has applied it.
+async fn redirect_when_visible(ctx: &RequestContext, to: &str, svtrid: SvTrid) -> PageResponse {
     ctx.latest_view().await;
     let sign = if to.contains('?') { '&' } else { '?' };
-    Ok(PageResponse::Redirect(format!("{to}{sign}done={}", ticket.svtrid)))
+    PageResponse::Redirect(format!("{to}{sign}done={svtrid}"))
 }
 
 /// Whether a request would be accepted now. Pages have no buttons for commands that would be refused.
 pub async fn would_succeed(ctx: &RequestContext, request: impl Mutation) -> bool {
     let Ok(context) = ctx.operation_context() else { return false };
-    request.prepare(&context).await.is_ok_and(|prepared| is_accepted(ctx, &prepared.command))
+    request.prepare(&context).await.is_ok_and(|prepared| check(ctx, &prepared.command).is_ok())
 }
 
-fn is_accepted(ctx: &RequestContext, command: &Command) -> bool {
-    let Some(current) = &ctx.current_user else { return false };
-    let by = current.user.actor("");
+/// Tries a command.
+///
+/// # Errors
+/// [`PageError::Forbidden`] if the user's role doesn't allow it, or else the refusal.
+pub fn check(ctx: &RequestContext, command: &Command) -> Result<(), PageError> {
+    let by = ctx.current_user()?.user.actor("");
     if required_permission(command, &by).is_some_and(|permission| !ctx.has_permission(permission)) {
-        return false;
+        return Err(PageError::Forbidden);
     }
-    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.services.backend.now()) {
-        Ok((Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }), _)) => true,
-        Ok((outcome, _)) => lacks_only_approval(command, &outcome),
-        Err(_) => false,
+    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.services.backend.now())?.0 {
+        Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }) => Ok(()),
+        outcome if lacks_only_approval(command, &outcome) => Ok(()),
+        Outcome::Refused(refusal) => Err(PageError::Refused(refusal)),
+        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
     }
 }
 

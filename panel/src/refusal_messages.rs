@@ -5,8 +5,11 @@ use registry::{Refusal, Unavailable};
 
 /// Says what was wrong.
 pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
-    let fallback = to_sentence(&operations::command_hint::complete(&refusal.to_string()));
+    let text = operations::command_hint::complete(&refusal.to_string());
     let element = refusal.element().map(|(_, text)| text).unwrap_or_default();
+    // a handle such as `alpha` keeps its case
+    let begins_with_object = text.split([' ', ':']).next().is_some_and(|word| word == element);
+    let fallback = if begins_with_object { with_full_stop(&text) } else { to_sentence(&text) };
     let args: [Arg<'_>; 1] = [("what", element.into())];
     texts.find(&format!("refusal-{}", refusal.reason().replace('_', "-")), &args).unwrap_or(fallback)
 }
@@ -29,8 +32,34 @@ pub fn unavailable_message(texts: Texts, error: &Unavailable) -> String {
 
 /// Adds a capital letter and a full stop.
 pub fn to_sentence(text: &str) -> String {
+    with_full_stop(&capitalize(text))
+}
+
+/// Capitalizes the first word, unless it is an identifier such as `www.example.test` or `clientHold`.
+pub fn capitalize(text: &str) -> String {
+    let word = text.split(' ').next().unwrap_or_default().trim_end_matches([':', ',', '.']);
     let mut characters = text.chars();
-    let first = characters.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
-    let stop = if text.ends_with(['.', '?', '!']) { "" } else { "." };
-    format!("{first}{}{stop}", characters.as_str())
+    match characters.next() {
+        Some(first) if word == "e-mail" || word.chars().all(char::is_lowercase) => {
+            format!("{}{}", first.to_uppercase(), characters.as_str())
+        }
+        _ => text.to_owned(),
+    }
+}
+
+fn with_full_stop(text: &str) -> String {
+    format!("{text}{}", if text.ends_with(['.', '?', '!']) { "" } else { "." })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::to_sentence;
+
+    #[test]
+    fn names_keep_their_case() {
+        assert_eq!(to_sentence("the name is taken"), "The name is taken.");
+        for text in ["xn--orp-ooa.kelp: no IDNs here.", "www.bakery.kelp does not exist.", "clientHold is set."] {
+            assert_eq!(to_sentence(text), text);
+        }
+    }
 }

@@ -159,8 +159,8 @@ fn routes() -> Vec<Route> {
         get("/search", LoggedIn, search::show),
 
         get("/domains", DomainRead, domains::list),
-        get("/domains/new", Portal(DomainWrite), domains::new),
-        post("/domains/new", Portal(DomainWrite), domains::register),
+        get("/domains/new", DomainWrite, domains::new),
+        post("/domains/new", DomainWrite, domains::register),
         get("/domains/{name}", DomainRead, domains::show),
         get("/domains/{name}/history", DomainRead, domains::history),
         get("/domains/{name}/{act}", DomainRead, domains::form),

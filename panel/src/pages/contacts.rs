@@ -1,9 +1,9 @@
 //! Contacts: the list, the public part of each contact, and personal data for users who may see it.
 
-use super::{domains::history_table, identity_number_fields, registrar_link, verification_cases};
+use super::{contact_form, domains::{self, history_table}, registrar_link, verification_cases};
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property,
         Search, Section, Severity, Table,
     },
     csv_export,
@@ -13,13 +13,14 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact};
+use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact, find_contacts};
 use registry::{
-    ContactId,
-    audit::history::{ObjectKind, history},
+    Command, ContactId,
+    audit::history::{ObjectDiff, ObjectKind, history},
     auth::Permission,
-    contact::{self, Contact, ContactData, Phone, PostalInfo, PostalInfoType, UpdatedContactData},
-    crypto::seal::SealError,
+    contact::{self, Contact, ContactData, UpdatedContactData},
+    domain::info::Visibility,
+    crypto::seal::{SealError, Sealed},
     registrar,
     tld::repository_settings,
     view::{self, paged_lists},
@@ -36,6 +37,11 @@ fn find(ctx: &RequestContext) -> Result<(ContactId, Contact), PageError> {
     found.filter(|(_, contact)| tenant.covers(contact.sponsor)).ok_or(PageError::NotFound)
 }
 
+/// Whether the user sees personal data without giving a reason: a registrar's users see that of their own customers.
+fn sees_personal_data(ctx: &RequestContext) -> bool {
+    ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite)
+}
+
 pub fn path(handle: &str) -> String {
     format!("/contacts/{handle}")
 }
@@ -46,27 +52,47 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text).await;
     }
-    let found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
+    let mut found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
+    // the journal keeps the filter of an export, so it must be no person's name
+    let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
+    if from.is_none() {
+        let by_data = find_own(&ctx, &text, ROWS).await?.into_iter().map(|(contact, _)| contact);
+        let more: Vec<Contact> = by_data.filter(|contact| !found.items.contains(contact)).collect();
+        found.items.extend(more);
+    }
+    let hint: Line = match () {
+        () if sees_personal_data(&ctx) => ctx.t("search-contacts-own-hint").into(),
+        () if ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) => {
+            Line::from(ctx.t("contacts-filter-hint")).and(ctx.t("search-contacts-staff-hint"))
+        }
+        () => ctx.t("contacts-filter-hint").into(),
+    };
     let search = Search {
         action: "/contacts".into(),
         swap: "handles",
         label: ctx.t("contacts-filter"),
         value: text.clone(),
-        hint: ctx.t("contacts-filter-hint").into(),
+        hint,
         button: ctx.t("find"),
     };
     let columns = vec![
         Column::key(ctx.t("handle")).sorted(),
-        Column::new(ctx.t("public-part")),
-        Column::new(ctx.t("registrar")).secondary(),
+        Column::new(ctx.t(if sees_personal_data(&ctx) { "full-name" } else { "public-part" })),
+        Column::new(ctx.t(if sees_personal_data(&ctx) { "email" } else { "registrar" })).secondary(),
         Column::new(ctx.t("created")).tertiary(),
     ];
     let row = |contact: &Contact| {
-        let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
+        let (second, third): (Line, Line) = if sees_personal_data(&ctx) {
+            let data = unseal(&ctx, contact)?;
+            (display_name(&data).into(), data.email.into())
+        } else {
+            let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
+            (public_summary(contact), registrar_link(&ctx, &sponsor).into())
+        };
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(&contact.handle), contact.handle.as_str())),
-            public_summary(contact).into(),
-            registrar_link(&ctx, &sponsor).into(),
+            second.into(),
+            third.into(),
             ctx.texts.date(contact.created).into(),
         ])
     };
@@ -80,13 +106,66 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let to = format!("/contacts?q={}&from={}", percent_encode(&text), percent_encode(&next));
         card = card.footer(Inline::link(to, ctx.t_args("next-from", &[("name", next.into())])));
     }
-    let to = format!("/contacts?q={}&as=csv", percent_encode(&text));
+    let to = format!("/contacts?q={}&as=csv", percent_encode(export_filter));
     let mut page =
         Page::new("contacts", ctx.t("menu-contacts")).button(Button::new(to, ctx.t("export")).icon("down"));
     if crate::routes::can_open(&ctx, "/contacts/new") {
         page = page.button(Button::new("/contacts/new", ctx.t("new-contact")).icon("plus").primary());
     }
     Ok(page.block(Block::Replaceable("handles", vec![card.into()])).into())
+}
+
+/// The contacts of the user's own registrar with this name or e-mail address.
+pub async fn find_own(
+    ctx: &RequestContext,
+    text: &str,
+    max: usize,
+) -> Result<Vec<(Contact, ContactData)>, PageError> {
+    if !sees_personal_data(ctx) || text.is_empty() {
+        return Ok(Vec::new());
+    }
+    match find_contacts(&ctx.operation_context()?, ctx.view.clone(), text, ctx.registrar(), max).await {
+        Ok(found) => Ok(found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect()),
+        Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok(Vec::new()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// The first contacts of the user's own registrar, each with its handle and name.
+pub fn suggestions(ctx: &RequestContext) -> Result<Vec<(String, String)>, PageError> {
+    if !sees_personal_data(ctx) {
+        return Ok(Vec::new());
+    }
+    let found = paged_lists::contacts(&ctx.view, ctx.registrar(), "", None, ROWS)?;
+    found.items.iter().map(|one| Ok((one.handle.clone(), display_name(&unseal(ctx, one)?)))).collect()
+}
+
+/// `Robin Holder, Example Organization`
+pub fn display_name(data: &ContactData) -> String {
+    let [(_, name), (_, organization), ..] = contact_form::texts(data);
+    name.into_iter().chain(organization).collect::<Vec<_>>().join(", ")
+}
+
+/// The changes to a contact in a review, with the data that the user has just typed. The journal has no personal data.
+pub fn with_personal_data(
+    ctx: &RequestContext,
+    command: &Command,
+    object: &ObjectDiff,
+) -> Result<ObjectDiff, PageError> {
+    let mut object = object.clone();
+    let (handle, prepared) = match command {
+        Command::ContactCreate(create) => (&create.handle, Some(&create.data)),
+        Command::ContactUpdate(update) => (&update.handle, update.data.as_ref().map(|new| &new.data)),
+        _ => return Ok(object),
+    };
+    let old = contact::by_handle(&ctx.view, handle)?.map(|(_, contact)| contact);
+    let may_see = sees_personal_data(ctx) || old.is_none();
+    if let Some(prepared) = prepared.filter(|_| may_see && object.name.eq_ignore_ascii_case(handle)) {
+        let old = old.map(|contact| unseal(ctx, &contact)).transpose()?;
+        object.changes.retain(|change| change.before.is_some() || change.after.is_some());
+        object.changes.splice(..0, contact_form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?));
+    }
+    Ok(object)
 }
 
 /// Sends every contact whose handle begins with the text, with its public part only.
@@ -126,10 +205,12 @@ fn public_summary(contact: &Contact) -> Line {
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let (id, contact) = find(&ctx)?;
-    // a registrar's users see their own contacts; staff must give a reason first
-    let is_own = ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite);
-    let data = if is_own { Some(unseal(&ctx, &contact)?) } else { None };
+    // as in EPP, a registrar also sees the contacts of its domains, which may be another registrar's after a transfer
+    let by = ctx.current_user()?.user.actor("");
+    let (id, contact, Visibility::Full) = contact::info::find(&ctx.view, &by, ctx.path.get("handle"))? else {
+        return Err(PageError::NotFound);
+    };
+    let data = if sees_personal_data(&ctx) { Some(unseal(&ctx, &contact)?) } else { None };
     Ok(page(&ctx, id, &contact, data.as_ref()).await?.into())
 }
 
@@ -169,10 +250,11 @@ async fn page(
     data: Option<&ContactData>,
 ) -> Result<Page, PageError> {
     let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
-    let names: Vec<String> = view::domains_of_contact(&ctx.view, id)
-        .take(20)
-        .map(|name| Ok(name?.to_string()))
-        .collect::<Result<_, PageError>>()?;
+    let is_sponsor = ctx.tenant()?.covers(contact.sponsor);
+    let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
+    let filter = view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
+    let used_by = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, 20)?;
+    let is_linked = view::domains_of_contact(&ctx.view, id).next().is_some();
     let mut properties = vec![
         Property::new(ctx.t("registrar"), registrar_link(ctx, &sponsor)),
         Property::new(ctx.t("created"), ctx.texts.date_time(contact.created)),
@@ -182,7 +264,7 @@ async fn page(
         Some(data) => properties.extend(data_properties(ctx, data)),
         None => properties.push(Property::new(ctx.t("personal-data"), Inline::Muted(ctx.t("hidden")))),
     }
-    let statuses = contact.status_names(!names.is_empty());
+    let statuses = contact.status_names(is_linked);
     properties.push(
         Property::new(
             ctx.t("statuses"),
@@ -190,20 +272,25 @@ async fn page(
         )
         .starts_group(),
     );
-    let used = match names.is_empty() {
-        true => Section::Paragraphs(vec![Inline::Muted(ctx.t("used-nowhere")).into()]),
-        false => Section::Paragraphs(
-            names
-                .iter()
-                .map(|name| Inline::object_link(super::domains::path(name), view::unicode_name(name)).into())
-                .collect(),
-        ),
-    };
+    let mut used: Vec<Line> =
+        used_by.domains.iter().map(|item| domains::link_if_visible(ctx, item.name.as_str()).into()).collect();
+    if used_by.next.is_some() {
+        used.push(Inline::link(format!("/domains?q=contact:{}", contact.handle), ctx.t("search-show-all")).into());
+    } else if used.is_empty() {
+        used.push(Inline::Muted(ctx.t("used-nowhere")).into());
+    }
+    let used = Section::Paragraphs(used);
     let history_page = history(&ctx.view, ObjectKind::Contact, &contact.handle, None, 10)?;
     let mut page =
         Page::new("contacts", contact.handle.clone()).breadcrumb("/contacts", ctx.t("menu-contacts"));
     let delete = DeleteContact { handle: contact.handle.clone(), reason: String::new() };
-    if ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite) {
+    if !is_sponsor {
+        let alert = Alert::new(Severity::Info, ctx.t("transfer-foreign-contact"));
+        let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
+        let used = Card::new("used", ctx.t("used-by")).section(used);
+        return Ok(page.block(alert).block(Block::Columns("aside", vec![details.into()], vec![used.into()])));
+    }
+    if sees_personal_data(ctx) {
         page = page.button(
             Button::new(format!("{}/update", path(&contact.handle)), ctx.t("act-update"))
                 .icon("gear")
@@ -238,87 +325,16 @@ async fn page(
 
 /// The whole data of a contact.
 fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageError> {
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let opened = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
-    opened.map_err(|error| PageError::Internal(error.to_string()))
+    open(ctx, &contact.handle, &contact.sealed)
+}
+
+fn open(ctx: &RequestContext, handle: &str, sealed: &Sealed) -> Result<ContactData, PageError> {
+    contact::open(&ctx.panel.services.keys, &ctx.panel.repository(&ctx.view)?, handle, sealed).map_err(seal_error)
 }
 
 fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
-    let Some(postal) = preferred_postal(data) else { return Vec::new() };
-    let lines =
-        postal.street.iter().chain([&postal.city]).chain(&postal.postal_code).chain([&postal.country]);
-    let address: Vec<&str> = lines.map(String::as_str).filter(|line| !line.is_empty()).collect();
-    let mut properties = vec![Property::new(ctx.t("full-name"), postal.name.as_str())];
-    properties.extend(postal.org.as_ref().map(|org| Property::new(ctx.t("organisation"), org.as_str())));
-    properties.push(Property::new(ctx.t("address"), address.join(", ")));
-    properties.push(Property::new(ctx.t("email"), data.email.as_str()));
-    properties.extend(data.voice.as_ref().map(|voice| Property::new(ctx.t("phone"), voice.number.as_str())));
-    properties.extend(data.identity.as_ref().map(|identity| identity_number_fields::property(ctx, identity)));
-    properties
-}
-
-fn preferred_postal(data: &ContactData) -> Option<&PostalInfo> {
-    data.postal.iter().find(|postal| postal.kind == PostalInfoType::Int).or_else(|| data.postal.first())
-}
-
-fn form_fields(ctx: &RequestContext, data: Option<&ContactData>) -> Vec<Field> {
-    let postal = data.and_then(preferred_postal);
-    let of = |part: fn(&PostalInfo) -> String| postal.map(part).unwrap_or_default();
-    let input = |name: &str, default: String| {
-        if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default }
-    };
-    let field = |name: &'static str, label: &str, default: String| {
-        Field::new(name, ctx.t(label), input(name, default))
-    };
-    let voice = data.and_then(|data| data.voice.as_ref()).map(|voice| voice.number.clone());
-    let mut fields = vec![
-        field("name", "full-name", of(|p| p.name.clone())).required(),
-        field("org", "organisation", of(|p| p.org.clone().unwrap_or_default())),
-        field("street", "street", of(|p| p.street.join("\n"))).kind(FieldKind::TextArea(2)),
-        field("city", "city", of(|p| p.city.clone())).required(),
-        field("state", "state-or-province", of(|p| p.state.clone().unwrap_or_default())),
-        field("postal_code", "postal-code", of(|p| p.postal_code.clone().unwrap_or_default())),
-        field("country", "country", of(|p| p.country.clone())).hint(ctx.t("country-hint")).required(),
-        field("email", "email", data.map(|data| data.email.clone()).unwrap_or_default())
-            .kind(FieldKind::Input("email"))
-            .required(),
-        field("voice", "phone", voice.unwrap_or_default()).hint(ctx.t("phone-hint")),
-    ];
-    fields.extend(identity_number_fields::fields(ctx, data.and_then(|data| data.identity.as_ref())));
-    fields
-}
-
-/// The contact as the form has it. Elements that the form lacks stay as they are.
-fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
-    let form = &ctx.form;
-    let is_ascii =
-        form.0.iter().all(|(name, value)| value.is_ascii() || name == "email" || name == "identity_number");
-    let postal = PostalInfo {
-        kind: if is_ascii { PostalInfoType::Int } else { PostalInfoType::Loc },
-        name: form.get("name").into(),
-        org: form.non_empty("org"),
-        street: form.lines("street").into_iter().take(3).collect(),
-        city: form.get("city").into(),
-        state: form.non_empty("state"),
-        postal_code: form.non_empty("postal_code"),
-        country: form.get("country").to_ascii_uppercase(),
-    };
-    let voice = form.non_empty("voice").map(|number| {
-        let extension =
-            old.as_ref().and_then(|old| old.voice.as_ref()).and_then(|voice| voice.extension.clone());
-        Phone { number, extension }
-    });
-    let identity = identity_number_fields::parse(ctx, old.as_ref().and_then(|old| old.identity.clone()));
-    let (fax, disclose, kind) = old.map_or_else(Default::default, |old| (old.fax, old.disclose, old.kind));
-    ContactData {
-        postal: vec![postal],
-        voice,
-        fax,
-        email: form.get("email").into(),
-        disclose,
-        kind,
-        identity,
-    }
+    let property = |(field, value): (&str, Option<String>)| Some(Property::new(preview::field_label(ctx, field), value?));
+    contact_form::texts(data).into_iter().filter_map(property).collect()
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
@@ -336,8 +352,8 @@ fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Fi
 }
 
 fn new_page(ctx: &RequestContext) -> Page {
-    let handle = Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("new-handle-hint"));
-    let all = [handle.required()].into_iter().chain(form_fields(ctx, None));
+    let handle = Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("register-handle-hint"));
+    let all = contact_form::fields(ctx, None, true).into_iter().chain([handle]);
     form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), all.collect())
 }
 
@@ -350,17 +366,21 @@ fn seal_error(error: SealError) -> PageError {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let handle = ctx.form.get("handle");
-    let title = ctx.t_args("contact-create-title", &[("name", handle.into())]);
-    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(handle)).back("/contacts/new");
-    let create = CreateContact { handle: handle.into(), data: parse_form(&ctx, None), sponsor: None };
+    let data = match contact_form::parse(&ctx, None) {
+        Ok(data) => data,
+        Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
+    };
+    let handle = ctx.form.non_empty("handle").unwrap_or_else(|| contact_form::new_handle(&ctx));
+    let title = ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(&handle)).back("/contacts/new");
+    let create = CreateContact { handle, data, sponsor: None };
     preview::propose(&ctx, create, dialog, Some(new_page(&ctx))).await
 }
 
 fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError> {
     let data = unseal(ctx, contact)?;
     let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
-    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), form_fields(ctx, Some(&data))))
+    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), contact_form::fields(ctx, Some(&data), true)))
 }
 
 /// Only the registrar's own people may edit personal data.
@@ -376,7 +396,10 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
 pub async fn update(ctx: RequestContext) -> PageResult {
     let contact = find_sponsored(&ctx)?;
     let old = unseal(&ctx, &contact)?;
-    let data = parse_form(&ctx, Some(old.clone()));
+    let data = match contact_form::parse(&ctx, Some(old.clone())) {
+        Ok(data) => data,
+        Err(message) => return Ok(PageResponse::form_error(edit_page(&ctx, &contact)?, message)),
+    };
     let repository = repository_settings::load(&ctx.view)?;
     let random = || ctx.panel.random_bytes();
     let new =

@@ -21,14 +21,16 @@ const ROWS: usize = 50;
 /// Rows that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
 
-fn parse_key(text: &str) -> Option<JournalKey> {
+pub(super) fn parse_key(text: &str) -> Option<JournalKey> {
     let (index, step) = text.split_once('.')?;
     Some((index.parse().ok()?, step.parse().ok()?))
 }
 
 fn matches(words: &[String], row: &JournalRow) -> bool {
     let by = row.by.user_name().unwrap_or_default();
-    words.iter().all(|word| {
+    // the statistics job writes a row every minute
+    let is_noise = words.is_empty() && &*row.command == "usage_count";
+    !is_noise && words.iter().all(|word| {
         row.object.to_lowercase().contains(word)
             || row.command.contains(word.as_str())
             || by == word

@@ -5,6 +5,7 @@ pub mod accreditation;
 pub mod approvals;
 mod background_jobs;
 pub mod cluster_status;
+mod contact_form;
 pub mod contacts;
 pub mod disclosure_json_api;
 pub mod disclosure_log_for_registrants;
@@ -45,7 +46,8 @@ use crate::{components::Inline, request_context::RequestContext};
 /// A registrar by its clID, with a link for those who may open its page.
 fn registrar_link(ctx: &RequestContext, handle: &str) -> Inline {
     let own = ctx.registrar().and_then(|id| registry::registrar::handle_of(&ctx.view, id).ok());
-    if ctx.is_staff() || own.as_deref() == Some(handle) {
+    let may_open = ctx.has_permission(registry::auth::Permission::RegistrarRead);
+    if may_open && (ctx.is_staff() || own.as_deref() == Some(handle)) {
         Inline::link(format!("/registrars/{handle}"), handle)
     } else {
         Inline::Text(handle.to_owned())

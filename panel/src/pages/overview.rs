@@ -34,7 +34,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 fn labelled_stat(ctx: &RequestContext, id: &str, value: String) -> Stat {
-    Stat::new(ctx.t(id), value, ctx.t(&format!("{id}-text")))
+    let stat = Stat::new(ctx.t(id), value, ctx.t(&format!("{id}-text")));
+    let (path, query) = match id {
+        "names" => ("/domains", ""),
+        "expire-soon" => ("/domains", "?q=expires%3C28d"),
+        "registrars" => ("/registrars", ""),
+        "nodes" => ("/cluster", ""),
+        "messages" => ("/messages", ""),
+        _ => return stat,
+    };
+    if crate::routes::can_open(ctx, path) { stat.link(format!("{path}{query}")) } else { stat }
 }
 
 /// Everything that waits for the user, next deadline first.
@@ -63,7 +72,8 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
         let title = ctx.t_args("task-transfer", &[("name", readable.into())]);
         let id = if transfer.unanswered.is_approval() { "task-transfer-goes" } else { "task-transfer-stays" };
         let title = Inline::link(domains::path(name.as_str()), title).into();
-        let when = ctx.texts.relative_time(ctx.state_time(), at).into();
+        let when = Line::from(ctx.texts.relative_time(ctx.state_time(), at))
+            .and(super::transfers::actions(ctx, &name, &domain));
         Some((
             at,
             TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text: ctx.t(id), when },
@@ -74,8 +84,8 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
 
 async fn staff_overview(ctx: &RequestContext) -> PageResult {
     let health = ctx.panel.services.control.cluster_status().await;
-    let mut tasks = transfer_tasks(ctx)?;
-    tasks.extend(super::pending_creates::task(ctx)?);
+    // transfers wait for registrars, so they are no tasks of staff
+    let mut tasks = Vec::new();
     if crate::routes::can_open(ctx, "/approvals") {
         for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
             let title = ctx.t_args("task-approval", &[("what", pending.object.as_str().into())]);
@@ -103,8 +113,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     stats.push(labelled_stat(ctx, "nodes", format_count(health.members.len() as u64)));
     page = page.block(Block::Stats(stats));
     let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
-    page = with_columns(page, tasks_card(ctx, tasks), side);
-    Ok(with_charts(ctx, page)?.into())
+    Ok(with_columns(ctx, page, tasks_card(ctx, tasks), side)?.into())
 }
 
 async fn weekly_expiries(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageError> {
@@ -119,11 +128,10 @@ fn expiring_soon(ctx: &RequestContext, weeks: &WeeklyCounts) -> Stat {
     labelled_stat(ctx, "expire-soon", format_count(weeks.iter().take(SOON_WEEKS).sum()))
 }
 
-fn with_columns(page: Page, tasks: Card, side: Option<Card>) -> Page {
-    match side {
-        Some(side) => page.block(Block::Columns("aside", vec![tasks.into()], vec![side.into()])),
-        None => page.block(tasks),
-    }
+/// The tasks have the full width, since their number varies. The charts below them have fixed heights.
+fn with_columns(ctx: &RequestContext, page: Page, tasks: Card, expiry: Option<Card>) -> Result<Page, PageError> {
+    let page = with_charts(ctx, page.block(tasks))?;
+    Ok(expiry.into_iter().fold(page, Page::block))
 }
 
 /// How many names expire in each of the next weeks.
@@ -234,8 +242,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     stats.extend(funds_stats(ctx, id)?);
     stats.push(labelled_stat(ctx, "messages", format_count(messages)));
     let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
-    page = with_columns(page.block(Block::Stats(stats)), tasks_card(ctx, tasks), side);
-    Ok(with_charts(ctx, page)?.into())
+    Ok(with_columns(ctx, page.block(Block::Stats(stats)), tasks_card(ctx, tasks), side)?.into())
 }
 
 /// What the registrar can still spend, in each currency.
@@ -245,7 +252,7 @@ fn funds_stats(ctx: &RequestContext, registrar: RegistrarId) -> Result<Vec<Stat>
     }
     let stat = |(currency, account): (Currency, LedgerAccount)| {
         let amount = super::account_statement::format_amount(currency, account.available());
-        Stat { unit: currency.to_string(), ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")) }
+        Stat { unit: currency.to_string(), ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")).link("/account") }
     };
     Ok(paged_lists::accounts(&ctx.view, registrar)?.into_iter().take(2).map(stat).collect())
 }

@@ -41,9 +41,9 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         text("url", "website", &profile.url),
         text("rdap_url", "rdap-url", &profile.rdap_url),
         text("email", "email", &profile.email).kind(FieldKind::Input("email")),
-        text("phone", "phone", &profile.phone).hint(ctx.t("phone-hint")),
+        text("phone", "phone", &profile.phone).hint(ctx.t("register-phone-hint")),
         text("abuse_email", "abuse-email", &profile.abuse_email).kind(FieldKind::Input("email")),
-        text("abuse_phone", "abuse-phone", &profile.abuse_phone).hint(ctx.t("phone-hint")),
+        text("abuse_phone", "abuse-phone", &profile.abuse_phone).hint(ctx.t("register-phone-hint")),
         text("street", "street", &street).kind(FieldKind::TextArea(2)),
         text("city", "city", &part(|a| Some(a.city.clone()))),
         text("postal_code", "postal-code", &part(|a| a.postal_code.clone())),
@@ -110,6 +110,12 @@ fn field_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Optio
     (new != *old).then(|| new.unwrap_or_default())
 }
 
+/// Like [`field_change`], for a phone number as people type it. The registry refuses what is none.
+fn phone_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Option<String> {
+    let typed = field_change(ctx, name, old)?;
+    Some(crate::phone_number::normalize(&typed, ctx.form.get("country")).unwrap_or(typed))
+}
+
 pub async fn update(ctx: RequestContext) -> PageResult {
     let registrar = find(&ctx)?;
     let (form, old) = (&ctx.form, &registrar.profile);
@@ -133,9 +139,9 @@ pub async fn update(ctx: RequestContext) -> PageResult {
         url: field_change(&ctx, "url", &old.url),
         rdap_url: field_change(&ctx, "rdap_url", &old.rdap_url),
         email: field_change(&ctx, "email", &old.email),
-        phone: field_change(&ctx, "phone", &old.phone),
+        phone: phone_change(&ctx, "phone", &old.phone),
         abuse_email: field_change(&ctx, "abuse_email", &old.abuse_email),
-        abuse_phone: field_change(&ctx, "abuse_phone", &old.abuse_phone),
+        abuse_phone: phone_change(&ctx, "abuse_phone", &old.abuse_phone),
         address: (address != old.address).then(|| address.map(address_view).unwrap_or_default()),
         sessions_max: sessions.filter(|max| *max != registrar.sessions_max),
         ..UpdateRegistrar::default()

@@ -1,8 +1,8 @@
-//! Pending transfers, and the form that requests one.
+//! Pending and past transfers, and the form that requests one.
 
 use super::{domains, registrar_link};
 use crate::{
-    components::{Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
+    components::{Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Shape, Tab, Table},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -12,16 +12,101 @@ use operations::RequestTransfer;
 use registry::{
     DomainName, Refusal,
     auth::Permission,
-    domain::{Domain, find_effective},
+    audit::history::ObjectKind,
+    domain::{Domain, TransferInfo, TransferStatus, find_effective},
+    engine::{event::Event, journal::JournalRow},
+    poll::message::PollMessage,
     registrar,
     types::authinfo::{self, AuthProof},
     view::{self, paged_lists},
 };
 
 const ROWS: usize = 100;
+const PAST_ROWS: usize = 50;
+/// How many parts of the journal one page of past transfers examines.
+const SCANS_MAX: usize = 10;
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, None)?.into())
+    Ok(if ctx.query.get("list") == "past" { past_page(&ctx).await? } else { page(&ctx, None)? }.into())
+}
+
+fn frame(ctx: &RequestContext, is_past: bool) -> Page {
+    let tab = |href: &str, id: &str, is_current| Tab { href: href.into(), text: ctx.t(id), is_current };
+    let tabs = vec![tab("/transfers", "transfer-pending", !is_past), tab("/transfers?list=past", "transfer-past", is_past)];
+    Page { tabs: (ctx.t("lists"), tabs), ..Page::new("transfers", ctx.t("menu-transfers")) }
+}
+
+/// The buttons with which the user can end a pending transfer.
+pub fn actions(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Line {
+    let words: &[&str] = match ctx.registrar() {
+        _ if !ctx.has_permission(Permission::DomainWrite) => &[],
+        Some(own) if own != domain.sponsor => &["cancel"],
+        _ => &["approve", "reject"],
+    };
+    let button = |word: &&str| {
+        Inline::button(format!("{}/{word}", domains::path(name.as_str())), ctx.t(&format!("transfer-do-{word}")))
+    };
+    words.iter().map(button).collect::<Vec<_>>().into()
+}
+
+/// The domain transfers that a journal row ended, as far as the user may see them.
+fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r TransferInfo> {
+    row.events.iter().find_map(|event| match event {
+        Event::Notice { message: PollMessage::TransferEnded { transfer, .. }, .. } => {
+            let is_party = own.is_none_or(|own| own == transfer.gaining || own == transfer.losing);
+            (transfer.kind == ObjectKind::Domain && is_party).then_some(transfer)
+        }
+        _ => None,
+    })
+}
+
+/// Past transfers, newest first. They are read from the journal, so they need no index.
+async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
+    let (view, mut next) = (ctx.view.clone(), super::journal::parse_key(ctx.query.get("before")));
+    let search = tokio::task::spawn_blocking(move || {
+        let mut found: Vec<TransferInfo> = Vec::new();
+        for _ in 0..SCANS_MAX {
+            let is_wanted = |row: &JournalRow| ended_transfer(row, own.as_deref()).is_some();
+            let part = paged_lists::journal(&view, None, next, PAST_ROWS - found.len(), is_wanted)?;
+            found.extend(part.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref())).cloned());
+            next = part.next;
+            if next.is_none() || found.len() == PAST_ROWS {
+                break;
+            }
+        }
+        Ok::<_, PageError>((found, next))
+    });
+    let (found, next) = search.await.map_err(|error| PageError::Internal(error.to_string()))??;
+    let columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("from")).secondary(),
+        Column::new(ctx.t("to")).secondary(),
+        Column::new(ctx.t("outcome")),
+        Column::new(ctx.t("time")),
+    ];
+    let row = |transfer: &TransferInfo| {
+        let outcome = match transfer.status {
+            status if status.is_approval() => Inline::ok(ctx.t("transfer-completed")),
+            TransferStatus::ClientRejected => Inline::Status(Severity::Idle, Shape::Square, ctx.t("transfer-rejected")),
+            _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("transfer-cancelled")),
+        };
+        vec![
+            Cell::from(domains::link_if_visible(ctx, &transfer.object)),
+            registrar_link(ctx, &transfer.losing).into(),
+            registrar_link(ctx, &transfer.gaining).into(),
+            outcome.into(),
+            ctx.texts.date_time(transfer.action).into(),
+        ]
+    };
+    let mut card = match found.is_empty() {
+        true => Card::untitled().section(Line::from(ctx.t("transfer-past-none"))),
+        false => Card::untitled().section(Table::new(ctx.t("transfer-past"), columns).with_rows(found.iter().map(row))),
+    };
+    if let Some((index, step)) = next {
+        card = card.footer(Inline::link(format!("/transfers?list=past&before={index}.{step}"), ctx.t("older")));
+    }
+    Ok(frame(ctx, true).block(card))
 }
 
 fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageError> {
@@ -29,27 +114,21 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
     let columns = vec![
         Column::key(ctx.t("name")),
         Column::new(ctx.t("from")).secondary(),
-        Column::new(ctx.t("to")),
-        Column::new(ctx.t("answer-until")),
+        Column::new(ctx.t("to")).secondary(),
+        Column::new(ctx.t("answer-until")).secondary(),
+        Column::number(ctx.t("transfer-actions")).untitled(),
     ];
     let row = |(name, domain): &(DomainName, Domain)| {
         let Some(transfer) = domain.pending_transfer() else { return Ok(Vec::new()) };
-        let handle = |id| registrar::handle_of(&ctx.view, id);
-        let readable = domains::unicode(name);
-        // the gaining registrar can't open the name's page yet
-        let may_open = ctx.tenant()?.covers(domain.sponsor);
-        let name = if may_open {
-            Inline::object_link(domains::path(name.as_str()), readable)
-        } else {
-            Inline::Strong(readable)
-        };
+        let (losing, gaining) =
+            (registrar::handle_of(&ctx.view, transfer.losing)?, registrar::handle_of(&ctx.view, transfer.gaining)?);
+        let left = ctx.texts.relative_time(ctx.state_time(), transfer.action);
         Ok::<_, PageError>(vec![
-            Cell::from(name),
-            registrar_link(ctx, &handle(transfer.losing)?).into(),
-            registrar_link(ctx, &handle(transfer.gaining)?).into(),
-            Line::from(ctx.texts.date_time(transfer.action))
-                .and(Inline::Muted(ctx.texts.relative_time(ctx.state_time(), transfer.action)))
-                .into(),
+            Cell::from(domains::link_if_visible(ctx, name.as_str())).sub(format!("{losing} → {gaining}, {left}")),
+            registrar_link(ctx, &losing).into(),
+            registrar_link(ctx, &gaining).into(),
+            Line::from(ctx.texts.date_time(transfer.action)).and(Inline::Muted(left)).into(),
+            actions(ctx, name, domain).into(),
         ])
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
@@ -58,7 +137,7 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
         true => card.section(Line::from(ctx.t("transfers-none"))),
         false => card.section(Table::new(ctx.t("transfers-waiting"), columns).with_rows(rows)),
     };
-    let mut page = Page::new("transfers", ctx.t("menu-transfers"));
+    let mut page = frame(ctx, false);
     if let Some(refusal) = refusal {
         page = page.block(preview::refusal_alert(ctx, refusal));
     }
@@ -75,7 +154,7 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
         ..Form::default()
     };
     let request_card = Card::new("ask", ctx.t("transfer-in")).section(Section::Form(form));
-    Ok(page.block(Block::Columns("aside", vec![card.into()], vec![request_card.into()])))
+    Ok(page.block(card).block(request_card))
 }
 
 /// Requests a transfer with the domain's authinfo.

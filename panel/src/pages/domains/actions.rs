@@ -1,8 +1,9 @@
 //! The actions on a domain. Each is one command. Pages show a button only while the command would be accepted.
 
-use super::{path, show, unicode};
+use super::{new_hosts::{self, NameServer}, path, show, unicode};
 use crate::{
-    components::{Button, Field, FieldKind, Form, Page},
+    components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
+    dry_run::Step,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -13,13 +14,12 @@ use operations::{
     RenewDomain, RestoreDomain, Secret, SetAuthInfo, UpdateDomain,
 };
 use registry::{
-    ContactId, DomainName,
+    ContactId, DomainName, Refusal, registrar,
     contact::{self, ContactRole},
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host,
     types::{ds_and_dnskey::Ds, epp_status::Status},
 };
-use std::net::IpAddr;
 
 /// The length of a generated authinfo, and its characters, which are easy to tell apart. It passes the strictest
 /// policy even if it happens to have a pattern, or only one case.
@@ -36,6 +36,9 @@ pub(super) enum DomainAction {
     Cancel,
     Renew,
     Update,
+    /// Only in bulk: replaces the name servers, or some contacts.
+    SetNameServers,
+    SetContacts,
     SetAuthInfo,
     Hold,
     Release,
@@ -70,7 +73,7 @@ impl DomainAction {
 pub(super) async fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<Button> {
     let mut buttons = crate::pages::pending_creates::buttons(ctx, name, domain);
     for (action, word, icon) in ACTIONS {
-        if !is_possible(ctx, action, name, domain).await {
+        if !is_offered(&check(ctx, action, name, domain).await) {
             continue;
         }
         let button =
@@ -84,20 +87,28 @@ pub(super) async fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Do
     buttons
 }
 
-/// Whether the simplest request of this kind would be accepted.
-async fn is_possible(ctx: &RequestContext, action: DomainAction, name: &DomainName, domain: &Domain) -> bool {
-    let action = match action {
-        // what is set already is not offered again
-        DomainAction::Hold if domain.statuses.has(hold_status(ctx)) => return false,
-        DomainAction::Lock if domain.statuses.has(lock_statuses(ctx)[0]) => return false,
-        // an update without a change would be refused
-        DomainAction::Update => DomainAction::SetAuthInfo,
-        other => other,
-    };
-    match prepare(ctx, action, name, domain).await {
-        Ok(Ok(prepared)) => preview::would_succeed(ctx, prepared).await,
+/// Tries the simplest request of this kind.
+async fn check(
+    ctx: &RequestContext,
+    action: DomainAction,
+    name: &DomainName,
+    domain: &Domain,
+) -> Result<(), PageError> {
+    let is_set = match action {
+        DomainAction::Hold => domain.statuses.has(hold_status(ctx)),
+        DomainAction::Lock => domain.statuses.has(lock_statuses(ctx)[0]),
         _ => false,
-    }
+    };
+    // an update without a change would be refused
+    let action = if action == DomainAction::Update { DomainAction::SetAuthInfo } else { action };
+    preview::check(ctx, &prepare(ctx, action, name, domain).await??.command)?;
+    if is_set { Err(PageError::Invalid(ctx.t("review-already-set"))) } else { Ok(()) }
+}
+
+/// An action that lacks only money keeps its button. Its page says what is missing.
+fn is_offered(checked: &Result<(), PageError>) -> bool {
+    use Refusal::{InsufficientFunds, NoAccount, NotForSale};
+    matches!(checked, Ok(()) | Err(PageError::Refused(NoAccount { .. } | InsufficientFunds { .. } | NotForSale { .. })))
 }
 
 fn hold_status(ctx: &RequestContext) -> Status {
@@ -127,6 +138,8 @@ pub(super) async fn prepare(
         DomainAction::Lock => UpdateDomain { add: words(&lock_statuses(ctx)), ..unchanged },
         DomainAction::Unlock => UpdateDomain { remove: words(&lock_statuses(ctx)), ..unchanged },
         DomainAction::Update => with_form_changes(ctx, unchanged, name, domain)?,
+        DomainAction::SetNameServers => with_name_servers(ctx, unchanged, name, &editable_fields(ctx, domain)?)?,
+        DomainAction::SetContacts => with_contacts(ctx, unchanged, &editable_fields(ctx, domain)?, true),
         DomainAction::Renew => {
             let years = Some(form.get("years").parse().unwrap_or(1));
             let from = form.non_empty("from").unwrap_or_else(|| domain.expiry.date());
@@ -179,44 +192,57 @@ fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFiel
     })
 }
 
-/// The name servers of a form, as requests have them. Without host objects, each line is a name and its addresses.
-pub(super) fn parse_name_servers(lines: &[String], are_objects: bool) -> Vec<String> {
-    let words = |line: &String| -> Vec<String> {
-        line.split_whitespace().map(|word| word.trim_end_matches('.').to_owned()).collect()
-    };
-    match are_objects {
-        true => lines.iter().flat_map(words).collect(),
-        false => lines.iter().map(|line| words(line).join(",")).collect(),
-    }
-}
-
-/// Names the first DS record or glue address in the form that can't be parsed.
-pub(super) fn find_syntax_error(ctx: &RequestContext, are_objects: bool) -> Option<String> {
+/// Names the first DS record or name server in the form that can't be parsed.
+pub(super) fn find_syntax_error(ctx: &RequestContext) -> Option<String> {
     if let Some(line) = ctx.form.lines("ds").into_iter().find(|line| line.parse::<Ds>().is_err()) {
         return Some(ctx.t_args("ds-unreadable", &[("text", line.into())]));
     }
-    let lines = if are_objects { Vec::new() } else { ctx.form.lines("servers") };
-    let mut addresses = lines.iter().flat_map(|line| line.split_whitespace().skip(1));
-    let unreadable = addresses.find(|word| word.parse::<IpAddr>().is_err())?;
-    Some(ctx.t_args("glue-unreadable", &[("text", unreadable.into())]))
+    new_hosts::from_form(ctx).err()
+}
+
+fn without(all: &[String], others: &[String]) -> Vec<String> {
+    let is_new = |line: &&String| !others.iter().any(|other| other.eq_ignore_ascii_case(line));
+    all.iter().filter(is_new).cloned().collect()
 }
 
 /// Adds the differences between the domain and the form to `update`.
 fn with_form_changes(
     ctx: &RequestContext,
-    mut update: UpdateDomain,
+    update: UpdateDomain,
     name: &DomainName,
     domain: &Domain,
 ) -> Result<UpdateDomain, PageError> {
-    let (old, are_objects) = (editable_fields(ctx, domain)?, uses_host_objects(ctx, name)?);
-    let without = |all: &[String], others: &[String]| -> Vec<String> {
-        let is_new = |line: &&String| !others.iter().any(|other| other.eq_ignore_ascii_case(line));
-        all.iter().filter(is_new).cloned().collect()
-    };
-    let new = ctx.form.lines("servers");
-    update.add_name_servers = parse_name_servers(&without(&new, &old.name_servers), are_objects);
-    update.remove_name_servers = parse_name_servers(&without(&old.name_servers, &new), are_objects);
-    for (role, word) in ROLES {
+    let old = editable_fields(ctx, domain)?;
+    let mut update = with_contacts(ctx, with_name_servers(ctx, update, name, &old)?, &old, false);
+    let records =
+        |lines: Vec<String>| -> Vec<DsRecord> { lines.iter().filter_map(|line| line.parse().ok()).collect() };
+    let ds = ctx.form.lines("ds");
+    (update.add_ds, update.remove_ds) = (records(without(&ds, &old.ds)), records(without(&old.ds, &ds)));
+    Ok(update)
+}
+
+fn with_name_servers(
+    ctx: &RequestContext,
+    update: UpdateDomain,
+    name: &DomainName,
+    old: &EditableFields,
+) -> Result<UpdateDomain, PageError> {
+    let are_objects = uses_host_objects(ctx, name)?;
+    let to_request = |server: &NameServer| server.to_request(are_objects);
+    let new: Vec<String> = new_hosts::from_form(ctx).map_err(PageError::Invalid)?.iter().map(to_request).collect();
+    let old: Vec<String> = old.name_servers.iter().map(|line| line.replace(' ', ",")).collect();
+    Ok(UpdateDomain { add_name_servers: without(&new, &old), remove_name_servers: without(&old, &new), ..update })
+}
+
+/// `keeps_empty`: whether an empty field leaves its role as it is.
+fn with_contacts(
+    ctx: &RequestContext,
+    mut update: UpdateDomain,
+    old: &EditableFields,
+    keeps_empty: bool,
+) -> UpdateDomain {
+    let is_given = |field: &str| !keeps_empty || !ctx.form.get(field).is_empty();
+    for (role, word) in ROLES.into_iter().filter(|(_, word)| is_given(word)) {
         let had: Vec<String> =
             old.contacts.iter().filter(|(is, _)| *is == role).map(|(_, h)| h.clone()).collect();
         let (has, link) = (ctx.form.words(word), |handle| ContactLink { role: role.into(), handle });
@@ -224,12 +250,22 @@ fn with_form_changes(
         update.remove_contacts.extend(without(&had, &has).into_iter().map(link));
     }
     let registrant = ctx.form.get("owner").to_owned();
-    update.registrant = (!registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
-    let records =
-        |lines: Vec<String>| -> Vec<DsRecord> { lines.iter().filter_map(|line| line.parse().ok()).collect() };
-    let ds = ctx.form.lines("ds");
-    (update.add_ds, update.remove_ds) = (records(without(&ds, &old.ds)), records(without(&old.ds, &ds)));
-    Ok(update)
+    update.registrant = (is_given("owner") && !registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
+    update
+}
+
+/// The steps that create the form's unknown name servers for a domain's sponsor.
+pub(super) async fn host_steps(
+    ctx: &RequestContext,
+    name: &DomainName,
+    domain: &Domain,
+) -> Result<Vec<Step>, PageError> {
+    if !uses_host_objects(ctx, name)? {
+        return Ok(Vec::new());
+    }
+    let missing = new_hosts::missing(ctx, &new_hosts::from_form(ctx).map_err(PageError::Invalid)?)?;
+    let sponsor = if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
+    Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))
 }
 
 pub(super) fn uses_host_objects(ctx: &RequestContext, name: &DomainName) -> Result<bool, PageError> {
@@ -263,13 +299,13 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
             let bytes: [u8; 32] = ctx.panel.random_bytes();
             let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
             let code: String = bytes[..AUTHINFO_LEN].iter().map(character).collect();
-            vec![Field::new("code", ctx.t("transfer-code"), input("code", code)).hint(ctx.t("new-code-hint"))]
+            vec![Field::new("code", ctx.t("transfer-code"), input("code", code)).hint(ctx.t("transfer-new-code-hint"))]
         }
         DomainAction::Update => {
             let old = editable_fields(ctx, domain)?;
             let servers =
                 Field::new("servers", ctx.t("name-servers"), input("servers", old.name_servers.join("\n")));
-            let mut fields = vec![servers.kind(FieldKind::TextArea(3)).hint(ctx.t("name-servers-hint"))];
+            let mut fields = vec![servers.kind(FieldKind::TextArea(3)).hint(ctx.t("register-servers-hint"))];
             if !old.registrant.is_empty() || !old.contacts.is_empty() {
                 fields.push(Field::new("owner", ctx.t("owner"), input("owner", old.registrant.clone())));
                 for (role, word) in ROLES {
@@ -311,9 +347,9 @@ fn page(
     domain: &Domain,
 ) -> Result<Page, PageError> {
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(name).into())]);
-    let to = path(name.as_str());
+    let to = return_path(ctx, action, name);
     let form = Form {
-        action: format!("{to}/{word}"),
+        action: format!("{}/{word}", path(name.as_str())),
         fields: form_fields(ctx, action, domain)?,
         button: ctx.t("see-the-plan"),
         hint: ctx.t("nothing-changes-yet"),
@@ -327,25 +363,58 @@ fn page(
         .block(preview::form_card(form)))
 }
 
-pub async fn form(ctx: RequestContext) -> PageResult {
-    let (found, action) = (show::find(&ctx)?, action_in_path(&ctx)?);
-    if !is_possible(&ctx, action.0, &found.name, &found.domain).await {
-        return Err(PageError::Forbidden);
+/// The page that follows an action. After a transfer, one of the registrars can't open the domain's page.
+fn return_path(ctx: &RequestContext, action: DomainAction, name: &DomainName) -> String {
+    let is_transfer = matches!(action, DomainAction::Approve | DomainAction::Reject | DomainAction::Cancel);
+    if is_transfer && !ctx.is_staff() { "/transfers".to_owned() } else { path(name.as_str()) }
+}
+
+/// The domain of an action. A registrar can cancel its own request for a domain that it can't see yet.
+fn find(ctx: &RequestContext, action: DomainAction) -> Result<(DomainName, Domain), PageError> {
+    if action == DomainAction::Cancel
+        && let Ok(name) = registry::view::parse_name(ctx.path.get("name"))
+        && let Some(domain) = registry::domain::find_effective(&ctx.view, &name)?
+        && domain.pending_transfer().is_some_and(|transfer| Some(transfer.gaining) == ctx.registrar())
+    {
+        return Ok((name, domain));
     }
-    Ok(page(&ctx, action, &found.name, &found.domain)?.into())
+    show::find(ctx).map(|found| (found.name, found.domain))
+}
+
+pub async fn form(ctx: RequestContext) -> PageResult {
+    let (action, word) = action_in_path(&ctx)?;
+    let (name, domain) = find(&ctx, action)?;
+    let page = page(&ctx, (action, word), &name, &domain)?;
+    let alert = match check(&ctx, action, &name, &domain).await {
+        // without fields, the review is the first step
+        Ok(()) if form_fields(&ctx, action, &domain)?.is_empty() => return submit(ctx).await,
+        Ok(()) => return Ok(page.into()),
+        Err(PageError::Refused(refusal)) => preview::refusal_alert(&ctx, &refusal),
+        Err(PageError::Invalid(message)) => Alert::new(Severity::Warn, message),
+        Err(error) => return Err(error),
+    };
+    let back = Button::new(return_path(&ctx, action, &name), ctx.t("back"));
+    Ok(Page { blocks: vec![alert.into()], subtitle: Vec::new(), ..page }.button(back).into())
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
-    let (show::VisibleDomain { name, domain, .. }, (action, word)) =
-        (show::find(&ctx)?, action_in_path(&ctx)?);
+    let (action, word) = action_in_path(&ctx)?;
+    let (name, domain) = find(&ctx, action)?;
     let form = page(&ctx, (action, word), &name, &domain)?;
-    if let Some(error) = find_syntax_error(&ctx, uses_host_objects(&ctx, &name)?) {
+    if let Some(error) = find_syntax_error(&ctx) {
         return Ok(PageResponse::form_error(form, error));
     }
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(&name).into())]);
-    let to = path(name.as_str());
-    let dialog = Dialog::new(title, ctx.t(&format!("act-{word}-button")), &to)
-        .back(format!("{to}/{word}"))
+    let mut dialog = Dialog::new(title, ctx.t(&format!("act-{word}-button")), return_path(&ctx, action, &name))
         .destructive(action.is_destructive());
+    dialog = match form_fields(&ctx, action, &domain)?.is_empty() {
+        true => dialog.explain(ctx.t(&format!("act-{word}-text"))),
+        false => dialog.back(format!("{}/{word}", path(name.as_str()))),
+    };
+    if action == DomainAction::Update {
+        dialog = dialog.with_steps(host_steps(&ctx, &name, &domain).await?, Vec::new());
+    } else if let Some(code) = ctx.form.non_empty("code").filter(|_| action == DomainAction::SetAuthInfo) {
+        dialog = dialog.reveal(ctx.t("transfer-code"), code);
+    }
     preview::show(&ctx, prepare(&ctx, action, &name, &domain).await?, dialog, Some(form)).await
 }

@@ -1,6 +1,6 @@
 //! One action for many domains, which are typed, pasted, or selected in a list.
 
-use super::actions::{self, ACTIONS, DomainAction};
+use super::actions::{self, ACTIONS, DomainAction, ROLES};
 use crate::{
     bulk_preview::{self, BulkProposal},
     components::{Button, Field, FieldKind, Form, Page},
@@ -9,11 +9,13 @@ use crate::{
     preview,
     request_context::RequestContext,
 };
-use registry::{Command, DomainName, auth::Permission, domain};
+use registry::{DomainName, auth::Permission, domain};
 
 /// The other actions need details for each domain.
-const BULK_ACTIONS: [DomainAction; 8] = [
+const BULK_ACTIONS: [DomainAction; 10] = [
     DomainAction::Renew,
+    DomainAction::SetNameServers,
+    DomainAction::SetContacts,
     DomainAction::Hold,
     DomainAction::Release,
     DomainAction::Lock,
@@ -29,10 +31,12 @@ fn allowed_actions(ctx: &RequestContext) -> impl Iterator<Item = (DomainAction, 
     let may = move |action: DomainAction| {
         writes || (holds && matches!(action, DomainAction::Hold | DomainAction::Release))
     };
-    ACTIONS
-        .into_iter()
-        .map(|(action, word, _)| (action, word))
-        .filter(move |(action, _)| BULK_ACTIONS.contains(action) && may(*action))
+    let word = |action: DomainAction| match action {
+        DomainAction::SetNameServers => Some("servers"),
+        DomainAction::SetContacts => Some("contacts"),
+        _ => ACTIONS.into_iter().find(|(known, ..)| *known == action).map(|(_, word, _)| word),
+    };
+    BULK_ACTIONS.into_iter().filter(move |action| may(*action)).filter_map(move |action| Some((action, word(action)?)))
 }
 
 fn page(ctx: &RequestContext) -> Page {
@@ -50,7 +54,13 @@ fn page(ctx: &RequestContext) -> Page {
         Field::new("act", ctx.t("many-what"), sent("act")).kind(FieldKind::Select(choice)),
     ];
     if ctx.has_permission(Permission::DomainWrite) {
-        fields.push(Field::new("years", ctx.t("many-years"), sent("years")).kind(FieldKind::Select(years)));
+        let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), sent(name));
+        fields.push(input("years", "renew-for").kind(FieldKind::Select(years)).only_for("renew"));
+        let servers = input("servers", "name-servers").kind(FieldKind::TextArea(3));
+        fields.push(servers.hint(ctx.t("many-servers-hint")).only_for("servers"));
+        let roles = ROLES.map(|(_, role)| input(role, &format!("contact-{role}")));
+        let contacts = [input("owner", "owner")].into_iter().chain(roles);
+        fields.extend(contacts.map(|field| field.hint(ctx.t("many-contacts-hint")).only_for("contacts")));
     }
     if ctx.is_staff() {
         let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
@@ -87,13 +97,23 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         Ok(names) => names,
         Err(message) => return refused(message),
     };
+    if let Some(message) = find_missing_details(&ctx, action) {
+        return refused(message.into());
+    }
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
-    let (mut commands, mut missing) = (Vec::new(), Vec::new());
-    for (name, stored) in &names {
-        match command_for(&latest, action, stored).await? {
-            Some(command) => commands.push((name.clone(), command)),
-            None => missing.push(name.clone()),
+    let (mut commands, mut missing, mut steps) = (Vec::new(), Vec::new(), Vec::new());
+    for (typed, stored) in &names {
+        let Some((name, domain)) = find(&latest, stored)? else {
+            missing.push(typed.clone());
+            continue;
+        };
+        if action == DomainAction::SetNameServers && steps.is_empty() {
+            steps = actions::host_steps(&latest, &name, &domain).await?;
         }
+        commands.push((typed.clone(), actions::prepare(&latest, action, &name, &domain).await??.command));
+    }
+    if let Some(alert) = bulk_preview::check_steps(&latest, &steps, ctx.form.get("reason"))? {
+        return Ok(PageResponse::InvalidForm(Box::new(page(&ctx).alert(alert))));
     }
     let n = [("n", (names.len() as u64).into())];
     let batch = BulkProposal {
@@ -105,16 +125,24 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         commands,
         missing,
     };
-    bulk_preview::preview(&ctx, batch).await
+    bulk_preview::preview_with_steps(&ctx, batch, steps).await
 }
 
-/// The command for one name. `None`: it is not registered.
-async fn command_for(
-    ctx: &RequestContext,
-    action: DomainAction,
-    stored: &str,
-) -> Result<Option<Command>, PageError> {
+/// What an action needs and the form lacks.
+fn find_missing_details(ctx: &RequestContext, action: DomainAction) -> Option<String> {
+    let is_empty = |field: &str| ctx.form.get(field).is_empty();
+    match action {
+        DomainAction::SetNameServers if is_empty("servers") => Some(ctx.t("many-servers-missing")),
+        DomainAction::SetNameServers => actions::find_syntax_error(ctx),
+        DomainAction::SetContacts if is_empty("owner") && ROLES.iter().all(|(_, role)| is_empty(role)) => {
+            Some(ctx.t("many-contacts-missing"))
+        }
+        _ => None,
+    }
+}
+
+/// `None`: the name is not registered.
+fn find(ctx: &RequestContext, stored: &str) -> Result<Option<(DomainName, domain::Domain)>, PageError> {
     let Ok(name) = DomainName::parse(stored) else { return Ok(None) };
-    let Some(domain) = domain::find_effective(&ctx.view, &name)? else { return Ok(None) };
-    Ok(Some(actions::prepare(ctx, action, &name, &domain).await??.command))
+    Ok(domain::find_effective(&ctx.view, &name)?.map(|domain| (name, domain)))
 }

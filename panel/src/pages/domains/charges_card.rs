@@ -36,9 +36,10 @@ pub fn card(
     if rows.is_empty() && refund.is_none() {
         return Ok(None);
     }
-    let refund = refund.unwrap_or_else(|| Inline::Muted(ctx.t("nothing")).into());
-    let mut card = Card::new("money", ctx.t("domain-money"))
-        .section(Section::Properties(vec![Property::new(ctx.t("delete-gives-back"), refund)]));
+    let mut card = Card::new("money", ctx.t("domain-money"));
+    if let Some(refund) = refund {
+        card = card.section(Section::Properties(vec![Property::new(ctx.t("delete-gives-back"), refund)]));
+    }
     if !rows.is_empty() {
         let columns = vec![Column::key(ctx.t("entry")), Column::number(ctx.t("amount"))];
         card = card.section(Table::new(ctx.t("domain-money"), columns).headless().with_rows(rows));

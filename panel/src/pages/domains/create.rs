@@ -1,55 +1,53 @@
-//! Registers one or many domains in steps: availability and prices, details, preview, result.
+//! Registers one or many domains in one form. A new registrant and new name servers are created on the way.
 
 use super::{
-    actions::{self, ROLES},
+    super::{contact_form, contacts},
+    actions::ROLES,
+    availability,
+    new_hosts::{self, NameServer},
     path, unicode,
 };
 use crate::{
     bulk_preview::{self, BulkProposal},
-    components::{
-        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Row, Section, Severity,
-        Shape, Table,
-    },
-    i18n::group_digits,
+    components::{Card, Field, FieldKind, Form, Line, Page},
+    dry_run::Step,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
+    pasted_domain_names,
     preview::{self, Dialog},
-    refusal_messages,
     request_context::RequestContext,
 };
-use operations::{ContactLink, CreateDomain, Mutation};
+use operations::{ContactLink, CreateContact, CreateDomain, Mutation, UpdateDomain};
 use registry::{
-    Refusal, RuleError,
-    billing::{Currency, Money, STANDARD, pricing::fee_check as price},
-    domain::check,
-    tld::{self, DataModel},
+    Command, RegistrarId,
+    contact::ContactRole,
+    registrar,
+    tld::{self, DataModel, HostModel, Tld},
     view,
 };
+use std::{collections::BTreeSet, sync::Arc};
 
-const FORM: &str = "register";
+pub(super) const FORM: &str = "register";
+
+/// Each name as it was typed, and as it is stored.
+type Names = Vec<(String, String)>;
 
 pub async fn new(ctx: RequestContext) -> PageResult {
-    let names = match crate::pasted_domain_names::parse(&ctx, ctx.query.get("names")) {
-        Ok(words) => expand_names(&ctx, words.into_iter().chain(ctx.query.non_empty("name")).collect())?,
-        Err(message) => Err(message),
-    };
-    let page = match names {
-        Ok(names) => page(&ctx, &names, None)?,
-        Err(message) if !ctx.query.get("names").is_empty() => {
-            page(&ctx, &[], Some(Alert::new(Severity::Error, message)))?
-        }
-        Err(_) => page(&ctx, &[], None)?,
-    };
-    Ok(page.into())
+    let text = format!("{}\n{}", ctx.query.get("names"), ctx.query.get("name"));
+    Ok(match typed_names(&ctx, &text)? {
+        Ok(names) => page(&ctx, &names, false)?.into(),
+        Err(_) if text.trim().is_empty() => page(&ctx, &[], false)?.into(),
+        Err(message) => PageResponse::form_error(page(&ctx, &[], false)?, message),
+    })
 }
 
-/// The names that were typed. A label without a TLD is tried in every TLD.
-fn expand_names(
-    ctx: &RequestContext,
-    words: Vec<String>,
-) -> Result<Result<Vec<(String, String)>, Line>, PageError> {
-    let tlds = tld::all(&ctx.view)?;
-    let mut names = Vec::new();
+/// The names in a text. A label without a TLD is tried in every TLD.
+fn typed_names(ctx: &RequestContext, text: &str) -> Result<Result<Names, Line>, PageError> {
+    let words = match pasted_domain_names::parse(ctx, text.trim()) {
+        Ok(words) => words,
+        Err(message) => return Ok(Err(message)),
+    };
+    let (tlds, mut names) = (tld::all(&ctx.view)?, Vec::new());
     for word in words {
         match word.contains('.') {
             true => names.push(word),
@@ -59,231 +57,227 @@ fn expand_names(
     Ok(bulk_preview::normalize_names(ctx, names))
 }
 
-/// Whether a name is available, and what it would cost.
-struct Availability {
-    is_available: bool,
-    status: Line,
-    first_year: Option<Money>,
-    is_standard: bool,
+/// The clID that staff chose; empty for a registrar's own user.
+fn sponsor(ctx: &RequestContext) -> &str {
+    let chosen = if ctx.form.has("sponsor") { ctx.form.get("sponsor") } else { ctx.query.get("sponsor") };
+    if ctx.is_staff() { chosen } else { "" }
 }
 
-fn check_availability(ctx: &RequestContext, name: &str) -> Result<Availability, PageError> {
-    let by = ctx.current_user()?.user.actor("");
-    let not = |status| Availability { is_available: false, status, first_year: None, is_standard: true };
-    let idle = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
-    match check::availability(&ctx.view, &ctx.panel.cache, &by, name) {
-        Ok(None) => {}
-        Ok(Some(Refusal::Exists { .. })) => {
-            let own = view::parse_name(name)
-                .ok()
-                .map(|name| registry::domain::find_effective(&ctx.view, &name))
-                .transpose()?;
-            let is_own = own.flatten().is_some_and(|domain| Some(domain.sponsor) == ctx.registrar());
-            return Ok(not(idle(if is_own { "taken-by-you" } else { "taken" }).into()));
-        }
-        Ok(Some(refusal)) | Err(RuleError::Refused(refusal)) => {
-            let state = Inline::Status(Severity::Idle, Shape::Square, ctx.t("not-available"));
-            return Ok(not(
-                Line::from(state).and(Inline::Muted(refusal_messages::refusal_message(ctx.texts, &refusal)))
-            ));
-        }
-        Err(stop) => return Err(stop.into()),
-    }
-    let buyer =
-        price::FeeClient { registrar: ctx.registrar().unwrap_or_default(), currency: None, token: None };
-    let one = |command| price::FeeQuery { command, period: None, phase: None };
-    let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
-    let prices = price::check_fees(&ctx.view, &buyer, name, &asked)?;
-    let sum = |at: usize, currency: Currency| {
-        let lines = &prices.fees.get(at)?.lines;
-        (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })
-    };
-    let [first_year, renewal] = [0, 1].map(|at| prices.currency.and_then(|currency| sum(at, currency)));
-    let renewal_note = renewal.map(|money| {
-        Inline::Muted(ctx.t_args("renewal-costs", &[("amount", group_digits(&money.to_string()).into())]))
-    });
-    let is_standard = prices.class.as_deref().is_none_or(|class| class == STANDARD);
-    let class = prices.class.filter(|_| !is_standard).map(|class| Inline::Tag(Severity::Neutral, class));
-    let status = Line::from(Inline::ok(ctx.t("available"))).and(class).and(renewal_note);
-    Ok(Availability { is_available: true, status, first_year, is_standard })
+/// The registrar that would pay.
+fn buyer(ctx: &RequestContext) -> Result<Option<RegistrarId>, PageError> {
+    Ok(ctx.registrar().or(registrar::by_handle(&ctx.view, sponsor(ctx))?.map(|(id, _)| id)))
 }
 
-fn page(ctx: &RequestContext, names: &[(String, String)], alert: Option<Alert>) -> Result<Page, PageError> {
-    let input = names.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join("\n");
-    let field = Field::new("names", ctx.t("names-to-check"), input).kind(FieldKind::TextArea(3));
-    let form = Form {
-        action: "/domains/new".into(),
-        uses_get: true,
-        fields: vec![field.hint(ctx.t("names-to-check-hint")).required()],
-        button: ctx.t(if names.is_empty() { "check" } else { "check-again" }),
-        is_primary: names.is_empty(),
-        ..Form::default()
-    };
-    let mut page = Page::new("domains", ctx.t("register-names"))
-        .breadcrumb("/domains", ctx.t("menu-domains"))
-        .subtitle(ctx.t("register-lede"));
-    page.blocks.extend(alert.map(Block::Alert));
-    let mut card = Card::new("names", ctx.t("names"))
-        .hint(ctx.t_args("names-at-a-time", &[("n", (bulk_preview::NAMES_MAX as u64).into())]))
-        .section(Section::Form(form));
-    let offers = names.iter().map(|(name, stored)| Ok((name, stored, check_availability(ctx, stored)?)));
-    let (free, taken): (Vec<_>, Vec<_>) = offers
-        .collect::<Result<Vec<_>, PageError>>()?
-        .into_iter()
-        .partition(|(.., offer)| offer.is_available);
-    if !names.is_empty() {
-        card = card.section(availability_table(ctx, &free, &taken));
-    }
-    page = page.block(card);
-    Ok(if free.is_empty() { page } else { page.block(details_form(ctx)?) })
-}
-
-fn availability_table(
-    ctx: &RequestContext,
-    free: &[(&String, &String, Availability)],
-    taken: &[(&String, &String, Availability)],
-) -> Table {
-    let columns = vec![
-        Column::new(ctx.t("choose")).untitled(),
-        Column::key(ctx.t("name")),
-        Column::new(ctx.t("answer")),
-        Column::number(ctx.t("first-year")),
-    ];
-    let mut table = Table::new(ctx.t("answer"), columns);
-    for (all, id) in [(free, "names-free"), (taken, "names-taken")] {
-        if all.is_empty() {
-            continue;
-        }
-        let title = ctx.t_args(id, &[("n", (all.len() as u64).into())]);
-        let head = vec![Cell::default(), Cell::from(Inline::Strong(title)), Cell::default(), Cell::default()];
-        table.push(Row::from(head).class("day"));
-        for (name, stored, offer) in all {
-            let was_chosen = ctx.form.all("pick").any(|pick| pick == *stored);
-            let is_chosen = if ctx.form.has("pick") { was_chosen } else { offer.is_standard };
-            let pick = Inline::Checkbox {
-                form: FORM,
-                name: "pick",
-                value: (*stored).clone(),
-                is_checked: is_chosen,
-            };
-            table.push(vec![
-                Cell::from(offer.is_available.then_some(pick)),
-                Cell::from(Inline::Strong((*name).clone())),
-                offer.status.clone().into(),
-                offer.first_year.map(|money| group_digits(&money.to_string())).into(),
-            ]);
-        }
-    }
-    table
-}
-
-/// Whether the registrar's domains have contacts in some TLD.
-fn has_contacts(ctx: &RequestContext) -> Result<bool, PageError> {
-    let own = ctx.registrar().map(|id| registry::registrar::by_id(&ctx.view, id)).transpose()?.flatten();
-    let chose = own.is_some_and(|registrar| registrar.maximum_data);
-    Ok(tld::all(&ctx.view)?.iter().any(|(_, tld)| match tld.policy.data {
-        DataModel::Minimum => false,
-        DataModel::Maximum => true,
-        DataModel::Registrar => chose,
-    }))
-}
-
-fn details_form(ctx: &RequestContext) -> Result<Card, PageError> {
+/// The form, with the availability of `checked`. `keeps_picks`: whether the user's choice among them stays.
+fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -> Result<Page, PageError> {
     let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), ctx.form.get(name));
+    let checked_text = checked.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join("\n");
+    let names = if checked.is_empty() { ctx.form.get("names") } else { checked_text.as_str() };
+    let hint = ctx.t_args("register-names-hint", &[("n", bulk_preview::NAMES_MAX.into())]);
     let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
-    let mut fields = vec![input("years", "register-for").kind(FieldKind::Select(years))];
-    if has_contacts(ctx)? {
-        fields.push(input("owner", "owner").hint(ctx.t("handle-hint")));
-        for (_, role) in ROLES {
-            fields.push(input(role, &format!("contact-{role}")));
-        }
+    let mut fields = vec![
+        Field::new("names", ctx.t("register-domains"), names).kind(FieldKind::TextArea(2)).hint(hint).required(),
+        Field::hidden("checked", checked_text.as_str()),
+        Field::new("check", ctx.t("register-check"), "yes").kind(FieldKind::Submit),
+        input("years", "register-for").kind(FieldKind::Select(years)),
+    ];
+    if ctx.is_staff() {
+        let options = super::super::registrars::options(ctx, ctx.t("register-choose-registrar"))?;
+        fields.push(Field::new("sponsor", ctx.t("registrar"), sponsor(ctx)).kind(FieldKind::Select(options)).required());
+        fields.push(input("reason", "reason").hint(ctx.t("reason-hint")).required());
     }
-    fields
-        .push(input("servers", "name-servers").kind(FieldKind::TextArea(3)).hint(ctx.t("name-servers-hint")));
+    fields.push(input("servers", "name-servers").kind(FieldKind::TextArea(2)).hint(ctx.t("register-servers-hint")));
+    if has_contacts(ctx, checked)? {
+        fields.extend(contact_fields(ctx)?);
+    }
     let form = Form {
         id: FORM,
         action: "/domains/new".into(),
         fields,
-        button: ctx.t("see-the-plan"),
-        is_primary: true,
+        button: ctx.t("continue"),
         hint: ctx.t("nothing-changes-yet"),
         ..Form::default()
     };
-    Ok(Card::new("details", ctx.t("details")).hint(ctx.t("same-for-all")).section(Section::Form(form)))
+    let mut page = Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
+    if !checked.is_empty() {
+        let table = availability::table(ctx, buyer(ctx)?, checked, keeps_picks)?;
+        page = page.block(Card::new("availability", ctx.t("register-availability")).section(table));
+    }
+    Ok(page.block(preview::form_card(form)))
 }
 
-/// The request for one of the names. TLDs without contacts get none, so that one form serves all of them.
-fn create_request(ctx: &RequestContext, stored: &str) -> Result<CreateDomain, PageError> {
-    let location = view::parse_name(stored).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()?;
-    let found = match location {
+fn contact_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
+    let own = contacts::suggestions(ctx)?;
+    let handle = |name: &'static str, id: &str| Field::new(name, ctx.t(id), ctx.form.get(name)).suggestions(own.clone());
+    let mut fields = vec![Field::heading(ctx.t("owner")).hint(ctx.t("register-registrant-hint"))];
+    fields.extend(contact_form::fields(ctx, None, false));
+    fields.push(Field::heading(ctx.t("register-existing")).hint(ctx.t("register-existing-hint")));
+    fields.push(handle("owner", "owner"));
+    fields.extend(ROLES.map(|(_, role)| handle(role, &format!("contact-{role}"))));
+    Ok(fields)
+}
+
+fn tld_of(ctx: &RequestContext, stored: &str) -> Result<Option<Arc<Tld>>, PageError> {
+    Ok(match view::parse_name(stored).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()? {
         Some(tld::NameLocation::Registrable { tld, .. }) => Some(tld),
         _ => None,
+    })
+}
+
+/// The contacts besides the registrant that the buyer's domains need in a TLD. `None`: they have no contacts at all.
+fn required_contacts(ctx: &RequestContext, tld: &Tld) -> Result<Option<BTreeSet<ContactRole>>, PageError> {
+    Ok(match buyer(ctx)? {
+        Some(buyer) => tld.policy.required_contacts(&ctx.view, buyer)?.cloned(),
+        None => (tld.policy.data != DataModel::Minimum).then(|| tld.policy.contacts.clone()),
+    })
+}
+
+/// Whether one of the names needs a registrant. Without names: whether some TLD does.
+fn has_contacts(ctx: &RequestContext, names: &[(String, String)]) -> Result<bool, PageError> {
+    let mut tlds: Vec<Arc<Tld>> = Vec::new();
+    for (_, stored) in names {
+        tlds.extend(tld_of(ctx, stored)?);
+    }
+    if names.is_empty() {
+        tlds.extend(tld::all(&ctx.view)?.into_iter().map(|(_, tld)| Arc::new(tld)));
+    }
+    for tld in tlds {
+        if required_contacts(ctx, &tld)?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// What all names of a registration share.
+struct Details {
+    registrant: Option<String>,
+    servers: Vec<NameServer>,
+    /// The commands that create the registrant and name servers.
+    before: Vec<Command>,
+    /// Name servers below the one new domain, which can be created only after it.
+    later: Vec<NameServer>,
+}
+
+/// # Errors
+/// The inner one is the message for the form.
+async fn details(ctx: &RequestContext, names: &[(String, String)]) -> Result<Result<Details, Line>, PageError> {
+    let servers = match new_hosts::from_form(ctx) {
+        Ok(servers) => servers,
+        Err(message) => return Ok(Err(message.into())),
     };
-    let takes_contacts = found.as_ref().is_none_or(|found| found.policy.data != DataModel::Minimum);
-    let are_objects = found.is_none_or(|found| found.policy.hosts == tld::HostModel::Objects);
-    let contacts = ROLES.into_iter().filter(|_| takes_contacts);
-    let contacts = contacts.flat_map(|(role, field)| {
-        ctx.form.words(field).into_iter().map(move |handle| ContactLink { role: role.into(), handle })
-    });
+    if ctx.is_staff() && buyer(ctx)?.is_none() {
+        return Ok(Err(ctx.t_args("register-field-missing", &[("field", ctx.t("registrar").into())]).into()));
+    }
+    let (mut registrant, mut before) = (ctx.form.non_empty("owner"), Vec::new());
+    if has_contacts(ctx, names)? {
+        match (&registrant, contact_form::is_filled(ctx)) {
+            (Some(_), false) => {}
+            (Some(_), true) => return Ok(Err(ctx.t("register-registrant-twice").into())),
+            (None, false) => return Ok(Err(ctx.t("register-registrant-missing").into())),
+            (None, true) => {
+                let data = match contact_form::parse(ctx, None) {
+                    Ok(data) => data,
+                    Err(message) => return Ok(Err(message)),
+                };
+                let handle = registrant.insert(contact_form::new_handle(ctx)).clone();
+                let sponsor = Some(sponsor(ctx).to_owned()).filter(|handle| !handle.is_empty());
+                before.push(CreateContact { handle, data, sponsor }.prepare(&ctx.operation_context()?).await?.command);
+            }
+        }
+    }
+    let mut uses_objects = false;
+    for (_, stored) in names {
+        uses_objects |= tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.hosts == HostModel::Objects);
+    }
+    let missing = if uses_objects { new_hosts::missing(ctx, &servers)? } else { Vec::new() };
+    let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
+    let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
+    before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);
+    Ok(Ok(Details { registrant, servers, before, later }))
+}
+
+/// The request for one of the names. TLDs without contacts get none, so that one form serves all of them. A required
+/// role without a contact goes to the registrant.
+fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Result<CreateDomain, PageError> {
+    let tld = tld_of(ctx, stored)?;
+    let required = tld.as_ref().map(|tld| required_contacts(ctx, tld)).transpose()?.flatten();
+    let are_objects = tld.is_none_or(|tld| tld.policy.hosts == HostModel::Objects);
+    let mut contacts = Vec::new();
+    for (role, field) in ROLES.into_iter().filter(|_| required.is_some()) {
+        let mut handles = ctx.form.words(field);
+        if handles.is_empty() && required.as_ref().is_some_and(|required| required.contains(&role)) {
+            handles.extend(details.registrant.clone());
+        }
+        contacts.extend(handles.into_iter().map(|handle| ContactLink { role: role.into(), handle }));
+    }
+    let servers = details.servers.iter().filter(|server| !details.later.contains(server));
     Ok(CreateDomain {
         name: stored.to_owned(),
-        sponsor: String::new(),
+        sponsor: sponsor(ctx).to_owned(),
         years: ctx.form.get("years").parse().ok(),
-        registrant: ctx.form.non_empty("owner").filter(|_| takes_contacts),
-        contacts: contacts.collect(),
-        name_servers: actions::parse_name_servers(&ctx.form.lines("servers"), are_objects),
+        registrant: details.registrant.clone().filter(|_| required.is_some()),
+        contacts,
+        name_servers: servers.map(|server| server.to_request(are_objects)).collect(),
         ds: Vec::new(),
         authinfo: None,
         free: false,
-        idn_table: None,
-        reason: String::new(),
+        reason: ctx.form.get("reason").into(),
     })
 }
 
 pub async fn register(ctx: RequestContext) -> PageResult {
-    let names = match expand_names(&ctx, ctx.form.all("pick").map(str::to_owned).collect())? {
-        Ok(names) => names,
-        Err(message) => {
-            return Ok(PageResponse::InvalidForm(Box::new(page(
-                &ctx,
-                &[],
-                Some(Alert::new(Severity::Error, message)),
-            )?)));
+    let picks = ctx.form.all("pick").collect::<Vec<_>>().join("\n");
+    let text = if ctx.form.has("names") { ctx.form.get("names") } else { picks.as_str() };
+    let typed = match typed_names(&ctx, text)? {
+        Ok(typed) => typed,
+        Err(message) => return Ok(PageResponse::form_error(page(&ctx, &[], false)?, message)),
+    };
+    // the checkboxes count only while the names are those that were checked
+    let has_picks = ctx.form.has("checked") && ctx.form.words("checked") == ctx.form.words("names");
+    let has_bare_label = pasted_domain_names::parse(&ctx, text).is_ok_and(|all| all.iter().any(|word| !word.contains('.')));
+    if ctx.form.has("check") || has_bare_label {
+        return Ok(page(&ctx, &typed, has_picks)?.into());
+    }
+    let form = page(&ctx, if has_picks { typed.as_slice() } else { &[] }, true)?;
+    let is_picked = |(_, stored): &(String, String)| !has_picks || picks.lines().any(|pick| pick == stored);
+    let names: Names = typed.into_iter().filter(is_picked).collect();
+    if names.is_empty() {
+        return Ok(PageResponse::form_error(form, ctx.t("register-none-chosen")));
+    }
+    match details(&ctx, &names).await? {
+        Ok(details) => review(&ctx, &names, details, form).await,
+        Err(message) => Ok(PageResponse::form_error(form, message)),
+    }
+}
+
+async fn review(ctx: &RequestContext, names: &[(String, String)], details: Details, form: Page) -> PageResult {
+    let all = names.iter().map(|(_, name)| crate::server::percent_encode(name)).collect::<Vec<_>>().join("+");
+    let back = if all.len() > 4000 { "/domains/new".into() } else { format!("/domains/new?names={all}") };
+    let (context, count) = (ctx.operation_context()?, [("n", names.len().into())]);
+    let (button, before) = (ctx.t_args("register-button", &count), Step::all(ctx, details.before.clone()));
+    if let [(name, stored)] = names {
+        let mut after = new_hosts::create_commands(ctx, details.later.clone(), sponsor(ctx)).await?;
+        if !after.is_empty() {
+            let add_name_servers = details.later.iter().map(|server| server.name.clone()).collect();
+            let update = UpdateDomain { name: stored.clone(), add_name_servers, ..UpdateDomain::default() };
+            after.push(update.prepare(&context).await?.command);
         }
-    };
-    let mut parsed = names.iter().filter_map(|(_, stored)| view::parse_name(stored).ok());
-    if let Some(message) = actions::find_syntax_error(
-        &ctx,
-        parsed.all(|name| actions::uses_host_objects(&ctx, &name).unwrap_or(true)),
-    ) {
-        return Ok(PageResponse::form_error(page(&ctx, &names, None)?, message));
-    }
-    let back =
-        format!("/domains/new?names={}", names.iter().map(|(_, name)| &**name).collect::<Vec<_>>().join("+"));
-    let button = ctx.t_args("register-button", &[("n", (names.len() as u64).into())]);
-    if let [(name, stored)] = names.as_slice() {
         let title = ctx.t_args("register-title", &[("name", name.as_str().into())]);
-        let dialog = Dialog::new(title, button, path(stored)).back(back);
-        return preview::propose(
-            &ctx,
-            create_request(&ctx, stored)?,
-            dialog,
-            Some(page(&ctx, &names, None)?),
-        )
-        .await;
+        let dialog = Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
+        return preview::propose(ctx, create_request(ctx, stored, &details)?, dialog, Some(form)).await;
     }
-    let (context, mut commands) = (ctx.operation_context()?, Vec::new());
-    for (name, stored) in &names {
-        commands.push((name.clone(), create_request(&ctx, stored)?.prepare(&context).await?.command));
+    let (reason, mut commands) = (ctx.form.get("reason").to_owned(), Vec::new());
+    if let Some(alert) = bulk_preview::check_steps(ctx, &before, &reason)? {
+        return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
     }
-    let batch = BulkProposal {
-        title: ctx.t_args("register-many-title", &[("n", (names.len() as u64).into())]),
-        button,
-        reason: String::new(),
-        destructive: false,
-        back: if back.len() > 4000 { "/domains/new".into() } else { back },
-        commands,
-        missing: Vec::new(),
-    };
-    bulk_preview::preview(&ctx, batch).await
+    for (name, stored) in names {
+        match create_request(ctx, stored, &details)?.prepare(&context).await {
+            Ok(prepared) => commands.push((name.clone(), prepared.command)),
+            Err(error) => return Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(ctx, error)?)))),
+        }
+    }
+    let title = ctx.t_args("register-many-title", &count);
+    let batch = BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };
+    bulk_preview::preview_with_steps(ctx, batch, before).await
 }

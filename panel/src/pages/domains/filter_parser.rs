@@ -13,7 +13,7 @@ pub fn parse(text: &str, now: Timestamp) -> DomainFilter {
             filter.expires_from = parse_time(span, now);
         } else {
             match word.split_once(':') {
-                Some(("zone", tld)) => filter.tld = value(tld.trim_start_matches('.')),
+                Some(("tld" | "zone", tld)) => filter.tld = value(tld.trim_start_matches('.')),
                 Some(("registrar" | "sponsor", handle)) => filter.registrar = value(handle),
                 Some(("status", status)) => filter.status = value(status),
                 Some(("ns", host)) => filter.name_server = value(host),

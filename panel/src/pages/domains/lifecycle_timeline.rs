@@ -143,7 +143,7 @@ pub fn upcoming_events(
             all.push(task("deleted-again", Severity::Error, Shape::Triangle, *until));
         }
         DomainStage::Redemption { until, .. } => {
-            all.push(task("too-late", Severity::Error, Shape::Square, *until));
+            all.push(task("too-late", Severity::Warn, Shape::Half, *until));
             all.push(neutral("free", until.plus_ms(days_ms(policy.pending_delete_days))));
         }
         DomainStage::PendingDelete { until, .. } => all.push(neutral("free", *until)),

@@ -1,12 +1,14 @@
 //! Domains: the list, the page of one domain, and everything that can be done with them.
 
 mod actions;
+mod availability;
 mod bulk;
 mod charges_card;
 mod create;
 mod filter_parser;
 mod idn_card;
 mod lifecycle_timeline;
+mod new_hosts;
 mod show;
 
 pub use actions::{form, submit};
@@ -67,6 +69,17 @@ pub fn path(name: &str) -> String {
     format!("/domains/{name}")
 }
 
+/// A domain's name, with a link if it is registered and the user may open its page.
+pub fn link_if_visible(ctx: &RequestContext, name: &str) -> Inline {
+    let Ok(stored) = view::parse_name(name) else { return Inline::Strong(name.to_owned()) };
+    let domain = registry::domain::find_effective(&ctx.view, &stored).ok().flatten();
+    let is_own = domain.is_some_and(|domain| ctx.tenant().is_ok_and(|tenant| tenant.covers(domain.sponsor)));
+    match is_own && can_open(ctx, "/domains") {
+        true => Inline::object_link(path(stored.as_str()), unicode(&stored)),
+        false => Inline::Strong(unicode(&stored)),
+    }
+}
+
 /// The name in Unicode (U-labels).
 pub fn unicode(name: &registry::DomainName) -> String {
     view::to_unicode(name).unwrap_or_else(|| name.to_string())
@@ -115,7 +128,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         swap: "names",
         label: ctx.t("domains-filter"),
         value: text.clone(),
-        hint: ctx.t("domains-filter-hint").into(),
+        hint: Line::from(ctx.t("domains-filter-hint")).and(ctx.is_staff().then(|| ctx.t("search-by-registrar-hint"))),
         button: ctx.t("find"),
     };
     let mut card = Card::untitled().section(search);
@@ -195,11 +208,11 @@ fn table(ctx: &RequestContext, caption: String, domains: &[DomainItem]) -> Table
         let mut cells = vec![
             Cell::from(Inline::object_link(path(item.name.as_str()), unicode(&item.name))).sub(sub),
             state.into(),
-            item.expiry.date().into(),
+            ctx.texts.date(item.expiry).into(),
             Inline::Muted(ctx.texts.relative_time(now, item.expiry)).into(),
         ];
         if staff {
-            cells.push(item.registrar.as_str().into());
+            cells.push(super::registrar_link(ctx, &item.registrar).into());
         }
         if can_select {
             let value = item.name.to_string();

@@ -25,6 +25,9 @@ use std::sync::Arc;
 const LATEST: usize = 8;
 const ENTRIES: usize = 50;
 
+/// How the journal names the owner of a node's socket.
+const NODE_OWNER: &str = "operator (owner of node ";
+
 /// A domain that the user may see.
 pub(super) struct VisibleDomain {
     pub name: DomainName,
@@ -106,7 +109,10 @@ fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
         Property::new(ctx.t("created"), texts.date_time(domain.created)),
         Property::new(ctx.t("expiry"), texts.date_time(domain.expiry)),
     ];
-    let contact = |handle: &str| Inline::link(format!("/contacts/{handle}"), handle);
+    let contact = |handle: &str| match crate::routes::can_open(ctx, "/contacts") {
+        true => Inline::link(format!("/contacts/{handle}"), handle),
+        false => Inline::Text(handle.to_owned()),
+    };
     if let Some(handle) = &info.registrant {
         properties.push(Property::new(ctx.t("owner"), contact(handle)));
     }
@@ -156,7 +162,11 @@ fn public_services_card(
 ) -> Result<Card, PageError> {
     let is_out = registry::verification::is_suspended(&ctx.view, name, domain, &tld.policy)?;
     let dns = match domain.delegation().filter(|_| !is_out) {
-        Some(_) => Inline::ok(ctx.t("dns-yes")),
+        Some(_) => match view::zone_state(&ctx.view, &tld::by_id(&ctx.view, tld.id)?.ok_or(PageError::NotFound)?.0)? {
+            Some(zone) if zone.serial.is_some() && zone.is_stopped() => Inline::warning(ctx.t("tld-dns-stopped")),
+            Some(zone) if zone.serial.is_some() => Inline::ok(ctx.t("dns-yes")),
+            _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("tld-dns-unpublished")),
+        },
         None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("dns-no")),
     };
     let severity = if matches!(domain.stage, DomainStage::Active) { Severity::Ok } else { Severity::Warn };
@@ -253,6 +263,9 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
 pub fn actor_label(ctx: &RequestContext, by: &str) -> String {
     match by {
         "system" => ctx.t("by-time"),
+        by if ctx.is_staff() && by.starts_with(NODE_OWNER) => {
+            ctx.t_args("support-root-on-node", &[("node", by[NODE_OWNER.len()..].trim_end_matches(')').into())])
+        }
         by if by.starts_with("operator (") && !ctx.is_staff() => ctx.t("by-registry"),
         by => by
             .trim_start_matches("operator (")

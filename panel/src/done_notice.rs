@@ -1,0 +1,60 @@
+//! The message that says what a change did, on the page that follows it. The URL has only the svTRID, so a link can't
+//! put words on a page.
+
+use crate::{
+    components::{Alert, Inline, Line, Severity},
+    pages::domains,
+    request_context::RequestContext,
+};
+use registry::{
+    Actor, DomainName, Outcome, Reply, SvTrid, domain::TransferStatus, engine::journal::JournalRow, view,
+};
+
+/// How far back the journal is searched. The page is requested right after the change.
+const ROWS_SEARCHED: usize = 5000;
+
+/// The message for the change in the query's `done`.
+pub fn from_query(ctx: &RequestContext) -> Option<Alert> {
+    Some(for_change(ctx, ctx.query.get("done").parse().ok()?))
+}
+
+pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {
+    let own = ctx.current_user.as_ref().map(|current| current.user.name.as_str());
+    let is_own = |by: &Actor| own.is_some() && by.user_name() == own;
+    let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
+    let row = row.filter(|row| is_own(&row.by) || row.approver.as_ref().is_some_and(is_own));
+    let text = row.and_then(|row| describe(ctx, row)).unwrap_or_else(|| ctx.t("done-saved"));
+    let reference = ctx.t_args("done-reference", &[("id", svtrid.to_string().into())]);
+    Alert::new(Severity::Ok, Line::from(Inline::Strong(text)).and(Inline::Muted(reference)))
+}
+
+fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
+    let Outcome::Done(reply) = row.outcome else { return None };
+    let command = row.command.replace('_', "-");
+    let (id, date) = match reply.split_fees().0 {
+        Reply::ApprovalRequested { .. } => ("done-sent-for-approval".to_owned(), None),
+        Reply::DomainCreated { expiry, .. } | Reply::DomainRenewed { expiry, .. } => {
+            (format!("done-{command}"), Some(expiry))
+        }
+        Reply::DomainTransferred(transfer) => {
+            let id = match transfer.status {
+                TransferStatus::Pending => "done-transfer-requested",
+                TransferStatus::ClientApproved | TransferStatus::ServerApproved => "done-transfer-completed",
+                TransferStatus::ClientRejected => "done-transfer-rejected",
+                TransferStatus::ClientCancelled | TransferStatus::ServerCancelled => "done-transfer-cancelled",
+            };
+            (id.to_owned(), Some(transfer.action))
+        }
+        Reply::ContactUpdatePending => ("done-contact-update-pending".to_owned(), None),
+        _ => (format!("done-{command}"), None),
+    };
+    let is_idn = row.object.contains("xn--");
+    let name = DomainName::parse(&row.object).ok().filter(|_| is_idn);
+    let name = name.map_or_else(|| row.object.to_string(), |name| domains::unicode(&name));
+    let date = date.map(|at| ctx.texts.date(at)).unwrap_or_default();
+    let own_text = ctx.texts.find(&id, &[("name", name.as_str().into()), ("date", date.into())]);
+    own_text.or_else(|| {
+        let what = ctx.texts.find(&format!("did-{command}"), &[])?;
+        Some(if name.is_empty() { format!("{what}.") } else { format!("{what}: {name}.") })
+    })
+}

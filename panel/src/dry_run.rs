@@ -1,0 +1,109 @@
+//! Tries commands in the user's name on a draft of the state.
+
+use crate::{page_error::PageError, request_context::RequestContext};
+use registry::{
+    Actor, Command, Outcome, Refusal, SvTrid, Unavailable,
+    audit::history::{CommandPreview, PreviewDraft},
+    billing::{Decimal, FeeLimit, PurchaseTerms},
+};
+use ring::digest::{SHA256, digest};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::{View, codec};
+
+/// Each command sees the effects of those before it. So the second purchase of a bulk action has the price and the
+/// funds that the first one leaves.
+pub struct DryRun {
+    draft: PreviewDraft,
+    by: Actor,
+    /// An author who needs no approval.
+    approved: Actor,
+}
+
+impl DryRun {
+    pub fn new(ctx: &RequestContext, view: &View, reason: &str) -> Result<DryRun, PageError> {
+        Ok(DryRun {
+            draft: PreviewDraft::new(view, ctx.panel.services.backend.now()),
+            by: ctx.current_user()?.user.actor(reason),
+            approved: Actor::operator("plan").with_reason(reason),
+        })
+    }
+
+    /// The effects of a command, and whether it needs four-eyes approval.
+    pub fn run(&mut self, command: &Command) -> Result<(CommandPreview, bool), PageError> {
+        let preview = self.draft.preview(&self.by, command)?;
+        if !lacks_only_approval(command, &preview.outcome) {
+            return Ok((preview, false));
+        }
+        Ok((self.draft.preview(&self.approved, command)?, true))
+    }
+
+    /// If a command must state its fee, the fee is added: the user sees it in the review, and pays no more.
+    pub fn run_with_fee(&mut self, command: &mut Command) -> Result<(CommandPreview, bool), PageError> {
+        let attempt = self.run(command)?;
+        let Outcome::Refused(Refusal::FeeRequired { total, .. }) = &attempt.0.outcome else { return Ok(attempt) };
+        let amount = Decimal::parse(&total.currency.format_amount(total.units)).unwrap_or_default();
+        let fee = Some(FeeLimit { amount, currency: Some(total.currency.as_str().into()) });
+        *command = command.clone().with_terms(PurchaseTerms { fee, ..PurchaseTerms::default() });
+        self.run(command)
+    }
+
+    pub fn run_steps(&mut self, steps: &[Step]) -> Result<Vec<CommandPreview>, PageError> {
+        steps.iter().map(|step| Ok(self.run(&step.command)?.0)).collect()
+    }
+}
+
+pub fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Refused(refusal) if operations::can_await_approval(command, refusal))
+}
+
+/// The first refusal among previews.
+pub fn first_refusal<'p>(previews: impl IntoIterator<Item = &'p CommandPreview>) -> Option<&'p Refusal> {
+    previews.into_iter().find_map(|preview| match &preview.outcome {
+        Outcome::Refused(refusal) => Some(refusal),
+        _ => None,
+    })
+}
+
+/// A fingerprint that stays equal until somebody changes one of the objects, or the price.
+pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
+    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind as u8, &o.name, o.before)).collect();
+    let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
+    let encoded = codec::encode(&(objects, &preview.charges, &preview.refunds, money, &preview.reserved));
+    let mut bytes = [0; 32];
+    bytes.copy_from_slice(digest(&SHA256, &encoded).as_ref());
+    bytes
+}
+
+/// A free command that accompanies a change, such as the creation of a new domain's contact.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Step {
+    pub command: Command,
+    pub svtrid: SvTrid,
+}
+
+impl Step {
+    pub fn all(ctx: &RequestContext, commands: Vec<Command>) -> Vec<Step> {
+        commands.into_iter().map(|command| Step { command, svtrid: ctx.panel.services.svtrids.next() }).collect()
+    }
+}
+
+/// Removes the steps that an earlier confirmation has executed.
+pub fn drop_executed(steps: &mut Vec<Step>, known: &BTreeMap<SvTrid, Outcome>) {
+    steps.retain(|step| !matches!(known.get(&step.svtrid), Some(Outcome::Done(_))));
+}
+
+/// Executes steps in their order, up to the first that fails. Returns its outcome.
+pub async fn execute_steps(
+    ctx: &RequestContext,
+    by: &Actor,
+    steps: &[Step],
+) -> Result<Option<Outcome>, Unavailable> {
+    for Step { command, svtrid } in steps {
+        match ctx.panel.services.backend.submit(command.clone(), by.clone(), *svtrid).await? {
+            Outcome::Done(_) => {}
+            failed => return Ok(Some(failed)),
+        }
+    }
+    Ok(None)
+}

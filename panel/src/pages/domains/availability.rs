@@ -1,0 +1,122 @@
+//! Whether names are available, and what they would cost.
+
+use super::create::FORM;
+use crate::{
+    components::{Cell, Column, Inline, Line, Row, Severity, Shape, Table},
+    i18n::group_digits,
+    page_error::PageError,
+    refusal_messages,
+    request_context::RequestContext,
+};
+use registry::{
+    Refusal, RegistrarId, RuleError,
+    billing::{Currency, Money, STANDARD, pricing::fee_check as price},
+    domain::check,
+    view,
+};
+
+/// The answer for each name, as typed and as stored, with a checkbox for those that are available. `keeps_picks`: whether
+/// the boxes stay as the form has them.
+pub fn table(
+    ctx: &RequestContext,
+    buyer: Option<RegistrarId>,
+    names: &[(String, String)],
+    keeps_picks: bool,
+) -> Result<Table, PageError> {
+    let offers = names.iter().map(|(name, stored)| Ok((name, stored, check_availability(ctx, buyer, stored)?)));
+    let (free, taken): (Vec<_>, Vec<_>) =
+        offers.collect::<Result<Vec<_>, PageError>>()?.into_iter().partition(|(.., offer)| offer.is_available);
+    Ok(availability_table(ctx, &free, &taken, keeps_picks))
+}
+
+/// Whether a name is available, and what it would cost.
+struct Availability {
+    is_available: bool,
+    status: Line,
+    first_year: Option<Money>,
+    is_standard: bool,
+}
+
+fn check_availability(ctx: &RequestContext, buyer: Option<RegistrarId>, name: &str) -> Result<Availability, PageError> {
+    let by = ctx.current_user()?.user.actor("");
+    let not = |status| Availability { is_available: false, status, first_year: None, is_standard: true };
+    let idle = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
+    match check::availability(&ctx.view, &ctx.panel.cache, &by, name) {
+        Ok(None) => {}
+        Ok(Some(Refusal::Exists { .. })) => {
+            let own = view::parse_name(name)
+                .ok()
+                .map(|name| registry::domain::find_effective(&ctx.view, &name))
+                .transpose()?;
+            let is_own = own.flatten().is_some_and(|domain| Some(domain.sponsor) == ctx.registrar());
+            return Ok(not(idle(if is_own { "taken-by-you" } else { "taken" }).into()));
+        }
+        Ok(Some(refusal)) | Err(RuleError::Refused(refusal)) => {
+            let state = Inline::Status(Severity::Idle, Shape::Square, ctx.t("not-available"));
+            return Ok(not(
+                Line::from(state).and(Inline::Muted(refusal_messages::refusal_message(ctx.texts, &refusal)))
+            ));
+        }
+        Err(stop) => return Err(stop.into()),
+    }
+    let buyer =
+        price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
+    let one = |command| price::FeeQuery { command, period: None, phase: None };
+    let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
+    let prices = price::check_fees(&ctx.view, &buyer, name, &asked)?;
+    let sum = |at: usize, currency: Currency| {
+        let lines = &prices.fees.get(at)?.lines;
+        (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })
+    };
+    let [first_year, renewal] = [0, 1].map(|at| prices.currency.and_then(|currency| sum(at, currency)));
+    let renewal_note = renewal.map(|money| {
+        Inline::Muted(ctx.t_args("renewal-costs", &[("amount", group_digits(&money.to_string()).into())]))
+    });
+    let no_price = prices.reason.as_deref().filter(|_| prices.currency.is_some() && buyer.is_some());
+    let no_price = no_price.map(|reason| Inline::warning(refusal_messages::to_sentence(reason)));
+    let is_standard = prices.class.as_deref().is_none_or(|class| class == STANDARD);
+    let class = prices.class.filter(|_| !is_standard).map(|class| Inline::Tag(Severity::Neutral, class));
+    let status = Line::from(Inline::ok(ctx.t("available"))).and(class).and(renewal_note).and(no_price);
+    Ok(Availability { is_available: true, status, first_year, is_standard })
+}
+
+fn availability_table(
+    ctx: &RequestContext,
+    free: &[(&String, &String, Availability)],
+    taken: &[(&String, &String, Availability)],
+    keeps_picks: bool,
+) -> Table {
+    let columns = vec![
+        Column::new(ctx.t("choose")).untitled(),
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("answer")),
+        Column::number(ctx.t("first-year")),
+    ];
+    let mut table = Table::new(ctx.t("answer"), columns);
+    for (all, id) in [(free, "names-free"), (taken, "names-taken")] {
+        if all.is_empty() {
+            continue;
+        }
+        let title = ctx.t_args(id, &[("n", (all.len() as u64).into())]);
+        let head = vec![Cell::default(), Cell::from(Inline::Strong(title)), Cell::default(), Cell::default()];
+        table.push(Row::from(head).class("day"));
+        for (name, stored, offer) in all {
+            let was_chosen = ctx.form.all("pick").any(|pick| pick == *stored);
+            let is_chosen = if keeps_picks { was_chosen } else { offer.is_standard };
+            let pick = Inline::Checkbox {
+                form: FORM,
+                name: "pick",
+                value: (*stored).clone(),
+                is_checked: is_chosen,
+            };
+            table.push(vec![
+                Cell::from(offer.is_available.then_some(pick)),
+                Cell::from(Inline::Strong((*name).clone())),
+                offer.status.clone().into(),
+                offer.first_year.map(|money| group_digits(&money.to_string())).into(),
+            ]);
+        }
+    }
+    table
+}
+
