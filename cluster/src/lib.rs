@@ -41,6 +41,7 @@ pub use crate::{
     },
     pki::{
         certificate_identity::{CertificateSubject, PeerIdentity, expiry_of},
+        describe_server_certificate::ServerChain,
         issue_user_certificate::PendingUserCertificate,
         parse_client_certificate::{CertificateError, ClientCertificate},
         renew_node_certificate::{CertificateRenewal, RenewedCertificate},

@@ -118,6 +118,7 @@ fn a_written_file_reads_back() {
         panel_url: Some("https://registry.example/".into()),
         acme: Some(acme()),
         translations_dir: Some("texts".into()),
+        epp_public_address: "epp.nic.example:700".parse().ok(),
         repository: RepositoryConfig {
             name: "main-2".into(),
             roid_suffix: "X_1".into(),
@@ -200,7 +201,7 @@ fn each_error_names_file_line_and_key() {
         (
             "name = \"example\"",
             "colour = \"a\"",
-            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, translations_dir",
+            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, translations_dir, epp_public_address",
         ),
         (
             "data_dir = \"data\"",

@@ -1,14 +1,16 @@
 //! Searches the EPP command logs of all nodes.
 
 use crate::raft_startup::RaftNode;
-use command_log::{CommandLog, CommandMatches, CommandQuery};
+use command_log::{CommandLog, CommandMatches, CommandQuery, CommandRecord};
 use futures_util::future::join_all;
 use raft::RaftRole;
 use std::time::Duration;
 use storage::codec;
 
-/// The first byte of a command log query. Other requests begin with a version.
+/// The first byte of a command log query from version 0.2. Other requests begin with a version.
 pub const COMMAND_LOG_REQUEST: u8 = 0xAC;
+/// The same query, answered in JSON, to which later versions can add fields.
+pub const COMMAND_LOG_JSON_REQUEST: u8 = 0xB8;
 /// How long a node may take to search its files.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
@@ -34,25 +36,19 @@ pub async fn search_cluster(
 ) -> (CommandMatches, Vec<u64>) {
     let status = cluster.status();
     let others = status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge);
-    let request = [&[COMMAND_LOG_REQUEST], &*codec::encode_record(&query)].concat();
+    let request = [&[COMMAND_LOG_JSON_REQUEST], &*codec::encode_record(&query)].concat();
     let requests = others.map(|(id, _)| async {
         let reply = cluster.request(*id, request.clone(), RESPONSE_TIMEOUT).await;
-        (*id, reply.ok().and_then(|reply| codec::decode_record::<CommandMatches>(&reply).ok()))
+        (*id, reply.ok().and_then(|reply| serde_json::from_slice::<CommandMatches>(&reply).ok()))
     });
     let (own, others) = tokio::join!(search_command_log(command_log, query.clone()), join_all(requests));
     let (mut all, mut unreachable) = (own.unwrap_or_default(), Vec::new());
     for (id, reply) in others {
         match reply {
-            Some(found) => {
-                all.records.extend(found.records);
-                all.is_partial |= found.is_partial;
-            }
+            Some(found) => all.merge(found, query.most),
             None => unreachable.push(id),
         }
     }
-    all.records.sort_unstable_by_key(|record| std::cmp::Reverse(record.at));
-    all.is_partial |= all.records.len() > query.most;
-    all.records.truncate(query.most);
     (all, unreachable)
 }
 
@@ -71,8 +67,15 @@ pub async fn handle_request(command_log: Option<CommandLog>, request: &[u8]) -> 
         .and_then(|query| codec::decode_record(query).ok())
         .ok_or(SearchError::MalformedQuery)?;
     let mut found = search_command_log(command_log, query).await?;
+    let is_old = request.first() == Some(&COMMAND_LOG_REQUEST);
+    if is_old {
+        found.records.iter_mut().for_each(CommandRecord::clear_newer_fields);
+    }
     loop {
-        let reply = codec::encode_record(&found);
+        let reply = match is_old {
+            true => codec::encode_record(&found),
+            false => serde_json::to_vec(&found).map_err(std::io::Error::from)?,
+        };
         if reply.len() <= RESPONSE_BYTES_MAX || found.records.is_empty() {
             return Ok(reply);
         }

@@ -13,6 +13,7 @@ mod dev;
 mod dev_mode;
 mod dns_notify;
 mod drills;
+mod epp_connections;
 mod fatal_error;
 mod fault_injection;
 mod health_and_metrics_http;

@@ -38,6 +38,8 @@ pub struct NodeController {
     pub job_registry: job::JobRegistry,
     pub elections: Elections,
     pub command_log: Option<CommandLog>,
+    pub epp_sessions: epp::OpenSessions,
+    pub file: Arc<cluster::ClusterFile>,
 }
 
 impl NodeController {
@@ -163,6 +165,15 @@ impl NodeControl for NodeController {
 
     async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
         command_log_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
+    }
+
+    async fn epp_sessions(&self, registrar: registry::RegistrarId) -> (Vec<operations::EppSessions>, Vec<u64>) {
+        crate::epp_connections::cluster_sessions(&self.cluster, &self.epp_sessions, registrar).await
+    }
+
+    async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
+        let (file, node) = (self.file.clone(), self.cluster.id());
+        tokio::task::spawn_blocking(move || crate::epp_connections::endpoint(&file, node)).await.ok()?
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {

@@ -2,7 +2,8 @@
 
 use crate::{
     certificates::ChallengeExchange,
-    command_log_search::{self, COMMAND_LOG_REQUEST},
+    command_log_search::{self, COMMAND_LOG_JSON_REQUEST, COMMAND_LOG_REQUEST},
+    epp_connections::{self, EPP_SESSIONS_REQUEST},
     drills::{DRILL_REQUEST, DrillRunner},
     jobs::{
         Jobs,
@@ -22,13 +23,15 @@ pub fn register_handler(
     command_log: Option<CommandLog>,
 ) {
     let (key_ring, drills, job_registry) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
+    let (epp_sessions, node) = (jobs.epp_sessions.clone(), jobs.cluster.id());
     let handler: RequestHandler = Arc::new(move |from, role, request| {
         let (key_ring, drills, command_log) = (key_ring.clone(), drills.clone(), command_log.clone());
-        let job_registry = job_registry.clone();
         let challenges = challenges.clone();
+        let (job_registry, epp_sessions) = (job_registry.clone(), epp_sessions.clone());
         Box::pin(async move {
             match request.first() {
-                Some(&COMMAND_LOG_REQUEST) => {
+                Some(&EPP_SESSIONS_REQUEST) => Ok(epp_connections::handle_request(&epp_sessions, node, &request)),
+                Some(&(COMMAND_LOG_REQUEST | COMMAND_LOG_JSON_REQUEST)) => {
                     Ok(command_log_search::handle_request(command_log, &request).await?)
                 }
                 Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),

@@ -70,7 +70,7 @@ impl Servers {
     pub async fn open(
         file: &ClusterFile,
         node: u64,
-        Jobs { cluster, job_registry: frame, .. }: &Jobs,
+        Jobs { cluster, job_registry: frame, epp_sessions, .. }: &Jobs,
         deps: ServerDependencies,
         shutdown: &Shutdown,
     ) -> Result<Servers, FatalError> {
@@ -113,7 +113,7 @@ impl Servers {
         }
         certificates.start_renewals(&mut open, file, (cluster, frame), &deps.challenges, shutdown)?;
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
-            let context = Arc::new(epp_context(file, cluster, &deps));
+            let context = Arc::new(epp_context(file, cluster, epp_sessions, &deps));
             let listener = bind(Service::Epp, address).await?;
             open.spawn(epp::serve(
                 listener,
@@ -243,7 +243,7 @@ fn rdap_service(
         .with_disclosure(disclosure))
 }
 
-fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies) -> epp::EppService {
+fn epp_context(file: &ClusterFile, cluster: &RaftNode, sessions: &epp::OpenSessions, deps: &ServerDependencies) -> epp::EppService {
     let cores = available_parallelism().map_or(1, usize::from);
     let (limits, cluster) = (file.limits.epp, cluster.clone());
     epp::EppService {
@@ -254,7 +254,7 @@ fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies
         login_throttle: epp::EppLoginThrottle::default(),
         failed_logins: epp::FailedLogins::default(),
         authinfo_throttle: epp::AuthInfoThrottle::default(),
-        sessions: epp::OpenSessions::default(),
+        sessions: sessions.clone(),
         frame_budget: epp::FrameBudget::new((limits.frames_mib as usize) << 20),
         scheduler: net::FairScheduler::new(cores),
         clock: Arc::new(move || cluster.now()),

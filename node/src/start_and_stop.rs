@@ -172,7 +172,7 @@ async fn serve(
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
-    let services = build_services(bundle, &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
+    let services = build_services((file, bundle), &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
     tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
@@ -243,6 +243,7 @@ fn build_jobs(
     Ok(Jobs {
         job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
         elections: crate::jobs::Elections::default(),
+        epp_sessions: epp::OpenSessions::default(),
         cluster: cluster.clone(),
         svtrids: Arc::new(SvTridGenerator::new(bundle.node, random_u64())),
         key_ring,
@@ -253,7 +254,7 @@ fn build_jobs(
 
 /// What the administration API and the control panel work with.
 fn build_services(
-    bundle: &NodeBundle,
+    (file, bundle): (&ClusterFile, &NodeBundle),
     jobs: &Jobs,
     (backups, drills): (Arc<BackupService>, Arc<DrillRunner>),
     watch: &Arc<dns::SecondaryMonitor>,
@@ -274,6 +275,8 @@ fn build_services(
         job_registry,
         elections,
         command_log: command_log.clone(),
+        epp_sessions: jobs.epp_sessions.clone(),
+        file: Arc::new(file.clone()),
     });
     Arc::new(Services::new(cluster, control, keys, repository, svtrids))
 }

@@ -25,6 +25,27 @@ pub struct ElectionRecord {
     pub term: u64,
 }
 
+/// The EPP sessions of a registrar from one address to one node.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct EppSessions {
+    pub node: u64,
+    pub address: String,
+    pub count: u32,
+    /// When the oldest of them logged in.
+    pub since: Timestamp,
+}
+
+/// How registrars connect to EPP.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct EppEndpoint {
+    /// Empty if the node knows no name or address of its own.
+    pub host: String,
+    pub port: u16,
+    /// The issuer of the server's certificate, and the certificate that clients must trust, in PEM.
+    pub issuer: String,
+    pub authority: Option<String>,
+}
+
 /// The operations' access to their node. The default methods describe a single process without consensus and without
 /// background jobs, as tests and benchmarks run it.
 #[async_trait]
@@ -70,6 +91,16 @@ pub trait NodeControl: Send + Sync {
     /// The commands that registrars sent to any node, newest first, and the nodes that did not answer.
     async fn command_log(&self, _query: CommandQuery) -> (CommandMatches, Vec<u64>) {
         Default::default()
+    }
+
+    /// The open EPP sessions of a registrar on all nodes, and the nodes that did not answer.
+    async fn epp_sessions(&self, _registrar: registry::RegistrarId) -> (Vec<EppSessions>, Vec<u64>) {
+        Default::default()
+    }
+
+    /// `None` if this node doesn't serve EPP.
+    async fn epp_endpoint(&self) -> Option<EppEndpoint> {
+        None
     }
 
     /// The keys of every voter and standby, by node. The secrets never leave the nodes.

@@ -2,6 +2,7 @@
 
 pub(crate) mod certificate_authority;
 pub(crate) mod certificate_identity;
+pub(crate) mod describe_server_certificate;
 pub(crate) mod issue_user_certificate;
 pub(crate) mod parse_client_certificate;
 pub(crate) mod pem_pair;

@@ -7,6 +7,7 @@
 mod fake_names;
 mod minimal_data;
 mod pending_work;
+mod refused_logins;
 mod tlds_and_registrars;
 mod year_of_history;
 

@@ -322,6 +322,7 @@ impl History<'_> {
             count(counted).await?;
         }
         let Some(log) = log else { return Ok(()) };
+        super::refused_logins::append(seeder, log)?;
         let mut uncounted = records.len() as u64;
         records.into_iter().for_each(|record| log.append(record));
         // The log counts its records for the job `usage`, but these are in the charts already.

@@ -58,6 +58,7 @@ pub struct Jobs {
     pub job_registry: JobRegistry,
     pub cluster: RaftNode,
     pub elections: Elections,
+    pub epp_sessions: epp::OpenSessions,
     pub svtrids: Arc<SvTridGenerator>,
     pub key_ring: Arc<KeyRing>,
     pub readiness: Arc<Readiness>,

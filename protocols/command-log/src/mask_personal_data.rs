@@ -1,7 +1,7 @@
 //! Masks frames before they are stored: names of objects stay, all other text is hidden.
 
 /// Elements whose text is always kept.
-const VISIBLE_ELEMENTS: &[&str] = &["clTRID", "id", "status", "cc", "objURI", "extURI"];
+const VISIBLE_ELEMENTS: &[&str] = &["clTRID", "id", "status", "cc", "objURI", "extURI", "clID"];
 /// Elements whose text is kept in commands about domains and hosts. In a contact, `name` is personal data.
 const VISIBLE_DOMAIN_ELEMENTS: &[&str] = &[
     "name",
@@ -25,12 +25,30 @@ const VISIBLE_DOMAIN_ELEMENTS: &[&str] = &[
 ];
 /// Attributes whose values are kept.
 const VISIBLE_ATTRIBUTES: &[&str] =
-    &["op", "type", "unit", "s", "ip", "hosts", "flag", "msgID", "version", "encoding"];
+    &["op", "type", "unit", "s", "ip", "hosts", "flag", "msgID", "version", "encoding", "code"];
 /// The replacement for hidden text.
 const HIDDEN: &str = "[hidden]";
 
 /// Removes secrets and personal data from a command's frame. `command` is the command's name: `contact:create`.
 pub fn mask_frame(frame: &str, command: &str) -> String {
+    mask(frame, command, if command == "login" { &["version", "lang"] } else { &[] })
+}
+
+/// Masks a response like its command. `has_safe_reason`: whether the reason is one of the registry's own sentences. That of
+/// a syntax error may repeat text from the command.
+pub fn mask_response(frame: &str, command: &str, has_safe_reason: bool) -> String {
+    mask(frame, command, if has_safe_reason { &["svTRID", "msg", "reason"] } else { &["svTRID"] })
+}
+
+/// The clID of a login, also of one that is not valid EPP. `None`: the frame is no login.
+pub fn login_client(frame: &str) -> Option<&str> {
+    let mut tags = frame.split('<').filter(|tag| !tag.starts_with('/'));
+    tags.find(|tag| local_name(tag) == "login")?;
+    let (_, text) = tags.find(|tag| local_name(tag) == "clID")?.split_once('>')?;
+    Some(text.trim()).filter(|text| (1..=16).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic()))
+}
+
+fn mask(frame: &str, command: &str, also_visible: &[&str]) -> String {
     let is_domain_or_host = command.starts_with("domain:") || command.starts_with("host:");
     let mut out = String::with_capacity(frame.len());
     let mut element = "";
@@ -38,6 +56,7 @@ pub fn mask_frame(frame: &str, command: &str) -> String {
     while !rest.is_empty() {
         let (text, after) = rest.split_at(rest.find('<').unwrap_or(rest.len()));
         let is_visible = VISIBLE_ELEMENTS.contains(&element)
+            || also_visible.contains(&element)
             || (is_domain_or_host && VISIBLE_DOMAIN_ELEMENTS.contains(&element));
         out.push_str(if is_visible || text.trim().is_empty() { text } else { HIDDEN });
         // a comment or a CDATA section may contain anything, even text that looks like an element
@@ -132,11 +151,24 @@ mod tests {
         assert!(masked.contains("sh8013") && masked.contains("NL"), "{masked}");
     }
 
+    #[test]
+    fn masks_logins_and_responses() {
+        let login = "<epp><command><e:login><e:clID> alpha </e:clID><pw>2fooBAR</pw><newPW>bar-FOO2</newPW></e:login>";
+        assert_eq!((login_client(login), login_client("<info><clID>alpha</clID>")), (Some("alpha"), None));
+        let masked = mask_frame(login, "login");
+        assert!(masked.contains("alpha") && !masked.to_lowercase().contains("foo"), "{masked}");
+        let response = "<result code=\"2005\"><msg>Syntax</msg><extValue><value><c:email>jane@</c:email></value>\
+            <reason>jane@ is no address</reason></extValue></result><svTRID>1-2</svTRID>";
+        let masked = mask_response(response, "contact:create", false);
+        assert!(masked.contains("2005") && masked.contains("1-2") && !masked.contains("jane"), "{masked}");
+    }
+
     proptest! {
         #[test]
         fn garbage_never_panics(frame in "[<>!\\[\\]\"'=a-z/ -]{0,80}", text: String) {
             mask_frame(&frame, "domain:create");
             mask_frame(&text, "contact:create");
+            login_client(&format!("<login><clID{frame}"));
         }
     }
 }

@@ -18,6 +18,11 @@ use std::{
 /// How many records can wait to be written. Beyond that they are dropped and counted, because no command may wait for a
 /// disk.
 const QUEUE_CAPACITY: usize = 8192;
+const LOGIN_QUEUE_CAPACITY: usize = 256;
+/// The directory of refused logins, inside that of the commands.
+const LOGINS_DIR: &str = "logins";
+/// Refused logins get this fraction of the commands' space, in addition to it: 64 MiB.
+const LOGINS_DIVISOR: u64 = 32;
 const DAY_MS: i64 = 86_400_000;
 /// How long it takes at most until a search can find a record.
 const FLUSH_INTERVAL: Duration = Duration::from_secs(1);
@@ -45,6 +50,7 @@ type DailyCounts = BTreeMap<(u64, i64), (u64, u64)>;
 pub struct CommandLog {
     dir: Arc<Path>,
     queue: SyncSender<CommandRecord>,
+    login_queue: SyncSender<CommandRecord>,
     dropped: Arc<AtomicU64>,
     counts: Arc<Mutex<DailyCounts>>,
 }
@@ -65,12 +71,26 @@ impl CommandLog {
     /// # Errors
     /// The directory can't be written.
     pub fn open(dir: &Path, limits: RetentionLimits) -> io::Result<CommandLog> {
-        fs::create_dir_all(dir)?;
-        let (queue, records) = sync_channel(QUEUE_CAPACITY);
+        let start = |dir: PathBuf, limits, capacity, counts| {
+            fs::create_dir_all(&dir)?;
+            let (queue, records) = sync_channel(capacity);
+            let writer = Writer { dir, limits, current: None, counts };
+            thread::Builder::new().name("command-log".into()).spawn(move || writer.run(&records))?;
+            Ok::<_, io::Error>(queue)
+        };
         let counts = Arc::default();
-        let writer = Writer { dir: dir.to_owned(), limits, current: None, counts: Arc::clone(&counts) };
-        thread::Builder::new().name("command-log".into()).spawn(move || writer.run(&records))?;
-        Ok(CommandLog { dir: dir.into(), queue, dropped: Arc::default(), counts })
+        let queue = start(dir.to_owned(), limits, QUEUE_CAPACITY, Some(Arc::clone(&counts)))?;
+        let (file_bytes, total_bytes) = (limits.file_bytes / LOGINS_DIVISOR, limits.total_bytes / LOGINS_DIVISOR);
+        let login_limits = RetentionLimits { file_bytes, total_bytes, ..limits };
+        let login_queue = start(dir.join(LOGINS_DIR), login_limits, LOGIN_QUEUE_CAPACITY, None)?;
+        Ok(CommandLog { dir: dir.into(), queue, login_queue, dropped: Arc::default(), counts })
+    }
+
+    /// Stores a refused login soon. Anybody can send one, so it doesn't count as a command of the registrar.
+    pub fn append_refused_login(&self, record: CommandRecord) {
+        if self.login_queue.try_send(record).is_err() {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        }
     }
 
     /// Stores a record soon. Never waits.
@@ -98,7 +118,9 @@ impl CommandLog {
     /// # Errors
     /// The files can't be read.
     pub fn search(&self, query: &CommandQuery) -> io::Result<CommandMatches> {
-        search::search(&self.dir, query)
+        let mut found = search::search(&self.dir, query)?;
+        found.merge(search::search(&self.dir.join(LOGINS_DIR), query)?, query.most);
+        Ok(found)
     }
 }
 
@@ -116,7 +138,7 @@ struct Writer {
     limits: RetentionLimits,
     /// The newest file, and its length.
     current: Option<(BufWriter<File>, u64)>,
-    counts: Arc<Mutex<DailyCounts>>,
+    counts: Option<Arc<Mutex<DailyCounts>>>,
 }
 
 impl Writer {
@@ -126,6 +148,8 @@ impl Writer {
         let mut is_failing = false;
         loop {
             let done = match records.recv_timeout(FLUSH_INTERVAL) {
+                // a client that retries its login every second would keep it from being flushed
+                Ok(record) if self.counts.is_none() => self.write(&record).and_then(|()| self.flush()),
                 Ok(record) => self.write(&record),
                 Err(RecvTimeoutError::Timeout) => self.flush(),
                 Err(RecvTimeoutError::Disconnected) => break,
@@ -167,7 +191,8 @@ impl Writer {
     }
 
     fn count(&self, record: &CommandRecord) {
-        let mut counts = self.counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(counts) = &self.counts else { return };
+        let mut counts = counts.lock().unwrap_or_else(PoisonError::into_inner);
         let (commands, refused) = counts.entry((record.registrar, record.at.div_euclid(DAY_MS))).or_default();
         *commands += 1;
         *refused += u64::from(record.is_refused());

@@ -31,6 +31,7 @@ impl CommandQuery {
                 || record.verb.contains(word.as_str())
                 || record.cltrid.eq_ignore_ascii_case(word)
                 || record.svtrid == *word
+                || record.address == *word
                 || record.refusal == *word
                 || record.code.to_string() == *word
         };
@@ -47,6 +48,16 @@ pub struct CommandMatches {
     pub records: Vec<CommandRecord>,
     /// Whether the search ended before it had read everything.
     pub is_partial: bool,
+}
+
+impl CommandMatches {
+    /// Adds the matches of another log, and keeps the newest `most`.
+    pub fn merge(&mut self, other: CommandMatches, most: usize) {
+        self.records.extend(other.records);
+        self.records.sort_by_key(|record| std::cmp::Reverse(record.at));
+        self.is_partial |= other.is_partial || self.records.len() > most;
+        self.records.truncate(most.max(1));
+    }
 }
 
 pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatches> {
@@ -68,6 +79,7 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
             }
             if !query.frames {
                 record.sent.clear();
+                record.response.clear();
             }
             found.records.push(record);
             if found.records.len() == max {
@@ -136,6 +148,23 @@ mod tests {
             [3]
         );
         assert_eq!(find(CommandQuery { words: vec!["1-00-2".into()], ..CommandQuery::default() }), [2]);
+    }
+
+    #[test]
+    fn refused_logins_have_their_own_limit() {
+        let dir = tempfile::tempdir().unwrap();
+        let limits = RetentionLimits { file_bytes: 6400, total_bytes: 32_000, ..RetentionLimits::default() };
+        let log = CommandLog::open(dir.path(), limits).unwrap();
+        log.append(record(0, 3, "a.test", 2302));
+        for at in 1..=250 {
+            log.append_refused_login(record(at, 3, "alpha", 2200));
+        }
+        let has_both = |all: &[CommandRecord]| all[0].at == 250 && all[all.len() - 1].at == 0;
+        while !has_both(&wait_for_records(&log, 2)) {
+            sleep(Duration::from_millis(100));
+        }
+        assert!(wait_for_records(&log, 2).len() < 12);
+        assert_eq!(log.take_counts().iter().map(|day| day.commands).sum::<u64>(), 1);
     }
 
     #[test]

@@ -16,6 +16,7 @@ use tracing::{debug, info, warn};
 
 use crate::{
     error::{EppError, from_rule_error, unavailable},
+    exchange_log::Exchange,
     frame::{FrameError, FrameStream},
     greeting::{self, ServiceMenu},
     request_parser::{self, EppRequest},
@@ -36,6 +37,10 @@ pub(crate) struct Session<B> {
     pub(crate) login_failures: u32,
     /// The current login was refused without a check, and its source was already logged.
     pub(crate) is_known_flood: bool,
+    /// Why the current login was refused, if the client may not learn it.
+    pub(crate) login_cause: Option<&'static str>,
+    /// Refused logins of this connection in the command log.
+    pub(crate) logged_logins: u32,
     /// Wrong authInfos in this session.
     pub(crate) wrong_authinfos: u32,
     /// Its entry in the session registry, after the login.
@@ -81,6 +86,8 @@ where
         client: None,
         login_failures: 0,
         is_known_flood: false,
+        login_cause: None,
+        logged_logins: 0,
         wrong_authinfos: 0,
         guard: None,
     };
@@ -149,10 +156,7 @@ impl<B: Backend> Session<B> {
         let svtrid = self.service.svtrids.next();
         let span = TraceSpan::root(svtrid);
         let read = request_parser::parse(frame);
-        // nothing is stored before the login
-        let is_logged = self.client.is_some()
-            && self.service.command_log.is_some()
-            && frame.len() <= command_log::FRAME_MAX;
+        let is_logged = self.service.command_log.is_some() && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
         let reservation = frames.release();
         let (xml, ends) = self.respond(read, (svtrid, &span), started, &sent).await;
@@ -187,9 +191,10 @@ impl<B: Backend> Session<B> {
         };
         let response = Response { result, cltrid, svtrid };
         span.record_result(name, response.code().number());
+        let xml = response.to_xml();
+        self.log_exchange(Exchange { name, object, sent, response: &response, xml: &xml, started }).await;
         self.record(name, &response, started);
-        self.log_command((name, object), &response, started, sent);
-        (response.to_xml(), response.ends_session())
+        (xml, response.ends_session())
     }
 
     /// Returns the response to a frame that was skipped for lack of memory.
@@ -198,39 +203,6 @@ impl<B: Backend> Session<B> {
         let response = Response { result: Err(error), cltrid: None, svtrid: self.service.svtrids.next() };
         self.record("invalid", &response, Instant::now());
         response.to_xml()
-    }
-
-    /// Stores the command for the control panel, so that its registrar can see the result.
-    fn log_command(
-        &self,
-        (name, object): (&str, String),
-        response: &Response,
-        started: Instant,
-        sent: &[u8],
-    ) {
-        let Some((log, client)) = self.service.command_log.as_ref().zip(self.client.as_ref()) else {
-            return;
-        };
-        let error = response.result.as_ref().err();
-        let text = |_: &EppError| command_log::mask_frame(&String::from_utf8_lossy(sent), name);
-        log.append(command_log::CommandRecord {
-            at: (self.service.clock)().0,
-            node: response.svtrid.node,
-            svtrid: response.svtrid.to_string(),
-            cltrid: response.cltrid.clone().unwrap_or_default(),
-            registrar: client.id.0,
-            verb: name.to_owned(),
-            object,
-            code: response.code().number(),
-            refusal: error.and_then(|error| error.refusal).unwrap_or_default().to_owned(),
-            // a schema error may repeat text from the frame; the registry's own reasons contain no personal data
-            reason: error
-                .filter(|error| error.refusal.is_some())
-                .map(|d| d.reason.clone())
-                .unwrap_or_default(),
-            ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
-            sent: error.map(text).unwrap_or_default(),
-        });
     }
 
     fn record(&mut self, name: &'static str, response: &Response, started: Instant) {

@@ -29,9 +29,16 @@ struct SessionTable {
     by_registrar: BTreeMap<RegistrarId, BTreeMap<u64, OpenSession>>,
 }
 
+/// Who is connected, and since when.
+#[derive(Clone, Copy, Debug)]
+pub struct SessionInfo {
+    pub client: ClientInfo,
+    pub since: Timestamp,
+}
+
 #[derive(Debug)]
 struct OpenSession {
-    client_info: ClientInfo,
+    info: SessionInfo,
     end: Arc<Notify>,
 }
 
@@ -53,7 +60,7 @@ impl OpenSessions {
     pub(crate) fn register(
         &self,
         registrar: RegistrarId,
-        client_info: ClientInfo,
+        info: SessionInfo,
         max: u32,
     ) -> Option<SessionGuard> {
         let mut table = self.lock();
@@ -64,10 +71,16 @@ impl OpenSessions {
         let number = table.next;
         table.next += 1;
         let end = Arc::new(Notify::new());
-        let session = OpenSession { client_info, end: Arc::clone(&end) };
+        let session = OpenSession { info, end: Arc::clone(&end) };
         table.by_registrar.entry(registrar).or_default().insert(number, session);
         drop(table);
         Some(SessionGuard { sessions: self.clone(), registrar, number, end })
+    }
+
+    /// The sessions of a registrar, oldest first.
+    pub fn of_registrar(&self, registrar: RegistrarId) -> Vec<SessionInfo> {
+        let table = self.lock();
+        table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values).map(|open| open.info).collect()
     }
 
     /// Checks all sessions repeatedly, until the task is dropped.
@@ -97,8 +110,8 @@ impl OpenSessions {
     fn end(&self, registrar: RegistrarId, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
         let table = self.lock();
         for session in table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values) {
-            if let Some(why) = reason(&session.client_info) {
-                info!(registrar = registrar.0, address = %session.client_info.address, why, "a session ends");
+            if let Some(why) = reason(&session.info.client) {
+                info!(registrar = registrar.0, address = %session.info.client.address, why, "a session ends");
                 session.end.notify_one();
             }
         }
@@ -131,7 +144,7 @@ mod tests {
     #[tokio::test]
     async fn ends_only_revoked_sessions_and_frees_their_slots() {
         let sessions = OpenSessions::default();
-        let client_info = |certificate| ClientInfo { address: [192, 0, 2, 1].into(), certificate };
+        let client_info = |certificate| SessionInfo { client: ClientInfo { address: [192, 0, 2, 1].into(), certificate }, since: Timestamp(0) };
         let enter =
             |registrar, byte| sessions.register(RegistrarId(registrar), client_info(Some([byte; 32])), 2);
         let [old, new, other] =

@@ -55,6 +55,8 @@ pub struct ClusterFile {
     pub drills: bool,
     /// The operator's own texts and languages.
     pub translations_dir: Option<PathBuf>,
+    /// Where registrars reach EPP, as the panel tells them.
+    pub epp_public_address: Option<crate::NodeAddress>,
     pub repository: RepositoryConfig,
     pub terms: TermsOfUse,
     pub access: AccessConfig,

@@ -34,6 +34,7 @@ const CLUSTER: &[&str] = &[
     "drills",
     "panel_url",
     "translations_dir",
+    "epp_public_address",
 ];
 const REPOSITORY: &[&str] = &["name", "roid_suffix", "documentation_addresses", "terms", "terms_url"];
 const NODE: &[&str] = &[
@@ -126,6 +127,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
             .integer_in("state_cache_mib", &STATE_CACHE_MIB)?
             .unwrap_or(DEFAULT_STATE_CACHE_MIB),
         drills: cluster.flag("drills")?.unwrap_or(false),
+        epp_public_address: cluster.node_address("epp_public_address")?,
         translations_dir: cluster.optional_text("translations_dir")?.map(PathBuf::from),
         repository: RepositoryConfig {
             name: repository.text("name")?.to_owned(),

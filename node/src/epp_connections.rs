@@ -1,0 +1,77 @@
+//! Tells the control panel how registrars connect to EPP, and who is connected.
+
+use crate::raft_startup::RaftNode;
+use cluster::{ClusterFile, ServerChain, paths};
+use epp::OpenSessions;
+use futures_util::future::join_all;
+use operations::{EppEndpoint, EppSessions};
+use raft::RaftRole;
+use registry::RegistrarId;
+use std::{collections::BTreeMap, fs, time::Duration};
+use storage::codec;
+
+/// The first byte of a request for a registrar's sessions. Its number follows.
+pub const EPP_SESSIONS_REQUEST: u8 = 0xB9;
+/// How long a node may take to respond.
+const TIMEOUT: Duration = Duration::from_secs(1);
+/// The most addresses that a node reports.
+const ADDRESSES_MAX: usize = 200;
+
+fn local_sessions(sessions: &OpenSessions, node: u64, registrar: RegistrarId) -> Vec<EppSessions> {
+    let mut by_address = BTreeMap::new();
+    for session in sessions.of_registrar(registrar) {
+        let address = session.client.address.to_canonical();
+        let first = || EppSessions { node, address: address.to_string(), count: 0, since: session.since };
+        by_address.entry(address).or_insert_with(first).count += 1;
+    }
+    by_address.into_values().take(ADDRESSES_MAX).collect()
+}
+
+/// The response to [`EPP_SESSIONS_REQUEST`]. A malformed request finds no session.
+pub fn handle_request(sessions: &OpenSessions, node: u64, request: &[u8]) -> Vec<u8> {
+    let registrar = request.get(1..).and_then(|number| codec::decode(number).ok()).unwrap_or_default();
+    codec::encode(&local_sessions(sessions, node, registrar))
+}
+
+/// The sessions of a registrar on all nodes, and the nodes that did not answer.
+pub async fn cluster_sessions(
+    cluster: &RaftNode,
+    sessions: &OpenSessions,
+    registrar: RegistrarId,
+) -> (Vec<EppSessions>, Vec<u64>) {
+    let status = cluster.status();
+    let others = status.members.iter().filter(|(id, node)| **id != status.id && node.role != RaftRole::Edge);
+    let request = [&[EPP_SESSIONS_REQUEST], &*codec::encode(&registrar)].concat();
+    let requests = others.map(|(id, _)| async {
+        let response = cluster.request(*id, request.clone(), TIMEOUT).await;
+        (*id, response.ok().and_then(|bytes| codec::decode::<Vec<EppSessions>>(&bytes).ok()))
+    });
+    let (mut all, mut unreachable) = (local_sessions(sessions, status.id, registrar), Vec::new());
+    for (id, response) in join_all(requests).await {
+        match response {
+            Some(found) => all.extend(found),
+            None => unreachable.push(id),
+        }
+    }
+    (all, unreachable)
+}
+
+/// The address of `cluster.toml`, or else the first name of the node's certificate with its own port. Reads files, since the
+/// certificate can be replaced while the node runs.
+pub fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
+    let section = file.nodes.get(&node)?;
+    let (listen, (chain_file, _)) = (section.addresses.epp?, file.epp_identity(node)?);
+    let chain = fs::read(chain_file).ok().and_then(|pem| ServerChain::parse(&pem)).unwrap_or_default();
+    let is_built_in = section.epp_certificate.is_none();
+    let cluster_ca = || fs::read_to_string(file.node_dir(node).join(paths::CA_CERTIFICATE)).ok();
+    let own_address = (!listen.ip().is_unspecified()).then(|| listen.ip().to_string());
+    let (host, port) = match &file.epp_public_address {
+        Some(cluster::NodeAddress::Name(host, port)) => (Some(host.clone()), *port),
+        Some(cluster::NodeAddress::Ip(address)) => (Some(address.ip().to_string()), address.port()),
+        // the only name of the built-in certificate is localhost
+        None if is_built_in => (own_address, listen.port()),
+        None => (chain.names.into_iter().next().or(own_address), listen.port()),
+    };
+    let authority = if is_built_in { cluster_ca() } else { chain.authority };
+    Some(EppEndpoint { host: host.unwrap_or_default(), port, issuer: chain.issuer, authority })
+}

@@ -1,0 +1,77 @@
+//! Stores commands and refused logins for the control panel, so that registrars and support can see what happened.
+
+use crate::{response::Response, session::Session};
+use command_log::{CommandRecord, FRAME_MAX, login_client, mask_frame, mask_response};
+use registry::{Backend, Freshness, registrar, types::ds_and_dnskey::hex};
+use std::time::Instant;
+
+/// A command and its response.
+pub(crate) struct Exchange<'e> {
+    /// The command's name in logs and metrics.
+    pub name: &'static str,
+    pub object: String,
+    /// Empty if the frame is too long to be stored.
+    pub sent: &'e [u8],
+    pub response: &'e Response,
+    pub xml: &'e [u8],
+    pub started: Instant,
+}
+
+impl<B: Backend> Session<B> {
+    pub(crate) async fn log_exchange(&mut self, exchange: Exchange<'_>) {
+        let cause = self.login_cause.take();
+        let Some(log) = &self.service.command_log else { return };
+        if let Some(client) = &self.client {
+            return log.append(CommandRecord { registrar: client.id.0, ..self.to_record(exchange) });
+        }
+        // Of a stranger's frames only logins are kept: a few of each connection, and none of a known flood.
+        if self.is_known_flood || self.logged_logins >= self.service.limits.login_failures_max {
+            return;
+        }
+        let Some(handle) = login_client(&String::from_utf8_lossy(exchange.sent)).map(str::to_owned) else {
+            return;
+        };
+        let view = self.backend.view(Freshness::Local).await.ok();
+        let found = view.and_then(|view| registrar::by_handle(&view, &handle).ok().flatten());
+        let mut record = self.to_record(Exchange { name: "login", object: handle, ..exchange });
+        record.registrar = found.map_or(0, |(id, _)| id.0);
+        if let Some(cause) = cause {
+            record.refusal = cause.to_owned();
+        }
+        log.append_refused_login(record);
+        self.logged_logins += 1;
+    }
+
+    fn to_record(&self, exchange: Exchange<'_>) -> CommandRecord {
+        let Exchange { name, object, sent, response, xml, started } = exchange;
+        let mut record = CommandRecord {
+            at: (self.service.clock)().0,
+            node: response.svtrid.node,
+            svtrid: response.svtrid.to_string(),
+            cltrid: response.cltrid.clone().unwrap_or_default(),
+            verb: name.to_owned(),
+            object,
+            code: response.code().number(),
+            ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
+            ..CommandRecord::default()
+        };
+        if name == "login" {
+            let client = self.client_info();
+            record.address = client.address.to_canonical().to_string();
+            record.certificate = client.certificate.map(|fingerprint| hex(&fingerprint)).unwrap_or_default();
+        }
+        let Err(error) = &response.result else { return record };
+        // a schema error may repeat text from the frame; the registry's own reasons contain no personal data
+        if let Some(refusal) = error.refusal {
+            (record.refusal, record.reason) = (refusal.to_owned(), error.reason.clone());
+        }
+        record.sent = mask_frame(&String::from_utf8_lossy(sent), name);
+        if xml.len() <= FRAME_MAX {
+            let xml = String::from_utf8_lossy(xml);
+            // the frame may begin with its length
+            let xml = &xml[xml.find("<?xml").or_else(|| xml.find("<epp")).unwrap_or(0)..];
+            record.response = mask_response(xml, name, error.refusal.is_some());
+        }
+        record
+    }
+}
