@@ -26,7 +26,7 @@
     const form = event.target.closest("form[data-swap]");
     if (!form) return;
     clearTimeout(timer);
-    if (event.target.value.length && event.target.value.length < 3) return;
+    if (event.target.type === "search" && event.target.value.length && event.target.value.length < 3) return;
     timer = setTimeout(async () => {
       const url = `${form.getAttribute("action")}?${new URLSearchParams(new FormData(form))}`;
       try {

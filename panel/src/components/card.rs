@@ -130,6 +130,8 @@ pub enum Section {
     Properties(Vec<Property>),
     /// Properties with amounts that add up.
     Totals(Vec<Property>),
+    /// Long labels with short values.
+    Settings(Vec<(String, Line)>),
     Definitions(Vec<(String, String)>),
     Todo(Vec<TodoItem>),
     Checks(Vec<CheckItem>),

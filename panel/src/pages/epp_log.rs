@@ -3,8 +3,9 @@
 use super::registrar_link;
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
+        Alert, Block, Card, Cell, Column, Field, FieldKind, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
     },
+    page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     refusal_messages,
     request_context::RequestContext,
@@ -15,29 +16,50 @@ use registry::{RegistrarId, Timestamp, registrar};
 
 const ROWS: usize = 40;
 
-fn parse_query(ctx: &RequestContext) -> CommandQuery {
-    CommandQuery {
-        registrar: ctx.registrar().map(|id| id.0),
-        words: ctx.query.get("q").split_whitespace().map(str::to_owned).collect(),
-        refused: ctx.query.get("only") != "all",
-        before: ctx.query.get("before").parse().ok(),
-        most: ROWS,
-        frames: false,
+/// The words of the filter, and the registrar. Staff name one in the field `registrar`, or among the words: by its clID,
+/// alone or as `registrar:CLID`.
+fn parse_filter(ctx: &RequestContext) -> Result<(Vec<String>, Option<(RegistrarId, String)>), PageError> {
+    let mut words: Vec<String> = ctx.query.get("q").split_whitespace().map(str::to_owned).collect();
+    if let Some(own) = ctx.registrar() {
+        return Ok((words, Some((own, String::new()))));
     }
+    let find = |handle: &str| registrar::by_handle(&ctx.view, handle).map(|found| found.map(|(id, r)| (id, r.handle)));
+    let mut chosen = find(ctx.query.get("registrar"))?;
+    for word in std::mem::take(&mut words) {
+        match find(word.strip_prefix("registrar:").unwrap_or(&word))? {
+            Some(named) => chosen = Some(named),
+            None => words.push(word),
+        }
+    }
+    Ok((words, chosen))
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     let text = ctx.query.get("q").to_owned();
     // a search for one transaction includes those that were not refused
     let is_id = text.parse::<registry::SvTrid>().is_ok();
-    let query = parse_query(&ctx);
-    let query = CommandQuery { refused: query.refused && !is_id, ..query };
-    let (found, unreachable) = ctx.panel.services.control.command_log(query.clone()).await;
+    let (mut words, chosen) = parse_filter(&ctx)?;
+    let only = match ctx.query.get("only") {
+        "logins" => "logins",
+        only if only == "all" || is_id => "all",
+        _ => "refused",
+    };
+    words.extend((only == "logins").then(|| "login".to_owned()));
+    let query = CommandQuery {
+        registrar: chosen.as_ref().map(|(id, _)| id.0),
+        words,
+        refused: only == "refused",
+        before: ctx.query.get("before").parse().ok(),
+        most: ROWS,
+        frames: false,
+    };
+    let handle = chosen.map(|(_, handle)| handle).unwrap_or_default();
+    let (found, unreachable) = ctx.panel.services.control.command_log(query).await;
     if ctx.query.get("as") == "csv" {
-        return Ok(export(&found.records));
+        return Ok(export(&ctx, &found.records));
     }
-    let only = if query.refused { "refused" } else { "all" };
-    let here = |only: &str, more: &str| format!("/epp?q={}&only={only}{more}", percent_encode(&text));
+    let of = if handle.is_empty() { String::new() } else { format!("&registrar={}", percent_encode(&handle)) };
+    let here = |only: &str, more: &str| format!("/epp?q={}&only={only}{of}{more}", percent_encode(&text));
     let tab = |word: &str| Tab {
         href: here(word, ""),
         text: ctx.t(&format!("epp-{word}")),
@@ -45,7 +67,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
     let mut page = Page::new("epp", ctx.t("menu-epp")).subtitle(ctx.t("epp-lede"));
     page = page.button(crate::components::Button::new(here(only, "&as=csv"), ctx.t("export")).icon("down"));
-    page.tabs = (ctx.t("menu-epp"), vec![tab("refused"), tab("all")]);
+    page.tabs = (ctx.t("menu-epp"), vec![tab("refused"), tab("logins"), tab("all")]);
     if !unreachable.is_empty() {
         let nodes = unreachable.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         page = page.block(Alert::new(Severity::Warn, ctx.t_args("epp-silent", &[("nodes", nodes.into())])));
@@ -59,8 +81,13 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         button: ctx.t("find"),
     };
     let selected = ctx.query.non_empty("id").or_else(|| is_id.then(|| text.clone()));
-    let mut card =
-        Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first")).section(search);
+    let mut fields = vec![Field::hidden("only", only)];
+    if ctx.is_staff() {
+        let options = super::registrars::options(&ctx, ctx.t("list-all"))?;
+        fields.push(Field::new("registrar", ctx.t("registrar"), handle.as_str()).kind(FieldKind::Select(options)));
+    }
+    page = page.block(Card::untitled().section(Section::FilteredSearch(search, fields)));
+    let mut card = Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first"));
     card = match found.records.is_empty() {
         true => card.section(Line::from(ctx.t("epp-none"))),
         false => card.section(table(&ctx, &found.records, selected.as_deref(), &here(only, ""))),
@@ -85,11 +112,17 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     Ok(page.block(Block::Columns("split", list, reason.into_iter().collect())).into())
 }
 
-fn export(records: &[CommandRecord]) -> PageResponse {
-    let head = ["time", "svTRID", "clTRID", "command", "object", "code", "reason"].map(Into::into).to_vec();
+/// The clID of a command's registrar; empty for a login with an unknown one.
+fn handle_of(ctx: &RequestContext, record: &CommandRecord) -> String {
+    let found = registrar::by_id(&ctx.view, RegistrarId(record.registrar)).ok().flatten();
+    found.map(|registrar| registrar.handle).unwrap_or_default()
+}
+
+fn export(ctx: &RequestContext, records: &[CommandRecord]) -> PageResponse {
+    let head = ["time", "svTRID", "clTRID", "command", "object", "code", "reason", "registrar", "address"].map(Into::into).to_vec();
     let row = |r: &CommandRecord| {
         let (at, code) = (Timestamp(r.at).to_string(), r.code.to_string());
-        [at, r.svtrid.clone(), r.cltrid.clone(), r.verb.clone(), r.object.clone(), code, r.reason.clone()]
+        [at, r.svtrid.clone(), r.cltrid.clone(), r.verb.clone(), r.object.clone(), code, r.reason.clone(), handle_of(ctx, r), r.address.clone()]
             .map(Into::into)
             .to_vec()
     };
@@ -97,20 +130,21 @@ fn export(records: &[CommandRecord]) -> PageResponse {
 }
 
 fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>, here: &str) -> Table {
-    let columns = vec![
-        Column::new(ctx.t("time")).narrow(),
-        Column::key(ctx.t("name-and-reason")),
-        Column::number(ctx.t("result-code")),
-    ];
+    // beside an open command the list is narrow
+    let has_registrar = ctx.is_staff() && selected.is_none();
+    let mut columns = vec![Column::key(ctx.t("name-and-reason"))];
+    columns.extend(has_registrar.then(|| Column::new(ctx.t("registrar")).secondary()));
+    columns.extend([Column::new(ctx.t("time")), Column::number(ctx.t("result-code"))]);
     let row = |record: &CommandRecord| {
         let name = if record.object.is_empty() { record.verb.clone() } else { record.object.clone() };
         let to = format!("{here}&id={}", percent_encode(&record.svtrid));
         let brief = summary(ctx, record);
-        let cells: Vec<Cell> = vec![
-            ctx.texts.date_time(Timestamp(record.at)).into(),
-            Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)).into(),
-            record.code.to_string().into(),
-        ];
+        let mut cells = vec![Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)))];
+        if has_registrar {
+            let handle = handle_of(ctx, record);
+            cells.push((!handle.is_empty()).then(|| registrar_link(ctx, &handle)).into());
+        }
+        cells.extend([Cell::from(ctx.texts.date_time(Timestamp(record.at))), record.code.to_string().into()]);
         let row = crate::components::Row::from(cells);
         if selected == Some(record.svtrid.as_str()) { row.class("on") } else { row }
     };
@@ -121,11 +155,24 @@ fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>
 fn summary(ctx: &RequestContext, record: &CommandRecord) -> String {
     let command = record.verb.split_once(':').map_or(record.verb.as_str(), |(_, command)| command);
     let id = format!("short-{}", record.refusal.replace('_', "-"));
-    match ctx.texts.find(&id, &[]) {
+    // "doesn't exist" would seem to be about the command's own object
+    let is_about_other = record.refusal == "not_found" && !record.reason.contains(record.object.as_str());
+    match ctx.texts.find(&id, &[]).filter(|_| !is_about_other) {
         _ if !record.is_refused() => command.to_owned(),
         Some(brief) => format!("{command}: {brief}"),
         None if record.reason.is_empty() => format!("{command}: {}", ctx.t("short-syntax")),
         None => format!("{command}: {}", record.reason),
+    }
+}
+
+/// Why a command was refused. For a login this says more than the response did.
+pub fn reason(ctx: &RequestContext, record: &CommandRecord) -> String {
+    let own = ctx.texts.find(&format!("epp-cause-{}", record.refusal.replace('_', "-")), &[]);
+    match own {
+        Some(cause) => cause,
+        None if !record.reason.is_empty() => refusal_messages::to_sentence(&record.reason),
+        None if record.code == 2001 => ctx.t("epp-syntax"),
+        None => ctx.t_args("epp-see-response", &[("code", record.code.to_string().into())]),
     }
 }
 
@@ -135,29 +182,19 @@ fn detail_card(ctx: &RequestContext, record: &CommandRecord) -> Card {
     if !record.is_refused() {
         return Card::new("why", ctx.t_args("epp-done-title", &args)).section(record_properties(ctx, record));
     }
-    let reason = match record.reason.is_empty() {
-        true => ctx.t("epp-syntax"),
-        false => {
-            let mut characters = record.reason.chars();
-            let first: String = characters.next().map(|c| c.to_uppercase().collect()).unwrap_or_default();
-            format!("{first}{}.", characters.as_str().trim_end_matches('.'))
-        }
-    };
-    let mut card = Card::new("why", ctx.t_args("epp-why-title", &args)).section(Section::Lead(reason.into()));
+    let title = if record.verb == "login" { "epp-login-title" } else { "epp-why-title" };
+    let mut card = Card::new("why", ctx.t_args(title, &args)).section(Section::Lead(reason(ctx, record).into()));
     let id = if record.refusal.is_empty() { "syntax" } else { record.refusal.as_str() };
     let advice = refusal_messages::advice(ctx.texts, id).unwrap_or_else(|| ctx.t("advice-usual"));
     card = card
         .section(Section::Instructions { title: ctx.t("what-to-do"), steps: vec![advice.into()] })
         .section(record_properties(ctx, record));
-    if record.sent.is_empty() {
-        return card;
+    let frames = [("sent", "epp-request", &record.sent), ("response", "epp-response", &record.response)];
+    for (id, title, frame) in frames.into_iter().filter(|(.., frame)| !frame.is_empty()) {
+        let (title, text) = (ctx.t(title), indent_xml(frame));
+        card = card.section(Section::Preformatted { id, title, text, hint: String::new() });
     }
-    card.section(Section::Preformatted {
-        id: "sent",
-        title: ctx.t("what-you-sent"),
-        text: indent_xml(&record.sent),
-        hint: ctx.t("sent-hint"),
-    })
+    if record.sent.is_empty() { card } else { card.footer(ctx.t("sent-hint")) }
 }
 
 fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
@@ -171,9 +208,16 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
         Property::new(ctx.t("server-trid"), Inline::Code(record.svtrid.clone())),
         Property::new(ctx.t("result-code"), record.code.to_string()),
     ];
-    if ctx.is_staff()
-        && let Ok(handle) = registrar::handle_of(&ctx.view, RegistrarId(record.registrar))
-    {
+    if !record.address.is_empty() {
+        let certificate = match record.certificate.as_str() {
+            "" => Inline::Muted(ctx.t("none")),
+            fingerprint => Inline::Code(fingerprint.to_owned()),
+        };
+        properties.push(Property::new(ctx.t("epp-client-address"), Inline::Code(record.address.clone())));
+        properties.push(Property::new(ctx.t("certificate"), certificate));
+    }
+    let handle = handle_of(ctx, record);
+    if ctx.is_staff() && !handle.is_empty() {
         properties.insert(0, Property::new(ctx.t("registrar"), registrar_link(ctx, &handle)));
     }
     Section::Properties(properties)

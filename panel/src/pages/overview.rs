@@ -226,6 +226,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     let mut page = Page::new("overview", own.profile.name.clone())
         .subtitle(ctx.texts.date_time(ctx.panel.services.backend.now()))
         .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(own.handle.clone())));
+    page.blocks.extend(super::registrar_activity::login_alert(ctx, id, &own.handle).await.map(Block::Alert));
     if own.suspended.is_some() {
         page = page.block(Alert::new(Severity::Error, ctx.t("suspended-own")));
     }

@@ -1,38 +1,83 @@
 //! How a registrar's systems connect: certificates, of which two are valid at a time, networks, and the password.
+//! The registrar's users and staff have the same page.
 
-use super::{registrar_edit_forms, registrars};
+use super::{registrar_activity, registrar_edit_forms, registrars};
 use crate::{
-    components::{Block, Card, Field, FieldKind, Form, Line, Page, Section},
+    components::{Block, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
     request_context::RequestContext,
 };
 use ipnet::IpNet;
-use operations::{CertificateError, ClientCertificate, Mutation, UpdateRegistrar};
+use operations::{CertificateError, ClientCertificate, EppEndpoint, Mutation, UpdateRegistrar};
 use registry::{
+    RegistrarId,
     auth::Permission,
     registrar::{self, Registrar},
 };
 use std::net::IpAddr;
 
-fn own_registrar(ctx: &RequestContext) -> Result<Registrar, PageError> {
-    let id = ctx.registrar().ok_or(PageError::Forbidden)?;
-    registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)
+/// The user's own registrar; for staff, the one in the path.
+fn own_registrar(ctx: &RequestContext) -> Result<(RegistrarId, Registrar), PageError> {
+    let found = match ctx.registrar() {
+        Some(id) => registrar::by_id(&ctx.view, id)?.map(|registrar| (id, registrar)),
+        None => registrar::by_handle(&ctx.view, ctx.path.get("handle"))?,
+    };
+    found.ok_or(PageError::NotFound)
+}
+
+pub fn path(ctx: &RequestContext, registrar: &Registrar) -> String {
+    if ctx.is_staff() { format!("{}/access", registrars::path(&registrar.handle)) } else { "/access".to_owned() }
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, &own_registrar(&ctx)?).into())
+    let (id, registrar) = own_registrar(&ctx)?;
+    let alert = registrar_activity::login_alert(&ctx, id, &registrar.handle).await;
+    Ok(alert.into_iter().fold(page(&ctx, &registrar).await, Page::alert).into())
 }
 
-fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
-    let page = Page::new("access", ctx.t("menu-access"));
-    let summary = registrars::access_card(ctx, registrar);
-    if !ctx.has_permission(Permission::RegistrarAccess) {
-        return page.block(summary);
+/// What a client needs for its first login.
+async fn connection_card(ctx: &RequestContext, registrar: &Registrar) -> Option<Card> {
+    let EppEndpoint { host, port, issuer, authority } = ctx.panel.services.control.epp_endpoint().await?;
+    let host = if host.is_empty() { Inline::Text(ctx.t("connect-host-unknown")) } else { Inline::Code(host) };
+    let certificate = if registrar.certificates.is_empty() { "connect-certificate-optional" } else { "connect-certificate-required" };
+    let sessions = ctx.t_args("support-sessions-limit", &[("n", i64::from(registrar.sessions_max).into())]);
+    let properties = vec![
+        Property::new(ctx.t("connect-host"), host),
+        Property::new(ctx.t("connect-port"), Inline::Code(port.to_string())),
+        Property::new(ctx.t("connect-protocol"), ctx.t("connect-protocol-text")),
+        Property::new(ctx.t("client-id"), Inline::Code(registrar.handle.clone())),
+        Property::new(ctx.t("connect-certificate"), ctx.t(certificate)),
+        Property::new(ctx.t("epp-sessions"), sessions),
+        Property::new(ctx.t("connect-issuer"), issuer),
+    ];
+    let card = Card::new("connect", ctx.t("connect-title")).section(Section::Properties(properties));
+    let (title, hint) = (ctx.t("connect-authority"), ctx.t("connect-authority-hint"));
+    let authority = authority.map(|text| Section::Preformatted { id: "authority", title, text, hint });
+    Some(authority.into_iter().fold(card, Card::section))
+}
+
+async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
+    let mut page = Page::new("access", ctx.t("menu-access"));
+    if ctx.is_staff() {
+        page = Page { menu_key: "registrars", ..page }
+            .breadcrumb("/registrars", ctx.t("menu-registrars"))
+            .breadcrumb(registrars::path(&registrar.handle), registrar.profile.name.as_str());
     }
-    let form = |fields, button: &str| {
-        Section::Form(Form { action: "/access".into(), fields, button: ctx.t(button), ..Form::default() })
+    let cards = connection_card(ctx, registrar).await.into_iter().chain([registrars::access_card(ctx, registrar)]);
+    let left: Vec<Block> = cards.map(Block::Card).collect();
+    if !ctx.has_permission(Permission::RegistrarAccess) {
+        return left.into_iter().fold(page, Page::block);
+    }
+    let with_reason = |id: &'static str, mut fields: Vec<Field>| {
+        let reason = || Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).in_form(id).required();
+        fields.extend(ctx.is_staff().then(reason));
+        fields
+    };
+    let form = |fields, button: &'static str| {
+        let (action, fields) = (path(ctx, registrar), with_reason(button, fields));
+        Section::Form(Form { action, fields, button: ctx.t(button), ..Form::default() })
     };
     let pem = Field::new("certificate", ctx.t("certificate-pem"), ctx.form.get("certificate"));
     let add = form(
@@ -61,19 +106,22 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         );
     }
     let password = Form {
-        action: "/access/password".into(),
-        fields: vec![registrar_edit_forms::password_field(ctx)],
+        action: match ctx.is_staff() {
+            true => format!("{}/password", registrars::path(&registrar.handle)),
+            false => "/access/password".into(),
+        },
+        fields: with_reason("password", vec![registrar_edit_forms::password_field(ctx)]),
         button: ctx.t("see-the-plan"),
         hint: ctx.t("epp-password-change-hint"),
         ..Form::default()
     };
     let password = Card::new("password", ctx.t("epp-password")).section(Section::Form(password));
     right.push(password.into());
-    page.block(Block::Columns("even", vec![summary.into()], right))
+    page.block(Block::Columns("even", left, right))
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
-    let registrar = own_registrar(&ctx)?;
+    let (_, registrar) = own_registrar(&ctx)?;
     propose(&ctx, registrar_edit_forms::password_request(&ctx, &registrar), &registrar).await
 }
 
@@ -105,14 +153,14 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
 }
 
 pub async fn update(ctx: RequestContext) -> PageResult {
-    let registrar = own_registrar(&ctx)?;
+    let (_, registrar) = own_registrar(&ctx)?;
     match parse_change(&ctx, &registrar) {
         Ok(update) => propose(&ctx, update, &registrar).await,
-        Err(message) => Ok(PageResponse::form_error(page(&ctx, &registrar), message)),
+        Err(message) => Ok(PageResponse::form_error(page(&ctx, &registrar).await, message)),
     }
 }
 
 async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
-    let dialog = Dialog::new(ctx.t("access-title"), ctx.t("save"), "/access");
-    preview::propose(ctx, request, dialog, Some(page(ctx, registrar))).await
+    let dialog = Dialog::new(ctx.t("access-title"), ctx.t("save"), path(ctx, registrar));
+    preview::propose(ctx, preview::with_reason(ctx, request), dialog, Some(page(ctx, registrar).await)).await
 }

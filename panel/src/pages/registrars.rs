@@ -1,10 +1,10 @@
 //! Registrars: their data, their access, and their suspension.
 
-use super::domains::{self, history_table};
+use super::domains::history_table;
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
-        Section, Severity, Shape, Stat, Table,
+        Section, Severity, Shape, Table,
     },
     i18n::format_count,
     page_error::PageError,
@@ -21,7 +21,6 @@ use registry::{
     audit::history::{ObjectKind, history},
     auth::Permission,
     registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
-    view::DomainFilter,
 };
 
 pub fn path(handle: &str) -> String {
@@ -98,22 +97,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let note = if ctx.is_staff() { suspension.note.as_str() } else { "" };
         page = page.block(Alert::new(Severity::Error, Line::from(Inline::Strong(since)).and(note)));
     }
-    let filter = DomainFilter { registrar: Some(registrar.handle.clone()), ..DomainFilter::default() };
-    let waiting = ctx.panel.cache.poll_head(&ctx.view, id)?.map_or(0, |waiting| waiting.count);
-    let sessions = texts.t_args("sessions-max-text", &[("n", i64::from(registrar.sessions_max).into())]);
-    page = page.block(Block::Stats(vec![
-        Stat::new(ctx.t("names"), domains::count_label(&ctx, &filter)?, ctx.t("names-text")),
-        Stat::new(ctx.t("messages"), format_count(waiting), ctx.t("messages-text")),
-        Stat::new(ctx.t("epp-sessions"), format_count(registrar.sessions_max.into()), sessions),
-    ]));
+    let (activity, sessions) = super::registrar_activity::blocks(&ctx, id, &registrar).await?;
+    page.blocks.extend(activity);
     let history_page = history(&ctx.view, ObjectKind::Registrar, &registrar.handle, None, 8)?;
     let history_page =
         Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries));
-    let left = vec![
-        profile_card(&ctx, &registrar.profile).into(),
-        access_card(&ctx, &registrar).into(),
-        history_page.into(),
-    ];
+    let cards = [Some(access_card(&ctx, &registrar)), sessions, Some(profile_card(&ctx, &registrar.profile))];
+    let left = cards.into_iter().flatten().chain([history_page]).map(Block::Card).collect();
     let mut right = Vec::new();
     if ctx.has_permission(Permission::UserRead) {
         right.push(super::users::registrar_card(&ctx, id, &registrar.handle)?.into());
@@ -171,9 +161,9 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
         false => Inline::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into(),
     };
     let mut card = Card::new("access", ctx.t("menu-access"));
-    let is_elsewhere = !ctx.url.starts_with("/access");
-    if is_elsewhere && ctx.registrar().is_some() && ctx.has_permission(Permission::RegistrarAccess) {
-        card = card.header_end(Inline::link("/access", ctx.t("change")));
+    let to = super::registrar_epp_access::path(ctx, registrar);
+    if !ctx.url.starts_with(&to) && ctx.has_permission(Permission::RegistrarAccess) {
+        card = card.header_end(Inline::link(to, ctx.t("change")));
     }
     card = match table.is_empty() {
         true => card.section(Line::from(Inline::Muted(ctx.t("no-certificates")))),

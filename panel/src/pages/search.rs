@@ -1,9 +1,9 @@
 //! One search for everything: names, contacts, hosts, registrars, users, invoices, approvals, drafts, addresses and
-//! transactions. A single hit opens at once.
+//! transactions, and people by name or e-mail address. A single hit opens at once.
 
-use super::{approvals, domains, invoices};
+use super::{approvals, domains, invoices, search_people};
 use crate::{
-    components::{Alert, Card, Inline, Line, Page, Section, Severity},
+    components::{Alert, Block, Card, Inline, Line, Page, Section, Severity},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -11,7 +11,7 @@ use crate::{
 };
 use command_log::CommandQuery;
 use registry::{
-    SvTrid, auth,
+    DomainName, SvTrid, auth,
     auth::{Permission, approval},
     billing,
     billing::InvoiceNumber,
@@ -26,33 +26,57 @@ const HITS_MAX: usize = 10;
 const APPROVALS_SCANNED: usize = 500;
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let text = ctx.query.get("q").to_owned();
+    let typed = ctx.query.get("q");
+    let text = host_of_url(typed).unwrap_or(typed);
     if text.parse::<SvTrid>().is_ok() && ctx.has_permission(Permission::EppRead) {
-        return Ok(PageResponse::Redirect(format!("/epp?q={}", percent_encode(&text))));
+        return Ok(PageResponse::Redirect(format!("/epp?q={}", percent_encode(text))));
     }
-    if let Some(to) = find_exact(&ctx, &text)? {
+    if let Some(to) = find_exact(&ctx, text)? {
         return Ok(PageResponse::Redirect(to));
     }
-    let (links, only) = find_by_prefix(&ctx, &text)?;
-    if let Some(to) = only {
+    let (links, only) = find_by_prefix(&ctx, text)?;
+    let people = search_people::card(&ctx, text).await?;
+    if let Some(to) = only.filter(|_| people.is_none()) {
         return Ok(PageResponse::Redirect(to));
     }
-    if links.is_empty()
-        && let Some(to) = find_by_cltrid(&ctx, &text).await
-    {
+    let is_empty = links.is_empty() && people.is_none();
+    if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
         return Ok(PageResponse::Redirect(to));
     }
-    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", text.as_str().into())]));
-    if links.is_empty() {
-        page = page.block(Alert::new(Severity::Info, ctx.t("search-nothing")));
-        if crate::routes::can_open(&ctx, "/domains/new") {
-            let to = format!("/domains/new?names={}", percent_encode(&text));
-            page = page.block(Alert::new(Severity::Info, Inline::link(to, ctx.t("search-register"))));
+    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
+    if is_empty {
+        let mut line = Line::from(ctx.t("search-nothing"));
+        let name = registrable_name(&ctx, text)?.map(|name| domains::unicode(&name));
+        let label = || view::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
+        if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))
+            && crate::routes::can_open(&ctx, "/domains/new")
+        {
+            line = line.and(Inline::link(format!("/domains/new?names={}", percent_encode(&name)), ctx.t("search-register")));
         }
-    } else {
+        page = page.block(Alert::new(Severity::Info, line));
+    }
+    page.blocks.extend(people.map(Block::Card));
+    if !links.is_empty() {
         page = page.block(Card::new("hits", ctx.t("search-hits")).section(Section::Paragraphs(links)));
     }
     Ok(page.into())
+}
+
+/// The host of a pasted URL: `www.bakery.test` of `https://www.bakery.test:8443/shop?page=2`.
+fn host_of_url(text: &str) -> Option<&str> {
+    let (has_scheme, rest) = text.split_once("://").map_or((false, text), |(_, rest)| (true, rest));
+    let authority = rest.split(['/', '?', '#']).next()?;
+    let host = authority.rsplit('@').next()?.split(':').next()?.trim_end_matches('.');
+    let is_url = has_scheme || authority != rest || rest.ends_with('.');
+    (is_url && host.contains('.') && !text.contains(char::is_whitespace)).then_some(host)
+}
+
+/// The domain at or above a name: `bakery.test` for `www.bakery.test`.
+fn registrable_name(ctx: &RequestContext, text: &str) -> Result<Option<DomainName>, PageError> {
+    Ok(match view::parse_name(text).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()? {
+        Some(tld::NameLocation::Registrable { name, .. } | tld::NameLocation::Below { domain: name, .. }) => Some(name),
+        _ => None,
+    })
 }
 
 /// The EPP command to which a client gave this identifier.
@@ -86,6 +110,11 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
         {
             return Ok(Some(format!("/hosts/{}", host.name)));
         }
+        if let Some(above) = registrable_name(ctx, text)?
+            && registry::domain::find_effective(&ctx.view, &above)?.is_some_and(|one| tenant.covers(one.sponsor))
+        {
+            return Ok(Some(domains::path(above.as_str())));
+        }
     }
     if ctx.has_permission(Permission::ContactRead)
         && let Some((_, contact)) = contact::find_effective(&ctx.view, text)?
@@ -114,7 +143,7 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
     Ok(None)
 }
 
-/// What staff work on: approvals, drafts, and registrars by their network.
+/// What staff work on: approvals, drafts, and registrars by name, e-mail address or network.
 fn find_staff_items(
     ctx: &RequestContext,
     text: &str,
@@ -139,12 +168,15 @@ fn find_staff_items(
             all.take(HITS_MAX).map(|(number, draft)| (format!("/drafts/{number}"), draft.title, "draft")),
         );
     }
-    if ctx.has_permission(Permission::RegistrarRead)
-        && let Ok(address) = text.parse::<IpAddr>()
-    {
-        let allows_address =
-            |registrar: &registrar::Registrar| registrar.allow_from.iter().any(|net| net.contains(&address));
-        let all = registrar::all(&ctx.view)?.into_iter().filter(|(_, registrar)| allows_address(registrar));
+    if ctx.has_permission(Permission::RegistrarRead) {
+        let address = text.parse::<IpAddr>().ok();
+        let is_match = |registrar: &registrar::Registrar| {
+            let profile = &registrar.profile;
+            address.is_some_and(|address| registrar.allow_from.iter().any(|net| net.contains(&address)))
+                || has(&profile.name)
+                || [&profile.email, &profile.abuse_email].into_iter().flatten().any(|own| own.to_lowercase() == text)
+        };
+        let all = registrar::all(&ctx.view)?.into_iter().filter(|(_, registrar)| is_match(registrar));
         found.extend(
             all.take(HITS_MAX)
                 .map(|(_, r)| (format!("/registrars/{}", r.handle), r.profile.name, "registrar")),
@@ -157,7 +189,9 @@ fn find_staff_items(
 fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option<String>), PageError> {
     let mut found = Vec::new();
     let own = ctx.registrar();
-    if ctx.has_permission(Permission::DomainRead) && !text.is_empty() {
+    // of several plain words, the filter would use only the last
+    let plain_words = text.split_whitespace().filter(|word| !word.contains([':', '<', '>'])).count();
+    if ctx.has_permission(Permission::DomainRead) && !text.is_empty() && plain_words <= 1 {
         let sponsor = own.map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
         let filter = DomainFilter { registrar: sponsor, ..domains::parse_filter(text, ctx.state_time()) };
         if let Ok(page) = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, HITS_MAX) {
@@ -183,4 +217,19 @@ fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option
         Line::from(Inline::object_link(to, name)).and(Inline::Muted(ctx.t(&format!("kind-{kind}"))))
     };
     Ok((found.into_iter().map(line).collect(), only))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::host_of_url;
+
+    #[test]
+    fn finds_the_host_of_a_url() {
+        for text in ["https://www.a.test:8443/shop?q=x@y.test", "www.a.test/", "http://me:pw@www.a.test", "www.a.test."] {
+            assert_eq!(host_of_url(text), Some("www.a.test"), "{text}");
+        }
+        for text in ["ada@a.test", "a.test", "Smith / Sons Ltd.", "2001:db8::1", "2027/1"] {
+            assert_eq!(host_of_url(text), None, "{text}");
+        }
+    }
 }

@@ -19,9 +19,8 @@ use crate::{
     },
     effect_cards,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
-    refusal_messages,
     request_context::RequestContext,
 };
 use merge_and_save::merge;
@@ -236,14 +235,6 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
 
 pub async fn discard(ctx: RequestContext) -> PageResult {
     let (number, draft) = find(&ctx)?;
-    match ctx.execute(DiscardDraft { number }).await? {
-        Ok(_) => {
-            ctx.latest_view().await;
-            Ok(PageResponse::Redirect(format!("/zones/{}", draft.tld)))
-        }
-        Err(refusal) => {
-            let alert = Alert::new(Severity::Error, refusal_messages::refusal_message(ctx.texts, &refusal));
-            Ok(PageResponse::InvalidForm(Box::new(Page::new("drafts", draft.title).block(alert))))
-        }
-    }
+    let to = format!("/zones/{}", draft.tld);
+    preview::execute(&ctx, DiscardDraft { number }, &to, Page::new("drafts", draft.title)).await
 }

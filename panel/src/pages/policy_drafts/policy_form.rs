@@ -1,35 +1,147 @@
-//! The form with every key of a TLD's policy.
+//! The form with every key of a TLD's policy. Each key has the field that suits its value.
 
-use super::merge_and_save::{DraftEditor, with_overrides};
+use super::{
+    merge_and_save::{DraftEditor, with_overrides},
+    tlds::policy_keys::{self, GROUPS, ValueKind, value_label, words},
+};
 use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     page_response::{PageResponse, PageResult},
     preview,
+    refusal_messages::to_sentence,
     request_context::RequestContext,
 };
-use registry::tld::KEYS;
+use registry::tld::{KEYS, Policy, PolicyKey};
 
-fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let field = |(key, default): (&'static str, String)| {
-        let remark = KEYS.iter().find(|known| known.name == key).map_or("", |known| known.remark);
-        // lists have one line for each row
-        let rows = default.lines().count() + 1;
-        let is_long = rows > 2 || matches!(key, "price" | "promotion" | "phases" | "early_access" | "dns");
-        let value = if ctx.form.has(key) { ctx.form.get(key).to_owned() } else { default };
-        let field = Field::new(key, key.to_owned(), value).hint(remark.trim().to_owned());
-        match is_long {
-            true => field.kind(FieldKind::TextArea(u8::try_from(rows).unwrap_or(u8::MAX).clamp(3, 16))),
-            false => field,
+/// The numbers of a key that has several: the name of each field, the id of its label, and its value.
+fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
+    let (ttl, notice) = (policy.dns.ttl_s, &policy.notice_days);
+    match key {
+        "create_years" => vec![
+            ("years_least", "key-years-least", policy.create_years.0.into()),
+            ("years_most", "key-years-most", policy.create_years.1.into()),
+        ],
+        "notice_days" => vec![
+            ("notice_create", "key-notice-create", notice.create.into()),
+            ("notice_renew", "key-notice-renew", notice.renew.into()),
+        ],
+        "dns" => vec![
+            ("ttl_ns", "key-ttl-ns", ttl.ns),
+            ("ttl_ds", "key-ttl-ds", ttl.ds),
+            ("ttl_glue", "key-ttl-glue", ttl.glue),
+            ("ttl_negative", "key-ttl-negative", ttl.negative),
+        ],
+        _ => Vec::new(),
+    }
+}
+
+/// A field with what the user sent, or else with the policy's value.
+fn input(ctx: &RequestContext, name: &'static str, label: String, value: String) -> Field {
+    let sent = ctx.form.has(name).then(|| ctx.form.all(name).filter(|word| !word.is_empty()).collect::<Vec<_>>().join(","));
+    Field::new(name, label, sent.unwrap_or(value))
+}
+
+fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: &Policy) -> Vec<Field> {
+    let number = |(name, id, value): (&'static str, &str, u32)| {
+        input(ctx, name, ctx.t(id), value.to_string()).kind(FieldKind::Input("number")).required()
+    };
+    let mut fields: Vec<Field> = parts(key.name, policy).into_iter().map(number).collect();
+    if key.name == "dns" {
+        let servers = policy.dns.servers.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
+        let servers = input(ctx, "dns_servers", ctx.t("key-dns"), servers).hint(ctx.t("key-dns-hint"));
+        let contact = input(ctx, "dns_contact", ctx.t("key-dns-contact"), policy.dns.contact.clone().unwrap_or_default());
+        fields.splice(..0, [servers.kind(FieldKind::TextArea(3)), contact.kind(FieldKind::Input("email"))]);
+    }
+    if !fields.is_empty() {
+        return fields;
+    }
+    let label = match policy_keys::label(ctx, key) {
+        label if key.name.ends_with("_days") => ctx.t_args("key-in-days", &[("label", label.into())]),
+        label if key.name.contains("_years") => ctx.t_args("key-in-years", &[("label", label.into())]),
+        label => label,
+    };
+    let options = |words: &[&str], quote: &str| {
+        words.iter().map(|word| (format!("{quote}{word}{quote}"), value_label(ctx, key.name, word))).collect()
+    };
+    let (kind, value, explains) = match policy_keys::kind(key) {
+        ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value, false),
+        ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value, false),
+        ValueKind::SomeOf(all) => {
+            // without a checked box, the browser would not send the key at all
+            fields.push(Field::hidden(key.name, ""));
+            (FieldKind::Choices(options(&all, "")), words(&value).join(","), false)
+        }
+        ValueKind::Number => (FieldKind::Input("number"), value, true),
+        ValueKind::List | ValueKind::Word => (FieldKind::Input("text"), words(&value).join(", "), true),
+        ValueKind::Toml => {
+            let rows = u8::try_from(value.lines().count()).unwrap_or(u8::MAX).clamp(1, 16);
+            let hint = ctx.t_args("key-toml-hint", &[("key", key.name.into())]);
+            return vec![input(ctx, key.name, label, value).kind(FieldKind::TextArea(rows)).hint(hint)];
         }
     };
-    let mut fields: Vec<Field> = base.policy.pairs().into_iter().map(field).collect();
-    fields.extend(base.fields(ctx));
+    // the remarks of policy files exist in English only
+    let hint = if explains && ctx.texts.tag() == "en" { to_sentence(key.remark.trim()) } else { String::new() };
+    fields.push(input(ctx, key.name, label, value).kind(kind).hint(hint));
+    fields
+}
+
+/// A word as a TOML value. JSON has the same escapes.
+fn to_toml(word: &str) -> String {
+    if word.parse::<i64>().is_ok() { word.to_owned() } else { serde_json::Value::from(word).to_string() }
+}
+
+fn to_list<'w>(words: impl Iterator<Item = &'w str>) -> String {
+    format!("[{}]", words.filter(|word| !word.is_empty()).map(to_toml).collect::<Vec<_>>().join(", "))
+}
+
+/// The value of a key in the form, in TOML. `None`: the form doesn't have it.
+fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
+    let (form, key) = (&ctx.form, KEYS.iter().find(|key| key.name == name)?);
+    let part = |field: &str| to_toml(form.get(field));
+    Some(match name {
+        "create_years" if form.has("years_least") => format!("[{}, {}]", part("years_least"), part("years_most")),
+        "notice_days" if form.has("notice_create") => {
+            format!("{{ create = {}, renew = {} }}", part("notice_create"), part("notice_renew"))
+        }
+        "dns" if form.has("dns_servers") => {
+            let servers = to_list(form.get("dns_servers").lines().map(str::trim));
+            let contact = form.non_empty("dns_contact").map(|text| format!("contact = {}, ", to_toml(&text)));
+            let ttl = ["ns", "ds", "glue", "negative"].map(|kind| format!("{kind} = {}", part(&format!("ttl_{kind}"))));
+            format!("{{ servers = {servers}, {}ttl_s = {{ {} }} }}", contact.unwrap_or_default(), ttl.join(", "))
+        }
+        _ if !form.has(name) => return None,
+        "registrars" if matches!(form.get(name), "" | "all") => to_toml("all"),
+        _ => match policy_keys::kind(key) {
+            ValueKind::Number | ValueKind::Word => part(name),
+            ValueKind::SomeOf(_) => to_list(form.all(name)),
+            ValueKind::List => to_list(form.get(name).split(',').map(str::trim)),
+            ValueKind::Boolean | ValueKind::OneOf(_) | ValueKind::Toml => form.get(name).to_owned(),
+        },
+    })
+}
+
+fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
+    let (mut all, mut advanced) = (Vec::new(), Vec::new());
+    for (group, _) in GROUPS {
+        let mut own = Vec::new();
+        for (key, value) in policy_keys::of_group(&base.policy, group) {
+            let is_toml = policy_keys::kind(key) == ValueKind::Toml && parts(key.name, &base.policy).is_empty();
+            let list = if is_toml { &mut advanced } else { &mut own };
+            list.extend(fields(ctx, key, value, &base.policy));
+        }
+        all.extend((!own.is_empty()).then(|| Field::heading(ctx.t(&format!("key-group-{group}")))));
+        all.extend(own);
+    }
+    all.push(Field::heading(ctx.t("key-group-advanced")).hint(ctx.t("key-advanced-hint")));
+    all.extend(advanced);
+    all.push(Field::heading(ctx.t("draft-title")));
+    all.extend(base.fields(ctx));
     let tld_path = super::tlds::path(&base.tld_name);
     let form = Form {
         action: format!("{tld_path}/rules"),
-        fields,
+        fields: all,
         button: ctx.t("see-changes"),
-        hint: ctx.t("rules-hint"),
+        hint: ctx.t("nothing-changes-yet"),
         back: Some(Button::new(tld_path.clone(), ctx.t("back"))),
         ..Form::default()
     };
@@ -46,15 +158,12 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 
 pub async fn save(ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
-    let mut page = page(&ctx, &base);
-    let submitted = |key: &str| Some(ctx.form.get(key).to_owned()).filter(|_| ctx.form.has(key));
-    match with_overrides(base.tld_name.as_str(), &base.policy, submitted) {
+    let page = page(&ctx, &base);
+    match with_overrides(base.tld_name.as_str(), &base.policy, |key| submitted(&ctx, key)) {
         Ok(policy) => base.save(&ctx, &policy, page).await,
         Err(errors) => {
-            for message in errors.into_iter().rev() {
-                page.blocks.insert(0, Alert::new(Severity::Error, message).into());
-            }
-            Ok(PageResponse::InvalidForm(Box::new(page)))
+            let alerts = errors.into_iter().rev().map(|message| Alert::new(Severity::Error, message));
+            Ok(PageResponse::InvalidForm(Box::new(alerts.fold(page, Page::alert))))
         }
     }
 }

@@ -1,13 +1,19 @@
 //! TLDs and their policies. `policy_drafts` has the forms that change them.
 
+mod create;
+mod dns_card;
+pub mod policy_keys;
+mod price_outlook;
+
+pub use create::{create, new};
+
 use super::{
     domains::{self, history_table},
-    prices,
     registrars::delete_card,
 };
 use crate::{
     components::{
-        Block, Button, Card, Cell, Column, Inline, Line, Page, Section, Severity, Shape, Stat, Table,
+        Block, Button, Card, Cell, Column, Inline, Line, Page, Section, Severity, Shape, Stat, Tab, Table,
         TodoItem,
     },
     page_error::PageError,
@@ -21,7 +27,7 @@ use registry::{
     audit::history::{ObjectKind, history},
     auth::Permission,
     tld,
-    tld::{KEYS, Policy, Tld},
+    tld::{Policy, Tld},
     view::{self, DomainFilter},
 };
 
@@ -46,7 +52,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let filter = DomainFilter { tld: Some(name.to_string()), ..tenant_filter(&ctx)? };
         let renews = matches!(tld.policy.at_expiry, tld::AtExpiry::Renew);
         Ok::<_, PageError>(vec![
-            Cell::from(Inline::object_link(path(name), format!(".{name}"))),
+            Cell::from(Inline::object_link(path(name), format!(".{}", domains::unicode(name)))),
             domains::count_label(&ctx, &filter)?.into(),
             ctx.t(if renews { "expiry-renews" } else { "expiry-holds" }).into(),
             ctx.texts.date(tld.created).into(),
@@ -55,7 +61,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let rows = tld::all(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
     let title = ctx.t("menu-zones");
     let card = Card::untitled().section(Table::new(title.clone(), columns).with_rows(rows));
-    Ok(Page::new("zones", title).block(card).into())
+    let create = || Button::new("/new-tld", ctx.t("tld-create")).icon("plus").primary();
+    let button = crate::routes::can_open(&ctx, "/new-tld").then(create);
+    Ok(Page::new("zones", title).button(button).block(card).into())
 }
 
 /// A registrar counts its own domains.
@@ -64,67 +72,69 @@ fn tenant_filter(ctx: &RequestContext) -> Result<DomainFilter, PageError> {
     Ok(DomainFilter { registrar, ..DomainFilter::default() })
 }
 
-/// Keys of a policy that only staff may read. They name registrars and their deals, or show how to avoid a check.
-const CONFIDENTIAL_KEYS: [&str; 4] = ["price", "promotion", "registrars", "risk"];
-
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let (name, tld) = find(&ctx)?;
-    let mut page = Page::new("zones", format!(".{name}")).breadcrumb("/zones", ctx.t("menu-zones"));
-    if crate::routes::can_open(&ctx, "/zones/{zone}/rules") {
-        let button = |word: &str, id: &str| Button::new(format!("{}/{word}", path(&name)), ctx.t(id));
+/// The heading, buttons and tabs of a TLD's pages. `tab` is the end of the current one's path.
+pub fn frame(ctx: &RequestContext, name: &DomainName, tld: &Tld, tab: &str) -> Page {
+    let since = ctx.t_args("since", &[("date", ctx.texts.date(tld.created).into())]);
+    let mut page = Page::new("zones", format!(".{}", domains::unicode(name)))
+        .breadcrumb("/zones", ctx.t("menu-zones"))
+        .subtitle(since);
+    if crate::routes::can_open(ctx, "/zones/{zone}/rules") {
+        let button = |word: &str, id: &str| Button::new(format!("{}/{word}", path(name)), ctx.t(id));
         page = page
             .button(button("prices", "change-prices").icon("tag"))
             .button(button("promotion", "draft-add-promotion").icon("percent"))
             .button(button("phase", "draft-add-phase").icon("clock"))
             .button(button("rules", "change-rules").icon("gear"));
     }
-    let filter = DomainFilter { tld: Some(name.to_string()), ..tenant_filter(&ctx)? };
-    page = page.block(Block::Stats(vec![
-        Stat::new(ctx.t("names"), domains::count_label(&ctx, &filter)?, ctx.t("names-text")),
-        Stat::new(ctx.t("since-when"), ctx.texts.date(tld.created), ctx.t("zone-since-text")),
-    ]));
-    let columns = vec![
-        Column::key(ctx.t("rule")),
-        Column::new(ctx.t("value")),
-        Column::new(ctx.t("meaning")).secondary(),
-    ];
-    let remark = |key: &str| KEYS.iter().find(|known| known.name == key).map_or("", |known| known.remark);
-    let row = |(key, value): (&'static str, String)| {
-        let remark = remark(key).trim();
-        vec![
-            Cell::from(Inline::Code(key.to_owned())).sub(remark),
-            Inline::Strong(value).into(),
-            Inline::Muted(remark.into()).into(),
-        ]
-    };
-    let visible =
-        tld.policy.pairs().into_iter().filter(|(key, _)| ctx.is_staff() || !CONFIDENTIAL_KEYS.contains(key));
-    let all = Table::new(ctx.t("all-rules"), columns).with_rows(visible.map(row));
-    let all = Card::new("rules", ctx.t("all-rules")).section(all);
-    let prices = prices::price_card(&ctx, &name, &tld.policy)?.map(|card| card.title(ctx.t("menu-prices")));
-    let mut right = vec![
-        Card::new("short", ctx.t("rules-in-short"))
-            .section(Section::Definitions(policy_summary(&ctx, &tld.policy)))
-            .into(),
-    ];
-    right.extend(phases_card(&ctx, &tld.policy).map(Block::Card));
+    let to_tab = |(end, id): (&str, &str)| Tab { href: format!("{}{end}", path(name)), text: ctx.t(id), is_current: end == tab };
+    let tabs = [("", "menu-overview"), ("/policy", "tld-policy")];
+    page.tabs = (ctx.t("zone"), tabs.map(to_tab).into());
+    page
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (name, tld) = find(&ctx)?;
+    let page = frame(&ctx, &name, &tld, "").block(Block::Stats(stats(&ctx, &name, &tld.policy)?));
+    let mut left: Vec<Card> = price_outlook::cards(&ctx, &tld.policy)?;
+    left.push(dns_card::card(&ctx, &name, &tld.policy)?);
+    let summary = Card::new("short", ctx.t("rules-in-short"))
+        .header_end(Inline::link(format!("{}/policy", path(&name)), ctx.t("search-show-all")))
+        .section(Section::Definitions(policy_summary(&ctx, &tld.policy)));
+    let mut right: Vec<Card> = phases_card(&ctx, &tld.policy).into_iter().chain([summary]).collect();
     if ctx.is_staff() {
-        right.push(
-            Card::new("published", ctx.t("zone-dns"))
-                .section(publication_status(&ctx, &name, &tld.policy)?)
-                .into(),
-        );
-        let history_page = history(&ctx.view, ObjectKind::Tld, name.as_str(), None, 8)?;
-        right.push(
-            Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries)).into(),
-        );
+        let history_page = history(&ctx.view, ObjectKind::Tld, name.as_str(), None, 5)?;
+        left.push(Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries)));
     }
-    if ctx.is_staff() && ctx.has_permission(Permission::RulesDraft) {
-        right.push(delete_card(&ctx, &path(&name), ctx.t("tld-delete"), ctx.t("tld-delete-text")).into());
+    let delete = DeleteTld { name: name.to_string(), reason: String::new() };
+    if ctx.is_staff() && preview::would_succeed(&ctx, delete).await {
+        right.push(delete_card(&ctx, &path(&name), ctx.t("tld-delete"), ctx.t("tld-delete-text")));
     }
-    Ok(page
-        .block(Block::Columns("aside", prices.into_iter().chain([all]).map(Block::Card).collect(), right))
-        .into())
+    let blocks = |cards: Vec<Card>| cards.into_iter().map(Block::Card).collect();
+    Ok(page.block(Block::Columns("aside", blocks(left), blocks(right))).into())
+}
+
+fn stats(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<Vec<Stat>, PageError> {
+    let filter = DomainFilter { tld: Some(name.to_string()), ..tenant_filter(ctx)? };
+    let count = Stat::new(ctx.t("names"), domains::count_label(ctx, &filter)?, ctx.t("names-text"));
+    let may_list = crate::routes::can_open(ctx, "/domains");
+    let mut stats = vec![if may_list { count.link(format!("/domains?q=tld:{name}")) } else { count }];
+    if let Some(zone) = view::zone_state(&ctx.view, name)?.filter(|zone| ctx.is_staff() && zone.serial.is_some()) {
+        let count = crate::i18n::format_count(zone.delegations);
+        stats.push(Stat::new(ctx.t("tld-delegations"), count, ctx.t("tld-delegations-text")));
+    }
+    if let Some(at) = price_outlook::change_dates(ctx, policy)?.first() {
+        let when = ctx.texts.relative_time(ctx.state_time(), *at);
+        stats.push(Stat::new(ctx.t("tld-next-price-change"), ctx.texts.date(*at), when));
+    }
+    Ok(stats)
+}
+
+/// Every rule of the policy, in words.
+pub async fn show_rules(ctx: RequestContext) -> PageResult {
+    let (name, tld) = find(&ctx)?;
+    let mut left: Vec<Block> = policy_keys::cards(&ctx, &name, &tld.policy).into_iter().map(Block::Card).collect();
+    let right = left.split_off(left.len().div_ceil(2));
+    Ok(frame(&ctx, &name, &tld, "/policy").block(Block::Columns("even", left, right)).into())
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
@@ -195,13 +205,25 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
         ("days", days(policy.add_grace_days)),
     ];
     let delete = [("days", days(policy.redemption_days)), ("wait", days(policy.pending_delete_days))];
+    let approves = policy.transfer_unanswered == tld::UnansweredTransfer::Approve;
+    let transfer = match policy.transfer_pending_days {
+        0 => ctx.t("tld-transfer-immediate"),
+        n => {
+            let unanswered = ctx.t(if approves { "tld-transfer-approved" } else { "tld-transfer-rejected" });
+            format!("{} {unanswered}", ctx.t_args("brief-transfer-text", &[("days", days(n))]))
+        }
+    };
+    let adds = ctx.t_args("tld-transfer-adds", &[("n", i64::from(policy.transfer_years).into())]);
+    let contacts = match policy.data {
+        tld::DataModel::Minimum => "tld-contacts-minimum",
+        tld::DataModel::Maximum => "tld-contacts-maximum",
+        tld::DataModel::Registrar => "tld-contacts-registrar",
+    };
     [
         ("brief-register", ctx.t_args("brief-register-text", &create)),
+        ("menu-contacts", ctx.t(contacts)),
         ("brief-expiry", expiry),
-        (
-            "brief-transfer",
-            ctx.t_args("brief-transfer-text", &[("days", days(policy.transfer_pending_days))]),
-        ),
+        ("brief-transfer", format!("{transfer} {adds}")),
         ("brief-delete", ctx.t_args("brief-delete-text", &delete)),
     ]
     .map(|(title, text)| (ctx.t(title), text))
