@@ -1,7 +1,7 @@
 //! Tells the control panel how registrars connect to EPP, and who is connected.
 
 use crate::raft_startup::RaftNode;
-use cluster::{ClusterFile, ServerChain, paths};
+use cluster::{CertificateSource, ClusterFile, ServerChain, TlsService, paths};
 use epp::OpenSessions;
 use futures_util::future::join_all;
 use operations::{EppEndpoint, EppSessions};
@@ -60,9 +60,13 @@ pub async fn cluster_sessions(
 /// certificate can be replaced while the node runs.
 pub fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
     let section = file.nodes.get(&node)?;
-    let (listen, (chain_file, _)) = (section.addresses.epp?, file.epp_identity(node)?);
-    let chain = fs::read(chain_file).ok().and_then(|pem| ServerChain::parse(&pem)).unwrap_or_default();
-    let is_built_in = section.epp_certificate.is_none();
+    let listen = section.addresses.epp?;
+    let chain = match file.certificate_source(node, TlsService::Epp)? {
+        CertificateSource::Files(chain, _) => fs::read(chain).ok().and_then(|pem| ServerChain::parse(&pem)),
+        CertificateSource::Acme(names) => Some(ServerChain { names, ..ServerChain::default() }),
+    };
+    let chain = chain.unwrap_or_default();
+    let is_built_in = section.epp_certificate.is_none() && section.https.epp_acme.is_none();
     let cluster_ca = || fs::read_to_string(file.node_dir(node).join(paths::CA_CERTIFICATE)).ok();
     let own_address = (!listen.ip().is_unspecified()).then(|| listen.ip().to_string());
     let (host, port) = match &file.epp_public_address {

@@ -167,7 +167,10 @@ impl NodeControl for NodeController {
         command_log_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
     }
 
-    async fn epp_sessions(&self, registrar: registry::RegistrarId) -> (Vec<operations::EppSessions>, Vec<u64>) {
+    async fn epp_sessions(
+        &self,
+        registrar: registry::RegistrarId,
+    ) -> (Vec<operations::EppSessions>, Vec<u64>) {
         crate::epp_connections::cluster_sessions(&self.cluster, &self.epp_sessions, registrar).await
     }
 

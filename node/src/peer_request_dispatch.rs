@@ -3,8 +3,8 @@
 use crate::{
     certificates::ChallengeExchange,
     command_log_search::{self, COMMAND_LOG_JSON_REQUEST, COMMAND_LOG_REQUEST},
-    epp_connections::{self, EPP_SESSIONS_REQUEST},
     drills::{DRILL_REQUEST, DrillRunner},
+    epp_connections::{self, EPP_SESSIONS_REQUEST},
     jobs::{
         Jobs,
         cluster_job_status::{JOB_STATUS_REQUEST, job_status},
@@ -30,7 +30,9 @@ pub fn register_handler(
         let (job_registry, epp_sessions) = (job_registry.clone(), epp_sessions.clone());
         Box::pin(async move {
             match request.first() {
-                Some(&EPP_SESSIONS_REQUEST) => Ok(epp_connections::handle_request(&epp_sessions, node, &request)),
+                Some(&EPP_SESSIONS_REQUEST) => {
+                    Ok(epp_connections::handle_request(&epp_sessions, node, &request))
+                }
                 Some(&(COMMAND_LOG_REQUEST | COMMAND_LOG_JSON_REQUEST)) => {
                     Ok(command_log_search::handle_request(command_log, &request).await?)
                 }

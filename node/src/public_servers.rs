@@ -243,7 +243,12 @@ fn rdap_service(
         .with_disclosure(disclosure))
 }
 
-fn epp_context(file: &ClusterFile, cluster: &RaftNode, sessions: &epp::OpenSessions, deps: &ServerDependencies) -> epp::EppService {
+fn epp_context(
+    file: &ClusterFile,
+    cluster: &RaftNode,
+    sessions: &epp::OpenSessions,
+    deps: &ServerDependencies,
+) -> epp::EppService {
     let cores = available_parallelism().map_or(1, usize::from);
     let (limits, cluster) = (file.limits.epp, cluster.clone());
     epp::EppService {

@@ -172,7 +172,8 @@ async fn serve(
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
-    let services = build_services((file, bundle), &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
+    let services =
+        build_services((file, bundle), &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
     tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {

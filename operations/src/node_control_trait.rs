@@ -41,7 +41,7 @@ pub struct EppEndpoint {
     /// Empty if the node knows no name or address of its own.
     pub host: String,
     pub port: u16,
-    /// The issuer of the server's certificate, and the certificate that clients must trust, in PEM.
+    /// The issuer of the server's certificate, which is empty with ACME, and the certificate that clients must trust, in PEM.
     pub issuer: String,
     pub authority: Option<String>,
 }

@@ -82,7 +82,9 @@ async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, PageError> + Send + 'static,
 ) -> Result<T, PageError> {
     let texts = Texts::current();
-    tokio::task::spawn_blocking(move || texts.sync_scope(work)).await.map_err(|error| PageError::Internal(error.to_string()))?
+    tokio::task::spawn_blocking(move || texts.sync_scope(work))
+        .await
+        .map_err(|error| PageError::Internal(error.to_string()))?
 }
 
 /// Shows what the commands would do. Domains whose command would be refused are skipped.
@@ -116,7 +118,7 @@ fn preview_page(
     let mut dry_run = DryRun::new(ctx, view, &batch.reason)?;
     let step_previews = dry_run.run_steps(&before)?;
     for (name, mut command) in std::mem::take(&mut batch.commands) {
-        let (effects, requires_approval) = dry_run.run_with_fee(&mut command)?;
+        let (effects, requires_approval) = dry_run.complete_and_run(&mut command)?;
         match &effects.outcome {
             Outcome::Done(_) => {
                 needs_approval |= requires_approval;
@@ -223,7 +225,11 @@ fn included_card(ctx: &RequestContext, included: &[Included]) -> Card {
     let row = |Included { name, effects }: &Included| {
         let fields = effects.objects.iter().flat_map(|object| &object.changes);
         let changes = fields.map(|change| describe_change(ctx, change)).collect::<Vec<_>>().join("; ");
-        vec![Cell::from(name.as_str()), Inline::Muted(changes).into(), review_summary::cost(ctx, effects).into()]
+        vec![
+            Cell::from(name.as_str()),
+            Inline::Muted(changes).into(),
+            review_summary::cost(ctx, effects).into(),
+        ]
     };
     Card::new("names", title.clone()).section(Table::new(title, columns).with_rows(included.iter().map(row)))
 }
@@ -244,7 +250,11 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket");
     let mut ticket = open_ticket(&ctx, text)?;
     let retry = |warning: String| -> PageResult {
-        Ok(PageResponse::InvalidForm(Box::new(confirm_page(&ctx, text, Alert::new(Severity::Warn, warning))?)))
+        Ok(PageResponse::InvalidForm(Box::new(confirm_page(
+            &ctx,
+            text,
+            Alert::new(Severity::Warn, warning),
+        )?)))
     };
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
@@ -280,7 +290,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     for chunk in all.chunks(CONCURRENCY) {
         let mut pending = Vec::new();
         for (((_, command), (svtrid, _)), settled) in chunk {
-            let command = if ticket.needs_approval { approval_request(command.clone()) } else { command.clone() };
+            let command =
+                if ticket.needs_approval { approval_request(command.clone()) } else { command.clone() };
             pending.push(execute(&ctx, &by, command, *svtrid, settled.clone()));
         }
         outcomes.extend(join_all(pending).await);
@@ -307,7 +318,8 @@ fn settled_outcomes(
             continue;
         }
         let (effects, _) = dry_run.run(command)?;
-        let has_changed = !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *reviewed;
+        let has_changed =
+            !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *reviewed;
         settled.push(has_changed.then(|| ItemOutcome::Failed(ctx.t("batch-changed"))));
     }
     Ok(settled)

@@ -3,12 +3,9 @@
 
 use crate::{
     components::{Alert, Inline, Line, Severity},
-    pages::domains,
     request_context::RequestContext,
 };
-use registry::{
-    Actor, DomainName, Outcome, Reply, SvTrid, domain::TransferStatus, engine::journal::JournalRow, view,
-};
+use registry::{Actor, Outcome, Reply, SvTrid, domain::TransferStatus, engine::journal::JournalRow, view};
 
 /// How far back the journal is searched. The page is requested right after the change.
 const ROWS_SEARCHED: usize = 5000;
@@ -41,16 +38,17 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
                 TransferStatus::Pending => "done-transfer-requested",
                 TransferStatus::ClientApproved | TransferStatus::ServerApproved => "done-transfer-completed",
                 TransferStatus::ClientRejected => "done-transfer-rejected",
-                TransferStatus::ClientCancelled | TransferStatus::ServerCancelled => "done-transfer-cancelled",
+                TransferStatus::ClientCancelled | TransferStatus::ServerCancelled => {
+                    "done-transfer-cancelled"
+                }
             };
             (id.to_owned(), Some(transfer.action))
         }
+        Reply::DomainCreatePending { .. } => ("done-domain-create-pending".to_owned(), None),
         Reply::ContactUpdatePending => ("done-contact-update-pending".to_owned(), None),
         _ => (format!("done-{command}"), None),
     };
-    let is_idn = row.object.contains("xn--");
-    let name = DomainName::parse(&row.object).ok().filter(|_| is_idn);
-    let name = name.map_or_else(|| row.object.to_string(), |name| domains::unicode(&name));
+    let name = view::unicode_name(&row.object).into_owned();
     let date = date.map(|at| ctx.texts.date(at)).unwrap_or_default();
     let own_text = ctx.texts.find(&id, &[("name", name.as_str().into()), ("date", date.into())]);
     own_text.or_else(|| {

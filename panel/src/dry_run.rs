@@ -5,16 +5,19 @@ use registry::{
     Actor, Command, Outcome, Refusal, SvTrid, Unavailable,
     audit::history::{CommandPreview, PreviewDraft},
     billing::{Decimal, FeeLimit, PurchaseTerms},
+    contact::IdentityCheck,
+    crypto::seal::Keys,
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 use storage::{View, codec};
 
 /// Each command sees the effects of those before it. So the second purchase of a bulk action has the price and the
 /// funds that the first one leaves.
 pub struct DryRun {
     draft: PreviewDraft,
+    keys: Arc<Keys>,
     by: Actor,
     /// An author who needs no approval.
     approved: Actor,
@@ -24,6 +27,7 @@ impl DryRun {
     pub fn new(ctx: &RequestContext, view: &View, reason: &str) -> Result<DryRun, PageError> {
         Ok(DryRun {
             draft: PreviewDraft::new(view, ctx.panel.services.backend.now()),
+            keys: ctx.panel.services.keys.clone(),
             by: ctx.current_user()?.user.actor(reason),
             approved: Actor::operator("plan").with_reason(reason),
         })
@@ -38,10 +42,14 @@ impl DryRun {
         Ok((self.draft.preview(&self.approved, command)?, true))
     }
 
-    /// If a command must state its fee, the fee is added: the user sees it in the review, and pays no more.
-    pub fn run_with_fee(&mut self, command: &mut Command) -> Result<(CommandPreview, bool), PageError> {
+    /// Adds what the command must carry: the check of its registrant's identity number, and its fee if it must state one.
+    /// The user sees that fee in the review, and pays no more.
+    pub fn complete_and_run(&mut self, command: &mut Command) -> Result<(CommandPreview, bool), PageError> {
+        IdentityCheck::attach(self.draft.state(), &self.keys, command)?;
         let attempt = self.run(command)?;
-        let Outcome::Refused(Refusal::FeeRequired { total, .. }) = &attempt.0.outcome else { return Ok(attempt) };
+        let Outcome::Refused(Refusal::FeeRequired { total, .. }) = &attempt.0.outcome else {
+            return Ok(attempt);
+        };
         let amount = Decimal::parse(&total.currency.format_amount(total.units)).unwrap_or_default();
         let fee = Some(FeeLimit { amount, currency: Some(total.currency.as_str().into()) });
         *command = command.clone().with_terms(PurchaseTerms { fee, ..PurchaseTerms::default() });
@@ -84,7 +92,10 @@ pub struct Step {
 
 impl Step {
     pub fn all(ctx: &RequestContext, commands: Vec<Command>) -> Vec<Step> {
-        commands.into_iter().map(|command| Step { command, svtrid: ctx.panel.services.svtrids.next() }).collect()
+        commands
+            .into_iter()
+            .map(|command| Step { command, svtrid: ctx.panel.services.svtrids.next() })
+            .collect()
     }
 }
 

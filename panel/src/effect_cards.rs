@@ -102,7 +102,7 @@ fn object_card(
         (ChangeKind::Created, ObjectKind::Host) => "review-new-host",
         _ => title,
     };
-    let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
+    let title = ctx.t_args(title, &[("name", registry::view::both_forms(&object.name).into_owned().into())]);
     let table = preview::diff_table(ctx, title.clone(), &changes).diff_style();
     Some(Card::new(id, title).section(table))
 }

@@ -231,7 +231,7 @@ impl Review {
     ) -> Result<Review, PageError> {
         let mut dry_run = DryRun::new(ctx, view, reason)?;
         let before = dry_run.run_steps(&dialog.before)?;
-        let (main, needs_approval) = dry_run.run_with_fee(command)?;
+        let (main, needs_approval) = dry_run.complete_and_run(command)?;
         Ok(Review { before, main, after: dry_run.run_steps(&dialog.after)?, needs_approval })
     }
 
@@ -313,9 +313,11 @@ pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
 /// The fields that change, with their values before and after.
 pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
     if changes.iter().all(|change| change.before.is_none() && change.after.is_some()) {
-        let table = Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
+        let table =
+            Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
         let value = |change: &FieldChange| change.after.as_deref().map(|text| format_timestamps(ctx, text));
-        let row = |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
+        let row =
+            |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
         return table.with_rows(changes.iter().map(row));
     }
     let columns = ["field", "before", "after"].map(|id| ctx.t(id));
@@ -393,7 +395,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
             return outcome_response(&ctx, &ticket, Outcome::Refused(refusal.clone())).await;
         }
         let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
-        if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval) || is_expired(&ctx, ticket.at)
+        if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
+            || is_expired(&ctx, ticket.at)
         {
             let svtrid = ctx.panel.services.svtrids.next();
             let fresh = Ticket { svtrid, at: now, fingerprint, needs_approval, ..ticket };
@@ -435,7 +438,8 @@ async fn submit(
 }
 
 async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
-    retry_response(ctx, ctx.view.clone(), ticket, refusal_messages::unavailable_message(ctx.texts, error)).await
+    retry_response(ctx, ctx.view.clone(), ticket, refusal_messages::unavailable_message(ctx.texts, error))
+        .await
 }
 
 /// The outcomes of the commands that were submitted already. `since`: when they were previewed.
@@ -472,6 +476,10 @@ fn requires_step_up(ticket: &Ticket) -> bool {
                 | Command::UserSecrets(_)
                 | Command::UserRemove(_)
                 | Command::RoleChange(_)
+                | Command::UserInvite(_)
+                | Command::UserEmailSet(_)
+                | Command::RegistrarAccredit(_)
+                | Command::SubjectErase(_)
                 | Command::PolicySet(_)
                 | Command::ApprovalGrant(_)
         )
@@ -499,7 +507,9 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
         RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
         _ => done.clone(),
     };
-    let Some((label, secret)) = secret else { return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await) };
+    let Some((label, secret)) = secret else {
+        return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await);
+    };
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
     Ok(Page::new("", title.clone())

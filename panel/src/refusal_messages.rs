@@ -58,7 +58,9 @@ mod tests {
     #[test]
     fn names_keep_their_case() {
         assert_eq!(to_sentence("the name is taken"), "The name is taken.");
-        for text in ["xn--orp-ooa.kelp: no IDNs here.", "www.bakery.kelp does not exist.", "clientHold is set."] {
+        for text in
+            ["xn--orp-ooa.kelp: no IDNs here.", "www.bakery.kelp does not exist.", "clientHold is set."]
+        {
             assert_eq!(to_sentence(text), text);
         }
     }

@@ -55,7 +55,10 @@ fn movements(ctx: &RequestContext, preview: &CommandPreview) -> Vec<(Movement, R
         (movement, *registrar, Money { units: -money.units, ..*money })
     });
     let is_visible = |registrar: RegistrarId| ctx.registrar().is_none_or(|own| own == registrar);
-    posted.chain(reserved).filter(|(_, registrar, money)| money.units != 0 && is_visible(*registrar)).collect()
+    posted
+        .chain(reserved)
+        .filter(|(_, registrar, money)| money.units != 0 && is_visible(*registrar))
+        .collect()
 }
 
 /// What a command costs, for a row of a bulk review. A refund is negative.
@@ -66,7 +69,8 @@ pub fn cost(ctx: &RequestContext, preview: &CommandPreview) -> String {
             *sums.entry(money.currency).or_default() -= money.units;
         }
     }
-    let amounts = sums.into_iter().map(|(currency, units)| group_digits(&Money { units, currency }.to_string()));
+    let amounts =
+        sums.into_iter().map(|(currency, units)| group_digits(&Money { units, currency }.to_string()));
     amounts.collect::<Vec<_>>().join(", ")
 }
 

@@ -20,10 +20,11 @@ impl ServerChain {
         let chain = CertificateDer::pem_slice_iter(pem).collect::<Result<Vec<_>, _>>().ok()?;
         let (_, own) = X509Certificate::from_der(chain.first()?).ok()?;
         let alternatives = own.subject_alternative_name().ok().flatten();
-        let names = alternatives.iter().flat_map(|all| &all.value.general_names).filter_map(|name| match name {
-            GeneralName::DNSName(name) if !name.starts_with('*') => Some((*name).to_owned()),
-            _ => None,
-        });
+        let names =
+            alternatives.iter().flat_map(|all| &all.value.general_names).filter_map(|name| match name {
+                GeneralName::DNSName(name) if !name.starts_with('*') => Some((*name).to_owned()),
+                _ => None,
+            });
         let is_self_signed = own.issuer().as_raw() == own.subject().as_raw();
         let top = chain.last().filter(|_| chain.len() > 1 || is_self_signed);
         let authority = top.map(|der| ClientCertificate { der: der.clone(), not_after_s: 0 }.to_pem());

@@ -1,5 +1,6 @@
 //! The fields of a contact's personal data, for the contact's own form and for the form that registers a domain.
 
+use super::identity_number_fields;
 use crate::{
     components::{Field, FieldKind, Line},
     phone_number,
@@ -10,7 +11,8 @@ use registry::{
     contact::{ContactData, Phone, PostalInfo, PostalInfoType},
 };
 
-const FIELDS: [&str; 9] = ["name", "org", "street", "city", "state", "postal_code", "country", "email", "voice"];
+const FIELDS: [&str; 9] =
+    ["name", "org", "street", "city", "state", "postal_code", "country", "email", "voice"];
 /// The fields that every contact needs, with the ids of their labels.
 const REQUIRED: [(&str, &str); 4] =
     [("name", "full-name"), ("city", "city"), ("country", "country"), ("email", "email")];
@@ -35,10 +37,14 @@ pub fn fields(ctx: &RequestContext, data: Option<&ContactData>, is_required: boo
     let field = |name: &'static str, label: &str, default: String| {
         let value = if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default };
         let field = Field::new(name, ctx.t(label), value);
-        if is_required && REQUIRED.iter().any(|(required, _)| *required == name) { field.required() } else { field }
+        if is_required && REQUIRED.iter().any(|(required, _)| *required == name) {
+            field.required()
+        } else {
+            field
+        }
     };
     let voice = data.and_then(|data| data.voice.as_ref()).map(|voice| voice.number.clone());
-    vec![
+    let mut fields = vec![
         field("name", "full-name", of(|p| p.name.clone())),
         field("org", "organisation", of(|p| p.org.clone().unwrap_or_default())),
         field("email", "email", data.map(|data| data.email.clone()).unwrap_or_default())
@@ -51,7 +57,9 @@ pub fn fields(ctx: &RequestContext, data: Option<&ContactData>, is_required: boo
         field("city", "city", of(|p| p.city.clone())),
         field("state", "state-or-province", of(|p| p.state.clone().unwrap_or_default())),
         field("country", "country", of(|p| p.country.clone())).hint(ctx.t("country-hint")),
-    ]
+    ];
+    fields.extend(identity_number_fields::fields(ctx, data.and_then(|data| data.identity.as_ref())));
+    fields
 }
 
 /// Whether the user typed anything into the fields.
@@ -78,7 +86,10 @@ pub fn parse(ctx: &RequestContext, old: Option<ContactData>) -> Result<ContactDa
     if let Some((_, label)) = REQUIRED.iter().find(|(name, _)| form.get(name).is_empty()) {
         return Err(ctx.t_args("register-field-missing", &[("field", ctx.t(label).into())]).into());
     }
-    let is_ascii = FIELDS.iter().filter(|name| **name != "voice").all(|name| form.get(name).is_ascii());
+    let is_ascii = FIELDS
+        .iter()
+        .filter(|name| !matches!(**name, "voice" | "email"))
+        .all(|name| form.get(name).is_ascii());
     let postal = PostalInfo {
         kind: if is_ascii { PostalInfoType::Int } else { PostalInfoType::Loc },
         name: form.get("name").into(),
@@ -94,15 +105,25 @@ pub fn parse(ctx: &RequestContext, old: Option<ContactData>) -> Result<ContactDa
     }
     let extension = old.as_ref().and_then(|old| old.voice.as_ref()).and_then(|voice| voice.extension.clone());
     let voice = phone(ctx, "voice")?.map(|number| Phone { number, extension });
+    let identity = identity_number_fields::parse(ctx, old.as_ref().and_then(|old| old.identity.clone()));
     let (fax, disclose, kind) = old.map_or_else(Default::default, |old| (old.fax, old.disclose, old.kind));
-    Ok(ContactData { postal: vec![postal], voice, fax, email: form.get("email").into(), disclose, kind })
+    Ok(ContactData {
+        postal: vec![postal],
+        voice,
+        fax,
+        email: form.get("email").into(),
+        disclose,
+        kind,
+        identity,
+    })
 }
 
 /// Each part of the data as text, with its name in a history.
-pub fn texts(data: &ContactData) -> [(&'static str, Option<String>); 5] {
+pub fn texts(data: &ContactData) -> [(&'static str, Option<String>); 6] {
     let postal = preferred_postal(data);
     let address = postal.map(|p| {
-        let parts = p.street.iter().chain(&p.postal_code).chain([&p.city]).chain(&p.state).chain([&p.country]);
+        let parts =
+            p.street.iter().chain(&p.postal_code).chain([&p.city]).chain(&p.state).chain([&p.country]);
         parts.map(String::as_str).filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
     });
     [
@@ -111,6 +132,7 @@ pub fn texts(data: &ContactData) -> [(&'static str, Option<String>); 5] {
         ("contact address", address),
         ("contact email", Some(data.email.clone())),
         ("contact phone", data.voice.as_ref().map(|voice| voice.number.clone())),
+        ("contact identity", data.identity.as_ref().map(|identity| identity.number.clone())),
     ]
 }
 

@@ -1,10 +1,14 @@
 //! Contacts: the list, the public part of each contact, and personal data for users who may see it.
 
-use super::{contact_form, domains::{self, history_table}, registrar_link, verification_cases};
+use super::{
+    contact_form,
+    domains::{self, history_table},
+    registrar_link, verification_cases,
+};
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property,
-        Search, Section, Severity, Table,
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Search, Section,
+        Severity, Table,
     },
     csv_export,
     page_error::PageError,
@@ -19,8 +23,8 @@ use registry::{
     audit::history::{ObjectDiff, ObjectKind, history},
     auth::Permission,
     contact::{self, Contact, ContactData, UpdatedContactData},
-    domain::info::Visibility,
     crypto::seal::{SealError, Sealed},
+    domain::info::Visibility,
     registrar,
     tld::repository_settings,
     view::{self, paged_lists},
@@ -163,7 +167,9 @@ pub fn with_personal_data(
     if let Some(prepared) = prepared.filter(|_| may_see && object.name.eq_ignore_ascii_case(handle)) {
         let old = old.map(|contact| unseal(ctx, &contact)).transpose()?;
         object.changes.retain(|change| change.before.is_some() || change.after.is_some());
-        object.changes.splice(..0, contact_form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?));
+        object
+            .changes
+            .splice(..0, contact_form::changes(old.as_ref(), &open(ctx, handle, &prepared.sealed)?));
     }
     Ok(object)
 }
@@ -252,7 +258,8 @@ async fn page(
     let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
     let is_sponsor = ctx.tenant()?.covers(contact.sponsor);
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let filter = view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
+    let filter =
+        view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
     let used_by = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, 20)?;
     let is_linked = view::domains_of_contact(&ctx.view, id).next().is_some();
     let mut properties = vec![
@@ -275,7 +282,9 @@ async fn page(
     let mut used: Vec<Line> =
         used_by.domains.iter().map(|item| domains::link_if_visible(ctx, item.name.as_str()).into()).collect();
     if used_by.next.is_some() {
-        used.push(Inline::link(format!("/domains?q=contact:{}", contact.handle), ctx.t("search-show-all")).into());
+        used.push(
+            Inline::link(format!("/domains?q=contact:{}", contact.handle), ctx.t("search-show-all")).into(),
+        );
     } else if used.is_empty() {
         used.push(Inline::Muted(ctx.t("used-nowhere")).into());
     }
@@ -329,12 +338,18 @@ fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageEr
 }
 
 fn open(ctx: &RequestContext, handle: &str, sealed: &Sealed) -> Result<ContactData, PageError> {
-    contact::open(&ctx.panel.services.keys, &ctx.panel.repository(&ctx.view)?, handle, sealed).map_err(seal_error)
+    contact::open(&ctx.panel.services.keys, &ctx.panel.repository(&ctx.view)?, handle, sealed)
+        .map_err(seal_error)
 }
 
 fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
-    let property = |(field, value): (&str, Option<String>)| Some(Property::new(preview::field_label(ctx, field), value?));
-    contact_form::texts(data).into_iter().filter_map(property).collect()
+    let property = |(field, value): (&str, Option<String>)| {
+        Some(Property::new(preview::field_label(ctx, field), value?))
+    };
+    let identity =
+        data.identity.as_ref().map(|identity| super::identity_number_fields::property(ctx, identity));
+    let texts = contact_form::texts(data).into_iter().filter(|(field, _)| *field != "contact identity");
+    texts.filter_map(property).chain(identity).collect()
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
@@ -352,7 +367,8 @@ fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Fi
 }
 
 fn new_page(ctx: &RequestContext) -> Page {
-    let handle = Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("register-handle-hint"));
+    let handle =
+        Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("register-handle-hint"));
     let all = contact_form::fields(ctx, None, true).into_iter().chain([handle]);
     form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), all.collect())
 }
@@ -380,7 +396,12 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError> {
     let data = unseal(ctx, contact)?;
     let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
-    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), contact_form::fields(ctx, Some(&data), true)))
+    Ok(form_page(
+        ctx,
+        title,
+        format!("{}/update", path(&contact.handle)),
+        contact_form::fields(ctx, Some(&data), true),
+    ))
 }
 
 /// Only the registrar's own people may edit personal data.

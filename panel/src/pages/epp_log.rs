@@ -3,7 +3,8 @@
 use super::registrar_link;
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Field, FieldKind, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
+        Alert, Block, Card, Cell, Column, Field, FieldKind, Inline, Line, Page, Property, Search, Section,
+        Severity, Tab, Table,
     },
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
@@ -23,7 +24,9 @@ fn parse_filter(ctx: &RequestContext) -> Result<(Vec<String>, Option<(RegistrarI
     if let Some(own) = ctx.registrar() {
         return Ok((words, Some((own, String::new()))));
     }
-    let find = |handle: &str| registrar::by_handle(&ctx.view, handle).map(|found| found.map(|(id, r)| (id, r.handle)));
+    let find = |handle: &str| {
+        registrar::by_handle(&ctx.view, handle).map(|found| found.map(|(id, r)| (id, r.handle)))
+    };
     let mut chosen = find(ctx.query.get("registrar"))?;
     for word in std::mem::take(&mut words) {
         match find(word.strip_prefix("registrar:").unwrap_or(&word))? {
@@ -58,7 +61,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return Ok(export(&ctx, &found.records));
     }
-    let of = if handle.is_empty() { String::new() } else { format!("&registrar={}", percent_encode(&handle)) };
+    let of =
+        if handle.is_empty() { String::new() } else { format!("&registrar={}", percent_encode(&handle)) };
     let here = |only: &str, more: &str| format!("/epp?q={}&only={only}{of}{more}", percent_encode(&text));
     let tab = |word: &str| Tab {
         href: here(word, ""),
@@ -84,7 +88,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let mut fields = vec![Field::hidden("only", only)];
     if ctx.is_staff() {
         let options = super::registrars::options(&ctx, ctx.t("list-all"))?;
-        fields.push(Field::new("registrar", ctx.t("registrar"), handle.as_str()).kind(FieldKind::Select(options)));
+        fields.push(
+            Field::new("registrar", ctx.t("registrar"), handle.as_str()).kind(FieldKind::Select(options)),
+        );
     }
     page = page.block(Card::untitled().section(Section::FilteredSearch(search, fields)));
     let mut card = Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first"));
@@ -119,12 +125,24 @@ fn handle_of(ctx: &RequestContext, record: &CommandRecord) -> String {
 }
 
 fn export(ctx: &RequestContext, records: &[CommandRecord]) -> PageResponse {
-    let head = ["time", "svTRID", "clTRID", "command", "object", "code", "reason", "registrar", "address"].map(Into::into).to_vec();
+    let head = ["time", "svTRID", "clTRID", "command", "object", "code", "reason", "registrar", "address"]
+        .map(Into::into)
+        .to_vec();
     let row = |r: &CommandRecord| {
         let (at, code) = (Timestamp(r.at).to_string(), r.code.to_string());
-        [at, r.svtrid.clone(), r.cltrid.clone(), r.verb.clone(), r.object.clone(), code, r.reason.clone(), handle_of(ctx, r), r.address.clone()]
-            .map(Into::into)
-            .to_vec()
+        [
+            at,
+            r.svtrid.clone(),
+            r.cltrid.clone(),
+            r.verb.clone(),
+            r.object.clone(),
+            code,
+            r.reason.clone(),
+            handle_of(ctx, r),
+            r.address.clone(),
+        ]
+        .map(Into::into)
+        .to_vec()
     };
     PageResponse::Csv { name: "epp".into(), text: csv([head].into_iter().chain(records.iter().map(row))) }
 }
@@ -183,7 +201,8 @@ fn detail_card(ctx: &RequestContext, record: &CommandRecord) -> Card {
         return Card::new("why", ctx.t_args("epp-done-title", &args)).section(record_properties(ctx, record));
     }
     let title = if record.verb == "login" { "epp-login-title" } else { "epp-why-title" };
-    let mut card = Card::new("why", ctx.t_args(title, &args)).section(Section::Lead(reason(ctx, record).into()));
+    let mut card =
+        Card::new("why", ctx.t_args(title, &args)).section(Section::Lead(reason(ctx, record).into()));
     let id = if record.refusal.is_empty() { "syntax" } else { record.refusal.as_str() };
     let advice = refusal_messages::advice(ctx.texts, id).unwrap_or_else(|| ctx.t("advice-usual"));
     card = card

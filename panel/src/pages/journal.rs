@@ -30,12 +30,13 @@ fn matches(words: &[String], row: &JournalRow) -> bool {
     let by = row.by.user_name().unwrap_or_default();
     // the statistics job writes a row every minute
     let is_noise = words.is_empty() && &*row.command == "usage_count";
-    !is_noise && words.iter().all(|word| {
-        row.object.to_lowercase().contains(word)
-            || row.command.contains(word.as_str())
-            || by == word
-            || row.svtrid.to_string() == *word
-    })
+    !is_noise
+        && words.iter().all(|word| {
+            row.object.to_lowercase().contains(word)
+                || row.command.contains(word.as_str())
+                || by == word
+                || row.svtrid.to_string() == *word
+        })
 }
 
 /// Sends all matching rows, newest first.

@@ -86,6 +86,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     let health = ctx.panel.services.control.cluster_status().await;
     // transfers wait for registrars, so they are no tasks of staff
     let mut tasks = Vec::new();
+    tasks.extend(super::pending_creates::task(ctx)?);
     if crate::routes::can_open(ctx, "/approvals") {
         for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
             let title = ctx.t_args("task-approval", &[("what", pending.object.as_str().into())]);
@@ -129,7 +130,12 @@ fn expiring_soon(ctx: &RequestContext, weeks: &WeeklyCounts) -> Stat {
 }
 
 /// The tasks have the full width, since their number varies. The charts below them have fixed heights.
-fn with_columns(ctx: &RequestContext, page: Page, tasks: Card, expiry: Option<Card>) -> Result<Page, PageError> {
+fn with_columns(
+    ctx: &RequestContext,
+    page: Page,
+    tasks: Card,
+    expiry: Option<Card>,
+) -> Result<Page, PageError> {
     let page = with_charts(ctx, page.block(tasks))?;
     Ok(expiry.into_iter().fold(page, Page::block))
 }
@@ -253,7 +259,10 @@ fn funds_stats(ctx: &RequestContext, registrar: RegistrarId) -> Result<Vec<Stat>
     }
     let stat = |(currency, account): (Currency, LedgerAccount)| {
         let amount = super::account_statement::format_amount(currency, account.available());
-        Stat { unit: currency.to_string(), ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")).link("/account") }
+        Stat {
+            unit: currency.to_string(),
+            ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")).link("/account")
+        }
     };
     Ok(paged_lists::accounts(&ctx.view, registrar)?.into_iter().take(2).map(stat).collect())
 }

@@ -31,7 +31,11 @@ pub async fn blocks(
     let (handle, mut stats) = (percent_encode(&registrar.handle), Vec::new());
     let filter = DomainFilter { registrar: Some(registrar.handle.clone()), ..DomainFilter::default() };
     let names = Stat::new(ctx.t("names"), domains::count_label(ctx, &filter)?, ctx.t("names-text"));
-    stats.push(if can_open(ctx, "/domains") { names.link(format!("/domains?q=registrar:{handle}")) } else { names });
+    stats.push(if can_open(ctx, "/domains") {
+        names.link(format!("/domains?q=registrar:{handle}"))
+    } else {
+        names
+    });
     if ctx.has_permission(Permission::AccountRead) {
         let to = if ctx.is_staff() { format!("/registrars/{handle}/account") } else { "/account".to_owned() };
         for (currency, account) in paged_lists::accounts(&ctx.view, id)? {
@@ -50,10 +54,15 @@ pub async fn blocks(
     let open = format_count(sessions.iter().map(|some| u64::from(some.count)).sum());
     let limit = ctx.t_args("support-sessions-limit", &[("n", i64::from(registrar.sessions_max).into())]);
     stats.push(Stat::new(ctx.t("epp-sessions"), open, limit).link("#sessions"));
-    let days = daily_usage_counts::days(&ctx.view, Some(id), daily_usage_counts::day_of(ctx.state_time()), 7)?;
-    let (refused, all) = days.iter().fold((0, 0), |(refused, all), day| (refused + day.refused, all + day.commands));
+    let days =
+        daily_usage_counts::days(&ctx.view, Some(id), daily_usage_counts::day_of(ctx.state_time()), 7)?;
+    let (refused, all) =
+        days.iter().fold((0, 0), |(refused, all), day| (refused + day.refused, all + day.commands));
     let text = ctx.t_args("support-refused-text", &[("n", all.into())]);
-    stats.push(Stat::new(ctx.t("support-refused"), format_count(refused), text).link(format!("/epp?registrar={handle}")));
+    stats.push(
+        Stat::new(ctx.t("support-refused"), format_count(refused), text)
+            .link(format!("/epp?registrar={handle}")),
+    );
     let blocks = alert.map(Block::Alert).into_iter().chain([Block::Stats(stats)]).collect();
     Ok((blocks, Some(sessions_card(ctx, &handle, &sessions, &unreachable))))
 }
@@ -63,15 +72,24 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
     if !ctx.has_permission(Permission::EppRead) {
         return None;
     }
-    let query = CommandQuery { registrar: Some(id.0), words: vec!["login".into()], most: 10, ..CommandQuery::default() };
+    let query = CommandQuery {
+        registrar: Some(id.0),
+        words: vec!["login".into()],
+        most: 10,
+        ..CommandQuery::default()
+    };
     let (found, _) = ctx.panel.services.control.command_log(query).await;
     let now = ctx.panel.services.backend.now();
     let last = found.records.into_iter().find(|record| record.verb == "login")?;
     if !last.is_refused() || now.0 - last.at > RECENT_MS {
         return None;
     }
-    let args = [("when", ctx.texts.relative_time(now, Timestamp(last.at)).into()), ("address", last.address.as_str().into())];
-    let to = format!("/epp?only=logins&registrar={}&id={}", percent_encode(handle), percent_encode(&last.svtrid));
+    let args = [
+        ("when", ctx.texts.relative_time(now, Timestamp(last.at)).into()),
+        ("address", last.address.as_str().into()),
+    ];
+    let to =
+        format!("/epp?only=logins&registrar={}&id={}", percent_encode(handle), percent_encode(&last.svtrid));
     let line = Line::from(Inline::Strong(ctx.t_args("support-login-refused", &args)))
         .and(epp_log::reason(ctx, &last))
         .and(Inline::link(to, ctx.t("details")));

@@ -28,7 +28,11 @@ fn own_registrar(ctx: &RequestContext) -> Result<(RegistrarId, Registrar), PageE
 }
 
 pub fn path(ctx: &RequestContext, registrar: &Registrar) -> String {
-    if ctx.is_staff() { format!("{}/access", registrars::path(&registrar.handle)) } else { "/access".to_owned() }
+    if ctx.is_staff() {
+        format!("{}/access", registrars::path(&registrar.handle))
+    } else {
+        "/access".to_owned()
+    }
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -41,17 +45,21 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 async fn connection_card(ctx: &RequestContext, registrar: &Registrar) -> Option<Card> {
     let EppEndpoint { host, port, issuer, authority } = ctx.panel.services.control.epp_endpoint().await?;
     let host = if host.is_empty() { Inline::Text(ctx.t("connect-host-unknown")) } else { Inline::Code(host) };
-    let certificate = if registrar.certificates.is_empty() { "connect-certificate-optional" } else { "connect-certificate-required" };
+    let certificate = if registrar.certificates.is_empty() {
+        "connect-certificate-optional"
+    } else {
+        "connect-certificate-required"
+    };
     let sessions = ctx.t_args("support-sessions-limit", &[("n", i64::from(registrar.sessions_max).into())]);
-    let properties = vec![
+    let mut properties = vec![
         Property::new(ctx.t("connect-host"), host),
         Property::new(ctx.t("connect-port"), Inline::Code(port.to_string())),
         Property::new(ctx.t("connect-protocol"), ctx.t("connect-protocol-text")),
         Property::new(ctx.t("client-id"), Inline::Code(registrar.handle.clone())),
         Property::new(ctx.t("connect-certificate"), ctx.t(certificate)),
         Property::new(ctx.t("epp-sessions"), sessions),
-        Property::new(ctx.t("connect-issuer"), issuer),
     ];
+    properties.extend((!issuer.is_empty()).then(|| Property::new(ctx.t("connect-issuer"), issuer)));
     let card = Card::new("connect", ctx.t("connect-title")).section(Section::Properties(properties));
     let (title, hint) = (ctx.t("connect-authority"), ctx.t("connect-authority-hint"));
     let authority = authority.map(|text| Section::Preformatted { id: "authority", title, text, hint });
@@ -65,7 +73,8 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
             .breadcrumb("/registrars", ctx.t("menu-registrars"))
             .breadcrumb(registrars::path(&registrar.handle), registrar.profile.name.as_str());
     }
-    let cards = connection_card(ctx, registrar).await.into_iter().chain([registrars::access_card(ctx, registrar)]);
+    let cards =
+        connection_card(ctx, registrar).await.into_iter().chain([registrars::access_card(ctx, registrar)]);
     let left: Vec<Block> = cards.map(Block::Card).collect();
     if !ctx.has_permission(Permission::RegistrarAccess) {
         return left.into_iter().fold(page, Page::block);

@@ -30,7 +30,8 @@ pub fn path(handle: &str) -> String {
 /// The options of a field that selects a registrar. The first one is empty and has this label.
 pub fn options(ctx: &RequestContext, none: String) -> Result<Vec<(String, String)>, PageError> {
     let all = registrar::all(&ctx.view)?.into_iter();
-    let mut options: Vec<_> = all.map(|(_, r)| (r.handle.clone(), format!("{} ({})", r.profile.name, r.handle))).collect();
+    let mut options: Vec<_> =
+        all.map(|(_, r)| (r.handle.clone(), format!("{} ({})", r.profile.name, r.handle))).collect();
     options.sort_by_cached_key(|(_, label)| label.to_lowercase());
     options.insert(0, (String::new(), none));
     Ok(options)

@@ -51,7 +51,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))
             && crate::routes::can_open(&ctx, "/domains/new")
         {
-            line = line.and(Inline::link(format!("/domains/new?names={}", percent_encode(&name)), ctx.t("search-register")));
+            line = line.and(Inline::link(
+                format!("/domains/new?names={}", percent_encode(&name)),
+                ctx.t("search-register"),
+            ));
         }
         page = page.block(Alert::new(Severity::Info, line));
     }
@@ -74,7 +77,9 @@ fn host_of_url(text: &str) -> Option<&str> {
 /// The domain at or above a name: `bakery.test` for `www.bakery.test`.
 fn registrable_name(ctx: &RequestContext, text: &str) -> Result<Option<DomainName>, PageError> {
     Ok(match view::parse_name(text).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()? {
-        Some(tld::NameLocation::Registrable { name, .. } | tld::NameLocation::Below { domain: name, .. }) => Some(name),
+        Some(tld::NameLocation::Registrable { name, .. } | tld::NameLocation::Below { domain: name, .. }) => {
+            Some(name)
+        }
         _ => None,
     })
 }
@@ -111,7 +116,8 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
             return Ok(Some(format!("/hosts/{}", host.name)));
         }
         if let Some(above) = registrable_name(ctx, text)?
-            && registry::domain::find_effective(&ctx.view, &above)?.is_some_and(|one| tenant.covers(one.sponsor))
+            && registry::domain::find_effective(&ctx.view, &above)?
+                .is_some_and(|one| tenant.covers(one.sponsor))
         {
             return Ok(Some(domains::path(above.as_str())));
         }
@@ -174,7 +180,10 @@ fn find_staff_items(
             let profile = &registrar.profile;
             address.is_some_and(|address| registrar.allow_from.iter().any(|net| net.contains(&address)))
                 || has(&profile.name)
-                || [&profile.email, &profile.abuse_email].into_iter().flatten().any(|own| own.to_lowercase() == text)
+                || [&profile.email, &profile.abuse_email]
+                    .into_iter()
+                    .flatten()
+                    .any(|own| own.to_lowercase() == text)
         };
         let all = registrar::all(&ctx.view)?.into_iter().filter(|(_, registrar)| is_match(registrar));
         found.extend(
@@ -225,7 +234,12 @@ mod tests {
 
     #[test]
     fn finds_the_host_of_a_url() {
-        for text in ["https://www.a.test:8443/shop?q=x@y.test", "www.a.test/", "http://me:pw@www.a.test", "www.a.test."] {
+        for text in [
+            "https://www.a.test:8443/shop?q=x@y.test",
+            "www.a.test/",
+            "http://me:pw@www.a.test",
+            "www.a.test.",
+        ] {
             assert_eq!(host_of_url(text), Some("www.a.test"), "{text}");
         }
         for text in ["ada@a.test", "a.test", "Smith / Sons Ltd.", "2001:db8::1", "2027/1"] {

@@ -28,14 +28,22 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
     let (mut found, mut is_partial) = (Vec::<(String, Line)>::new(), false);
     if !ctx.is_staff() {
         for (contact, data) in contacts::find_own(ctx, text, ContactSearch::FOUND_MAX).await? {
-            found.push((contact.handle, Line::from(contacts::display_name(&data)).and(Inline::Muted(data.email))));
+            found.push((
+                contact.handle,
+                Line::from(contacts::display_name(&data)).and(Inline::Muted(data.email)),
+            ));
         }
         is_partial = found.len() == ContactSearch::FOUND_MAX;
     } else if ctx.has_permission(Permission::ContactReveal) {
         let search = SearchContacts { text: text.to_owned(), reason: String::new() };
         match search.execute(&ctx.operation_context()?).await {
             Ok(result) => {
-                found.extend(result.contacts.into_iter().map(|one| (one.handle, registrar_link(ctx, &one.sponsor).into())));
+                found.extend(
+                    result
+                        .contacts
+                        .into_iter()
+                        .map(|one| (one.handle, registrar_link(ctx, &one.sponsor).into())),
+                );
                 is_partial = result.partial;
             }
             Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::LevelNeeded { .. })) => {}
@@ -58,9 +66,16 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
     let mut table = Table::new(ctx.t("menu-contacts"), columns);
     for (handle, about) in found {
         let domains = domains_of(ctx, &handle)?;
-        table.push(vec![Cell::from(Inline::object_link(contacts::path(&handle), handle)), about.into(), domains.into()]);
+        table.push(vec![
+            Cell::from(Inline::object_link(contacts::path(&handle), handle)),
+            about.into(),
+            domains.into(),
+        ]);
     }
-    let notes = [is_partial.then(|| ctx.t("search-people-more")), ctx.is_staff().then(|| ctx.t("search-people-audited"))];
+    let notes = [
+        is_partial.then(|| ctx.t("search-people-more")),
+        ctx.is_staff().then(|| ctx.t("search-people-audited")),
+    ];
     Ok(Some(notes.into_iter().flatten().fold(card.section(table), Card::footer)))
 }
 

@@ -11,8 +11,8 @@ use crate::{
 use operations::RequestTransfer;
 use registry::{
     DomainName, Refusal,
-    auth::Permission,
     audit::history::ObjectKind,
+    auth::Permission,
     domain::{Domain, TransferInfo, TransferStatus, find_effective},
     engine::{event::Event, journal::JournalRow},
     poll::message::PollMessage,
@@ -32,7 +32,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
 fn frame(ctx: &RequestContext, is_past: bool) -> Page {
     let tab = |href: &str, id: &str, is_current| Tab { href: href.into(), text: ctx.t(id), is_current };
-    let tabs = vec![tab("/transfers", "transfer-pending", !is_past), tab("/transfers?list=past", "transfer-past", is_past)];
+    let tabs = vec![
+        tab("/transfers", "transfer-pending", !is_past),
+        tab("/transfers?list=past", "transfer-past", is_past),
+    ];
     Page { tabs: (ctx.t("lists"), tabs), ..Page::new("transfers", ctx.t("menu-transfers")) }
 }
 
@@ -44,7 +47,10 @@ pub fn actions(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Line
         _ => &["approve", "reject"],
     };
     let button = |word: &&str| {
-        Inline::button(format!("{}/{word}", domains::path(name.as_str())), ctx.t(&format!("transfer-do-{word}")))
+        Inline::button(
+            format!("{}/{word}", domains::path(name.as_str())),
+            ctx.t(&format!("transfer-do-{word}")),
+        )
     };
     words.iter().map(button).collect::<Vec<_>>().into()
 }
@@ -69,7 +75,9 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
         for _ in 0..SCANS_MAX {
             let is_wanted = |row: &JournalRow| ended_transfer(row, own.as_deref()).is_some();
             let part = paged_lists::journal(&view, None, next, PAST_ROWS - found.len(), is_wanted)?;
-            found.extend(part.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref())).cloned());
+            found.extend(
+                part.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref())).cloned(),
+            );
             next = part.next;
             if next.is_none() || found.len() == PAST_ROWS {
                 break;
@@ -88,7 +96,9 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let row = |transfer: &TransferInfo| {
         let outcome = match transfer.status {
             status if status.is_approval() => Inline::ok(ctx.t("transfer-completed")),
-            TransferStatus::ClientRejected => Inline::Status(Severity::Idle, Shape::Square, ctx.t("transfer-rejected")),
+            TransferStatus::ClientRejected => {
+                Inline::Status(Severity::Idle, Shape::Square, ctx.t("transfer-rejected"))
+            }
             _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("transfer-cancelled")),
         };
         vec![
@@ -101,10 +111,12 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     };
     let mut card = match found.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("transfer-past-none"))),
-        false => Card::untitled().section(Table::new(ctx.t("transfer-past"), columns).with_rows(found.iter().map(row))),
+        false => Card::untitled()
+            .section(Table::new(ctx.t("transfer-past"), columns).with_rows(found.iter().map(row))),
     };
     if let Some((index, step)) = next {
-        card = card.footer(Inline::link(format!("/transfers?list=past&before={index}.{step}"), ctx.t("older")));
+        card =
+            card.footer(Inline::link(format!("/transfers?list=past&before={index}.{step}"), ctx.t("older")));
     }
     Ok(frame(ctx, true).block(card))
 }
@@ -120,11 +132,14 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
     ];
     let row = |(name, domain): &(DomainName, Domain)| {
         let Some(transfer) = domain.pending_transfer() else { return Ok(Vec::new()) };
-        let (losing, gaining) =
-            (registrar::handle_of(&ctx.view, transfer.losing)?, registrar::handle_of(&ctx.view, transfer.gaining)?);
+        let (losing, gaining) = (
+            registrar::handle_of(&ctx.view, transfer.losing)?,
+            registrar::handle_of(&ctx.view, transfer.gaining)?,
+        );
         let left = ctx.texts.relative_time(ctx.state_time(), transfer.action);
         Ok::<_, PageError>(vec![
-            Cell::from(domains::link_if_visible(ctx, name.as_str())).sub(format!("{losing} → {gaining}, {left}")),
+            Cell::from(domains::link_if_visible(ctx, name.as_str()))
+                .sub(format!("{losing} → {gaining}, {left}")),
             registrar_link(ctx, &losing).into(),
             registrar_link(ctx, &gaining).into(),
             Line::from(ctx.texts.date_time(transfer.action)).and(Inline::Muted(left)).into(),

@@ -45,7 +45,8 @@ pub fn login_client(frame: &str) -> Option<&str> {
     let mut tags = frame.split('<').filter(|tag| !tag.starts_with('/'));
     tags.find(|tag| local_name(tag) == "login")?;
     let (_, text) = tags.find(|tag| local_name(tag) == "clID")?.split_once('>')?;
-    Some(text.trim()).filter(|text| (1..=16).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic()))
+    Some(text.trim())
+        .filter(|text| (1..=16).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic()))
 }
 
 fn mask(frame: &str, command: &str, also_visible: &[&str]) -> String {

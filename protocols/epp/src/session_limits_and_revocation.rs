@@ -80,7 +80,13 @@ impl OpenSessions {
     /// The sessions of a registrar, oldest first.
     pub fn of_registrar(&self, registrar: RegistrarId) -> Vec<SessionInfo> {
         let table = self.lock();
-        table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values).map(|open| open.info).collect()
+        table
+            .by_registrar
+            .get(&registrar)
+            .into_iter()
+            .flat_map(BTreeMap::values)
+            .map(|open| open.info)
+            .collect()
     }
 
     /// Checks all sessions repeatedly, until the task is dropped.
@@ -144,7 +150,10 @@ mod tests {
     #[tokio::test]
     async fn ends_only_revoked_sessions_and_frees_their_slots() {
         let sessions = OpenSessions::default();
-        let client_info = |certificate| SessionInfo { client: ClientInfo { address: [192, 0, 2, 1].into(), certificate }, since: Timestamp(0) };
+        let client_info = |certificate| SessionInfo {
+            client: ClientInfo { address: [192, 0, 2, 1].into(), certificate },
+            since: Timestamp(0),
+        };
         let enter =
             |registrar, byte| sessions.register(RegistrarId(registrar), client_info(Some([byte; 32])), 2);
         let [old, new, other] =

@@ -35,7 +35,12 @@ impl Display for ClusterFile {
             key(f, "drills", "true", "`drill` may cause faults")?;
         }
         if let Some(address) = &self.epp_public_address {
-            key(f, "epp_public_address", &quoted(&address.to_string()), "where registrars reach EPP, as the panel tells them")?;
+            key(
+                f,
+                "epp_public_address",
+                &quoted(&address.to_string()),
+                "where registrars reach EPP, as the panel tells them",
+            )?;
         }
         if let Some(dir) = &self.translations_dir {
             key(f, "translations_dir", &quoted(&dir.to_string_lossy()), "your own texts and languages")?;

@@ -1,6 +1,9 @@
 //! The actions on a domain. Each is one command. Pages show a button only while the command would be accepted.
 
-use super::{new_hosts::{self, NameServer}, path, show, unicode};
+use super::{
+    new_hosts::{self, NameServer},
+    path, show, unicode,
+};
 use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     dry_run::Step,
@@ -14,10 +17,10 @@ use operations::{
     RenewDomain, RestoreDomain, Secret, SetAuthInfo, UpdateDomain,
 };
 use registry::{
-    ContactId, DomainName, Refusal, registrar,
+    ContactId, DomainName, Refusal,
     contact::{self, ContactRole},
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
-    host,
+    host, registrar,
     types::{ds_and_dnskey::Ds, epp_status::Status},
 };
 
@@ -108,7 +111,10 @@ async fn check(
 /// An action that lacks only money keeps its button. Its page says what is missing.
 fn is_offered(checked: &Result<(), PageError>) -> bool {
     use Refusal::{InsufficientFunds, NoAccount, NotForSale};
-    matches!(checked, Ok(()) | Err(PageError::Refused(NoAccount { .. } | InsufficientFunds { .. } | NotForSale { .. })))
+    matches!(
+        checked,
+        Ok(()) | Err(PageError::Refused(NoAccount { .. } | InsufficientFunds { .. } | NotForSale { .. }))
+    )
 }
 
 fn hold_status(ctx: &RequestContext) -> Status {
@@ -138,7 +144,9 @@ pub(super) async fn prepare(
         DomainAction::Lock => UpdateDomain { add: words(&lock_statuses(ctx)), ..unchanged },
         DomainAction::Unlock => UpdateDomain { remove: words(&lock_statuses(ctx)), ..unchanged },
         DomainAction::Update => with_form_changes(ctx, unchanged, name, domain)?,
-        DomainAction::SetNameServers => with_name_servers(ctx, unchanged, name, &editable_fields(ctx, domain)?)?,
+        DomainAction::SetNameServers => {
+            with_name_servers(ctx, unchanged, name, &editable_fields(ctx, domain)?)?
+        }
         DomainAction::SetContacts => with_contacts(ctx, unchanged, &editable_fields(ctx, domain)?, true),
         DomainAction::Renew => {
             let years = Some(form.get("years").parse().unwrap_or(1));
@@ -229,9 +237,14 @@ fn with_name_servers(
 ) -> Result<UpdateDomain, PageError> {
     let are_objects = uses_host_objects(ctx, name)?;
     let to_request = |server: &NameServer| server.to_request(are_objects);
-    let new: Vec<String> = new_hosts::from_form(ctx).map_err(PageError::Invalid)?.iter().map(to_request).collect();
+    let new: Vec<String> =
+        new_hosts::from_form(ctx).map_err(PageError::Invalid)?.iter().map(to_request).collect();
     let old: Vec<String> = old.name_servers.iter().map(|line| line.replace(' ', ",")).collect();
-    Ok(UpdateDomain { add_name_servers: without(&new, &old), remove_name_servers: without(&old, &new), ..update })
+    Ok(UpdateDomain {
+        add_name_servers: without(&new, &old),
+        remove_name_servers: without(&old, &new),
+        ..update
+    })
 }
 
 /// `keeps_empty`: whether an empty field leaves its role as it is.
@@ -250,7 +263,8 @@ fn with_contacts(
         update.remove_contacts.extend(without(&had, &has).into_iter().map(link));
     }
     let registrant = ctx.form.get("owner").to_owned();
-    update.registrant = (is_given("owner") && !registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
+    update.registrant =
+        (is_given("owner") && !registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
     update
 }
 
@@ -264,7 +278,8 @@ pub(super) async fn host_steps(
         return Ok(Vec::new());
     }
     let missing = new_hosts::missing(ctx, &new_hosts::from_form(ctx).map_err(PageError::Invalid)?)?;
-    let sponsor = if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
+    let sponsor =
+        if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
     Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))
 }
 
@@ -299,7 +314,10 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
             let bytes: [u8; 32] = ctx.panel.random_bytes();
             let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
             let code: String = bytes[..AUTHINFO_LEN].iter().map(character).collect();
-            vec![Field::new("code", ctx.t("transfer-code"), input("code", code)).hint(ctx.t("transfer-new-code-hint"))]
+            vec![
+                Field::new("code", ctx.t("transfer-code"), input("code", code))
+                    .hint(ctx.t("transfer-new-code-hint")),
+            ]
         }
         DomainAction::Update => {
             let old = editable_fields(ctx, domain)?;
@@ -405,8 +423,9 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::form_error(form, error));
     }
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(&name).into())]);
-    let mut dialog = Dialog::new(title, ctx.t(&format!("act-{word}-button")), return_path(&ctx, action, &name))
-        .destructive(action.is_destructive());
+    let mut dialog =
+        Dialog::new(title, ctx.t(&format!("act-{word}-button")), return_path(&ctx, action, &name))
+            .destructive(action.is_destructive());
     dialog = match form_fields(&ctx, action, &domain)?.is_empty() {
         true => dialog.explain(ctx.t(&format!("act-{word}-text"))),
         false => dialog.back(format!("{}/{word}", path(name.as_str()))),

@@ -23,9 +23,12 @@ pub fn table(
     names: &[(String, String)],
     keeps_picks: bool,
 ) -> Result<Table, PageError> {
-    let offers = names.iter().map(|(name, stored)| Ok((name, stored, check_availability(ctx, buyer, stored)?)));
-    let (free, taken): (Vec<_>, Vec<_>) =
-        offers.collect::<Result<Vec<_>, PageError>>()?.into_iter().partition(|(.., offer)| offer.is_available);
+    let offers =
+        names.iter().map(|(name, stored)| Ok((name, stored, check_availability(ctx, buyer, stored)?)));
+    let (free, taken): (Vec<_>, Vec<_>) = offers
+        .collect::<Result<Vec<_>, PageError>>()?
+        .into_iter()
+        .partition(|(.., offer)| offer.is_available);
     Ok(availability_table(ctx, &free, &taken, keeps_picks))
 }
 
@@ -37,7 +40,11 @@ struct Availability {
     is_standard: bool,
 }
 
-fn check_availability(ctx: &RequestContext, buyer: Option<RegistrarId>, name: &str) -> Result<Availability, PageError> {
+fn check_availability(
+    ctx: &RequestContext,
+    buyer: Option<RegistrarId>,
+    name: &str,
+) -> Result<Availability, PageError> {
     let by = ctx.current_user()?.user.actor("");
     let not = |status| Availability { is_available: false, status, first_year: None, is_standard: true };
     let idle = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
@@ -59,8 +66,7 @@ fn check_availability(ctx: &RequestContext, buyer: Option<RegistrarId>, name: &s
         }
         Err(stop) => return Err(stop.into()),
     }
-    let buyer =
-        price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
+    let buyer = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
     let one = |command| price::FeeQuery { command, period: None, phase: None };
     let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
     let prices = price::check_fees(&ctx.view, &buyer, name, &asked)?;
@@ -119,4 +125,3 @@ fn availability_table(
     }
     table
 }
-

@@ -36,7 +36,10 @@ fn allowed_actions(ctx: &RequestContext) -> impl Iterator<Item = (DomainAction, 
         DomainAction::SetContacts => Some("contacts"),
         _ => ACTIONS.into_iter().find(|(known, ..)| *known == action).map(|(_, word, _)| word),
     };
-    BULK_ACTIONS.into_iter().filter(move |action| may(*action)).filter_map(move |action| Some((action, word(action)?)))
+    BULK_ACTIONS
+        .into_iter()
+        .filter(move |action| may(*action))
+        .filter_map(move |action| Some((action, word(action)?)))
 }
 
 fn page(ctx: &RequestContext) -> Page {

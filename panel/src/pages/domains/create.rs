@@ -76,17 +76,26 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
     let hint = ctx.t_args("register-names-hint", &[("n", bulk_preview::NAMES_MAX.into())]);
     let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
     let mut fields = vec![
-        Field::new("names", ctx.t("register-domains"), names).kind(FieldKind::TextArea(2)).hint(hint).required(),
+        Field::new("names", ctx.t("register-domains"), names)
+            .kind(FieldKind::TextArea(2))
+            .hint(hint)
+            .required(),
         Field::hidden("checked", checked_text.as_str()),
         Field::new("check", ctx.t("register-check"), "yes").kind(FieldKind::Submit),
         input("years", "register-for").kind(FieldKind::Select(years)),
     ];
     if ctx.is_staff() {
         let options = super::super::registrars::options(ctx, ctx.t("register-choose-registrar"))?;
-        fields.push(Field::new("sponsor", ctx.t("registrar"), sponsor(ctx)).kind(FieldKind::Select(options)).required());
+        fields.push(
+            Field::new("sponsor", ctx.t("registrar"), sponsor(ctx))
+                .kind(FieldKind::Select(options))
+                .required(),
+        );
         fields.push(input("reason", "reason").hint(ctx.t("reason-hint")).required());
     }
-    fields.push(input("servers", "name-servers").kind(FieldKind::TextArea(2)).hint(ctx.t("register-servers-hint")));
+    fields.push(
+        input("servers", "name-servers").kind(FieldKind::TextArea(2)).hint(ctx.t("register-servers-hint")),
+    );
     if has_contacts(ctx, checked)? {
         fields.extend(contact_fields(ctx)?);
     }
@@ -98,7 +107,8 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
         hint: ctx.t("nothing-changes-yet"),
         ..Form::default()
     };
-    let mut page = Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
+    let mut page =
+        Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
     if !checked.is_empty() {
         let table = availability::table(ctx, buyer(ctx)?, checked, keeps_picks)?;
         page = page.block(Card::new("availability", ctx.t("register-availability")).section(table));
@@ -108,7 +118,9 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
 
 fn contact_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
     let own = contacts::suggestions(ctx)?;
-    let handle = |name: &'static str, id: &str| Field::new(name, ctx.t(id), ctx.form.get(name)).suggestions(own.clone());
+    let handle = |name: &'static str, id: &str| {
+        Field::new(name, ctx.t(id), ctx.form.get(name)).suggestions(own.clone())
+    };
     let mut fields = vec![Field::heading(ctx.t("owner")).hint(ctx.t("register-registrant-hint"))];
     fields.extend(contact_form::fields(ctx, None, false));
     fields.push(Field::heading(ctx.t("register-existing")).hint(ctx.t("register-existing-hint")));
@@ -161,7 +173,10 @@ struct Details {
 
 /// # Errors
 /// The inner one is the message for the form.
-async fn details(ctx: &RequestContext, names: &[(String, String)]) -> Result<Result<Details, Line>, PageError> {
+async fn details(
+    ctx: &RequestContext,
+    names: &[(String, String)],
+) -> Result<Result<Details, Line>, PageError> {
     let servers = match new_hosts::from_form(ctx) {
         Ok(servers) => servers,
         Err(message) => return Ok(Err(message.into())),
@@ -182,7 +197,9 @@ async fn details(ctx: &RequestContext, names: &[(String, String)]) -> Result<Res
                 };
                 let handle = registrant.insert(contact_form::new_handle(ctx)).clone();
                 let sponsor = Some(sponsor(ctx).to_owned()).filter(|handle| !handle.is_empty());
-                before.push(CreateContact { handle, data, sponsor }.prepare(&ctx.operation_context()?).await?.command);
+                before.push(
+                    CreateContact { handle, data, sponsor }.prepare(&ctx.operation_context()?).await?.command,
+                );
             }
         }
     }
@@ -222,6 +239,7 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
         ds: Vec::new(),
         authinfo: None,
         free: false,
+        idn_table: None,
         reason: ctx.form.get("reason").into(),
     })
 }
@@ -235,7 +253,8 @@ pub async fn register(ctx: RequestContext) -> PageResult {
     };
     // the checkboxes count only while the names are those that were checked
     let has_picks = ctx.form.has("checked") && ctx.form.words("checked") == ctx.form.words("names");
-    let has_bare_label = pasted_domain_names::parse(&ctx, text).is_ok_and(|all| all.iter().any(|word| !word.contains('.')));
+    let has_bare_label =
+        pasted_domain_names::parse(&ctx, text).is_ok_and(|all| all.iter().any(|word| !word.contains('.')));
     if ctx.form.has("check") || has_bare_label {
         return Ok(page(&ctx, &typed, has_picks)?.into());
     }
@@ -251,7 +270,12 @@ pub async fn register(ctx: RequestContext) -> PageResult {
     }
 }
 
-async fn review(ctx: &RequestContext, names: &[(String, String)], details: Details, form: Page) -> PageResult {
+async fn review(
+    ctx: &RequestContext,
+    names: &[(String, String)],
+    details: Details,
+    form: Page,
+) -> PageResult {
     let all = names.iter().map(|(_, name)| crate::server::percent_encode(name)).collect::<Vec<_>>().join("+");
     let back = if all.len() > 4000 { "/domains/new".into() } else { format!("/domains/new?names={all}") };
     let (context, count) = (ctx.operation_context()?, [("n", names.len().into())]);
@@ -264,7 +288,8 @@ async fn review(ctx: &RequestContext, names: &[(String, String)], details: Detai
             after.push(update.prepare(&context).await?.command);
         }
         let title = ctx.t_args("register-title", &[("name", name.as_str().into())]);
-        let dialog = Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
+        let dialog =
+            Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
         return preview::propose(ctx, create_request(ctx, stored, &details)?, dialog, Some(form)).await;
     }
     let (reason, mut commands) = (ctx.form.get("reason").to_owned(), Vec::new());
@@ -274,10 +299,15 @@ async fn review(ctx: &RequestContext, names: &[(String, String)], details: Detai
     for (name, stored) in names {
         match create_request(ctx, stored, &details)?.prepare(&context).await {
             Ok(prepared) => commands.push((name.clone(), prepared.command)),
-            Err(error) => return Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(ctx, error)?)))),
+            Err(error) => {
+                return Ok(PageResponse::InvalidForm(Box::new(
+                    form.alert(preview::error_alert(ctx, error)?),
+                )));
+            }
         }
     }
     let title = ctx.t_args("register-many-title", &count);
-    let batch = BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };
+    let batch =
+        BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };
     bulk_preview::preview_with_steps(ctx, batch, before).await
 }

@@ -50,9 +50,14 @@ pub fn parse(words: &[String]) -> Result<Vec<NameServer>, &str> {
 /// The message for the form.
 pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, String> {
     let words = ctx.form.words("servers");
-    let servers = parse(&words).map_err(|word| ctx.t_args("register-server-invalid", &[("text", word.into())]))?;
+    let servers =
+        parse(&words).map_err(|word| ctx.t_args("register-server-invalid", &[("text", word.into())]))?;
     let max = usize::from(registry::tld::HOSTS_MAX);
-    if servers.len() > max { Err(ctx.t_args("register-servers-too-many", &[("n", max.into())])) } else { Ok(servers) }
+    if servers.len() > max {
+        Err(ctx.t_args("register-servers-too-many", &[("n", max.into())]))
+    } else {
+        Ok(servers)
+    }
 }
 
 /// The name servers that are no host objects yet.

@@ -162,11 +162,16 @@ fn public_services_card(
 ) -> Result<Card, PageError> {
     let is_out = registry::verification::is_suspended(&ctx.view, name, domain, &tld.policy)?;
     let dns = match domain.delegation().filter(|_| !is_out) {
-        Some(_) => match view::zone_state(&ctx.view, &tld::by_id(&ctx.view, tld.id)?.ok_or(PageError::NotFound)?.0)? {
-            Some(zone) if zone.serial.is_some() && zone.is_stopped() => Inline::warning(ctx.t("tld-dns-stopped")),
-            Some(zone) if zone.serial.is_some() => Inline::ok(ctx.t("dns-yes")),
-            _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("tld-dns-unpublished")),
-        },
+        Some(_) => {
+            match view::zone_state(&ctx.view, &tld::by_id(&ctx.view, tld.id)?.ok_or(PageError::NotFound)?.0)?
+            {
+                Some(zone) if zone.serial.is_some() && zone.is_stopped() => {
+                    Inline::warning(ctx.t("tld-dns-stopped"))
+                }
+                Some(zone) if zone.serial.is_some() => Inline::ok(ctx.t("dns-yes")),
+                _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("tld-dns-unpublished")),
+            }
+        }
         None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("dns-no")),
     };
     let severity = if matches!(domain.stage, DomainStage::Active) { Severity::Ok } else { Severity::Warn };
@@ -263,9 +268,8 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
 pub fn actor_label(ctx: &RequestContext, by: &str) -> String {
     match by {
         "system" => ctx.t("by-time"),
-        by if ctx.is_staff() && by.starts_with(NODE_OWNER) => {
-            ctx.t_args("support-root-on-node", &[("node", by[NODE_OWNER.len()..].trim_end_matches(')').into())])
-        }
+        by if ctx.is_staff() && by.starts_with(NODE_OWNER) => ctx
+            .t_args("support-root-on-node", &[("node", by[NODE_OWNER.len()..].trim_end_matches(')').into())]),
         by if by.starts_with("operator (") && !ctx.is_staff() => ctx.t("by-registry"),
         by => by
             .trim_start_matches("operator (")

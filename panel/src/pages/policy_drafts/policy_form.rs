@@ -21,6 +21,10 @@ fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
             ("years_least", "key-years-least", policy.create_years.0.into()),
             ("years_most", "key-years-most", policy.create_years.1.into()),
         ],
+        "label_length" => vec![
+            ("length_least", "key-length-least", policy.label_length.0.into()),
+            ("length_most", "key-length-most", policy.label_length.1.into()),
+        ],
         "notice_days" => vec![
             ("notice_create", "key-notice-create", notice.create.into()),
             ("notice_renew", "key-notice-renew", notice.renew.into()),
@@ -37,7 +41,10 @@ fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
 
 /// A field with what the user sent, or else with the policy's value.
 fn input(ctx: &RequestContext, name: &'static str, label: String, value: String) -> Field {
-    let sent = ctx.form.has(name).then(|| ctx.form.all(name).filter(|word| !word.is_empty()).collect::<Vec<_>>().join(","));
+    let sent = ctx
+        .form
+        .has(name)
+        .then(|| ctx.form.all(name).filter(|word| !word.is_empty()).collect::<Vec<_>>().join(","));
     Field::new(name, label, sent.unwrap_or(value))
 }
 
@@ -49,8 +56,15 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
     if key.name == "dns" {
         let servers = policy.dns.servers.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
         let servers = input(ctx, "dns_servers", ctx.t("key-dns"), servers).hint(ctx.t("key-dns-hint"));
-        let contact = input(ctx, "dns_contact", ctx.t("key-dns-contact"), policy.dns.contact.clone().unwrap_or_default());
+        let contact = input(
+            ctx,
+            "dns_contact",
+            ctx.t("key-dns-contact"),
+            policy.dns.contact.clone().unwrap_or_default(),
+        );
         fields.splice(..0, [servers.kind(FieldKind::TextArea(3)), contact.kind(FieldKind::Input("email"))]);
+        let records = input(ctx, "dns_records", ctx.t("key-dns-records"), policy.dns.records.join("\n"));
+        fields.push(records.kind(FieldKind::TextArea(2)).hint(ctx.t("key-dns-records-hint")));
     }
     if !fields.is_empty() {
         return fields;
@@ -80,7 +94,8 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
         }
     };
     // the remarks of policy files exist in English only
-    let hint = if explains && ctx.texts.tag() == "en" { to_sentence(key.remark.trim()) } else { String::new() };
+    let hint =
+        if explains && ctx.texts.tag() == "en" { to_sentence(key.remark.trim()) } else { String::new() };
     fields.push(input(ctx, key.name, label, value).kind(kind).hint(hint));
     fields
 }
@@ -99,15 +114,23 @@ fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
     let (form, key) = (&ctx.form, KEYS.iter().find(|key| key.name == name)?);
     let part = |field: &str| to_toml(form.get(field));
     Some(match name {
-        "create_years" if form.has("years_least") => format!("[{}, {}]", part("years_least"), part("years_most")),
+        "create_years" if form.has("years_least") => {
+            format!("[{}, {}]", part("years_least"), part("years_most"))
+        }
+        "label_length" if form.has("length_least") => {
+            format!("[{}, {}]", part("length_least"), part("length_most"))
+        }
         "notice_days" if form.has("notice_create") => {
             format!("{{ create = {}, renew = {} }}", part("notice_create"), part("notice_renew"))
         }
         "dns" if form.has("dns_servers") => {
             let servers = to_list(form.get("dns_servers").lines().map(str::trim));
             let contact = form.non_empty("dns_contact").map(|text| format!("contact = {}, ", to_toml(&text)));
-            let ttl = ["ns", "ds", "glue", "negative"].map(|kind| format!("{kind} = {}", part(&format!("ttl_{kind}"))));
-            format!("{{ servers = {servers}, {}ttl_s = {{ {} }} }}", contact.unwrap_or_default(), ttl.join(", "))
+            let ttl = ["ns", "ds", "glue", "negative"]
+                .map(|kind| format!("{kind} = {}", part(&format!("ttl_{kind}"))));
+            let (contact, ttl) = (contact.unwrap_or_default(), ttl.join(", "));
+            let records = to_list(form.get("dns_records").lines().map(str::trim));
+            format!("{{ servers = {servers}, {contact}ttl_s = {{ {ttl} }}, records = {records} }}")
         }
         _ if !form.has(name) => return None,
         "registrars" if matches!(form.get(name), "" | "all") => to_toml("all"),
@@ -125,7 +148,8 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     for (group, _) in GROUPS {
         let mut own = Vec::new();
         for (key, value) in policy_keys::of_group(&base.policy, group) {
-            let is_toml = policy_keys::kind(key) == ValueKind::Toml && parts(key.name, &base.policy).is_empty();
+            let is_toml =
+                policy_keys::kind(key) == ValueKind::Toml && parts(key.name, &base.policy).is_empty();
             let list = if is_toml { &mut advanced } else { &mut own };
             list.extend(fields(ctx, key, value, &base.policy));
         }

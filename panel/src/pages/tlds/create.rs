@@ -35,7 +35,9 @@ fn page(ctx: &RequestContext) -> Page {
         back: Some(Button::new("/zones", ctx.t("back"))),
         ..Form::default()
     };
-    Page::new("zones", ctx.t("tld-create")).breadcrumb("/zones", ctx.t("menu-zones")).block(preview::form_card(form))
+    Page::new("zones", ctx.t("tld-create"))
+        .breadcrumb("/zones", ctx.t("menu-zones"))
+        .block(preview::form_card(form))
 }
 
 pub async fn new(ctx: RequestContext) -> PageResult {

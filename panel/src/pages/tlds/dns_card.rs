@@ -31,7 +31,8 @@ pub fn card(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<
             let address = Inline::Code(secondary.address.clone());
             vec![Cell::from(address), secondary.provider.as_str().into(), status(ctx, secondary).into()]
         };
-        card = card.section(Table::new(ctx.t("name-servers"), columns).with_rows(secondaries.iter().map(row)));
+        card =
+            card.section(Table::new(ctx.t("name-servers"), columns).with_rows(secondaries.iter().map(row)));
     }
     Ok(card.footer(ctx.t_args("tld-shrink-check", &[("n", i64::from(policy.dns_shrink_max.0).into())])))
 }

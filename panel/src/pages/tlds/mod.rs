@@ -86,7 +86,11 @@ pub fn frame(ctx: &RequestContext, name: &DomainName, tld: &Tld, tab: &str) -> P
             .button(button("phase", "draft-add-phase").icon("clock"))
             .button(button("rules", "change-rules").icon("gear"));
     }
-    let to_tab = |(end, id): (&str, &str)| Tab { href: format!("{}{end}", path(name)), text: ctx.t(id), is_current: end == tab };
+    let to_tab = |(end, id): (&str, &str)| Tab {
+        href: format!("{}{end}", path(name)),
+        text: ctx.t(id),
+        is_current: end == tab,
+    };
     let tabs = [("", "menu-overview"), ("/policy", "tld-policy")];
     page.tabs = (ctx.t("zone"), tabs.map(to_tab).into());
     page
@@ -118,7 +122,9 @@ fn stats(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<Vec
     let count = Stat::new(ctx.t("names"), domains::count_label(ctx, &filter)?, ctx.t("names-text"));
     let may_list = crate::routes::can_open(ctx, "/domains");
     let mut stats = vec![if may_list { count.link(format!("/domains?q=tld:{name}")) } else { count }];
-    if let Some(zone) = view::zone_state(&ctx.view, name)?.filter(|zone| ctx.is_staff() && zone.serial.is_some()) {
+    if let Some(zone) =
+        view::zone_state(&ctx.view, name)?.filter(|zone| ctx.is_staff() && zone.serial.is_some())
+    {
         let count = crate::i18n::format_count(zone.delegations);
         stats.push(Stat::new(ctx.t("tld-delegations"), count, ctx.t("tld-delegations-text")));
     }
@@ -132,7 +138,8 @@ fn stats(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<Vec
 /// Every rule of the policy, in words.
 pub async fn show_rules(ctx: RequestContext) -> PageResult {
     let (name, tld) = find(&ctx)?;
-    let mut left: Vec<Block> = policy_keys::cards(&ctx, &name, &tld.policy).into_iter().map(Block::Card).collect();
+    let mut left: Vec<Block> =
+        policy_keys::cards(&ctx, &name, &tld.policy).into_iter().map(Block::Card).collect();
     let right = left.split_off(left.len().div_ceil(2));
     Ok(frame(&ctx, &name, &tld, "/policy").block(Block::Columns("even", left, right)).into())
 }

@@ -15,20 +15,36 @@ use registry::{
 
 /// Each group with the beginnings of its keys' names. The first match counts, and the last group takes the rest.
 pub const GROUPS: &[(&str, &[&str])] = &[
-    ("registration", &["icann", "data", "contacts", "create_", "max_years", "hosts", "registrars", "needs_phone"]),
+    (
+        "registration",
+        &[
+            "icann",
+            "data",
+            "contacts",
+            "create_",
+            "max_years",
+            "hosts",
+            "registrars",
+            "needs_phone",
+            "name_servers_",
+            "registrant_",
+            "pending_create",
+        ],
+    ),
+    ("names", &["label_", "patterns", "idn", "variants"]),
     ("expiry", &["at_expiry", "expired_", "redemption_", "restore_", "pending_delete"]),
     ("grace", &["add_grace", "auto_renew_grace", "renew_grace", "transfer_grace", "agp_"]),
     ("transfers", &["transfer_", "authinfo_", "lock_after"]),
-    ("billing", &["currencies", "notice_days", "fee_", "token_"]),
-    ("dns", &["dns", "cds", "delegation"]),
+    ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock"]),
+    ("dns", &["dns", "cds", "delegation", "parent_ds"]),
     ("verification", &["verify", "risk", "home"]),
-    ("privacy", &["publish", "disclosure"]),
+    ("privacy", &["publish", "disclosure", "rdap_", "contact_form"]),
     ("other", &[""]),
 ];
 /// Lists that have pages and forms of their own.
 const SHOWN_ELSEWHERE: [&str; 3] = ["price", "promotion", "phases"];
 /// Keys that only staff may read. They name registrars, or show how to avoid a check.
-const CONFIDENTIAL: [&str; 2] = ["registrars", "risk"];
+const CONFIDENTIAL: [&str; 3] = ["registrars", "risk", "patterns"];
 
 /// What a key's value is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +65,8 @@ pub enum ValueKind {
 
 pub fn kind(key: &PolicyKey) -> ValueKind {
     let form = key.form;
-    let words = || form.split("such as").next().unwrap_or_default().split('"').skip(1).step_by(2).collect::<Vec<_>>();
+    let words =
+        || form.split("such as").next().unwrap_or_default().split('"').skip(1).step_by(2).collect::<Vec<_>>();
     match () {
         () if form == "be true or false" => ValueKind::Boolean,
         () if form.contains('{') || SHOWN_ELSEWHERE.contains(&key.name) => ValueKind::Toml,
@@ -57,14 +74,20 @@ pub fn kind(key: &PolicyKey) -> ValueKind {
         () if form.contains("a list of") && form.contains("such as [") => ValueKind::List,
         () if form.starts_with("be \"") && form.ends_with('"') => ValueKind::OneOf(words()),
         () if form.starts_with("be a whole number") && form.contains('"') => ValueKind::Word,
-        () if form.starts_with("be a whole number") || form.starts_with("be an hour") => ValueKind::Number,
+        () if ["be a whole number", "be a number", "be an hour"]
+            .iter()
+            .any(|start| form.starts_with(start)) =>
+        {
+            ValueKind::Number
+        }
         () => ValueKind::Toml,
     }
 }
 
 /// The keys of a group, each with its value in TOML.
 pub fn of_group(policy: &Policy, group: &str) -> Vec<(&'static PolicyKey, String)> {
-    let group_of = |name: &str| GROUPS.iter().find(|(_, all)| all.iter().any(|start| name.starts_with(start)));
+    let group_of =
+        |name: &str| GROUPS.iter().find(|(_, all)| all.iter().any(|start| name.starts_with(start)));
     let all = KEYS.iter().zip(policy.pairs()).map(|(key, (_, value))| (key, value));
     all.filter(|(key, _)| group_of(key.name).is_some_and(|(own, _)| *own == group)).collect()
 }
@@ -77,7 +100,9 @@ pub fn label(ctx: &RequestContext, key: &PolicyKey) -> String {
 /// One word of a key's value.
 pub fn value_label(ctx: &RequestContext, key: &str, word: &str) -> String {
     let find = |id: String| ctx.texts.find(&id.replace('_', "-"), &[]);
-    find(format!("key-{key}-is-{word}")).or_else(|| find(format!("key-is-{word}"))).unwrap_or_else(|| word.to_owned())
+    find(format!("key-{key}-is-{word}"))
+        .or_else(|| find(format!("key-is-{word}")))
+        .unwrap_or_else(|| word.to_owned())
 }
 
 /// The words or numbers of a value that is no table.
@@ -91,13 +116,24 @@ fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy)
     let text = match (key.name, kind(key), value.parse::<i64>()) {
         ("create_years", ..) => {
             let (least, most) = policy.create_years;
-            ctx.t_args("key-years-range", &[("least", i64::from(least).into()), ("most", i64::from(most).into())])
+            ctx.t_args(
+                "key-years-range",
+                &[("least", i64::from(least).into()), ("most", i64::from(most).into())],
+            )
         }
+        ("label_length", ..) => {
+            let (least, most) = (i64::from(policy.label_length.0), i64::from(policy.label_length.1));
+            ctx.t_args("key-characters-range", &[("least", least.into()), ("most", most.into())])
+        }
+        ("pending_create_days", _, Ok(0)) => ctx.t("key-not-required"),
+        ("registry_lock_fee", ..) => crate::effect_cards::format_amounts(&policy.registry_lock_fee.0),
         ("notice_days", ..) => {
             let (create, renew) = (i64::from(policy.notice_days.create), i64::from(policy.notice_days.renew));
             ctx.t_args("key-notice-days-value", &[("create", create.into()), ("renew", renew.into())])
         }
-        ("dns", ..) => policy.dns.servers.iter().map(|server| server.name.to_string()).collect::<Vec<_>>().join(", "),
+        ("dns", ..) => {
+            policy.dns.servers.iter().map(|server| server.name.to_string()).collect::<Vec<_>>().join(", ")
+        }
         ("fee_over", ..) => crate::effect_cards::format_amounts(&policy.fee_over.0),
         ("authinfo_days" | "verify_years", _, Ok(0)) => ctx.t("key-never"),
         (name, ValueKind::Number, Ok(n)) if name.ends_with("_days") => with_unit("days", n),
@@ -105,10 +141,18 @@ fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy)
         (_, _, Ok(n)) if key.form.contains("percent") || key.name.ends_with("_percent") => format!("{n} %"),
         (_, ValueKind::Toml, _) if matches!(value, "[]" | "{}" | "false") => String::new(),
         (_, ValueKind::Toml, _) if value.starts_with('[') && value.contains('{') => {
-            with_unit("key-entries", i64::try_from(value.matches('{').count()).unwrap_or(i64::MAX))
+            with_unit("key-entries", i64::try_from(value.matches("{ ").count()).unwrap_or(i64::MAX))
         }
-        (_, ValueKind::Toml, _) => value.replace(['{', '}', '"'], "").replace(" = ", ": ").replace('_', " ").trim().to_owned(),
-        (name, ..) => words(value).iter().map(|word| value_label(ctx, name, word)).collect::<Vec<_>>().join(", "),
+        (_, ValueKind::Toml, _) => value
+            .trim_matches(['{', '}'])
+            .replace('"', "")
+            .replace(" = ", ": ")
+            .replace('_', " ")
+            .trim()
+            .to_owned(),
+        (name, ..) => {
+            words(value).iter().map(|word| value_label(ctx, name, word)).collect::<Vec<_>>().join(", ")
+        }
     };
     if text.is_empty() { Inline::Muted(ctx.t("none")).into() } else { text.into() }
 }
@@ -123,14 +167,19 @@ fn is_idle(key: &str, policy: &Policy) -> bool {
 /// A card for each group, with the keys that the user may read.
 pub fn cards(ctx: &RequestContext, tld: &DomainName, policy: &Policy) -> Vec<Card> {
     let is_shown = |name: &str| {
-        !SHOWN_ELSEWHERE.contains(&name) && !is_idle(name, policy) && (ctx.is_staff() || !CONFIDENTIAL.contains(&name))
+        !SHOWN_ELSEWHERE.contains(&name)
+            && !is_idle(name, policy)
+            && (ctx.is_staff() || !CONFIDENTIAL.contains(&name))
     };
     let card = |(group, _): &(&'static str, &[&str])| {
         let keys = of_group(policy, group).into_iter().filter(|(key, _)| is_shown(key.name));
-        let rows: Vec<_> = keys.map(|(key, value)| (label(ctx, key), describe(ctx, key, &value, policy))).collect();
+        let rows: Vec<_> =
+            keys.map(|(key, value)| (label(ctx, key), describe(ctx, key, &value, policy))).collect();
         let card = Card::new(format!("rules-{group}"), ctx.t(&format!("key-group-{group}")));
         let card = match *group {
-            "verification" | "privacy" => card.header_end(Inline::link(format!("/policy/{tld}"), ctx.t("tld-public-policy"))),
+            "verification" | "privacy" => {
+                card.header_end(Inline::link(format!("/policy/{tld}"), ctx.t("tld-public-policy")))
+            }
             _ => card,
         };
         (!rows.is_empty()).then(|| card.section(Section::Settings(rows)))

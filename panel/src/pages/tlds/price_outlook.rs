@@ -34,7 +34,8 @@ fn prices_at(policy: &Policy, buyer: &Buyer, currency: Currency, at: Timestamp) 
 pub fn change_dates(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Timestamp>, PageError> {
     let buyer = buyer(ctx)?;
     let rows = policy.price.iter().flat_map(|row| [row.from, row.until]).flatten();
-    let dates: BTreeSet<Timestamp> = rows.chain(policy.phases.iter().flat_map(|phase| [phase.from, phase.until])).collect();
+    let dates: BTreeSet<Timestamp> =
+        rows.chain(policy.phases.iter().flat_map(|phase| [phase.from, phase.until])).collect();
     let changes = |at: &Timestamp| {
         let prices = |currency, at| prices_at(policy, &buyer, currency, at);
         policy.currencies.iter().any(|currency| prices(*currency, *at) != prices(*currency, at.plus_ms(-1)))
@@ -48,7 +49,8 @@ pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageErr
     let card = |currency: &Currency| {
         let times = [ctx.state_time()].into_iter().chain(dates.iter().copied());
         let prices: Vec<_> = times.map(|at| prices_at(policy, &buyer, *currency, at)).collect();
-        let mut columns = vec![Column::key(ctx.t("price-of")).untitled(), Column::number(ctx.t("tld-price-now"))];
+        let mut columns =
+            vec![Column::key(ctx.t("price-of")).untitled(), Column::number(ctx.t("tld-price-now"))];
         columns.extend(dates.iter().map(|at| Column::number(ctx.texts.date(*at))));
         let row = |(service, command): (usize, PricedCommand)| {
             let cell = |(at, all): (usize, &[Option<i64>; 4])| {
@@ -64,7 +66,8 @@ pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageErr
             [label].into_iter().chain(prices.iter().enumerate().map(cell)).collect::<Vec<_>>()
         };
         let title = ctx.t_args("tld-prices", &[("currency", currency.to_string().into())]);
-        let table = Table::new(title.clone(), columns).with_rows(PricedCommand::ALL.into_iter().enumerate().map(row));
+        let table =
+            Table::new(title.clone(), columns).with_rows(PricedCommand::ALL.into_iter().enumerate().map(row));
         Card::new(format!("prices-{currency}"), title)
             .hint(ctx.t("prices-hint"))
             .section(table)

@@ -72,6 +72,11 @@ impl PreviewDraft {
         PreviewDraft { tx, view_index: index, index }
     }
 
+    /// The state after the commands so far.
+    pub fn state(&self) -> &impl Read {
+        &self.tx
+    }
+
     /// Tries a command. Its writes stay on the draft, unless it is refused.
     pub fn preview(&mut self, by: &Actor, command: &Command) -> Result<CommandPreview, StorageError> {
         self.index += 1;
