@@ -2,8 +2,9 @@
 //! its providers by their TSIG keys (RFC 8945). It sends NOTIFY (RFC 1996) to their servers until each one is current.
 //!
 //! Every node answers from its own state, and all nodes send the same records for the same serial. [`registry::zone`]
-//! decides what a zone contains.
+//! decides what a zone contains. [`checks`] asks other servers about the signed zones and about delegations.
 
+pub mod checks;
 mod notify;
 mod record_conversion;
 mod request_handler;

@@ -7,7 +7,7 @@ mod secondary_state;
 mod udp_sockets;
 
 use crate::{
-    DnsContext, record_conversion::DnsRecord, tsig_keys::key_name, zone_and_catalog_records::ServedZone,
+    DnsContext, record_conversion::DnsRecord, zone_and_catalog_records::ServedZone,
 };
 use domain::base::Message;
 use freshness_probe::Probes;
@@ -101,7 +101,7 @@ impl SecondaryMonitor {
         let mut old = std::mem::take(&mut *states);
         for (provider, found) in zone::providers(view)? {
             for secondary in &found.secondaries {
-                for (zone, serial) in &serials {
+                for (zone, serial) in serials.iter().filter(|(zone, _)| zone.as_ref().is_none_or(|zone| found.serves(zone))) {
                     let target = Target { zone: zone.clone(), provider: provider.clone(), at: secondary.at };
                     let mut state = old.remove(&target).unwrap_or_else(|| SecondaryState::new(now));
                     state.behind_signer = secondary.behind_signer;
@@ -205,8 +205,7 @@ impl Notifier {
                 }
                 _ => Vec::new(),
             };
-            let ring = context.keys.ring(view)?;
-            let key = key_name(&target.provider).and_then(|name| ring.get(&name).cloned());
+            let key = context.keys.ring(view)?.key_of(&target.provider);
             let id = random_id();
             if let Some(message) = notify_and_query_messages::build(id, &served.soa(), &request, key) {
                 messages.push((message, target.at));
@@ -243,7 +242,7 @@ impl Notifier {
     }
 }
 
-fn random_id() -> u16 {
+pub(crate) fn random_id() -> u16 {
     let mut bytes = [0; 2];
     // if this fails, the id can be guessed, and somebody could fake an answer that the server is current
     let _ = SystemRandom::new().fill(&mut bytes);

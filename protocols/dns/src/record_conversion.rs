@@ -1,16 +1,18 @@
 //! Converts the registry's published data to DNS records.
 
+use bytes::Bytes;
 use domain::{
+    dep::octseq::Parser,
     base::{
-        Name, Record, Serial, Ttl,
-        iana::{Class, DigestAlgorithm, SecurityAlgorithm},
+        name::FlattenInto, rdata::ParseRecordData, ParsedName, Name, Record, Serial, Ttl, UnknownRecordData,
+        iana::{Class, DigestAlgorithm, Rtype, SecurityAlgorithm},
     },
     rdata::{A, Aaaa, Ds, Ns, Soa, ZoneRecordData},
 };
 use registry::{
     DomainName,
     tld::DnsPolicy,
-    zone::{PublishedZone, ZoneRecords},
+    zone::{OwnRecord, PublishedZone, ZoneRecords},
 };
 use std::net::IpAddr;
 
@@ -73,6 +75,22 @@ pub(crate) fn apex(name: &DomainName, zone: &PublishedZone) -> Vec<DnsRecord> {
         new_record(&owner, zone.dns.ttl_s.ns, Ns::new(wire_name(&server.name)))
     };
     zone.dns.servers.iter().map(server).collect()
+}
+
+/// The operator's own records. DS records are part of their delegation.
+pub(crate) fn own_records(name: &DomainName, dns: &DnsPolicy) -> Vec<DnsRecord> {
+    let convert = |own: OwnRecord| {
+        let (owner, rtype) = (from_labels(own.owner.split('.'))?, Rtype::from_int(own.rtype));
+        // parsed, so that a zone file shows the data in its usual form
+        let bytes = Bytes::from(own.data.clone());
+        let parsed = ZoneRecordData::<Bytes, ParsedName<Bytes>>::parse_rdata(rtype, &mut Parser::from_ref(&bytes));
+        let data: ZoneRecordData<Vec<u8>, WireName> = match parsed.ok().flatten() {
+            Some(parsed) => parsed.try_flatten_into().ok()?,
+            None => ZoneRecordData::Unknown(UnknownRecordData::from_octets(rtype, own.data).ok()?),
+        };
+        Some(new_record(&owner, own.ttl_s.unwrap_or(dns.ttl_s.ns), data))
+    };
+    dns.own_records(name).into_iter().filter(|own| own.ds().is_none()).filter_map(convert).collect()
 }
 
 /// The records of a name in the zone.

@@ -13,6 +13,7 @@ use domain::{
     rdata::{Soa, tsig::Time48},
     tsig::ServerSequence,
 };
+use registry::DomainName;
 use storage::{StorageError, View};
 
 /// The labels under which requests are counted.
@@ -38,6 +39,8 @@ pub(crate) struct Transfer {
     pub request: Message<Vec<u8>>,
     pub sequence: TsigSequence,
     pub zone: String,
+    /// The zones that the provider may have; empty: all.
+    pub allowed: Vec<DomainName>,
     pub scope: TransferScope,
     /// Whether all delegations are sent, which an IXFR can also lead to.
     pub is_full: bool,
@@ -56,7 +59,7 @@ pub(crate) fn handle(
         return Ok(Reply::Nothing);
     }
     let ring = context.keys.ring(view)?;
-    let mut sequence = match ServerSequence::request(&*ring, &mut request, Time48::now()) {
+    let mut sequence = match ServerSequence::request(&ring.keys, &mut request, Time48::now()) {
         Ok(sequence) => sequence,
         Err(error) => {
             context.responses.count("refused", 1);
@@ -76,7 +79,8 @@ pub(crate) fn handle(
         context.responses.count("invalid", 1);
         return Ok(message(response_builder::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
     };
-    let Some(served) = ServedZone::find(view, &context.repository, &zone)? else {
+    let allowed = ring.owner_of(sequence.key()).map(|provider| provider.zones.clone()).unwrap_or_default();
+    let Some(served) = ServedZone::find(view, &context.repository, &zone)?.and_then(|all| all.limited_to(&allowed)) else {
         return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTAUTH));
     };
     let scope = match (qtype, transport) {
@@ -100,7 +104,7 @@ pub(crate) fn handle(
     };
     context.responses.count(if matches!(scope, TransferScope::Full) { "axfr" } else { "ixfr" }, 1);
     let is_full = served.is_full_transfer(view, scope)?;
-    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, scope, is_full })))
+    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, allowed, scope, is_full })))
 }
 
 /// Checks the OPT record (RFC 6891 sections 6.1.1 and 6.1.3).

@@ -4,14 +4,28 @@ use domain::tsig::{Algorithm, Key, KeyName, NewKeyError};
 use registry::{
     crypto::seal::{Keys, SealError},
     engine::tables::PROVIDER,
-    zone,
+    zone::{self, DnsProvider, TsigAlgorithm},
 };
 use std::{collections::HashMap, str::FromStr, sync::Arc};
 use storage::{RevisionCache, StorageError, View};
 use tracing::warn;
 
-/// Keys by name and algorithm, as requests refer to them.
-pub(crate) type KeyRing = HashMap<(KeyName, Algorithm), Arc<Key>>;
+#[derive(Default)]
+pub(crate) struct KeyRing {
+    /// By name and algorithm, as requests refer to them.
+    pub keys: HashMap<(KeyName, Algorithm), Arc<Key>>,
+    providers: Vec<(String, DnsProvider, Arc<Key>)>,
+}
+
+impl KeyRing {
+    pub fn key_of(&self, provider: &str) -> Option<Arc<Key>> {
+        self.providers.iter().find(|(name, ..)| name == provider).map(|(.., key)| key.clone())
+    }
+
+    pub fn owner_of(&self, key: &Key) -> Option<&DnsProvider> {
+        self.providers.iter().find(|(.., own)| own.name() == key.name()).map(|(_, provider, _)| provider)
+    }
+}
 
 pub(crate) struct TsigKeys {
     sealing: Arc<Keys>,
@@ -35,11 +49,15 @@ impl TsigKeys {
         if let Some(known) = self.cache.find(view, epoch_count)? {
             return Ok(known);
         }
-        let mut ring = KeyRing::new();
+        let mut ring = KeyRing::default();
         for (provider, found) in zone::providers(view)? {
             let secret = zone::open_secret(&self.sealing, &self.repository, &provider, &found.secret);
-            match secret.map_err(TsigKeyError::Seal).and_then(|secret| tsig_key(&provider, &secret)) {
-                Ok(key) => drop(ring.insert((key.name().clone(), key.algorithm()), Arc::new(key))),
+            match secret.map_err(TsigKeyError::Seal).and_then(|secret| tsig_key(found.key(&provider), &secret)) {
+                Ok(key) => {
+                    let key = Arc::new(key);
+                    ring.keys.insert((key.name().clone(), key.algorithm()), key.clone());
+                    ring.providers.push((provider, found, key));
+                }
                 Err(reason) => {
                     warn!(
                         service = "dns",
@@ -56,13 +74,13 @@ impl TsigKeys {
     }
 }
 
-/// The name of a provider's key in DNS messages.
-pub(crate) fn key_name(provider: &str) -> Option<(KeyName, Algorithm)> {
-    KeyName::from_str(provider).ok().map(|name| (name, Algorithm::Sha256))
-}
-
-fn tsig_key(provider: &str, secret: &[u8]) -> Result<Key, TsigKeyError> {
-    let (name, algorithm) = key_name(provider).ok_or(TsigKeyError::Name)?;
+fn tsig_key((name, algorithm): (&str, TsigAlgorithm), secret: &[u8]) -> Result<Key, TsigKeyError> {
+    let name = KeyName::from_str(name).map_err(|_| TsigKeyError::Name)?;
+    let algorithm = match algorithm {
+        TsigAlgorithm::Sha256 => Algorithm::Sha256,
+        TsigAlgorithm::Sha384 => Algorithm::Sha384,
+        TsigAlgorithm::Sha512 => Algorithm::Sha512,
+    };
     Key::new(algorithm, secret, name, None, None).map_err(TsigKeyError::Key)
 }
 

@@ -45,6 +45,17 @@ impl ServedZone {
         Ok(zone::by_name(view, &name)?.map(|zone| ServedZone::Zone(name, Box::new(zone))))
     }
 
+    /// What a provider gets that may have only these zones; none means all.
+    pub fn limited_to(mut self, zones: &[DomainName]) -> Option<ServedZone> {
+        let is_allowed = |zone: &DomainName| zones.is_empty() || zones.contains(zone);
+        match &mut self {
+            ServedZone::Zone(name, _) if !is_allowed(&*name) => return None,
+            ServedZone::Zone(..) => {}
+            ServedZone::Catalog { members, .. } => members.retain(|(_, zone)| is_allowed(zone)),
+        }
+        Some(self)
+    }
+
     pub fn serial(&self) -> u32 {
         match self {
             ServedZone::Zone(_, zone) => zone.serial.unwrap_or_default(),
@@ -107,6 +118,7 @@ impl ServedZone {
             }
             (_, ServedZone::Zone(name, zone)) => {
                 record_conversion::apex(name, zone).iter().try_for_each(&mut *out)?;
+                record_conversion::own_records(name, &zone.dns).iter().try_for_each(&mut *out)?;
                 for node in zone::nodes(view, name, zone) {
                     let (name, found) = node?;
                     record_conversion::for_name(&name, &found, &zone.dns).iter().try_for_each(&mut *out)?;

@@ -76,7 +76,8 @@ fn write(
     mut transfer: Box<Transfer>,
     messages: &mpsc::Sender<Vec<u8>>,
 ) -> Result<(), TransferError> {
-    let Some(served) = ServedZone::find(view, repository, &transfer.zone)? else { return Ok(()) };
+    let found = ServedZone::find(view, repository, &transfer.zone)?;
+    let Some(served) = found.and_then(|all| all.limited_to(&transfer.allowed)) else { return Ok(()) };
     let emit = |message: Vec<u8>| messages.blocking_send(message).map_err(|_| TransferError::Disconnected);
     let mut builder = TransferMessages::new(&transfer.request, &mut transfer.sequence);
     served.for_each_record(view, transfer.scope, &mut |record| match builder.push(record)? {

@@ -10,7 +10,7 @@ use crate::{
     tld,
     types::{domain_name::DomainName, time::Timestamp},
 };
-use std::cmp::Ordering;
+use std::{cmp::Ordering, ops::Bound};
 use storage::{Read, StorageError};
 
 /// A name of a zone with its records.
@@ -43,6 +43,20 @@ pub fn nodes<'d>(
 ) -> impl Iterator<Item = Result<NamedRecords, StorageError>> + 'd {
     let rows = db.range(&ZONE_NODE, (zone.id, String::new())..(zone.id.successor(), String::new()));
     rows.map(|row| row.and_then(|((_, key), ZoneNode { records, .. })| Ok((name_at(name, &key)?, records))))
+}
+
+/// The next delegations of a zone in canonical order, at most `limit`.
+pub fn delegations_after(
+    db: &impl Read,
+    origin: &DomainName,
+    zone: &PublishedZone,
+    after: Option<&DomainName>,
+    limit: usize,
+) -> Result<Vec<DomainName>, StorageError> {
+    let from = (zone.id, after.map(|name| super::sort_key(origin, name)).unwrap_or_default());
+    let rows = db.range(&ZONE_NODE, (Bound::Excluded(from), Bound::Excluded((zone.id.successor(), String::new()))));
+    let delegations = rows.filter(|row| row.as_ref().map_or(true, |(_, node)| !node.records.ns.is_empty()));
+    delegations.take(limit).map(|row| row.and_then(|((_, key), _)| name_at(origin, &key))).collect()
 }
 
 /// The published records of one name in the zone `origin`.

@@ -1,0 +1,189 @@
+//! Watches the registry's signed zones from outside: at the signer, at every server behind it, and at the parent.
+
+mod assessment;
+
+use super::{
+    cds_request::agreed_request,
+    client::{CheckError, CheckSettings, Client, QueryError, lock},
+    now_s,
+    resolver::ParentAnswer,
+    signed_server::ServerCheck,
+};
+use crate::record_conversion::wire_name;
+use futures_util::future::join_all;
+use registry::{
+    DomainName,
+    engine::journal::JournalKey,
+    tld::{self, DnsPolicy, ParentDs},
+    types::ds_and_dnskey::Ds,
+    zone::{self, CdsApply, SigningStatus},
+};
+use std::{collections::BTreeMap, net::SocketAddr, sync::Mutex};
+use storage::{StorageError, View};
+
+/// How many delegations are checked in each round. The next round takes the next ones.
+const SAMPLE: usize = 8;
+/// How many zones are checked at the same time.
+const ZONES_AT_ONCE: usize = 8;
+
+/// The state of all zones, as this node sees it.
+pub struct ZoneWatch {
+    client: Client,
+    /// Signatures that expire sooner are a problem.
+    expiry_warning_s: u32,
+    zones: Mutex<BTreeMap<DomainName, (SigningStatus, Memory)>>,
+}
+
+/// What one round hands to the next.
+#[derive(Clone, Default)]
+struct Memory {
+    /// The last name of the sample.
+    sampled: Option<DomainName>,
+    signer_serial: Option<u32>,
+    /// Since when all servers have the signed zone.
+    signed_since_s: Option<u64>,
+    /// The DS records that all servers of the parent had last, and their TTL.
+    parent: Option<(Vec<Ds>, u32)>,
+    /// When resolvers have forgotten the DS records from before this rollover.
+    old_ds_gone_s: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Role {
+    Signer,
+    BehindSigner,
+    /// It takes the zone from the registry, and is not known to sign it.
+    Secondary,
+    /// An address of one of the zone's NS records.
+    Public,
+}
+
+/// What the registry knows about a zone before a round.
+pub struct WatchedZone {
+    name: DomainName,
+    row: JournalKey,
+    dns: DnsPolicy,
+    servers: Vec<(Role, SocketAddr)>,
+    sample: Vec<DomainName>,
+    /// Set if the registry has the parent zone: its DS records for this one, and their TTL.
+    own_parent: Option<(Vec<Ds>, u32)>,
+    follows_cds: bool,
+    memory: Memory,
+}
+
+/// A server with its answers; `None`: it gave none.
+type Observation = (Role, SocketAddr, Option<ServerCheck>);
+
+impl ZoneWatch {
+    pub fn new(settings: CheckSettings, expiry_warning_s: u32) -> ZoneWatch {
+        ZoneWatch { client: Client::new(settings), expiry_warning_s, zones: Mutex::default() }
+    }
+
+    /// All published zones that have been checked, by name.
+    pub fn statuses(&self) -> Vec<SigningStatus> {
+        lock(&self.zones).values().map(|(status, _)| status.clone()).collect()
+    }
+
+    /// Reads what the next round needs.
+    pub fn prepare(&self, view: &View) -> Result<Vec<WatchedZone>, StorageError> {
+        let (providers, mut zones) = (zone::providers(view)?, Vec::new());
+        for (name, tld) in tld::all(view)? {
+            let Some(published) = zone::by_name(view, &name)? else { continue };
+            let mut servers = Vec::new();
+            for (_, provider) in providers.iter().filter(|(_, provider)| provider.serves(&name)) {
+                let signs = provider.secondaries.iter().any(|server| server.behind_signer);
+                let direct = if signs { Role::Signer } else { Role::Secondary };
+                let role = |behind_signer| if behind_signer { Role::BehindSigner } else { direct };
+                servers.extend(provider.secondaries.iter().map(|server| (role(server.behind_signer), server.at)));
+            }
+            let mut own_parent = None;
+            if let Some(above) = name.parent()
+                && let Some(parent) = zone::by_name(view, &above)?
+            {
+                own_parent = Some((zone::records(view, &above, &parent, &name)?.ds, parent.dns.ttl_s.ds));
+            }
+            let mut memory = lock(&self.zones).get(&name).map(|(_, memory)| memory.clone()).unwrap_or_default();
+            let sample = zone::delegations_after(view, &name, &published, memory.sampled.as_ref(), SAMPLE)?;
+            memory.sampled = sample.last().cloned();
+            let follows_cds = own_parent.is_some() && tld.policy.parent_ds == ParentDs::Cds;
+            let (row, dns) = (tld.row, published.dns);
+            zones.push(WatchedZone { name, row, dns, servers, sample, own_parent, follows_cds, memory });
+        }
+        lock(&self.zones).retain(|name, _| zones.iter().any(|zone| zone.name == *name));
+        Ok(zones)
+    }
+
+    /// Checks the zones. Returns the DS changes that zones inside other ones ask for. `done` is called now and then.
+    pub async fn check(&self, mut zones: Vec<WatchedZone>, done: &(dyn Fn() + Sync)) -> Vec<CdsApply> {
+        let mut requests = Vec::new();
+        while !zones.is_empty() {
+            let some = zones.split_off(zones.len().saturating_sub(ZONES_AT_ONCE));
+            let checks: Vec<_> = some.into_iter().map(|zone| self.check_zone(zone)).collect();
+            requests.extend(join_all(checks).await.into_iter().flatten());
+            done();
+        }
+        requests
+    }
+
+    async fn check_zone(&self, mut zone: WatchedZone) -> Option<CdsApply> {
+        let (servers, parent) = tokio::join!(self.observe(&zone), self.parent(&zone));
+        let status = assessment::assess(&mut zone, &servers, parent, self.expiry_warning_s);
+        let request = cds_request(&zone, servers);
+        lock(&self.zones).insert(zone.name, (status, zone.memory));
+        request
+    }
+
+    async fn parent(&self, zone: &WatchedZone) -> Result<Vec<ParentAnswer>, CheckError> {
+        match zone.own_parent.clone() {
+            Some((ds, ttl_s)) => Ok(vec![ParentAnswer { at: None, ds, ttl_s }]),
+            None => self.client.parent_ds(&zone.name).await,
+        }
+    }
+
+    /// Asks the providers' servers and the public ones. The signer comes first.
+    async fn observe(&self, zone: &WatchedZone) -> Vec<Observation> {
+        let mut servers = zone.servers.clone();
+        // naming a resolver is what allows queries to addresses that no provider lists
+        if self.client.settings.resolver.is_some() {
+            for server in &zone.dns.servers {
+                let resolved = self.client.addresses_of(&wire_name(&server.name)).await.unwrap_or_default();
+                for address in server.addresses.iter().chain(&resolved) {
+                    servers.extend(self.client.permitted(*address).map(|at| (Role::Public, at)));
+                }
+            }
+        }
+        let is_public = |at: SocketAddr| servers.contains(&(Role::Public, at));
+        let mut unique: BTreeMap<SocketAddr, Role> = BTreeMap::new();
+        for (role, at) in servers.iter().copied() {
+            unique.entry(at).or_insert(if role == Role::Secondary && is_public(at) { Role::Public } else { role });
+        }
+        let checks: Vec<_> = unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
+        let mut observations = Vec::new();
+        for (result, (at, role)) in join_all(checks).await.into_iter().zip(&unique) {
+            let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
+            match (*role, result) {
+                (_, Err(QueryError::NoRoute)) => {}
+                (Role::Secondary, result) if is_signed => observations.push((Role::Signer, *at, result.ok())),
+                (Role::Secondary, _) => {}
+                (role, result) => observations.push((role, *at, result.ok())),
+            }
+        }
+        observations.sort_by_key(|(role, at, _)| (*role, *at));
+        observations
+    }
+}
+
+/// The request of a zone inside another one. Its first DS record needs no signal, because the operator named the
+/// servers. It waits until no resolver can have unsigned records.
+fn cds_request(zone: &WatchedZone, servers: Vec<Observation>) -> Option<CdsApply> {
+    let (present, _) = zone.own_parent.as_ref().filter(|_| zone.follows_cds)?;
+    let ttl = zone.dns.ttl_s;
+    let wait_s = u64::from(ttl.ns.max(ttl.ds).max(ttl.glue).max(ttl.negative));
+    if present.is_empty() && now_s() <= zone.memory.signed_since_s? + wait_s {
+        return None;
+    }
+    let apexes = servers.into_iter().map(|(_, at, check)| Some((at.to_string(), check?.apex)));
+    let apexes: Vec<_> = apexes.collect::<Option<_>>()?;
+    let request = agreed_request(&zone.name, &apexes, present, false).ok()??;
+    Some(CdsApply { name: zone.name.clone(), row: zone.row, request })
+}
