@@ -28,6 +28,7 @@ pub use crate::{
     config::{
         ParseChoiceError,
         backup::BackupConfig,
+        dns_checks::DnsChecksConfig,
         file::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
             NodeSection, TermsOfUse,

@@ -12,6 +12,7 @@ mod demo;
 mod dev;
 mod dev_mode;
 mod dns_notify;
+mod dnssec_metrics;
 mod drills;
 mod epp_connections;
 mod fatal_error;
@@ -101,6 +102,9 @@ struct DevArgs {
     /// Start a new registry with two domains instead of a year of history, and show its whole log. --clock implies it.
     #[arg(long)]
     minimal: bool,
+    /// Sign the zones with Knot, if it is installed. The signer gets port 7054, and the validator 7055.
+    #[arg(long, conflicts_with_all = ["minimal", "clock"])]
+    signed: bool,
 }
 
 impl DevArgs {
@@ -165,6 +169,7 @@ pub fn main() -> ExitCode {
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {
             is_minimal: args.is_minimal(),
+            is_signed: args.signed,
             voters: args.nodes,
             edges: args.edges,
             data_dir: args

@@ -12,6 +12,7 @@ use operations::{
     DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView,
 };
 use raft::{DigestReply, NodeInfo, RaftStatus};
+use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
@@ -34,6 +35,7 @@ pub struct NodeController {
     /// `None` if this node sends no mail.
     pub mail: Option<mail::MailSettings>,
     pub watch: Arc<dns::SecondaryMonitor>,
+    pub dns_checks: Arc<crate::jobs::DnsChecks>,
     pub metrics: NodeMetrics,
     pub job_registry: job::JobRegistry,
     pub elections: Elections,
@@ -191,6 +193,30 @@ impl NodeControl for NodeController {
             error: secondary.error,
         };
         self.watch.statuses().into_iter().map(view).collect()
+    }
+
+    fn signed_zones(&self) -> Vec<SigningStatus> {
+        self.dns_checks.zones.statuses()
+    }
+
+    async fn check_signed_zones(&self) -> Vec<SigningStatus> {
+        if let Err(error) = self.dns_checks.check_zones(&|| ()).await {
+            tracing::warn!(%error, "the signed zones could not be checked");
+        }
+        self.signed_zones()
+    }
+
+    fn has_resolver(&self) -> bool {
+        self.dns_checks.has_resolver()
+    }
+
+    async fn check_delegation(
+        &self,
+        by: Option<registry::RegistrarId>,
+        target: ScanTarget,
+    ) -> Result<(Vec<Finding>, bool), operations::DelegationCheckError> {
+        let result = self.dns_checks.check_domain(by, &target).await?;
+        Ok((result.findings, result.has_changed_ds))
     }
 
     fn catalog_zone(&self, repository: &str) -> String {

@@ -9,6 +9,7 @@ use crate::{
     data_dir::{MemoryLimits, NodeData},
     demo,
     dev_mode::DevMode,
+    dnssec_metrics::DnssecCollector,
     drills::DrillRunner,
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
@@ -241,12 +242,14 @@ fn build_jobs(
     key_ring: Arc<KeyRing>,
     metrics: &NodeMetrics,
 ) -> Result<Jobs, FatalError> {
+    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
     Ok(Jobs {
+        dns_checks: Arc::new(crate::jobs::DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
         job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
         elections: crate::jobs::Elections::default(),
         epp_sessions: epp::OpenSessions::default(),
         cluster: cluster.clone(),
-        svtrids: Arc::new(SvTridGenerator::new(bundle.node, random_u64())),
+        svtrids,
         key_ring,
         readiness: Arc::default(),
         metrics: metrics.clone(),
@@ -272,6 +275,7 @@ fn build_services(
         drills,
         mail: mail.clone(),
         watch: watch.clone(),
+        dns_checks: jobs.dns_checks.clone(),
         metrics,
         job_registry,
         elections,
@@ -291,6 +295,10 @@ fn register_collectors(
 ) {
     let store = jobs.cluster.store();
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
+    registry.register_collector(Box::new(DnssecCollector {
+        store: store.clone(),
+        checks: jobs.dns_checks.clone(),
+    }));
     registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
     registry.register_collector(Box::new(jobs.job_registry.clone()));
 }

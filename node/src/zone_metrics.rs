@@ -24,7 +24,7 @@ impl fmt::Debug for ZoneCollector {
 }
 
 /// Names and values of labels.
-type Labels = Vec<(&'static str, String)>;
+pub type Labels = Vec<(&'static str, String)>;
 
 impl Collector for ZoneCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
@@ -78,7 +78,7 @@ fn labels(secondary: &SecondaryStatus) -> Labels {
     ]
 }
 
-fn encode_family(
+pub fn encode_family(
     encoder: &mut DescriptorEncoder<'_>,
     (name, help, unit): (&str, &str, Option<&Unit>),
     values: Vec<(Labels, f64)>,

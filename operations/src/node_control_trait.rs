@@ -1,11 +1,12 @@
 //! What only the node can do: consensus, sealing keys, backups, drills, mail and DNS.
 
 use crate::{
-    BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, JobView,
-    SecondaryView,
+    BackupStatus, ClusterMembership, ClusterStatus, DelegationCheckError, DigestReport, DrillKind,
+    DrillReport, JobView, SecondaryView,
 };
 use async_trait::async_trait;
 use command_log::{CommandMatches, CommandQuery};
+use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{DomainName, Timestamp, Unavailable, crypto::keys::KeyFingerprint};
 use std::collections::BTreeMap;
 use storage::View;
@@ -164,6 +165,30 @@ pub trait NodeControl: Send + Sync {
     /// The state of the providers' name servers, as this node knows it.
     fn secondaries(&self) -> Vec<SecondaryView> {
         Vec::new()
+    }
+
+    /// The published zones, as this node saw them last at their servers and parents.
+    fn signed_zones(&self) -> Vec<SigningStatus> {
+        Vec::new()
+    }
+
+    /// The same after a new check.
+    async fn check_signed_zones(&self) -> Vec<SigningStatus> {
+        Vec::new()
+    }
+
+    /// Whether the node can check delegations.
+    fn has_resolver(&self) -> bool {
+        false
+    }
+
+    /// Checks a domain for a registrar or for staff. Returns the findings, and whether its DS records changed.
+    async fn check_delegation(
+        &self,
+        _by: Option<registry::RegistrarId>,
+        _target: ScanTarget,
+    ) -> Result<(Vec<Finding>, bool), DelegationCheckError> {
+        Err(DelegationCheckError::NoResolver)
     }
 
     /// Writes a zone file to `out` in chunks, until `out` returns false.

@@ -27,4 +27,6 @@ pub(crate) mod restore_hold;
 pub(crate) mod tld;
 pub(crate) mod user;
 pub(crate) mod verification;
+mod zone_delegations;
 pub(crate) mod zone_publishing;
+mod zone_signing;

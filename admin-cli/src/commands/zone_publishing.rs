@@ -1,7 +1,8 @@
 //! `namingo-admin zone …`
 
+use super::{zone_delegations::DelegationCommand, zone_signing};
 use crate::{
-    output,
+    input, output,
     output::{
         columns::{KeyValues, columns, or_dash},
         output_and_error::{CliError, CommandOutput},
@@ -12,17 +13,19 @@ use admin::Client;
 use clap::{Args, Subcommand};
 use cluster::command_hint;
 use operations::{
-    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderServer,
-    PublicationDecision, RemoveProvider, SecondaryView, UpdateProvider, ZoneState, ZoneView,
+    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderKey,
+    ProviderServer, PublicationDecision, RemoveProvider, SecondaryView, Secret, UpdateProvider, ZoneState,
+    ZoneView,
 };
 use registry::zone::soa_serial::is_later;
-use std::fmt::Write as _;
+use std::{fmt::Write as _, path::PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub enum ZoneCommand {
     /// Show whether each zone is published, what blocks it, and the serials at the providers' servers.
     ///
-    /// The node you ask says which serial it has seen at each server.
+    /// The node you ask says which serial it has seen at each server. For a signed zone it also shows the keys,
+    /// the stage of a rollover, problems, and what to do next.
     #[command(after_long_help = "Example:\n  namingo-admin zone status")]
     Status,
     /// Write the published zone as a zone file.
@@ -61,6 +64,17 @@ pub enum ZoneCommand {
     /// The providers of name servers, each with its key and its servers.
     #[command(subcommand)]
     Provider(ProviderCommand),
+    /// Write configuration files for a signer, a validator and public name servers.
+    ///
+    /// The provider's --server is the signer, its first --behind-signer the validator, and the others are public.
+    /// Providers without a --server take the signed zones from the validator, with their own keys.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin zone config --output dns\n  \
+        namingo-admin zone config --output dns --signer bind --public knot --standby 192.0.2.32:53")]
+    Config(zone_signing::ConfigArgs),
+    /// Delegation checks and DS automation.
+    #[command(subcommand)]
+    Delegation(DelegationCommand),
 }
 
 #[derive(Debug, Args)]
@@ -74,21 +88,40 @@ pub struct DecisionArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum ProviderCommand {
-    /// Add a provider. Its key is shown once.
+    /// Add a provider, with a new TSIG key or its own.
     ///
     /// To replace a key, add a provider of another name with the same servers, give them the new key, and remove the
     /// old one.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider add quay --server 192.0.2.1:53 --server 192.0.2.2:53\n  \
-        namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53")]
-    Add(ProviderArgs),
+        namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53\n  \
+        namingo-admin zone provider add pier --key-name xfr.pier.example --secret-file pier.secret --zone example")]
+    Add {
+        #[command(flatten)]
+        provider: ProviderArgs,
+        /// A file with the provider's own secret in base64; - for standard input
+        #[arg(long, value_name = "FILE")]
+        secret_file: Option<PathBuf>,
+        /// The name of its own key; default: the provider's name
+        #[arg(long, value_name = "NAME", requires = "secret_file")]
+        key_name: Option<String>,
+        /// The algorithm of its own key: hmac-sha256 (default), hmac-sha384 or hmac-sha512
+        #[arg(long, value_name = "NAME", requires = "secret_file")]
+        algorithm: Option<String>,
+    },
     /// List all providers with their servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider list")]
     List,
     /// Replace all servers of a provider.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider update quay --server 192.0.2.3:53")]
     #[command(alias = "change")]
-    Update(ProviderArgs),
+    Update {
+        #[command(flatten)]
+        provider: ProviderArgs,
+        /// Let it transfer all zones again
+        #[arg(long, conflicts_with = "zone")]
+        all_zones: bool,
+    },
     /// Remove a provider. Its key is refused from then on.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider remove quay")]
     Remove(RemoveProvider),
@@ -104,6 +137,9 @@ pub struct ProviderArgs {
     /// A server behind a signer. It is also notified, so that it updates sooner
     #[arg(long, value_name = "ADDRESS:PORT")]
     behind_signer: Vec<String>,
+    /// Limit the provider to this zone. Repeat it for several
+    #[arg(long, value_name = "ZONE")]
+    zone: Vec<String>,
 }
 
 impl ZoneCommand {
@@ -131,6 +167,8 @@ impl ZoneCommand {
                 decide.run(&client, PublicationDecision::After(above), "has a higher serial").await
             }
             ZoneCommand::Provider(provider) => provider.run(&client).await,
+            ZoneCommand::Config(config) => config.run(&client).await,
+            ZoneCommand::Delegation(delegation) => delegation.run(&client).await,
         }
     }
 }
@@ -187,6 +225,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     }
     for zone in &zones {
         write_advice(&mut text, zone);
+        text.extend(zone.dnssec.as_ref().map(|signing| zone_signing::describe(&zone.zone, signing)));
         if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
             let name = &zone.zone;
             let _ = write!(
@@ -244,13 +283,33 @@ impl ProviderArgs {
 impl ProviderCommand {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         match self {
-            ProviderCommand::Add(provider) => {
-                let add = AddProvider { servers: provider.servers(), name: provider.name };
-                render_new_provider(&client.call(&add).await?)
+            ProviderCommand::Add { provider, secret_file, key_name, algorithm } => {
+                let secret =
+                    secret_file.map(|path| input::read_text(&path, input::SMALL_FILE_MAX)).transpose()?;
+                let key = secret.map(|secret| ProviderKey {
+                    name: key_name.unwrap_or_else(|| provider.name.clone()),
+                    algorithm: algorithm.unwrap_or_else(|| "hmac-sha256".to_owned()),
+                    secret: Secret::new(secret),
+                });
+                let add = AddProvider {
+                    servers: provider.servers(),
+                    name: provider.name,
+                    key,
+                    zones: provider.zone,
+                };
+                let added = client.call(&add).await?;
+                if add.key.is_some() {
+                    return CommandOutput::new(
+                        &added,
+                        format!("{} can take the zones with its key {}", add.name, added.key),
+                    );
+                }
+                render_new_provider(&added)
             }
             ProviderCommand::List => list(client).await,
-            ProviderCommand::Update(provider) => {
-                let change = UpdateProvider { servers: provider.servers(), name: provider.name };
+            ProviderCommand::Update { provider, all_zones } => {
+                let zones = (all_zones || !provider.zone.is_empty()).then(|| provider.zone.clone());
+                let change = UpdateProvider { servers: provider.servers(), name: provider.name, zones };
                 let receipt = client.call(&change).await?;
                 CommandOutput::new(
                     &receipt,
@@ -272,10 +331,10 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
         .with("secret", added.secret.expose())
         .with("catalog zone", &added.catalog)
         .text();
-    let head = format!("{} can take the zones with this key, which is not shown again:", added.key);
+    let head = format!("{} can take the zones with this key:", added.key);
     CommandOutput::new(
         added,
-        format!("{head}\n{text}docs/how-to/dns.md has the configuration for its servers."),
+        format!("{head}\n{text}`namingo-admin zone config` writes the configuration for its servers."),
     )
 }
 
@@ -301,5 +360,12 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             ]);
         }
     }
-    CommandOutput::new(&providers, columns(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &rows))
+    let mut text = columns(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &rows);
+    for provider in &providers {
+        text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
+        if !provider.zones.is_empty() {
+            let _ = writeln!(text, "{} is limited to: {}", provider.name, provider.zones.join(", "));
+        }
+    }
+    CommandOutput::new(&providers, text)
 }

@@ -1,6 +1,7 @@
 //! What `cluster.toml` configures: a type for each section, and the file's parser and writer.
 
 pub(crate) mod backup;
+pub(crate) mod dns_checks;
 pub(crate) mod file;
 pub(crate) mod https;
 pub(crate) mod limits;

@@ -11,6 +11,7 @@ macro_rules! say {
 mod child_processes;
 mod find_admin_program;
 mod prepare_data_dir;
+mod signed_zones;
 mod startup_banner;
 
 pub use startup_banner::logins_help;
@@ -36,6 +37,8 @@ pub struct DevOptions {
     pub clock: Option<Timestamp>,
     /// A new registry gets no history, and the log is as detailed as in production.
     pub is_minimal: bool,
+    /// Knot signs the zones.
+    pub is_signed: bool,
 }
 
 /// Prepares the directory and runs the registry until it is interrupted.
@@ -46,7 +49,11 @@ pub fn run(options: &DevOptions) -> NodeResult {
     let mode = DevMode::InProcess(settings);
     let screen = {
         let (file, options) = (file.clone(), options.clone());
-        move || startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())
+        move || {
+            let signed = options.is_signed.then(|| format!("\n\n{}", signed_zones::start(&options)));
+            startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())
+                + &signed.unwrap_or_default()
+        }
     };
     if history {
         say!("Creating a registry with a year of history. This takes a few seconds.");

@@ -173,6 +173,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         terms: TermsOfUse::default(),
         access: cluster::AccessConfig::default(),
         limits: limits(),
+        dns_checks: cluster::DnsChecksConfig::default(),
         backup: (!options.is_minimal).then(|| cluster::BackupConfig::to("backups")),
         mail: None,
         service: None,
@@ -230,7 +231,15 @@ mod tests {
     use super::*;
 
     fn options(voters: u64, edges: u64, port_offset: u16) -> DevOptions {
-        DevOptions { voters, edges, data_dir: "dev".into(), port_offset, clock: None, is_minimal: true }
+        DevOptions {
+            voters,
+            edges,
+            data_dir: "dev".into(),
+            port_offset,
+            clock: None,
+            is_minimal: true,
+            is_signed: false,
+        }
     }
 
     #[test]

@@ -7,6 +7,7 @@ mod das_index;
 
 pub mod cluster_job_status;
 mod compare_state_digests;
+mod dns_checks;
 mod domain_count;
 mod error;
 mod log_leader_and_peer_changes;
@@ -19,6 +20,7 @@ mod retention;
 mod usage_statistics;
 mod zone_publish;
 
+pub use dns_checks::DnsChecks;
 pub use error::JobError;
 pub use log_leader_and_peer_changes::Elections;
 
@@ -63,6 +65,7 @@ pub struct Jobs {
     pub key_ring: Arc<KeyRing>,
     pub readiness: Arc<Readiness>,
     pub metrics: NodeMetrics,
+    pub dns_checks: Arc<DnsChecks>,
 }
 
 impl Jobs {
@@ -87,6 +90,10 @@ impl Jobs {
         tasks.spawn(self.clone().hand_over_keys());
         tasks.spawn(self.clone().reencrypt());
         tasks.spawn(self.clone().publish_zones());
+        if file.nodes[&bundle.node].role.holds_keys() {
+            tasks.spawn(self.clone().watch_signed_zones());
+        }
+        tasks.spawn(self.clone().scan_delegations());
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().apply_retention());

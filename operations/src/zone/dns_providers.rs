@@ -7,11 +7,12 @@ use crate::{
 use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;
 use registry::{
-    Command,
-    zone::{self, ProviderSet, Secondary, TSIG_SECRET_LEN},
+    Command, DomainName,
+    zone::{self, OwnKey, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A server that is notified of new serials.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -24,7 +25,7 @@ pub struct ProviderServer {
     pub behind_signer: bool,
 }
 
-/// Adds a DNS provider. Its TSIG key is generated here and shown once.
+/// Adds a DNS provider. Unless it brings its own TSIG key, one is generated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AddProvider {
@@ -33,24 +34,67 @@ pub struct AddProvider {
     /// The provider's name servers.
     #[serde(default)]
     pub servers: Vec<ProviderServer>,
+    /// The provider's own key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<ProviderKey>,
+    /// The zones that it may transfer; default: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub zones: Vec<String>,
+}
+
+/// A TSIG key that the provider chose.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ProviderKey {
+    /// The key's name, such as `xfr.provider.example`.
+    pub name: String,
+    /// `hmac-sha256`, `hmac-sha384` or `hmac-sha512`.
+    pub algorithm: String,
+    /// In base64, 16 to 128 bytes.
+    pub secret: Secret,
+}
+
+impl ProviderKey {
+    fn parse(&self) -> Result<(OwnKey, Vec<u8>), ApiError> {
+        let invalid = |message: &str| ApiError::bad_request("key", message);
+        let wanted = self.algorithm.trim_end_matches('.');
+        let algorithm =
+            TsigAlgorithm::ALL.into_iter().find(|known| known.as_str().eq_ignore_ascii_case(wanted));
+        let algorithm = algorithm
+            .ok_or_else(|| invalid("the algorithm must be hmac-sha256, hmac-sha384 or hmac-sha512"))?;
+        let text: String = self.secret.expose().split_whitespace().collect();
+        let secret = BASE64_STANDARD
+            .decode(text.trim_matches('"'))
+            .ok()
+            .filter(|bytes| (16..=128).contains(&bytes.len()));
+        let secret = secret
+            .ok_or_else(|| invalid("the secret must be 16 to 128 bytes in base64, and nothing else"))?;
+        Ok((OwnKey { name: self.name.trim_end_matches('.').to_ascii_lowercase(), algorithm }, secret))
+    }
 }
 
 impl Workflow for AddProvider {
     async fn execute(self, context: &Context) -> Result<ProviderAdded, ApiError> {
         let (services, secondaries) = (context.services(), parse_secondaries(&self.servers)?);
-        let secret: [u8; TSIG_SECRET_LEN] = random()?;
+        let generated: [u8; TSIG_SECRET_LEN] = random()?;
+        let (own_key, secret) = self.key.as_ref().map(ProviderKey::parse).transpose()?.unzip();
+        let secret = secret.unwrap_or_else(|| generated.to_vec());
+        let (key, algorithm) = own_key
+            .as_ref()
+            .map_or((self.name.clone(), TsigAlgorithm::Sha256), |key| (key.name.clone(), key.algorithm));
         let sealed = zone::seal_secret(&services.keys, &services.repository, &self.name, random()?, &secret);
         let set = ProviderSet {
             name: self.name.clone(),
             secret: Some(sealed.map_err(|_| no_keys())?),
             secondaries,
-            ..ProviderSet::default()
+            own_key,
+            zones: Some(parse_zones(&self.zones)?).filter(|zones| !zones.is_empty()),
         };
         let svtrid = context.write(Command::ProviderSet(set)).await?.svtrid;
         Ok(ProviderAdded {
             svtrid: svtrid.to_string(),
-            key: self.name,
-            algorithm: "hmac-sha256".to_owned(),
+            key,
+            algorithm: algorithm.as_str().to_owned(),
             secret: Secret::new(BASE64_STANDARD.encode(secret)),
             catalog: services.control.catalog_zone(&services.repository),
         })
@@ -76,12 +120,16 @@ pub struct UpdateProvider {
     pub name: String,
     /// The provider's name servers.
     pub servers: Vec<ProviderServer>,
+    /// The zones that it may transfer from now on, `[]` for all; default: as before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub zones: Option<Vec<String>>,
 }
 
 impl Mutation for UpdateProvider {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let secondaries = parse_secondaries(&self.servers)?;
-        let set = ProviderSet { name: self.name, secret: None, secondaries, ..ProviderSet::default() };
+        let zones = self.zones.as_deref().map(parse_zones).transpose()?;
+        let set = ProviderSet { name: self.name, secondaries, zones, ..ProviderSet::default() };
         Ok(Prepared::new(Command::ProviderSet(set)))
     }
 }
@@ -115,6 +163,8 @@ impl Query for ListProviders {
         let providers = zone::providers(&context.view().await?)?.into_iter();
         Ok(providers
             .map(|(name, found)| ProviderView {
+                key: found.own_key.map(|key| key.name),
+                zones: found.zones.iter().map(ToString::to_string).collect(),
                 name,
                 created: DateTime(found.created),
                 servers: found.secondaries.into_iter().map(server).collect(),
@@ -128,16 +178,23 @@ pub struct ProviderView {
     pub name: String,
     pub created: DateTime,
     pub servers: Vec<ProviderServer>,
+    /// The name of its own key, if it brought one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// The zones that it may transfer; none: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub zones: Vec<String>,
 }
 
 fn parse_secondaries(servers: &[ProviderServer]) -> Result<Vec<Secondary>, ApiError> {
     let read = |server: &ProviderServer| {
-        let bad = || {
-            let reason = format!("{:?} is not an address with a port, such as 192.0.2.1:53", server.address);
-            ApiError::bad_request("address", reason)
-        };
-        let at = server.address.parse().map_err(|_| bad())?;
-        Ok(Secondary { at, behind_signer: server.behind_signer })
+        Ok(Secondary { at: super::parse_address(&server.address)?, behind_signer: server.behind_signer })
     };
     servers.iter().map(read).collect()
+}
+
+fn parse_zones(names: &[String]) -> Result<Vec<DomainName>, ApiError> {
+    let zones: BTreeSet<DomainName> =
+        names.iter().map(|name| super::parse_zone(name)).collect::<Result<_, _>>()?;
+    Ok(zones.into_iter().collect())
 }

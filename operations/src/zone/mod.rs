@@ -1,7 +1,28 @@
 //! Operations on DNS zones.
 
+mod delegation_checks;
 mod dns_providers;
+mod server_config;
+mod signing_view;
 mod status_freeze_export;
 
+pub use delegation_checks::*;
 pub use dns_providers::*;
+pub use server_config::*;
+pub use signing_view::*;
 pub use status_freeze_export::*;
+
+use crate::ApiError;
+use registry::DomainName;
+use std::net::SocketAddr;
+
+fn parse_address(text: &str) -> Result<SocketAddr, ApiError> {
+    let reason = || format!("{text:?} is not an address with a port, such as 192.0.2.1:53");
+    text.parse().map_err(|_| ApiError::bad_request("address", reason()))
+}
+
+/// The name of a zone or a domain, in any script.
+fn parse_zone(text: &str) -> Result<DomainName, ApiError> {
+    registry::view::parse_name(text)
+        .map_err(|error| ApiError::bad_request("name", format!("{text:?}: {error}")))
+}

@@ -1,5 +1,6 @@
 //! Published zones: their state, the operator's decisions, and zone files.
 
+use super::signing_view::{SigningView, signing_view};
 use crate::{
     ApiError, ApiErrorKind, Chunks, Context, DateTime, Mutation, Prepared, Query, Stream, context::scan,
     tld::create_show_delete::find_tld,
@@ -8,7 +9,7 @@ use bytes::Bytes;
 use clap::Args;
 use registry::{
     Command, DomainName,
-    zone::{self, PublicationHold, PublishedZone},
+    zone::{self, PublicationHold, PublishedZone, SigningStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -27,10 +28,11 @@ pub struct ListZones {}
 impl Query for ListZones {
     async fn run(self, context: &Context) -> Result<Vec<ZoneView>, ApiError> {
         let secondaries = context.services().control.secondaries();
+        let signed = context.services().control.signed_zones();
         scan(context.view().await?, move |view| {
             let zones = zone::all(view)?.into_iter();
             Ok(zones
-                .map(|(name, zone)| to_view(view, &name, zone, &secondaries))
+                .map(|(name, zone)| to_view(view, &name, zone, &secondaries, &signed))
                 .collect::<Result<_, _>>()?)
         })
         .await
@@ -51,6 +53,9 @@ pub struct ZoneView {
     /// Whether an operator may approve this.
     pub approvable: bool,
     pub secondaries: Vec<SecondaryView>,
+    /// Absent if nobody signs the zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dnssec: Option<SigningView>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -168,6 +173,7 @@ fn to_view(
     name: &DomainName,
     zone: Option<PublishedZone>,
     secondaries: &[SecondaryView],
+    signed: &[SigningStatus],
 ) -> Result<ZoneView, StorageError> {
     let text = name.to_string();
     let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
@@ -195,5 +201,6 @@ fn to_view(
         approvable: stopped_by.is_some_and(|concern| concern.is_approvable()),
         concern: concern.map(|concern| concern.to_string()),
         secondaries,
+        dnssec: signed.iter().find(|status| status.zone == *name).and_then(signing_view),
     })
 }

@@ -6,9 +6,7 @@ mod notify_and_query_messages;
 mod secondary_state;
 mod udp_sockets;
 
-use crate::{
-    DnsContext, record_conversion::DnsRecord, zone_and_catalog_records::ServedZone,
-};
+use crate::{DnsContext, record_conversion::DnsRecord, zone_and_catalog_records::ServedZone};
 use domain::base::Message;
 use freshness_probe::Probes;
 use notify_and_query_messages::{Request, Response};
@@ -101,7 +99,9 @@ impl SecondaryMonitor {
         let mut old = std::mem::take(&mut *states);
         for (provider, found) in zone::providers(view)? {
             for secondary in &found.secondaries {
-                for (zone, serial) in serials.iter().filter(|(zone, _)| zone.as_ref().is_none_or(|zone| found.serves(zone))) {
+                for (zone, serial) in
+                    serials.iter().filter(|(zone, _)| zone.as_ref().is_none_or(|zone| found.serves(zone)))
+                {
                     let target = Target { zone: zone.clone(), provider: provider.clone(), at: secondary.at };
                     let mut state = old.remove(&target).unwrap_or_else(|| SecondaryState::new(now));
                     state.behind_signer = secondary.behind_signer;

@@ -2,11 +2,13 @@
 
 use bytes::Bytes;
 use domain::{
-    dep::octseq::Parser,
     base::{
-        name::FlattenInto, rdata::ParseRecordData, ParsedName, Name, Record, Serial, Ttl, UnknownRecordData,
+        Name, ParsedName, Record, Serial, Ttl, UnknownRecordData,
         iana::{Class, DigestAlgorithm, Rtype, SecurityAlgorithm},
+        name::FlattenInto,
+        rdata::ParseRecordData,
     },
+    dep::octseq::Parser,
     rdata::{A, Aaaa, Ds, Ns, Soa, ZoneRecordData},
 };
 use registry::{
@@ -83,7 +85,8 @@ pub(crate) fn own_records(name: &DomainName, dns: &DnsPolicy) -> Vec<DnsRecord> 
         let (owner, rtype) = (from_labels(own.owner.split('.'))?, Rtype::from_int(own.rtype));
         // parsed, so that a zone file shows the data in its usual form
         let bytes = Bytes::from(own.data.clone());
-        let parsed = ZoneRecordData::<Bytes, ParsedName<Bytes>>::parse_rdata(rtype, &mut Parser::from_ref(&bytes));
+        let parsed =
+            ZoneRecordData::<Bytes, ParsedName<Bytes>>::parse_rdata(rtype, &mut Parser::from_ref(&bytes));
         let data: ZoneRecordData<Vec<u8>, WireName> = match parsed.ok().flatten() {
             Some(parsed) => parsed.try_flatten_into().ok()?,
             None => ZoneRecordData::Unknown(UnknownRecordData::from_octets(rtype, own.data).ok()?),

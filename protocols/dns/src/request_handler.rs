@@ -80,7 +80,9 @@ pub(crate) fn handle(
         return Ok(message(response_builder::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
     };
     let allowed = ring.owner_of(sequence.key()).map(|provider| provider.zones.clone()).unwrap_or_default();
-    let Some(served) = ServedZone::find(view, &context.repository, &zone)?.and_then(|all| all.limited_to(&allowed)) else {
+    let Some(served) =
+        ServedZone::find(view, &context.repository, &zone)?.and_then(|all| all.limited_to(&allowed))
+    else {
         return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTAUTH));
     };
     let scope = match (qtype, transport) {

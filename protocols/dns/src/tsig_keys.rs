@@ -52,7 +52,10 @@ impl TsigKeys {
         let mut ring = KeyRing::default();
         for (provider, found) in zone::providers(view)? {
             let secret = zone::open_secret(&self.sealing, &self.repository, &provider, &found.secret);
-            match secret.map_err(TsigKeyError::Seal).and_then(|secret| tsig_key(found.key(&provider), &secret)) {
+            match secret
+                .map_err(TsigKeyError::Seal)
+                .and_then(|secret| tsig_key(found.key(&provider), &secret))
+            {
                 Ok(key) => {
                     let key = Arc::new(key);
                     ring.keys.insert((key.name().clone(), key.algorithm()), key.clone());

@@ -90,7 +90,8 @@ impl CdsApply {
                     let locks = [Status::ServerUpdateProhibited, Status::ClientUpdateProhibited];
                     let lock = locks.into_iter().find(|lock| domain.statuses.has(*lock));
                     // a registry lock counts even while it is lifted for the registrar
-                    let lock = lock.or(crate::restriction::is_restricted(db, &self.name)?.then_some(locks[0]));
+                    let lock =
+                        lock.or(crate::restriction::is_restricted(db, &self.name)?.then_some(locks[0]));
                     (domain.ds, lock)
                 }
                 None => return Ok(CdsVerdict::Ignore),

@@ -42,13 +42,14 @@ pub use own_records::{OWN_RECORDS_MAX, OwnRecord, RecordError};
 pub use publication_checks::ZoneCheckFailure;
 pub use publish::{BATCH_MAX, ZonePublish};
 pub use read_published::{
-    NamedRecords, ZoneTransferKind, all, by_name, catalog, delegations_after, differences, missing_prerequisite, nodes, records,
+    NamedRecords, ZoneTransferKind, all, by_name, catalog, delegations_after, differences,
+    missing_prerequisite, nodes, records,
 };
-pub use signing_status::{NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey};
 pub(crate) use remove::remove;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 pub(crate) use shrink_approval::approve_shrink;
 pub use shrink_approval::removals_left;
+pub use signing_status::{NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey};
 
 use crate::{
     TldId,

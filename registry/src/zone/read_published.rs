@@ -54,7 +54,8 @@ pub fn delegations_after(
     limit: usize,
 ) -> Result<Vec<DomainName>, StorageError> {
     let from = (zone.id, after.map(|name| super::sort_key(origin, name)).unwrap_or_default());
-    let rows = db.range(&ZONE_NODE, (Bound::Excluded(from), Bound::Excluded((zone.id.successor(), String::new()))));
+    let rows =
+        db.range(&ZONE_NODE, (Bound::Excluded(from), Bound::Excluded((zone.id.successor(), String::new()))));
     let delegations = rows.filter(|row| row.as_ref().map_or(true, |(_, node)| !node.records.ns.is_empty()));
     delegations.take(limit).map(|row| row.and_then(|((_, key), _)| name_at(origin, &key))).collect()
 }

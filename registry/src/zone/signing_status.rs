@@ -64,7 +64,8 @@ impl SigningStage {
     /// `signature_algorithms`: those on the SOA record. An algorithm rollover begins and ends with signatures that have
     /// no key.
     pub fn of(keys: &[ZoneKey], signature_algorithms: impl Iterator<Item = u8>) -> SigningStage {
-        let algorithms: BTreeSet<u8> = keys.iter().map(|key| key.ds.algorithm).chain(signature_algorithms).collect();
+        let algorithms: BTreeSet<u8> =
+            keys.iter().map(|key| key.ds.algorithm).chain(signature_algorithms).collect();
         let ksks = keys.iter().filter(|key| key.is_ksk).count();
         match keys.len() {
             0 => SigningStage::Unsigned,

@@ -25,7 +25,7 @@ pub(super) fn read(root: &Section<'_>) -> Result<AccessConfig, ConfigError> {
 }
 
 /// Reads a list of networks such as `192.0.2.0/24`, or single addresses.
-fn networks(section: &Section<'_>, key: &str) -> Result<Option<Vec<IpNet>>, ConfigError> {
+pub(super) fn networks(section: &Section<'_>, key: &str) -> Result<Option<Vec<IpNet>>, ConfigError> {
     let network = |text: &str| {
         let network = text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
         let reason = || section.error(key, format!("{text:?} is not a network, such as \"192.0.2.0/24\""));

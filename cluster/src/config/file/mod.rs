@@ -6,6 +6,7 @@
 mod access_section;
 mod backup_section;
 mod changed_keys;
+mod dns_checks_section;
 pub(crate) mod edit_node_sections;
 mod error;
 mod https_keys;
@@ -61,6 +62,7 @@ pub struct ClusterFile {
     pub terms: TermsOfUse,
     pub access: AccessConfig,
     pub limits: LimitsConfig,
+    pub dns_checks: crate::DnsChecksConfig,
     /// `None` if there are no backups.
     pub backup: Option<BackupConfig>,
     /// `None` if this registry sends no mail.

@@ -19,7 +19,7 @@ use toml::{
 };
 
 const SECTIONS: &[&str] =
-    &["cluster", "repository", "access", "limits", "backup", "mail", "service", "acme", "node"];
+    &["cluster", "repository", "access", "limits", "dns_checks", "backup", "mail", "service", "acme", "node"];
 /// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
 const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
 
@@ -140,6 +140,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
         },
         access: access_section::read(root)?,
         limits: limits_section::read(root)?,
+        dns_checks: super::dns_checks_section::read(root)?,
         backup: backup_section::read(root)?,
         mail: mail_and_service_sections::read(root)?,
         service: mail_and_service_sections::read_service(root)?,
@@ -341,7 +342,7 @@ impl<'a> Section<'a> {
     }
 
     /// Reads an address with a port.
-    fn socket_address(&self, key: &str) -> Result<Option<SocketAddr>, ConfigError> {
+    pub(super) fn socket_address(&self, key: &str) -> Result<Option<SocketAddr>, ConfigError> {
         match self.node_address(key)? {
             Some(NodeAddress::Name(host, _)) => Err(self.error(
                 key,

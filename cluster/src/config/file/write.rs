@@ -66,6 +66,7 @@ impl Display for ClusterFile {
         }
         access_section::write(f, &self.access)?;
         limits_section::write(f, &self.limits)?;
+        super::dns_checks_section::write(f, &self.dns_checks)?;
         if let Some(config) = &self.backup {
             backup_section::write(f, config)?;
         }

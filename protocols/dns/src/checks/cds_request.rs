@@ -55,7 +55,10 @@ fn requested(name: &DomainName, apex: &Apex, needs_keys: bool) -> Result<(Vec<Ds
     }
     let has_key = |ds: &Ds, keys: &[DnsKey]| keys.iter().any(|key| refers_to(ds, &apex.zone, key));
     let has_ds = |key: &DnsKey| ds.iter().any(|ds| refers_to(ds, &apex.zone, key));
-    if !ds.is_empty() && !keys.is_empty() && !(ds.iter().all(|ds| has_key(ds, &keys)) && keys.iter().all(has_ds)) {
+    if !ds.is_empty()
+        && !keys.is_empty()
+        && !(ds.iter().all(|ds| has_key(ds, &keys)) && keys.iter().all(has_ds))
+    {
         return Err(FindingKind::CdsMismatch.about(""));
     }
     ds.retain(|ds| ds.digest_type != SHA_1);
@@ -100,7 +103,8 @@ impl Client {
         servers: &[DomainName],
         apex: &Apex,
     ) -> Result<Option<Finding>, CheckError> {
-        let outside: Vec<_> = servers.iter().filter(|server| *server != name && !server.is_subdomain_of(name)).collect();
+        let outside: Vec<_> =
+            servers.iter().filter(|server| *server != name && !server.is_subdomain_of(name)).collect();
         if outside.is_empty() {
             return Ok(Some(FindingKind::CdsNoExternalServer.about("")));
         }

@@ -131,7 +131,8 @@ impl Client {
     /// Where to ask a name server whose address somebody else chose. `None`: it must not be asked.
     pub fn permitted(&self, address: IpAddr) -> Option<SocketAddr> {
         let is_allowed = self.settings.allowed_networks.iter().any(|network| network.contains(&address));
-        (is_allowed || scope_of(&address) == AddressScope::Global).then_some((address, self.settings.port).into())
+        (is_allowed || scope_of(&address) == AddressScope::Global)
+            .then_some((address, self.settings.port).into())
     }
 
     /// Asks an authoritative server.
@@ -142,7 +143,11 @@ impl Client {
         let result = self.query(at, name, rtype, false).await;
         self.note(at, matches!(result, Err(QueryError::Silent)));
         let response = result?;
-        if response.is_conclusive() && response.message.header().aa() { Ok(response) } else { Err(QueryError::Lame) }
+        if response.is_conclusive() && response.message.header().aa() {
+            Ok(response)
+        } else {
+            Err(QueryError::Lame)
+        }
     }
 
     /// Whether to skip a server, so that its domains don't take the places of others.
@@ -256,6 +261,7 @@ fn response_to(request: &Message<Vec<u8>>, bytes: Vec<u8>) -> Option<Message<Byt
     let message = Message::from_octets(Bytes::from(bytes)).ok()?;
     let header = message.header();
     // some servers refuse without repeating the question
-    let is_bare_error = header.qr() && header.id() == request.header().id() && header.rcode() == Rcode::REFUSED;
+    let is_bare_error =
+        header.qr() && header.id() == request.header().id() && header.rcode() == Rcode::REFUSED;
     (is_bare_error || message.is_answer(request)).then_some(message)
 }

@@ -11,8 +11,8 @@ use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, SvTridGenerator,
     tld::CdsPolicy,
     zone::{
-        CdsApply, CdsRequest, CdsVerdict, CheckedDomain, DelegationReport, FINDINGS_MAX, Finding, FindingKind,
-        ScanTarget,
+        CdsApply, CdsRequest, CdsVerdict, CheckedDomain, DelegationReport, FINDINGS_MAX, Finding,
+        FindingKind, ScanTarget,
     },
 };
 use std::{net::SocketAddr, sync::Arc};
@@ -86,7 +86,8 @@ impl<B: Backend> Scanner<B> {
     }
 
     pub(super) async fn check(&self, target: &ScanTarget) -> Result<CheckResult, CheckError> {
-        let wants_cds = target.cds == CdsPolicy::Bootstrap || (target.cds == CdsPolicy::Update && !target.ds.is_empty());
+        let wants_cds =
+            target.cds == CdsPolicy::Bootstrap || (target.cds == CdsPolicy::Update && !target.ds.is_empty());
         let mut answers = self.ask_servers(target, wants_cds).await?;
         let mut findings = std::mem::take(&mut answers.findings);
         if target.servers.len() < target.servers_min.into() {
@@ -100,7 +101,9 @@ impl<B: Backend> Scanner<B> {
             }
         }
         let verdict = match self.request(target, &answers).await? {
-            Ok(Some(request)) => self.apply(CdsApply { name: target.name.clone(), row: target.row, request }).await?,
+            Ok(Some(request)) => {
+                self.apply(CdsApply { name: target.name.clone(), row: target.row, request }).await?
+            }
             Ok(None) => CdsVerdict::Ignore,
             Err(finding) => CdsVerdict::Refuse(finding),
         };
@@ -139,7 +142,8 @@ impl<B: Backend> Scanner<B> {
     }
 
     async fn ask_servers(&self, target: &ScanTarget, wants_cds: bool) -> Result<Answers, CheckError> {
-        let asking: Vec<_> = (0..target.servers.len()).map(|index| self.ask_server(target, index, wants_cds)).collect();
+        let asking: Vec<_> =
+            (0..target.servers.len()).map(|index| self.ask_server(target, index, wants_cds)).collect();
         let mut all = Answers::default();
         for one in join_all(asking).await {
             let one = one?;
@@ -151,7 +155,12 @@ impl<B: Backend> Scanner<B> {
     }
 
     /// Asks a name server at its glue, and at the addresses that its own zone has.
-    async fn ask_server(&self, target: &ScanTarget, index: usize, wants_cds: bool) -> Result<Answers, CheckError> {
+    async fn ask_server(
+        &self,
+        target: &ScanTarget,
+        index: usize,
+        wants_cds: bool,
+    ) -> Result<Answers, CheckError> {
         let (server, glue) = &target.servers[index];
         let resolved = self.client.addresses_of(&wire_name(server)).await?;
         let mut addresses: Vec<SocketAddr> =

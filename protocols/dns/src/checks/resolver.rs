@@ -85,7 +85,8 @@ impl Client {
     pub async fn parent_ds(&self, zone: &DomainName) -> Result<Vec<ParentAnswer>, CheckError> {
         let above = zone.parent().map_or_else(Name::root_vec, |parent| wire_name(&parent));
         let response = self.resolve(&above, Rtype::SOA).await?;
-        let soa = response.answer.iter().chain(&response.authority).find(|record| record.rtype() == Rtype::SOA);
+        let soa =
+            response.answer.iter().chain(&response.authority).find(|record| record.rtype() == Rtype::SOA);
         let apex: WireName = soa.ok_or(CheckError::ParentSilent)?.owner().to_vec();
         let mut names: Vec<WireName> = Vec::new();
         for record in &self.resolve(&apex, Rtype::NS).await?.answer {
@@ -96,7 +97,9 @@ impl Client {
         names.sort();
         let mut servers = Vec::new();
         for name in names.iter().take(PARENT_SERVERS_MAX) {
-            servers.extend(self.addresses_of(name).await?.into_iter().find_map(|address| self.permitted(address)));
+            servers.extend(
+                self.addresses_of(name).await?.into_iter().find_map(|address| self.permitted(address)),
+            );
         }
         let name = wire_name(zone);
         let queries: Vec<_> = servers.iter().map(|at| self.ask(*at, &name, Rtype::DS)).collect();

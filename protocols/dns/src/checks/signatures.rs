@@ -58,7 +58,9 @@ impl RrSet {
         let mut set = RrSet::default();
         for record in section.iter().filter(|record| record.owner().name_eq(owner)) {
             match record.data() {
-                Data::Rrsig(signature) if signature.type_covered() == rtype => set.signatures.push(signature.clone()),
+                Data::Rrsig(signature) if signature.type_covered() == rtype => {
+                    set.signatures.push(signature.clone())
+                }
                 _ if record.rtype() == rtype => set.records.push(record.clone()),
                 _ => {}
             }
@@ -118,13 +120,16 @@ impl RrSet {
     pub fn signed_by(&self, zone: &WireName, keys: &[DnsKey]) -> Option<Validity> {
         let now = Timestamp::now().into_int();
         let valid = self.signatures.iter().filter_map(|signature| {
-            let (inception, expiration) = (signature.inception().into_int(), signature.expiration().into_int());
-            if is_later(inception, now) || is_later(now, expiration) || !signature.signer_name().name_eq(zone) {
+            let (inception, expiration) =
+                (signature.inception().into_int(), signature.expiration().into_int());
+            if is_later(inception, now) || is_later(now, expiration) || !signature.signer_name().name_eq(zone)
+            {
                 return None;
             }
             let mut data: Vec<u8> = Vec::new();
             signature.signed_data(&mut data, &mut self.records.clone()).ok()?;
-            let candidates = keys.iter().filter(|key| key.flags & ZONE_KEY != 0 && key.tag() == signature.key_tag());
+            let candidates =
+                keys.iter().filter(|key| key.flags & ZONE_KEY != 0 && key.tag() == signature.key_tag());
             let mut candidates = candidates.take(2).filter_map(library_key);
             let verifies = candidates.any(|key| signature.verify_signed_data(&key, &data).is_ok());
             verifies.then_some(Validity { inception, expiration })
@@ -215,7 +220,9 @@ impl Apex {
     /// one (RFC 4035 section 2.2).
     pub fn is_valid_with_each_algorithm(&self, ds: &[Ds]) -> bool {
         ds.iter().all(|one| {
-            let own = |keys: Vec<DnsKey>| Vec::from_iter(keys.into_iter().filter(|key| key.algorithm == one.algorithm));
+            let own = |keys: Vec<DnsKey>| {
+                Vec::from_iter(keys.into_iter().filter(|key| key.algorithm == one.algorithm))
+            };
             self.dnskey.signed_by(&self.zone, &own(self.keys_of(ds))).is_some()
                 && self.soa.signed_by(&self.zone, &own(self.dnskey.keys())).is_some()
         })

@@ -42,7 +42,8 @@ impl Client {
         }
         let name = check.apex.zone.clone();
         let label = format!("_check-{}", crate::notify::random_id());
-        let absent = from_labels([label.as_str()].into_iter().chain(zone.labels())).unwrap_or_else(|| name.clone());
+        let absent =
+            from_labels([label.as_str()].into_iter().chain(zone.labels())).unwrap_or_else(|| name.clone());
         let denial = self.ask(at, &absent, Rtype::A).await?;
         check.is_valid = !is_bogus(zone, &check.apex, denial.message.clone()).await;
         let mut responses = vec![denial, self.ask(at, &name, Rtype::NS).await?];
@@ -56,7 +57,9 @@ impl Client {
         let sets: Vec<RrSet> = responses.iter().flat_map(record_sets).collect();
         for set in [&check.apex.dnskey, &check.apex.soa].into_iter().chain(&sets) {
             match set.signed_by(&name, &keys) {
-                Some(valid) => check.expiration = Some(valid.expiration.min(check.expiration.unwrap_or(u32::MAX))),
+                Some(valid) => {
+                    check.expiration = Some(valid.expiration.min(check.expiration.unwrap_or(u32::MAX)))
+                }
                 None => check.is_valid = false,
             }
         }
@@ -70,7 +73,8 @@ fn record_sets(response: &Response) -> Vec<RrSet> {
     for section in [&response.answer, &response.authority] {
         for (index, record) in section.iter().enumerate() {
             let (owner, rtype) = (record.owner(), record.rtype());
-            let is_first = !section[..index].iter().any(|earlier| earlier.rtype() == rtype && earlier.owner() == owner);
+            let is_first =
+                !section[..index].iter().any(|earlier| earlier.rtype() == rtype && earlier.owner() == owner);
             if is_first && rtype != Rtype::RRSIG {
                 sets.push(RrSet::of(section, owner, rtype));
             }

@@ -9,11 +9,7 @@ use registry::{
     Backend, DomainName, Freshness,
     zone::{self, CheckedDomain, DelegationReport, REPORT_MAX, ScanProgress, ScanTarget},
 };
-use std::{
-    collections::BTreeMap,
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     task::JoinSet,
     time::{Instant, sleep_until},
@@ -122,6 +118,7 @@ impl<B: Backend> Scanner<B> {
             progress.after.clone_from(before);
         }
         sweep.stored_at = Instant::now();
-        self.store(DelegationReport { domains: std::mem::take(&mut sweep.changed), progress: Some(progress) }).await
+        self.store(DelegationReport { domains: std::mem::take(&mut sweep.changed), progress: Some(progress) })
+            .await
     }
 }

@@ -11,7 +11,9 @@ use crate::checks::{
 use registry::{
     Timestamp,
     types::ds_and_dnskey::{DnsKey, Ds},
-    zone::{NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey, soa_serial::is_later},
+    zone::{
+        NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey, soa_serial::is_later,
+    },
 };
 use std::slice;
 
@@ -28,13 +30,15 @@ pub(super) fn assess(
     parent: Result<Vec<ParentAnswer>, CheckError>,
     expiry_warning_s: u32,
 ) -> SigningStatus {
-    let mut problems = Vec::from_iter(parent.as_ref().err().map(|error| ProblemKind::ParentUnknown.about(error)));
+    let mut problems =
+        Vec::from_iter(parent.as_ref().err().map(|error| ProblemKind::ParentUnknown.about(error)));
     let parent = parent.unwrap_or_default();
     let mut parent_ds: Vec<Ds> = parent.iter().flat_map(|answer| answer.ds.clone()).collect();
     parent_ds.sort_unstable();
     parent_ds.dedup();
     let checks = || servers.iter().filter_map(|(_, _, check)| check.as_ref());
-    let signed: Vec<&Apex> = checks().map(|check| &check.apex).filter(|apex| !apex.dnskey.is_empty()).collect();
+    let signed: Vec<&Apex> =
+        checks().map(|check| &check.apex).filter(|apex| !apex.dnskey.is_empty()).collect();
     let keys = signed.first().map(|apex| keys(zone, apex, &parent_ds)).unwrap_or_default();
     let signatures = signed.iter().take(1).flat_map(|apex| &apex.soa.signatures);
     let stage = SigningStage::of(&keys, signatures.map(|signature| signature.algorithm().to_int()));
@@ -42,9 +46,12 @@ pub(super) fn assess(
         problems.extend(server_problems(zone, server, &parent, expiry_warning_s));
     }
     if !signed.is_empty() {
-        let strays = parent_ds.iter().filter(|ds| signed.iter().all(|apex| apex.keys_of(slice::from_ref(*ds)).is_empty()));
+        let strays = parent_ds
+            .iter()
+            .filter(|ds| signed.iter().all(|apex| apex.keys_of(slice::from_ref(*ds)).is_empty()));
         problems.extend(strays.map(|ds| ProblemKind::DsStray.about(&ds.key_tag)));
-        problems.extend((!parent.is_empty() && parent_ds.is_empty()).then(|| ProblemKind::DsMissing.about("")));
+        problems
+            .extend((!parent.is_empty() && parent_ds.is_empty()).then(|| ProblemKind::DsMissing.about("")));
     }
     let unsupported = keys.iter().map(|key| key.ds.algorithm).filter(|algorithm| !is_supported(*algorithm));
     problems.extend(unsupported.map(|algorithm| ProblemKind::AlgorithmUnsupported.about(&algorithm)));
@@ -58,7 +65,8 @@ pub(super) fn assess(
     let is_everywhere = !signed.is_empty() && signed.len() == servers.len();
     remember(zone, servers, &parent, stage, is_everywhere);
     // a DS record must wait until every server that answers has its key
-    let is_agreed = signed.len() == checks().count() && signed.windows(2).all(|pair| pair[0].cds.ds() == pair[1].cds.ds());
+    let is_agreed = signed.len() == checks().count()
+        && signed.windows(2).all(|pair| pair[0].cds.ds() == pair[1].cds.ds());
     let has_stray = problems.iter().any(|problem| problem.kind == ProblemKind::DsStray);
     SigningStatus {
         zone: zone.name.clone(),
@@ -143,14 +151,18 @@ fn next_step(zone: &WatchedZone, stage: SigningStage, keys: &[ZoneKey], has_stra
     let is_resting = matches!(stage, SigningStage::Unsigned | SigningStage::Stable);
     let idle = if is_resting { NextStep::Nothing } else { NextStep::Wait };
     // only CDS records say which of two key signing keys is ready
-    let is_only_ksk = keys.iter().filter(|key| key.is_ksk).count() == 1 && !keys.iter().any(|key| key.is_in_cds);
+    let is_only_ksk =
+        keys.iter().filter(|key| key.is_ksk).count() == 1 && !keys.iter().any(|key| key.is_in_cds);
     let is_wanted = |key: &ZoneKey| key.is_in_cds || (is_only_ksk && key.is_ksk && key.signs_keys);
     let Some(has_stray) = has_stray.filter(|_| keys.iter().any(is_wanted)) else { return idle };
     let needs_change = has_stray || keys.iter().any(|key| is_wanted(key) != key.is_in_parent);
+    let is_first = !has_stray && !keys.iter().any(|key| key.is_in_parent);
     let has_old_ksk = keys.iter().any(|key| key.is_ksk && !is_wanted(key));
     match zone.memory.old_ds_gone_s {
-        _ if needs_change && zone.follows_cds => NextStep::Wait,
-        _ if needs_change => NextStep::SetDs(keys.iter().filter(|key| is_wanted(key)).map(|key| key.ds.clone()).collect()),
+        _ if needs_change && (zone.follows_cds || (is_first && !zone.is_ready_for_ds())) => NextStep::Wait,
+        _ if needs_change => {
+            NextStep::SetDs(keys.iter().filter(|key| is_wanted(key)).map(|key| key.ds.clone()).collect())
+        }
         Some(at) if has_old_ksk => NextStep::RetireAfter(timestamp(at)),
         _ => idle,
     }

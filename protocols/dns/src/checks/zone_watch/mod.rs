@@ -71,6 +71,15 @@ pub struct WatchedZone {
     memory: Memory,
 }
 
+impl WatchedZone {
+    /// Whether it has been signed for so long that no resolver has unsigned records.
+    fn is_ready_for_ds(&self) -> bool {
+        let ttl = self.dns.ttl_s;
+        let wait_s = u64::from(ttl.ns.max(ttl.ds).max(ttl.glue).max(ttl.negative));
+        self.memory.signed_since_s.is_some_and(|since| now_s() > since + wait_s)
+    }
+}
+
 /// A server with its answers; `None`: it gave none.
 type Observation = (Role, SocketAddr, Option<ServerCheck>);
 
@@ -94,7 +103,9 @@ impl ZoneWatch {
                 let signs = provider.secondaries.iter().any(|server| server.behind_signer);
                 let direct = if signs { Role::Signer } else { Role::Secondary };
                 let role = |behind_signer| if behind_signer { Role::BehindSigner } else { direct };
-                servers.extend(provider.secondaries.iter().map(|server| (role(server.behind_signer), server.at)));
+                servers.extend(
+                    provider.secondaries.iter().map(|server| (role(server.behind_signer), server.at)),
+                );
             }
             let mut own_parent = None;
             if let Some(above) = name.parent()
@@ -102,7 +113,8 @@ impl ZoneWatch {
             {
                 own_parent = Some((zone::records(view, &above, &parent, &name)?.ds, parent.dns.ttl_s.ds));
             }
-            let mut memory = lock(&self.zones).get(&name).map(|(_, memory)| memory.clone()).unwrap_or_default();
+            let mut memory =
+                lock(&self.zones).get(&name).map(|(_, memory)| memory.clone()).unwrap_or_default();
             let sample = zone::delegations_after(view, &name, &published, memory.sampled.as_ref(), SAMPLE)?;
             memory.sampled = sample.last().cloned();
             let follows_cds = own_parent.is_some() && tld.policy.parent_ds == ParentDs::Cds;
@@ -155,9 +167,14 @@ impl ZoneWatch {
         let is_public = |at: SocketAddr| servers.contains(&(Role::Public, at));
         let mut unique: BTreeMap<SocketAddr, Role> = BTreeMap::new();
         for (role, at) in servers.iter().copied() {
-            unique.entry(at).or_insert(if role == Role::Secondary && is_public(at) { Role::Public } else { role });
+            unique.entry(at).or_insert(if role == Role::Secondary && is_public(at) {
+                Role::Public
+            } else {
+                role
+            });
         }
-        let checks: Vec<_> = unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
+        let checks: Vec<_> =
+            unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
         let mut observations = Vec::new();
         for (result, (at, role)) in join_all(checks).await.into_iter().zip(&unique) {
             let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
@@ -174,12 +191,10 @@ impl ZoneWatch {
 }
 
 /// The request of a zone inside another one. Its first DS record needs no signal, because the operator named the
-/// servers. It waits until no resolver can have unsigned records.
+/// servers.
 fn cds_request(zone: &WatchedZone, servers: Vec<Observation>) -> Option<CdsApply> {
     let (present, _) = zone.own_parent.as_ref().filter(|_| zone.follows_cds)?;
-    let ttl = zone.dns.ttl_s;
-    let wait_s = u64::from(ttl.ns.max(ttl.ds).max(ttl.glue).max(ttl.negative));
-    if present.is_empty() && now_s() <= zone.memory.signed_since_s? + wait_s {
+    if present.is_empty() && !zone.is_ready_for_ds() {
         return None;
     }
     let apexes = servers.into_iter().map(|(_, at, check)| Some((at.to_string(), check?.apex)));

@@ -1,0 +1,152 @@
+//! `namingo-admin zone config`, and the DNSSEC part of `zone status`.
+
+use crate::output::{
+    columns::{columns, or_dash},
+    output_and_error::{CliError, CommandOutput},
+};
+use admin::Client;
+use clap::Args;
+use operations::{GenerateServerConfig, NameServerSoftware, ServerConfigFile, SigningView, ZoneKeyView};
+use serde::Serialize;
+use std::{
+    fmt::Write as _,
+    fs::{self, OpenOptions, Permissions},
+    io::{self, Write as _},
+    os::unix::fs::{OpenOptionsExt, PermissionsExt},
+    path::{Path, PathBuf},
+};
+
+#[derive(Debug, Args)]
+pub struct ConfigArgs {
+    /// The directory for the files. Files of the same name are replaced
+    #[arg(long, value_name = "DIR")]
+    output: PathBuf,
+    /// Keep the servers' data in that directory too, to run them on this machine as any user
+    #[arg(long)]
+    local: bool,
+    #[command(flatten)]
+    request: GenerateServerConfig,
+}
+
+#[derive(Serialize)]
+struct WrittenFile<'f> {
+    path: PathBuf,
+    role: &'f str,
+    address: &'f str,
+    software: NameServerSoftware,
+}
+
+#[derive(Serialize)]
+struct Written<'f> {
+    files: Vec<WrittenFile<'f>>,
+    warnings: &'f [String],
+}
+
+impl ConfigArgs {
+    pub async fn run(mut self, client: &Client) -> Result<CommandOutput, CliError> {
+        let output = self.output.clone();
+        let failed = |error: io::Error| CliError::Failed(format!("{}: {error}", output.display()));
+        if self.local {
+            self.request.directory =
+                Some(std::path::absolute(&output).map_err(failed)?.display().to_string());
+        }
+        let configs = client.call(&self.request).await?;
+        let (mut files, mut rows) = (Vec::new(), Vec::new());
+        for file in &configs.files {
+            let path = self.write(file).map_err(failed)?;
+            rows.push([path.display().to_string(), file.address.clone(), self.usage(file.software, &path)]);
+            files.push(WrittenFile {
+                path,
+                role: &file.role,
+                address: &file.address,
+                software: file.software,
+            });
+        }
+        let mut text =
+            columns(["FILE", "SERVER", if self.local { "START WITH" } else { "INSTALL AS" }], &rows);
+        text.push_str("\nThe files contain TSIG secrets. `namingo-admin zone status` shows the next step once the servers run.\n");
+        for warning in &configs.warnings {
+            let _ = writeln!(text, "warning: {warning}");
+        }
+        CommandOutput::new(&Written { files, warnings: &configs.warnings }, text)
+    }
+
+    fn write(&self, file: &ServerConfigFile) -> io::Result<PathBuf> {
+        let name = file.name.replace('/', "_");
+        fs::create_dir_all(if self.local { self.output.join(&name) } else { self.output.clone() })?;
+        let path = self.output.join(format!("{name}.conf"));
+        let mut out = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
+        out.set_permissions(Permissions::from_mode(0o600))?;
+        out.write_all(file.text.expose().as_bytes())?;
+        Ok(path)
+    }
+
+    fn usage(&self, software: NameServerSoftware, path: &Path) -> String {
+        let (command, installed) = match software {
+            NameServerSoftware::Knot => ("knotd", "/etc/knot/knot.conf"),
+            NameServerSoftware::Bind => ("named -g", "/etc/bind/named.conf"),
+            NameServerSoftware::Nsd => ("nsd -d", "/etc/nsd/nsd.conf"),
+        };
+        if self.local {
+            format!("{command} -c {}", cluster::command_hint::quote(path))
+        } else {
+            installed.to_owned()
+        }
+    }
+}
+
+/// The keys of a signed zone, its problems, and the next step.
+pub fn describe(zone: &str, signing: &SigningView) -> String {
+    let stage = match signing.stage.as_str() {
+        "unsigned" => "not signed",
+        "zsk_rollover" => "in a ZSK rollover",
+        "ksk_rollover" => "in a KSK rollover",
+        "algorithm_rollover" => "in an algorithm rollover",
+        _ => "signed",
+    };
+    let mut text = format!("\n{zone} is {stage} (checked {}).", signing.checked);
+    if let Some(expiry) = signing.signatures_expire {
+        let _ = write!(text, " Signatures are valid until {expiry}.");
+    }
+    text.push('\n');
+    let row = |key: &ZoneKeyView| {
+        let signs = match (key.signs_keys, key.signs_zone) {
+            (true, true) => "keys, zone",
+            (true, false) => "keys",
+            (false, true) => "zone",
+            (false, false) => "-",
+        };
+        let in_parent =
+            signing.parent_ds.as_ref().map_or("unknown", |_| if key.in_parent { "yes" } else { "no" });
+        let is_ksk = key.role != "ZSK";
+        let (in_parent, ds) = (or_dash(is_ksk.then_some(in_parent)), or_dash(is_ksk.then_some(&key.ds)));
+        [key.tag.to_string(), key.role.clone(), key.algorithm.to_string(), signs.to_owned(), in_parent, ds]
+    };
+    if !signing.keys.is_empty() {
+        let rows: Vec<_> = signing.keys.iter().map(row).collect();
+        text.push_str(&columns(["KEY", "ROLE", "ALGORITHM", "SIGNS", "IN PARENT", "DS"], &rows));
+    }
+    for problem in &signing.problems {
+        let _ = writeln!(text, "Problem: {}.", problem.message);
+    }
+    match (signing.next_step.as_str(), signing.retire_after) {
+        ("set_ds", _) => {
+            text.push_str(
+                "Next: have the parent publish these DS records and remove all others, in one change:\n",
+            );
+            for ds in &signing.wanted_ds {
+                let _ = writeln!(text, "  {zone}. DS {ds}");
+            }
+        }
+        (_, Some(at)) => {
+            let _ = writeln!(
+                text,
+                "Next: wait. Resolvers need the old key until {at}. If it is still there two hours later, run on the signer:\n  \
+                 knotc zone-ksk-submitted {zone}"
+            );
+        }
+        ("wait", _) => text.push_str("Next: wait. Resolvers must forget old records before the next step.\n"),
+        _ => {}
+    }
+    text
+}

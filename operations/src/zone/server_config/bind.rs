@@ -1,0 +1,87 @@
+//! `named.conf` for BIND 9.18 or newer.
+
+use super::chain::{ServedZone, Server};
+use std::{
+    fmt::{self, Formatter},
+    net::SocketAddr,
+};
+
+/// BIND refuses records with a higher TTL than its policy states, so this leaves room for changes.
+const MAX_TTL_S: u32 = 86_400;
+
+pub(super) struct BindConfig<'s>(pub &'s Server<'s>);
+
+/// One line for each server.
+fn servers(f: &mut Formatter<'_>, all: &[SocketAddr], key: Option<&str>) -> fmt::Result {
+    let key = key.map(|name| format!(" key \"{name}\"")).unwrap_or_default();
+    all.iter().try_for_each(|at| writeln!(f, "        {} port {}{key};", at.ip(), at.port()))
+}
+
+impl fmt::Display for BindConfig<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (server, own) = (self.0, self.0.directory());
+        writeln!(
+            f,
+            "{}\noptions {{\n    directory \"{}\";",
+            server.heading(),
+            own.as_deref().unwrap_or("/var/lib/bind")
+        )?;
+        if let Some(own) = &own {
+            writeln!(f, "    pid-file \"{own}/named.pid\";")?;
+        }
+        let (used, unused) = if server.at.is_ipv4() { ("", "-v6") } else { ("-v6", "") };
+        writeln!(f, "    listen-on{used} port {} {{ {}; }};", server.at.port(), server.at.ip())?;
+        writeln!(f, "    listen-on{unused} {{ none; }};\n    session-keyfile none;")?;
+        writeln!(f, "    recursion no;\n    dnssec-validation no;\n    allow-transfer {{ none; }};")?;
+        writeln!(
+            f,
+            "    notify explicit;\n    notify-delay 0;\n    notify-rate 1000;\n    serial-query-rate 1000;\n}};"
+        )?;
+        if own.is_some() {
+            writeln!(f, "\ncontrols {{ }};")?;
+        }
+        for key in server.keys() {
+            writeln!(
+                f,
+                "\nkey \"{}\" {{\n    algorithm {};\n    secret \"{}\";\n}};",
+                key.name, key.algorithm, key.secret
+            )?;
+        }
+        server.zones.iter().try_for_each(|zone| self.write_zone(f, zone))
+    }
+}
+
+impl BindConfig<'_> {
+    fn write_zone(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
+        let (server, name, algorithm) = (self.0, &served.zone.name, served.zone.algorithm.name);
+        if server.signs() {
+            writeln!(f, "\ndnssec-policy \"zone-{name}\" {{\n    keys {{")?;
+            writeln!(f, "        ksk lifetime unlimited algorithm {algorithm};")?;
+            writeln!(f, "        zsk lifetime 90d algorithm {algorithm};\n    }};")?;
+            writeln!(f, "    nsec3param iterations 0 optout no salt-length 0;\n    dnskey-ttl 1h;")?;
+            writeln!(
+                f,
+                "    max-zone-ttl {};\n    zone-propagation-delay 1h;",
+                served.zone.max_ttl_s.max(MAX_TTL_S)
+            )?;
+            writeln!(
+                f,
+                "    signatures-validity 21d;\n    signatures-validity-dnskey 21d;\n    signatures-refresh 14d;\n}};"
+            )?;
+        }
+        writeln!(f, "\nzone \"{name}\" {{\n    type secondary;\n    file \"{name}.db\";\n    primaries {{")?;
+        servers(f, &server.primaries, Some(&server.key.name))?;
+        writeln!(f, "    }};\n    allow-notify {{ key \"{}\"; }};", server.key.name)?;
+        if server.signs() {
+            writeln!(f, "    allow-transfer {{ key \"{}\"; }};\n    also-notify {{", server.key.name)?;
+            served.secondaries.iter().try_for_each(|(key, all)| servers(f, all, Some(&key.name)))?;
+            writeln!(f, "    }};\n    inline-signing yes;\n    dnssec-policy \"zone-{name}\";")?;
+        }
+        if !served.parents.is_empty() {
+            writeln!(f, "    parental-agents {{")?;
+            servers(f, &served.parents, None)?;
+            writeln!(f, "    }};")?;
+        }
+        writeln!(f, "}};")
+    }
+}

@@ -1,0 +1,211 @@
+//! The way of a zone: from the registry to the signer, to the validator, to the public servers.
+
+use registry::DomainName;
+use std::net::SocketAddr;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct SigningAlgorithm {
+    pub number: u8,
+    /// The same for Knot and BIND.
+    pub name: &'static str,
+}
+
+impl SigningAlgorithm {
+    /// The first is the default.
+    pub const ALL: [SigningAlgorithm; 5] = [
+        SigningAlgorithm { number: 13, name: "ecdsap256sha256" },
+        SigningAlgorithm { number: 14, name: "ecdsap384sha384" },
+        SigningAlgorithm { number: 15, name: "ed25519" },
+        SigningAlgorithm { number: 8, name: "rsasha256" },
+        SigningAlgorithm { number: 10, name: "rsasha512" },
+    ];
+}
+
+pub(super) struct TsigKey {
+    pub name: String,
+    pub algorithm: &'static str,
+    /// In base64.
+    pub secret: String,
+}
+
+/// A provider.
+pub(super) struct Party {
+    pub key: TsigKey,
+    /// Empty: all.
+    pub zones: Vec<DomainName>,
+    pub behind_signer: Vec<SocketAddr>,
+}
+
+impl Party {
+    fn serves(&self, zone: &DomainName) -> bool {
+        self.zones.is_empty() || self.zones.contains(zone)
+    }
+}
+
+pub(super) struct Zone {
+    pub name: DomainName,
+    pub algorithm: SigningAlgorithm,
+    /// Servers of its parent, if another registry has that.
+    pub parents: Vec<SocketAddr>,
+    pub max_ttl_s: u32,
+}
+
+pub(super) struct Chain {
+    pub nodes: Vec<SocketAddr>,
+    pub zones: Vec<Zone>,
+    /// The servers that take the zones from the registry. If no server is behind them, they are public and don't sign.
+    pub signers: Vec<SocketAddr>,
+    pub standby: Option<SocketAddr>,
+    /// The signer's provider. Its first server behind the signer is the validator.
+    pub own: Party,
+    /// The providers that take the zones from the validator.
+    pub guests: Vec<Party>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    Signer,
+    Standby,
+    Validator,
+    Public,
+}
+
+impl Role {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Role::Signer => "signer",
+            Role::Standby => "standby",
+            Role::Validator => "validator",
+            Role::Public => "public",
+        }
+    }
+}
+
+/// What one configuration file says.
+pub(super) struct Server<'c> {
+    pub role: Role,
+    pub at: SocketAddr,
+    /// For its transfers, and for the NOTIFY messages that it accepts.
+    pub key: &'c TsigKey,
+    pub primaries: Vec<SocketAddr>,
+    pub zones: Vec<ServedZone<'c>>,
+    pub is_rehearsal: bool,
+    base_directory: Option<&'c str>,
+}
+
+pub(super) struct ServedZone<'c> {
+    pub zone: &'c Zone,
+    /// The keys that may transfer it, each with the servers to notify.
+    pub secondaries: Vec<(&'c TsigKey, Vec<SocketAddr>)>,
+    /// Where a signer looks for the zone's DS records.
+    pub parents: Vec<SocketAddr>,
+}
+
+impl Chain {
+    pub fn is_signed(&self) -> bool {
+        !self.own.behind_signer.is_empty()
+    }
+
+    pub fn servers<'c>(&'c self, base_directory: Option<&'c str>, is_rehearsal: bool) -> Vec<Server<'c>> {
+        let server = |role: Role, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
+            role,
+            at,
+            key: &party.key,
+            primaries: primaries.to_vec(),
+            zones: self
+                .zones
+                .iter()
+                .filter(|zone| party.serves(&zone.name))
+                .map(|zone| self.served(role, zone))
+                .collect(),
+            is_rehearsal,
+            base_directory,
+        };
+        let Some((validator, public)) = self.own.behind_signer.split_first() else {
+            return self.signers.iter().map(|at| server(Role::Public, *at, &self.own, &self.nodes)).collect();
+        };
+        let mut servers: Vec<_> =
+            self.signers.iter().map(|at| server(Role::Signer, *at, &self.own, &self.nodes)).collect();
+        servers.extend(self.standby.map(|at| server(Role::Standby, at, &self.own, &self.nodes)));
+        let signers: Vec<_> = servers.iter().map(|signer| signer.at).collect();
+        servers.push(server(Role::Validator, *validator, &self.own, &signers));
+        servers.extend(public.iter().map(|at| server(Role::Public, *at, &self.own, &[*validator])));
+        for guest in &self.guests {
+            servers
+                .extend(guest.behind_signer.iter().map(|at| server(Role::Public, *at, guest, &[*validator])));
+        }
+        servers.retain(|server| !server.zones.is_empty());
+        servers
+    }
+
+    fn served<'c>(&'c self, role: Role, zone: &'c Zone) -> ServedZone<'c> {
+        let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
+        let guests =
+            |name: &DomainName| Vec::from_iter(self.guests.iter().filter(|guest| guest.serves(name)));
+        let (mut secondaries, mut parents) = (Vec::new(), Vec::new());
+        match role {
+            Role::Signer | Role::Standby => {
+                secondaries.push((&self.own.key, validator.to_vec()));
+                parents.clone_from(&zone.parents);
+                if let Some(outer) =
+                    zone.name.parent().filter(|outer| self.zones.iter().any(|zone| zone.name == *outer))
+                {
+                    parents.clone_from(&self.own.behind_signer);
+                    parents.extend(guests(&outer).iter().flat_map(|guest| &guest.behind_signer));
+                }
+            }
+            Role::Validator => {
+                secondaries.push((&self.own.key, public.to_vec()));
+                secondaries.extend(
+                    guests(&zone.name).into_iter().map(|guest| (&guest.key, guest.behind_signer.clone())),
+                );
+            }
+            Role::Public => {}
+        }
+        ServedZone { zone, secondaries, parents }
+    }
+}
+
+impl Server<'_> {
+    pub fn name(&self) -> String {
+        let port = if self.at.port() == 53 { String::new() } else { format!("-{}", self.at.port()) };
+        format!("{}-{}{port}", self.role.as_str(), self.at.ip()).replace(':', "_")
+    }
+
+    /// Its own directory; `None`: those of the system.
+    pub fn directory(&self) -> Option<String> {
+        self.base_directory.map(|base| format!("{}/{}", base.trim_end_matches('/'), self.name()))
+    }
+
+    pub fn signs(&self) -> bool {
+        matches!(self.role, Role::Signer | Role::Standby)
+    }
+
+    /// All keys that it needs, each once.
+    pub fn keys(&self) -> Vec<&TsigKey> {
+        let mut keys = vec![self.key];
+        for (key, _) in self.zones.iter().flat_map(|zone| &zone.secondaries) {
+            if keys.iter().all(|known| known.name != key.name) {
+                keys.push(*key);
+            }
+        }
+        keys
+    }
+
+    /// The comment at the top of its file.
+    pub fn heading(&self) -> String {
+        let purpose = match self.role {
+            Role::Signer => {
+                "The signer takes the zones from the registry, signs them, and gives them to the validator."
+            }
+            Role::Standby => {
+                "The standby signer. Start it only with a copy of the signer's keys, after the signer has stopped."
+            }
+            Role::Validator => {
+                "The validator checks every signature. If one is bad, it keeps serving the last good zone."
+            }
+            Role::Public => "A public name server.",
+        };
+        format!("# {purpose}\n# Written by `namingo-admin zone config`. This file contains TSIG secrets.\n")
+    }
+}

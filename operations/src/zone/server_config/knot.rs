@@ -1,0 +1,140 @@
+//! `knot.conf` for Knot DNS 3.2 or newer.
+
+use super::chain::{Role, ServedZone, Server};
+use std::{
+    collections::BTreeMap,
+    fmt::{self, Formatter},
+    net::SocketAddr,
+};
+
+/// Signatures always have 14 days left, as long as secondaries keep a zone that they can't refresh.
+const TIMINGS: &str = "    dnskey-ttl: 1h
+    propagation-delay: 1h
+    rrsig-lifetime: 21d
+    rrsig-refresh: 14d";
+const REHEARSAL_TIMINGS: &str = "    dnskey-ttl: 3
+    propagation-delay: 5
+    rrsig-lifetime: 120
+    rrsig-refresh: 100
+    rrsig-pre-refresh: 5";
+
+pub(super) struct KnotConfig<'s>(pub &'s Server<'s>);
+
+fn address(at: SocketAddr) -> String {
+    format!("{}@{}", at.ip(), at.port())
+}
+
+/// The ids of servers, as a list.
+fn remotes<'a>(kind: &str, servers: impl IntoIterator<Item = &'a SocketAddr>) -> String {
+    let ids: Vec<_> = servers.into_iter().map(|at| format!("\"{kind} {at}\"")).collect();
+    format!("[{}]", ids.join(", "))
+}
+
+impl fmt::Display for KnotConfig<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (server, own) = (self.0, self.0.directory());
+        let (run, storage) =
+            (own.as_deref().unwrap_or("/run/knot"), own.as_deref().unwrap_or("/var/lib/knot"));
+        writeln!(
+            f,
+            "{}\nserver:\n    listen: {}\n    rundir: \"{run}\"",
+            server.heading(),
+            address(server.at)
+        )?;
+        writeln!(
+            f,
+            "\nlog:\n  - target: {}\n    any: info",
+            if own.is_some() { "stderr" } else { "syslog" }
+        )?;
+        writeln!(f, "\ndatabase:\n    storage: \"{storage}\"\n\nkey:")?;
+        for key in server.keys() {
+            writeln!(
+                f,
+                "  - id: {}\n    algorithm: {}\n    secret: {}",
+                key.name, key.algorithm, key.secret
+            )?;
+        }
+        self.write_remotes(f)?;
+        writeln!(f, "\nacl:\n  - id: notify\n    key: {}\n    action: notify", server.key.name)?;
+        for key in server.keys().iter().filter(|_| server.role != Role::Public) {
+            writeln!(f, "  - id: \"transfer {0}\"\n    key: {0}\n    action: transfer", key.name)?;
+        }
+        if server.signs() {
+            server.zones.iter().try_for_each(|zone| self.write_policy(f, zone))?;
+        }
+        writeln!(f, "\ntemplate:\n  - id: default\n    storage: \"{storage}\"")?;
+        writeln!(f, "    master: {}", remotes("primary", &server.primaries))?;
+        writeln!(
+            f,
+            "    zonefile-sync: -1\n    zonefile-load: none\n    journal-content: all\n    journal-max-usage: 4G"
+        )?;
+        match server.role {
+            Role::Signer | Role::Standby => {
+                writeln!(f, "    dnssec-signing: on\n    serial-policy: unixtime")?
+            }
+            Role::Validator => writeln!(f, "    dnssec-validation: on")?,
+            Role::Public => {}
+        }
+        writeln!(f, "\nzone:")?;
+        for served in &server.zones {
+            let transfers = served.secondaries.iter().map(|(key, _)| format!(", \"transfer {}\"", key.name));
+            writeln!(
+                f,
+                "  - domain: {}\n    acl: [notify{}]",
+                served.zone.name,
+                Vec::from_iter(transfers).concat()
+            )?;
+            let notified: Vec<&SocketAddr> =
+                served.secondaries.iter().flat_map(|(_, servers)| servers).collect();
+            if !notified.is_empty() {
+                writeln!(f, "    notify: {}", remotes("secondary", notified))?;
+            }
+            if server.signs() {
+                writeln!(f, "    dnssec-policy: \"{}\"", served.zone.name)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl KnotConfig<'_> {
+    fn write_remotes(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let server = self.0;
+        let mut all = BTreeMap::new();
+        all.extend(server.primaries.iter().map(|at| (("primary", *at), Some(server.key))));
+        for served in &server.zones {
+            all.extend(served.parents.iter().map(|at| (("parent", *at), None)));
+            for (key, servers) in &served.secondaries {
+                all.extend(servers.iter().map(|at| (("secondary", *at), Some(*key))));
+            }
+        }
+        writeln!(f, "\nremote:")?;
+        for ((kind, at), key) in all {
+            writeln!(f, "  - id: \"{kind} {at}\"\n    address: {}", address(at))?;
+            key.map_or(Ok(()), |key| writeln!(f, "    key: {}", key.name))?;
+        }
+        Ok(())
+    }
+
+    fn write_policy(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
+        let (name, is_rehearsal) = (&served.zone.name, self.0.is_rehearsal);
+        if !served.parents.is_empty() {
+            let (interval, delay) = if is_rehearsal { ("1", "5") } else { ("10m", "1h") };
+            writeln!(
+                f,
+                "\n# An old KSK is retired after these servers have the new DS record, and its TTL has passed."
+            )?;
+            writeln!(
+                f,
+                "submission:\n  - id: \"{name}\"\n    parent: {}",
+                remotes("parent", &served.parents)
+            )?;
+            writeln!(f, "    check-interval: {interval}\n    parent-delay: {delay}")?;
+        }
+        writeln!(f, "\npolicy:\n  - id: \"{name}\"\n    algorithm: {}", served.zone.algorithm.name)?;
+        writeln!(f, "    ksk-lifetime: 0\n    zsk-lifetime: 90d\n    cds-cdnskey-publish: always")?;
+        writeln!(f, "    nsec3: on\n    nsec3-iterations: 0\n    nsec3-salt-length: 0")?;
+        writeln!(f, "{}", if is_rehearsal { REHEARSAL_TIMINGS } else { TIMINGS })?;
+        if served.parents.is_empty() { Ok(()) } else { writeln!(f, "    ksk-submission: \"{name}\"") }
+    }
+}

@@ -1,0 +1,325 @@
+//! Writes the configuration files of the name servers behind the registry.
+//!
+//! This file decides who takes which zone from whom, with which key. Its siblings write that for Knot, BIND and NSD.
+
+mod bind;
+mod chain;
+mod knot;
+mod nsd;
+
+use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Query, Secret};
+use base64::{Engine, prelude::BASE64_STANDARD};
+use chain::{Chain, Party, Role, Server, SigningAlgorithm, TsigKey, Zone};
+use clap::{Args, ValueEnum};
+use registry::{
+    DomainName,
+    zone::{self, DnsProvider, SigningStage, SigningStatus},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::net::SocketAddr;
+use storage::View;
+
+/// The longest TTL with which timings of seconds are safe.
+const REHEARSAL_TTL_MAX: u32 = 30;
+
+/// A name server program.
+#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum NameServerSoftware {
+    Knot,
+    Bind,
+    Nsd,
+}
+
+/// Writes configuration files for a provider's signer, validator and public servers. They contain TSIG secrets.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct GenerateServerConfig {
+    /// The provider; default: the one that has a signer
+    #[arg(long, value_name = "NAME")]
+    pub provider: Option<String>,
+    /// The signer's software, knot or bind; default: knot
+    #[arg(long, value_name = "SOFTWARE")]
+    pub signer: Option<NameServerSoftware>,
+    /// The software of the public servers; default: nsd
+    #[arg(long, value_name = "SOFTWARE")]
+    pub public: Option<NameServerSoftware>,
+    /// The address of a standby signer, which gets a file too
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    pub standby: Option<String>,
+    /// ecdsap256sha256, ecdsap384sha384, ed25519, rsasha256 or rsasha512; default: what the zone has now. A change starts
+    /// an algorithm rollover
+    #[arg(long = "algorithm", value_name = "[ZONE=]NAME")]
+    pub algorithms: Vec<String>,
+    /// Where the signer reaches the registry; default: the dns addresses of all nodes
+    #[arg(long = "primary", value_name = "ADDRESS:PORT")]
+    pub primaries: Vec<String>,
+    /// Use timings of seconds, to rehearse rollovers on a test registry
+    #[arg(long)]
+    pub rehearsal: bool,
+    /// An absolute path below which each server keeps its data; default: the directories of Debian's packages
+    #[arg(skip)]
+    pub directory: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ServerConfigs {
+    pub files: Vec<ServerConfigFile>,
+    /// What to know before installing them.
+    pub warnings: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ServerConfigFile {
+    /// Such as `signer-192.0.2.31`. It is also the name of the server's folder in `directory`.
+    pub name: String,
+    /// `signer`, `standby`, `validator` or `public`.
+    pub role: String,
+    pub address: String,
+    pub software: NameServerSoftware,
+    pub text: Secret,
+}
+
+fn invalid(message: impl Into<String>) -> ApiError {
+    ApiError::bad_request("zone_config", message)
+}
+
+impl Query for GenerateServerConfig {
+    async fn run(self, context: &Context) -> Result<ServerConfigs, ApiError> {
+        let signer = self.signer.unwrap_or(NameServerSoftware::Knot);
+        self.validate(signer)?;
+        let control = &context.services().control;
+        let (cluster, statuses) = (control.cluster_status().await, control.check_signed_zones().await);
+        let (view, mut warnings) = (context.view().await?, Vec::new());
+        let providers = zone::providers(&view)?;
+        let (name, provider) = self.choose(&providers)?;
+        let is_guest =
+            |(_, other): &&(String, DnsProvider)| other.secondaries.iter().all(|server| server.behind_signer);
+        let guests = providers.iter().filter(is_guest).map(|(name, guest)| party(context, name, guest));
+        let chain = Chain {
+            nodes: self.nodes(&cluster, &mut warnings)?,
+            zones: self.zones(&view, provider, &statuses, &mut warnings)?,
+            signers: provider
+                .secondaries
+                .iter()
+                .filter(|server| !server.behind_signer)
+                .map(|server| server.at)
+                .collect(),
+            standby: self.standby.as_deref().map(super::parse_address).transpose()?,
+            own: party(context, name, provider)?,
+            guests: guests.collect::<Result<_, _>>()?,
+        };
+        if chain.is_signed() && chain.signers.len() > 1 {
+            return Err(invalid(format!(
+                "{name} has more than one --server, and two signers would make different keys; keep one, and name the other with --standby"
+            )));
+        }
+        if chain
+            .standby
+            .is_some_and(|at| !chain.is_signed() || provider.secondaries.iter().any(|server| server.at == at))
+        {
+            return Err(invalid(
+                "a standby needs a provider with a signer, and an address that the provider doesn't list",
+            ));
+        }
+        if !chain.is_signed() {
+            warnings.push(format!(
+                "{name} has no servers behind a signer, so these files serve the zones unsigned"
+            ));
+        }
+        let files = chain.servers(self.directory.as_deref(), self.rehearsal);
+        Ok(ServerConfigs { files: files.iter().map(|server| self.file(server, signer)).collect(), warnings })
+    }
+}
+
+impl GenerateServerConfig {
+    fn validate(&self, signer: NameServerSoftware) -> Result<(), ApiError> {
+        let is_plain = |path: &str| {
+            path.starts_with('/') && !path.chars().any(|c| c.is_control() || "\"\\%".contains(c))
+        };
+        match signer {
+            NameServerSoftware::Nsd => Err(invalid("NSD can't sign; choose knot or bind as the signer")),
+            NameServerSoftware::Bind if self.rehearsal => {
+                Err(invalid("a rehearsal needs knot as the signer"))
+            }
+            _ if !self.directory.as_deref().is_none_or(is_plain) => Err(invalid(
+                "the directory must be an absolute path without quotation marks, backslashes or %",
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    fn choose<'p>(
+        &self,
+        providers: &'p [(String, DnsProvider)],
+    ) -> Result<(&'p str, &'p DnsProvider), ApiError> {
+        let has = |provider: &DnsProvider, behind: bool| {
+            provider.secondaries.iter().any(|server| server.behind_signer == behind)
+        };
+        let is_chosen = |(name, provider): &&(String, DnsProvider)| {
+            has(provider, false)
+                && self.provider.as_ref().map_or(has(provider, true), |wanted| wanted == name)
+        };
+        let chosen: Vec<_> = providers.iter().filter(is_chosen).collect();
+        match (chosen.as_slice(), &self.provider) {
+            ([only], _) => Ok((only.0.as_str(), &only.1)),
+            ([], Some(name)) => Err(invalid(format!(
+                "there is no provider {name:?} with a --server; see `namingo-admin zone provider list`"
+            ))),
+            ([], None) => Err(invalid(
+                "no provider has a signer; add one with `namingo-admin zone provider add NAME --server SIGNER:53 \
+                 --behind-signer VALIDATOR:53 --behind-signer PUBLIC:53`",
+            )),
+            _ => Err(invalid("several providers have a signer; choose one with --provider")),
+        }
+    }
+
+    fn nodes(
+        &self,
+        cluster: &ClusterStatus,
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<SocketAddr>, ApiError> {
+        if !self.primaries.is_empty() {
+            return self.primaries.iter().map(|text| super::parse_address(text)).collect();
+        }
+        let mut nodes = Vec::new();
+        for member in &cluster.members {
+            let address = |service: &str| member.addresses.get(service)?.parse::<SocketAddr>().ok();
+            // a node that listens on all addresses is reached where its peers reach it
+            let reachable = |dns: SocketAddr| match dns.ip().is_unspecified() {
+                true => address("raft").map(|raft| SocketAddr::new(raft.ip(), dns.port())),
+                false => Some(dns),
+            };
+            match address("dns").map(reachable) {
+                Some(Some(at)) => nodes.push(at),
+                None if member.reachable => {}
+                _ => warnings.push(format!(
+                    "node {} is left out, because its dns address is unknown; see --primary",
+                    member.id
+                )),
+            }
+        }
+        if nodes.is_empty() {
+            Err(invalid("no node has a known dns address; name one with --primary"))
+        } else {
+            Ok(nodes)
+        }
+    }
+
+    fn zones(
+        &self,
+        view: &View,
+        provider: &DnsProvider,
+        statuses: &[SigningStatus],
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<Zone>, ApiError> {
+        let (mut zones, requested) = (Vec::new(), self.requested_algorithms()?);
+        for (name, published) in zone::all(view)?.into_iter().filter(|(name, _)| provider.serves(name)) {
+            let Some(published) = published.filter(|zone| zone.serial.is_some()) else {
+                warnings.push(format!("{name} is left out, because it is not published"));
+                continue;
+            };
+            let (ttl, own) = (published.dns.ttl_s, published.dns.own_records(&name));
+            let ttls =
+                own.iter().filter_map(|record| record.ttl_s).chain([ttl.ns, ttl.ds, ttl.glue, ttl.negative]);
+            let max_ttl_s = ttls.max().unwrap_or_default();
+            if self.rehearsal && max_ttl_s > REHEARSAL_TTL_MAX {
+                return Err(invalid(format!(
+                    "a rehearsal needs TTLs of at most {REHEARSAL_TTL_MAX} s, and {name} has {max_ttl_s} s"
+                )));
+            }
+            let status = statuses.iter().find(|status| status.zone == name);
+            if status.is_some_and(|status| status.parent_ds.as_ref().is_some_and(|ds| !ds.is_empty())) {
+                warnings.push(format!("the parent has DS records for {name}: a signer that starts without the present keys breaks the zone"));
+            }
+            let wanted =
+                requested.iter().rev().find(|(zone, _)| zone.as_ref().is_none_or(|zone| *zone == name));
+            let algorithm =
+                wanted.map_or_else(|| present_algorithm(&name, status), |(_, algorithm)| Ok(*algorithm))?;
+            let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();
+            zones.push(Zone { name, algorithm, parents, max_ttl_s });
+        }
+        let is_unknown = |name: &&DomainName| !zones.iter().any(|zone| zone.name == **name);
+        if let Some(name) = requested.iter().filter_map(|(zone, _)| zone.as_ref()).find(is_unknown) {
+            return Err(invalid(format!(
+                "--algorithm names {name}, which is not a published zone of this provider"
+            )));
+        }
+        if zones.is_empty() {
+            Err(invalid("no zone is published; `namingo-admin zone status` says why"))
+        } else {
+            Ok(zones)
+        }
+    }
+
+    fn requested_algorithms(&self) -> Result<Vec<(Option<DomainName>, SigningAlgorithm)>, ApiError> {
+        let parse = |text: &String| -> Result<_, ApiError> {
+            let (zone, name) =
+                text.split_once('=').map_or((None, text.as_str()), |(zone, name)| (Some(zone), name));
+            let zone = zone.map(super::parse_zone).transpose()?;
+            let known = SigningAlgorithm::ALL.map(|algorithm| algorithm.name).join(", ");
+            let found =
+                SigningAlgorithm::ALL.into_iter().find(|algorithm| algorithm.name.eq_ignore_ascii_case(name));
+            Ok((zone, found.ok_or_else(|| invalid(format!("the algorithm {name:?} is not one of {known}")))?))
+        };
+        self.algorithms.iter().map(parse).collect()
+    }
+
+    fn file(&self, server: &Server<'_>, signer: NameServerSoftware) -> ServerConfigFile {
+        let software = match server.role {
+            Role::Signer | Role::Standby => signer,
+            Role::Validator => NameServerSoftware::Knot,
+            Role::Public => self.public.unwrap_or(NameServerSoftware::Nsd),
+        };
+        let text = match software {
+            NameServerSoftware::Knot => knot::KnotConfig(server).to_string(),
+            NameServerSoftware::Bind => bind::BindConfig(server).to_string(),
+            NameServerSoftware::Nsd => nsd::NsdConfig(server).to_string(),
+        };
+        let (role, address) = (server.role.as_str().to_owned(), server.at.to_string());
+        ServerConfigFile { name: server.name(), role, address, software, text: Secret::new(text) }
+    }
+}
+
+/// The algorithm that a zone has, so that writing the files again never starts a rollover.
+fn present_algorithm(
+    name: &DomainName,
+    status: Option<&SigningStatus>,
+) -> Result<SigningAlgorithm, ApiError> {
+    let keys = status.iter().flat_map(|status| &status.keys).map(|key| &key.ds);
+    let mut all = keys.chain(status.iter().flat_map(|status| status.parent_ds.iter().flatten()));
+    let Some(number) = all.next().map(|ds| ds.algorithm) else { return Ok(SigningAlgorithm::ALL[0]) };
+    let is_rolling = status.is_some_and(|status| status.stage == SigningStage::AlgorithmRollover);
+    let known = SigningAlgorithm::ALL.into_iter().find(|algorithm| algorithm.number == number && !is_rolling);
+    known.ok_or_else(|| {
+        invalid(format!("{name} is in an algorithm rollover or has a rare algorithm; name the one it should have with --algorithm {name}=NAME"))
+    })
+}
+
+fn party(context: &Context, name: &str, provider: &DnsProvider) -> Result<Party, ApiError> {
+    let services = context.services();
+    let secret =
+        zone::open_secret(&services.keys, &services.repository, name, &provider.secret).map_err(|_| {
+            ApiError::new(
+                ApiErrorKind::Unavailable,
+                "no_keys",
+                "this node can't decrypt TSIG secrets; ask a voter",
+            )
+        })?;
+    let (key, algorithm) = provider.key(name);
+    Ok(Party {
+        key: TsigKey {
+            name: key.to_owned(),
+            algorithm: algorithm.as_str(),
+            secret: BASE64_STANDARD.encode(secret),
+        },
+        zones: provider.zones.clone(),
+        behind_signer: provider
+            .secondaries
+            .iter()
+            .filter(|server| server.behind_signer)
+            .map(|server| server.at)
+            .collect(),
+    })
+}
