@@ -1,0 +1,340 @@
+## List and details
+
+name = Name
+life-cycle = Lebenszyklus
+expiry = Ablauf
+time-to-expiry = Restlaufzeit
+registrar = Registrar
+domains-filter = Domains filtern
+domains-filter-hint = Geben Sie den Anfang einer Domain ein, oder nutzen Sie *salz*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test oder registrar:ID.
+domains-caption = { $n ->
+    [one] { $n } Domain, nach Name sortiert
+   *[other] { $n } Domains, nach Name sortiert
+}
+domains-shown = { $n ->
+    [one] { $n } Domain auf dieser Seite
+   *[other] { $n } Domains auf dieser Seite
+}
+domains-none = Noch keine Domains.
+domains-none-found = Keine Domain passt zu diesem Filter.
+lists = Ansichten
+list-all = Alle
+list-expiring = Bald ablaufend
+list-held = Deaktiviert
+list-locked = Gesperrt
+list-restorable = In Redemption
+list-unused = Ohne Nameserver
+export-broken = Dieser Export ist wegen eines Lesefehlers unvollständig. Bitte exportieren Sie erneut.
+state-registered = registriert
+state-restorable = in Redemption
+state-restoring = Wiederherstellung ausstehend
+state-leaving = Löschung ausstehend
+state-hold = deaktiviert
+state-moving = Transfer ausstehend
+state-inactive = keine Nameserver
+details = Details
+created = Registriert
+owner = Inhaber
+contact-admin = Administrativer Kontakt
+contact-tech = Technischer Kontakt
+contact-billing = Rechnungskontakt
+name-servers = Nameserver
+name-servers-hint = Einer pro Zeile, höchstens 13. Ohne Nameserver ist die Domain nicht erreichbar.
+no-name-servers = keine, daher ist die Domain nicht erreichbar
+hosts-below = Untergeordnete Hosts
+dnssec = DNSSEC
+signed = signiert
+not-signed = nicht signiert
+transfer-code = Auth-Code
+code-set = gesetzt (nicht einsehbar)
+code-unset = nicht gesetzt, daher ist kein Transfer möglich
+status = Status
+statuses = Statuswerte
+meaning = Bedeutung
+status-ok = keine Einschränkungen
+status-inactive = keine Nameserver
+status-clienthold = vom Registrar aus dem DNS genommen
+status-serverhold = von der Registry aus dem DNS genommen
+status-clientdeleteprohibited = Löschung vom Registrar gesperrt
+status-clienttransferprohibited = Transfer vom Registrar gesperrt
+status-clientupdateprohibited = Änderungen vom Registrar gesperrt
+status-clientrenewprohibited = Verlängerung vom Registrar gesperrt
+status-serverdeleteprohibited = Löschung von der Registry gesperrt
+status-servertransferprohibited = Transfer von der Registry gesperrt
+status-serverupdateprohibited = Änderungen von der Registry gesperrt
+status-serverrenewprohibited = Verlängerung von der Registry gesperrt
+status-pendingdelete = nicht mehr erreichbar und zur Löschung vorgemerkt
+status-pendingtransfer = ein anderer Registrar hat den Transfer beantragt
+world = Öffentliche Sicht
+asked-now = aktuell
+dns-yes = veröffentlicht
+dns-no = nicht veröffentlicht
+das-free = verfügbar
+das-registered = registriert
+das-other = nicht verfügbar
+life-hint = Richtlinie von .{ $zone }, Zeiten in UTC
+life-registered = Registriert
+life-transferred = Transferiert
+life-active = Aktiv
+life-active-text = bis dahin bezahlt
+life-renewed = Verlängert
+life-renewed-text = automatisch, um ein Jahr
+life-expired = Abgelaufen
+life-expired-text = kann noch verlängert werden
+life-deleted = Gelöscht
+life-restorable = Redemption
+life-restorable-text = der Registrar kann sie wiederherstellen
+life-restored = Wiederhergestellt
+life-report = Bericht fällig
+life-report-text = sonst wird sie erneut gelöscht
+life-leaving = Löschung ausstehend
+life-leaving-text = nicht mehr wiederherstellbar
+life-free = Freigegeben
+life-free-text = für alle verfügbar
+next-title = Wie es weitergeht
+next-transferred = Transfer wird abgeschlossen
+next-transferred-text = Sofern der bisherige Registrar nicht vorher antwortet.
+next-kept = Transferantrag verfällt
+next-kept-text = Sofern der bisherige Registrar nicht vorher antwortet.
+next-unverified = Domain wird deaktiviert, dann gelöscht
+next-unverified-text = Sofern der Inhaber nicht verifiziert wird.
+next-lapsed = Domain wird gelöscht
+next-lapsed-text = Sofern der Inhaber nicht verifiziert wird.
+next-refund = Kulanzfrist endet
+next-refund-text = Bis dahin wird bei einer Löschung die letzte Gebühr erstattet.
+next-renewed = Domain wird um ein Jahr verlängert
+next-renewed-text = Die Verlängerung erfolgt automatisch.
+next-expired = Domain läuft ab und ist nicht mehr erreichbar
+next-expired-text = Sofern sie nicht verlängert wird.
+next-deleted = Domain wird gelöscht
+next-deleted-text = Sofern sie nicht verlängert wird.
+next-deleted-again = Domain geht zurück in die Redemption
+next-deleted-again-text = Sofern der Bericht nicht eingeht.
+next-too-late = Frist zur Wiederherstellung endet
+next-too-late-text = Bis dahin kann der Registrar die Domain wiederherstellen.
+next-free = Domain wird freigegeben
+next-free-text = Jeder kann sie registrieren.
+domain-money = Abrechnung
+delete-gives-back = Erstattung bei sofortiger Löschung
+
+## Actions
+
+act-renew = Verlängern
+act-renew-title = { $name } verlängern
+act-renew-text = Der Zeitraum wird an das aktuelle Ablaufdatum angehängt.
+act-renew-button = Domain verlängern
+renew-for = Verlängern um
+renew-hint = Läuft derzeit am { $date } ab.
+act-update = Bearbeiten
+act-update-title = { $name } bearbeiten
+act-update-text = Nur bearbeitete Felder werden geändert.
+act-update-button = Änderungen speichern
+ds-records = DNSSEC (DS-Einträge)
+ds-unreadable = „{ $text }“ ist kein DS-Eintrag. Geben Sie Key-Tag, Algorithmus, Digest-Typ und Digest durch Leerzeichen getrennt ein.
+glue-unreadable = „{ $text }“ ist keine IP-Adresse. Geben Sie pro Zeile einen Nameserver und danach seine Adressen ein.
+ds-records-hint = Einer pro Zeile: Key-Tag, Algorithmus, Digest-Typ, Digest. Leer lassen, wenn die Domain nicht signiert ist.
+act-code = Neuer Auth-Code
+act-code-title = Neuer Auth-Code für { $name }
+act-code-text = Wer diesen Code hat, kann den Transfer zu einem anderen Registrar beantragen.
+act-code-button = Code setzen
+new-code-hint = Kopieren Sie ihn jetzt. Er wird nicht noch einmal angezeigt.
+act-hold = Deaktivieren
+act-hold-title = { $name } deaktivieren
+act-hold-text = Website und E-Mail funktionieren nicht mehr, bis die Domain wieder aktiviert wird.
+act-hold-button = Deaktivieren
+act-release = Reaktivieren
+act-release-title = { $name } reaktivieren
+act-release-text = Website und E-Mail funktionieren wieder.
+act-release-button = Reaktivieren
+act-lock = Sperren
+act-lock-title = { $name } sperren
+act-lock-text = Die Domain kann bis zum Entsperren nicht geändert, gelöscht oder transferiert werden.
+act-lock-button = Domain sperren
+act-unlock = Entsperren
+act-unlock-title = { $name } entsperren
+act-unlock-text = Die Domain kann wieder geändert, gelöscht und transferiert werden.
+act-unlock-button = Domain entsperren
+act-delete = Löschen
+act-delete-title = { $name } löschen
+act-delete-text = Website und E-Mail funktionieren sofort nicht mehr.
+act-delete-button = Löschen
+act-restore = Wiederherstellen
+act-restore-title = { $name } wiederherstellen
+act-restore-text = Die Domain kehrt in den Zustand vor der Löschung zurück.
+act-restore-button = Domain wiederherstellen
+restore-report = Warum wurde sie gelöscht, und warum stellen Sie sie wieder her?
+restore-report-hint = Die Registry speichert dies als Wiederherstellungsbericht.
+act-approve = Transfer bestätigen
+act-approve-title = Transfer von { $name } bestätigen
+act-approve-text = Die Domain wechselt sofort zum neuen Registrar.
+act-approve-button = Transfer bestätigen
+act-reject = Transfer ablehnen
+act-reject-title = Transfer von { $name } ablehnen
+act-reject-text = Die Domain bleibt beim bisherigen Registrar. Der neue Registrar wird benachrichtigt.
+act-reject-button = Transfer ablehnen
+act-cancel = Transfer abbrechen
+act-cancel-title = Transfer von { $name } abbrechen
+act-cancel-text = Die Domain bleibt beim bisherigen Registrar.
+act-cancel-button = Transfer abbrechen
+
+## Registration
+
+register-names = Domains registrieren
+register-lede = Vor der Registrierung können Sie alles prüfen.
+names-to-check = Zu prüfende Domains
+names-to-check-hint = Trennen Sie sie durch Leerzeichen, Kommas oder Zeilenumbrüche. Ohne TLD werden alle TLDs geprüft.
+answer = Ergebnis
+available = verfügbar
+taken = vergeben
+not-available = nicht verfügbar
+register-title = { $name } registrieren
+register-for = Laufzeit
+register-button = { $n ->
+    [one] Domain registrieren
+   *[other] { $n } Domains registrieren
+}
+register-many-title = { $n ->
+    [one] { $n } Domain registrieren
+   *[other] { $n } Domains registrieren
+}
+check-again = Erneut prüfen
+choose = Auswählen
+taken-by-you = bereits bei Ihnen
+first-year = Erstes Jahr
+renewal-costs = Verlängerung { $amount } pro Jahr
+same-for-all = gilt für alle ausgewählten Domains; später einzeln änderbar
+names-at-a-time = bis zu { $n } auf einmal
+names-free = { $n } verfügbar
+names-taken = { $n } nicht verfügbar
+handle-hint = Die ID eines Ihrer Kontakte.
+
+## Transfers
+
+transfers-waiting = Ausstehende Transfers
+transfers-hint = nächste Frist zuerst
+transfers-none = Keine ausstehenden Transfers.
+from = Von
+to = Zu
+answer-until = Antwort bis
+transfer-in = Domain zu uns transferieren
+transfer-code-hint = Der Inhaber erhält ihn vom bisherigen Registrar.
+transfer-title = Transfer von { $name } beantragen
+transfer-button = Transfer beantragen
+
+## Bulk actions
+
+many-open = Sammelaktionen
+many-title = Sammelaktionen
+many-chosen = Ausgewählte Domains bearbeiten
+many-hint = Trennen Sie sie durch Leerzeichen, Kommas oder Zeilenumbrüche, oder fügen Sie eine Tabelle mit der Spalte „name“ ein.
+names-unreadable = Die Tabelle ist nicht lesbar: { $why }.
+many-what = Aktion
+many-years = Jahre (bei Verlängerung)
+many-renew = Verlängern
+many-hold = Deaktivieren
+many-release = Reaktivieren
+many-lock = Sperren
+many-unlock = Entsperren
+many-approve = Transfers bestätigen
+many-reject = Transfers ablehnen
+many-delete = Löschen
+many-renew-title = { $n ->
+    [one] { $n } Domain verlängern
+   *[other] { $n } Domains verlängern
+}
+many-hold-title = { $n ->
+    [one] { $n } Domain deaktivieren
+   *[other] { $n } Domains deaktivieren
+}
+many-release-title = { $n ->
+    [one] { $n } Domain reaktivieren
+   *[other] { $n } Domains reaktivieren
+}
+many-lock-title = { $n ->
+    [one] { $n } Domain sperren
+   *[other] { $n } Domains sperren
+}
+many-unlock-title = { $n ->
+    [one] { $n } Domain entsperren
+   *[other] { $n } Domains entsperren
+}
+many-approve-title = { $n ->
+    [one] { $n } Transfer bestätigen
+   *[other] { $n } Transfers bestätigen
+}
+many-reject-title = { $n ->
+    [one] { $n } Transfer ablehnen
+   *[other] { $n } Transfers ablehnen
+}
+many-delete-title = { $n ->
+    [one] { $n } Domain löschen
+   *[other] { $n } Domains löschen
+}
+batch-all = alle ausgewählten
+batch-left-out = { $n ->
+    [one] { $n } Domain wird übersprungen
+   *[other] { $n } Domains werden übersprungen
+}
+batch-names = { $n ->
+    [one] { $n } Domain
+   *[other] { $n } Domains
+}
+batch-funds = danach { $amount } verfügbar
+batch-hint = Domains, die sich vor Ihrer Bestätigung ändern, werden übersprungen.
+batch-changed = Übersprungen, weil sie sich nach Ihrer Prüfung geändert hat.
+batch-done = { $n } von { $all } Domains erledigt.
+batch-waits = { $n } von { $all } Domains zur Freigabe gesendet.
+batch-missing = Diese Domain ist nicht registriert.
+batch-proved = Code bestätigt. Sie können fortfahren.
+batch-go-on = Weiter
+batch-go-on-hint = Verarbeitet die restlichen Domains. Nichts wird doppelt ausgeführt.
+batch-empty = Geben Sie mindestens eine Domain ein.
+batch-too-many = Sie haben { $n } Domains eingegeben. Möglich sind { $most } auf einmal.
+why = Grund
+what-changes = Änderungen
+not-done = nicht ausgeführt
+not-known-yet = Ergebnis unbekannt
+
+## Contacts
+
+handle = Kontakt-ID
+public-part = Öffentliche Daten
+personal-data = Personenbezogene Daten
+look-reason-hint = Zum Beispiel „Beschwerde 4711“. Wird mit Ihrem Namen im Audit-Log gespeichert.
+look-button = Daten anzeigen
+look-noted = Ihr Zugriff und der Grund wurden im Audit-Log gespeichert.
+contacts-filter = Kontakte filtern
+contacts-filter-hint = Geben Sie den Anfang einer Kontakt-ID ein.
+contacts-none = Keine Kontakte gefunden.
+new-contact = Neuer Kontakt
+new-handle-hint = 3 bis 16 Buchstaben, Ziffern, Punkte oder Bindestriche. Später nicht änderbar.
+contact-hint = Name und Anschrift werden verschlüsselt gespeichert. Was öffentlich ist, bestimmt die Richtlinie der TLD.
+contact-create-title = Kontakt { $name } anlegen
+contact-create-button = Anlegen
+contact-update-title = Kontakt { $name } bearbeiten
+contact-delete-hint = Ein Kontakt kann nur gelöscht werden, wenn keine Domain ihn verwendet.
+full-name = Name
+organisation = Organisation
+street = Straße
+city = Ort
+state-or-province = Bundesland oder Region
+postal-code = Postleitzahl
+country = Land
+country-hint = Zwei Buchstaben, etwa DE oder AT.
+email = E-Mail
+phone = Telefon
+phone-hint = Zum Beispiel +49 30 1234567
+address = Anschrift
+used-by = Verwendet von
+used-nowhere = Von keiner Domain verwendet.
+
+## Hosts
+
+addresses = IP-Adressen
+addresses-hint = Eine pro Zeile. Nur für Hosts unter einer Domain dieser Registry (Glue-Records).
+no-addresses = keine
+hosts-filter = Hosts filtern
+hosts-filter-hint = Geben Sie den Anfang eines Hostnamens ein.
+hosts-none = Keine Hosts gefunden.
+new-host = Neuer Host
+host-create-title = Host { $name } anlegen

@@ -1,0 +1,264 @@
+## Everywhere
+
+registry = Registry
+portal = Registrar-Portal
+skip = Zum Inhalt springen
+menu = Menü
+main-menu = Hauptmenü
+search-everything = Suchen
+search-placeholder = Domains, Kontakte und Transaktionen suchen
+your-account = Ihr Konto:
+fresh-title = Diese Seite zeigt die Daten dieses Knotens.
+fresh-now = aktuell
+fresh-behind = Rückstand: { $span }
+fresh-node = auf Knoten { $node }
+back = Zurück
+change = Bearbeiten
+save = Speichern
+done = erledigt
+done-note = Erledigt. Transaktions-ID:
+find = Suchen
+check = Prüfen
+continue = Weiter
+export = CSV exportieren
+print = Drucken
+older = Ältere
+newest-first = neueste zuerst
+next-from = Nächste Seite, ab { $name }
+at-least = mindestens { $n }
+nothing = Keine
+nobody = Niemand
+none = keine
+hidden = verborgen
+changed = geändert
+reason = Grund
+reason-hint = Wird dem Registrar mitgeteilt und im Audit-Log gespeichert.
+see-the-plan = Weiter
+nothing-changes-yet = Auf der nächsten Seite können Sie alles prüfen.
+to-overview = Zur Übersicht
+
+## Dates and durations
+
+month-1 = Jan.
+month-2 = Feb.
+month-3 = März
+month-4 = Apr.
+month-5 = Mai
+month-6 = Juni
+month-7 = Juli
+month-8 = Aug.
+month-9 = Sept.
+month-10 = Okt.
+month-11 = Nov.
+month-12 = Dez.
+date = { $day }. { $month } { $year }
+date-and-time = { $date }, { $time }
+ahead = noch { $span }
+ago = { $span } her
+until = bis { $date }
+since = seit { $date }
+years = { $n ->
+    [one] { $n } Jahr
+   *[other] { $n } Jahre
+}
+months = { $n ->
+    [one] { $n } Monat
+   *[other] { $n } Monate
+}
+days = { $n ->
+    [one] { $n } Tag
+   *[other] { $n } Tage
+}
+hours = { $n ->
+    [one] { $n } Stunde
+   *[other] { $n } Stunden
+}
+minutes = { $n ->
+    [one] { $n } Minute
+   *[other] { $n } Minuten
+}
+seconds = { $n ->
+    [one] { $n } Sekunde
+   *[other] { $n } Sekunden
+}
+
+## Menu
+
+menu-overview = Übersicht
+menu-domains = Domains
+menu-contacts = Kontakte
+menu-hosts = Hosts
+menu-transfers = Transfers
+menu-registrars = Registrare
+menu-zones = TLDs
+menu-reserved = Reservierte Namen
+menu-prices = Preise
+menu-account = Kontostand
+menu-invoices = Rechnungen
+menu-cluster = Cluster
+menu-epp = EPP-Aktivität
+menu-approvals = Freigaben
+menu-disclosure = Offenlegung
+menu-journal = Audit-Log
+menu-people = Benutzer und Rollen
+menu-messages = Nachrichten
+menu-access = Zugang
+menu-drafts = Entwürfe
+menu-verification = Verifizierung
+group-register = Registry
+group-rules = Richtlinien
+group-operations = Betrieb
+group-trust = Compliance
+group-portfolio = Portfolio
+group-connection = Anbindung
+group-organisation = Organisation
+group-money = Abrechnung
+
+## Errors
+
+problem-log-in = Bitte melden Sie sich an
+problem-log-in-text = Ihre Sitzung ist beendet.
+problem-missing = Seite nicht gefunden
+problem-missing-text = Prüfen Sie die Schreibweise. Das Objekt kann auch zu einem anderen Registrar gehören.
+problem-forbidden = Dafür fehlt Ihnen die Berechtigung
+problem-forbidden-text = Bitten Sie einen Administrator, Ihre Rolle zu ändern.
+problem-foreign = Anfrage blockiert
+problem-foreign-text = Die Anfrage kam von einer anderen Website, daher wurde nichts geändert. Öffnen Sie die Seite im Control Panel und versuchen Sie es erneut.
+problem-busy = Die Registry ist ausgelastet
+problem-busy-text = Es wurde nichts geändert. Versuchen Sie es gleich noch einmal.
+problem-too-many = Zu viele Anfragen
+problem-too-many-text = Ihre IP-Adresse hat das Limit erreicht. Es wurde nichts geändert. Versuchen Sie es in { $n } Min. erneut.
+problem-refused = Die Anfrage konnte nicht ausgeführt werden
+problem-unavailable = Vorübergehend nicht verfügbar
+problem-fault = Ein Fehler ist aufgetreten
+problem-fault-text = Es wurde nichts geändert. Details stehen im Log des Knotens.
+unavailable-no-leader = Der Cluster hat keinen Leader, daher können keine Änderungen gespeichert werden. Ihre Eingaben bleiben erhalten. Versuchen Sie es in einigen Sekunden erneut.
+unavailable-unknown = Zeitüberschreitung: Die Änderung wurde möglicherweise gespeichert. Sie können es erneut versuchen, sie wird nicht doppelt ausgeführt.
+unavailable-busy = Die Registry ist ausgelastet. Es wurde nichts geändert. Versuchen Sie es erneut.
+unavailable-clock = Änderungen können nicht gespeichert werden, weil die Uhren der Knoten voneinander abweichen.
+unavailable-node = Dieser Knoten kann gerade nichts speichern. Es wurde nichts geändert. Versuchen Sie es erneut.
+outcome-internal = Ein interner Fehler ist aufgetreten. Es wurde nichts geändert.
+outcome-late = Die Anfrage ist abgelaufen, oder jemand hat das Objekt inzwischen geändert. Es wurde nichts geändert.
+
+## Overview
+
+waiting-for-you = Zu erledigen
+waiting-none = Alles erledigt.
+most-urgent-first = Dringendstes zuerst
+names = Domains
+names-text = derzeit registriert
+expire-soon = Ablauf in 4 Wochen
+expire-soon-text = aktive Domains
+registrars = Registrare
+registrars-text = akkreditiert
+nodes = Knoten
+nodes-text = im Cluster
+messages = Nachrichten
+messages-text = ungelesen
+task-transfer = Transfer von { $name } bestätigen oder ablehnen
+task-transfer-goes = Ohne Antwort wird der Transfer automatisch bestätigt.
+task-transfer-stays = Ohne Antwort wird der Transfer abgebrochen.
+task-approval = Antrag prüfen: { $what }
+task-approval-text = Jemand aus Ihrem Team braucht Ihre Freigabe.
+task-certificate = Client-Zertifikat ersetzen
+task-certificate-text = Laden Sie das neue jetzt hoch. Beide gelten, bis das alte abläuft.
+task-messages = { $n ->
+    [one] { $n } Nachricht lesen
+   *[other] { $n } Nachrichten lesen
+}
+task-messages-text = Sie stehen auch in Ihrer EPP-Poll-Queue.
+suspended-own = Ihr Konto ist gesperrt. Sie können nichts registrieren oder ändern. Wenden Sie sich an die Registry.
+show-numbers = Als Tabelle anzeigen
+day = Tag
+names-a-day = Domains pro Tag
+names-a-day-label = Zu- und Abgänge in den letzten 30 Tagen: { $n }.
+registered = registriert
+moved-in = eingehend transferiert
+gone = gelöscht oder abgegeben
+epp-a-day = EPP-Befehle pro Tag
+epp-a-day-label = Befehle in den letzten 30 Tagen: { $n }.
+carried-out = erfolgreich
+were-refused = abgelehnt
+expiry-weeks = Ablauf in den nächsten 8 Wochen
+expiry-weeks-label = Domains, die in den nächsten 8 Wochen ablaufen: { $n }.
+week-from = Woche ab
+
+## Search
+
+search-title = Ergebnisse für „{ $text }“
+search-hits = Treffer
+search-nothing = Keine Ergebnisse.
+search-register = Verfügbarkeit prüfen
+kind-domain = Domain
+kind-host = Host
+kind-contact = Kontakt
+kind-approval = Freigabe
+kind-draft = Entwurf
+kind-registrar = Registrar
+
+## Review step
+
+plan-lede = Prüfen Sie die Angaben. Noch wurde nichts geändert.
+plan-steps = Schritte
+plan-step-form = Angaben
+plan-step-read = Prüfen
+plan-step-done = Fertig
+plan-step-colleague = Freigabe
+plan-hint = Ändert jemand inzwischen etwas, bitten wir Sie um eine erneute Prüfung.
+plan-charged = Belastung
+plan-charged-text = auf dem Konto des Registrars
+plan-charged-nothing = kostenlos
+plan-refunded = Erstattung
+plan-refunded-text = auf das Konto des Registrars
+plan-booked = Buchung
+plan-booked-text = auf dem Konto des Registrars
+plan-approval = Freigabe
+plan-approval-one = Erforderlich
+plan-approval-one-text = ein zweiter Benutzer muss freigeben
+plan-approval-none = Nicht erforderlich
+plan-approval-none-text = gilt sofort
+plan-told = Benachrichtigt
+plan-told-text = { $n ->
+    [0] kein anderer Registrar erhält eine Nachricht
+    [one] Registrar erhält eine Nachricht
+   *[other] Registrare erhalten eine Nachricht
+}
+plan-created = { $name } wird angelegt
+plan-changed = Änderungen an { $name }
+plan-deleted = { $name } wird gelöscht
+plan-stale = Die Angaben haben sich seit Ihrer Prüfung geändert, daher wurde nichts gespeichert. Bitte prüfen Sie sie erneut.
+plan-failed = Es wurde nichts geändert.
+send-for-approval = Zur Freigabe senden
+service-create = { $years ->
+    [one] Registrierung, { $years } Jahr
+   *[other] Registrierung, { $years } Jahre
+}
+service-renew = { $years ->
+    [one] Verlängerung, { $years } Jahr
+   *[other] Verlängerung, { $years } Jahre
+}
+service-auto-renew = Automatische Verlängerung
+service-transfer = { $years ->
+    [0] Transfer
+    [one] Transfer, { $years } Jahr
+   *[other] Transfer, { $years } Jahre
+}
+service-restore = Wiederherstellung
+free-of-charge = kostenlos: Die Registry erlässt die Gebühr
+import-source = Fingerabdruck der Quelle
+claims-verified = Verifiziert
+claims-failed = Falsch
+claims-insufficient = Weitere Nachweise angefordert
+rule-applies = Gilt
+listed-omitted = Nicht angezeigte Namen
+key-epoch = Schlüssel
+seller-alone = Tageslimit pro Benutzer ohne Freigabe
+seller-company = Handelsregisternummer
+seller-tax-due = Steuer ist fällig
+seller-tax-invoice = mit der Rechnung
+seller-tax-payment = mit jeder Zahlung
+seller-invoice-day = Rechnungstag
+seller-payment-days = Zahlungsziel in Tagen
+token-discount = Rabatt
+token-uses = Verwendungen
+token-classes = Preisklassen

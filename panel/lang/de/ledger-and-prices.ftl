@@ -1,0 +1,103 @@
+## Accounts
+
+account-none = Noch kein Abrechnungskonto.
+account-of = { $name }
+account-limit = Vorkasse, mit einem Kreditlimit von { $amount }
+account-change = Kontoeinstellungen
+account-change-hint = Eine andere Währung eröffnet ein neues Konto.
+account-title = Konto von { $name } ändern
+payment-enter = Zahlung erfassen
+payment-hint = Jede Referenz kann nur einmal erfasst werden.
+payment-title = Zahlung von { $name } erfassen
+currency = Währung
+currency-hint = Drei Buchstaben, etwa EUR.
+amount = Betrag
+number-unreadable = { $field }: Geben Sie eine ganze Zahl im erlaubten Bereich ein, nur mit Ziffern.
+amount-hint = Zum Beispiel 1250,00
+amount-unreadable = Geben Sie Betrag und Währung gültig ein, etwa 1250,00 und EUR.
+reference = Bankreferenz
+reference-hint = Wie auf dem Kontoauszug angegeben.
+credit-limit = Kreditlimit
+balance = Saldo
+balance-text = aktuell
+funds = Verfügbar
+funds-text = Saldo plus Kreditlimit
+set-aside = Reserviert
+set-aside-text = für ausstehende Aufträge
+warned-at = Warnschwelle
+warned-at-text = als Poll-Nachricht
+warn-at = Warnschwelle
+warned-at-hint = Leer lassen, um die Warnung abzuschalten.
+entries = Buchungen
+entries-of = Buchungen im { $month }
+entries-none = Noch keine Buchungen.
+entry = Beschreibung
+how-many = Anzahl
+balance-after = Neuer Saldo
+balance-before = Alter Saldo
+balance-earlier = Saldovortrag
+entry-create = Registrierung
+entry-renew = Verlängerung
+entry-auto-renew = Automatische Verlängerung
+entry-transfer = Transfer
+entry-restore = Wiederherstellung
+entry-early-access = Early Access
+entry-agp = Löschungen über dem Kulanzlimit
+entry-payment = Zahlung
+entry-manual = Korrektur
+entry-vat = Steuer
+entry-refund = Erstattung
+statement = Kontoauszug
+statement-of = { $month }, in { $currency }
+
+## Invoices
+
+invoices-lede = Monatsrechnungen. Eine ausgestellte Rechnung ändert sich nicht mehr.
+invoices-none = Noch keine Rechnungen. Jeder Monat wird nach seinem Ende abgerechnet.
+credit-notes = Gutschriften
+credit-notes-none = Keine Gutschriften.
+invoice-number = Nummer
+invoice-issued = Ausgestellt
+invoice-month = Monat
+invoice-net = Netto
+invoice-tax = Steuer
+invoice-tax-of = Steuer, { $rate } auf { $net }
+invoice-total = Gesamt
+invoice-title = Rechnung { $number }
+credit-note-title = Gutschrift { $number }
+invoice-issued-on = ausgestellt am { $date }
+invoice-for = für { $month }
+invoice-corrects = korrigiert Rechnung
+invoice-seller = Von
+invoice-buyer = An
+invoice-items = Leistungen
+invoice-currency = alle Beträge in { $currency }
+invoice-price = Einzelpreis
+invoice-settled = Die Nettobeträge wurden Ihrem Konto beim Kauf belastet, die Steuer mit dieser Rechnung.
+invoice-payable = Offener Betrag: { $amount }. Bitte zahlen Sie bis zum { $date }.
+invoice-tax-in = Steuer in { $currency }
+invoice-xml = E-Rechnung (XML)
+company-id = Handelsregister { $id }
+vat-id = USt-IdNr. { $id }
+tax-reverse = Steuerschuldnerschaft des Leistungsempfängers (Artikel 44 und 196 der Mehrwertsteuerrichtlinie).
+tax-outside = Im Land der Registry nicht steuerbar.
+
+## Prices
+
+prices-lede = Pro Jahr, ohne Steuer.
+prices-none = Es sind keine Preise festgelegt, Domains sind kostenlos.
+prices-hint = pro Jahr, ohne Steuer
+price-class = Preisklasse
+price-standard = Standard
+price-create = Registrierung
+price-renew = Verlängerung
+price-transfer = Transfer
+price-restore = Wiederherstellung
+price-when = Gültig
+price-group = Gruppe { $name }
+price-registrar = nur { $name }
+price-period = { $years ->
+    [one] { $amount } für { $years } Jahr
+   *[other] { $amount } für { $years } Jahre
+}
+price-as-standard = wie Standard

@@ -1,0 +1,340 @@
+## List and details
+
+name = Name
+life-cycle = Lifecycle
+expiry = Expires
+time-to-expiry = Time remaining
+registrar = Registrar
+domains-filter = Filter domains
+domains-filter-hint = Enter the start of a domain, or use *salt*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test or registrar:ID.
+domains-caption = { $n ->
+    [one] { $n } domain, sorted by name
+   *[other] { $n } domains, sorted by name
+}
+domains-shown = { $n ->
+    [one] { $n } domain on this page
+   *[other] { $n } domains on this page
+}
+domains-none = No domains yet.
+domains-none-found = No domains match this filter.
+lists = Views
+list-all = All
+list-expiring = Expiring soon
+list-held = On hold
+list-locked = Locked
+list-restorable = In redemption
+list-unused = No name servers
+export-broken = This export is incomplete because of a read error. Export it again.
+state-registered = registered
+state-restorable = in redemption
+state-restoring = pending restore
+state-leaving = pending delete
+state-hold = on hold
+state-moving = pending transfer
+state-inactive = no name servers
+details = Details
+created = Registered
+owner = Registrant
+contact-admin = Administrative contact
+contact-tech = Technical contact
+contact-billing = Billing contact
+name-servers = Name servers
+name-servers-hint = One per line, up to 13. The domain won’t resolve without name servers.
+no-name-servers = none, so the domain doesn’t resolve
+hosts-below = Subordinate hosts
+dnssec = DNSSEC
+signed = signed
+not-signed = not signed
+transfer-code = Authorization code
+code-set = set (it can’t be displayed)
+code-unset = not set, so the domain can’t be transferred
+status = Status
+statuses = Statuses
+meaning = Meaning
+status-ok = no restrictions
+status-inactive = no name servers
+status-clienthold = removed from the DNS by the registrar
+status-serverhold = removed from the DNS by the registry
+status-clientdeleteprohibited = deletion blocked by the registrar
+status-clienttransferprohibited = transfers blocked by the registrar
+status-clientupdateprohibited = updates blocked by the registrar
+status-clientrenewprohibited = renewal blocked by the registrar
+status-serverdeleteprohibited = deletion blocked by the registry
+status-servertransferprohibited = transfers blocked by the registry
+status-serverupdateprohibited = updates blocked by the registry
+status-serverrenewprohibited = renewal blocked by the registry
+status-pendingdelete = no longer resolves and is scheduled for deletion
+status-pendingtransfer = another registrar requested a transfer
+world = Public view
+asked-now = live
+dns-yes = published
+dns-no = not published
+das-free = available
+das-registered = registered
+das-other = not available
+life-hint = .{ $zone } policy, times in UTC
+life-registered = Registered
+life-transferred = Transferred
+life-active = Active
+life-active-text = paid until this date
+life-renewed = Renewed
+life-renewed-text = automatically, for one year
+life-expired = Expired
+life-expired-text = can still be renewed
+life-deleted = Deleted
+life-restorable = Redemption
+life-restorable-text = the registrar can restore it
+life-restored = Restored
+life-report = Restore report due
+life-report-text = or it is deleted again
+life-leaving = Pending delete
+life-leaving-text = can no longer be restored
+life-free = Released
+life-free-text = available to anyone
+next-title = What happens next
+next-transferred = Transfer completes
+next-transferred-text = Unless the current registrar responds first.
+next-kept = Transfer request expires
+next-kept-text = Unless the current registrar responds first.
+next-unverified = Domain is suspended, then deleted
+next-unverified-text = Unless the registrant is verified.
+next-lapsed = Domain is deleted
+next-lapsed-text = Unless the registrant is verified.
+next-refund = Grace period ends
+next-refund-text = Until then, deleting the domain refunds the last charge.
+next-renewed = Domain renews for one year
+next-renewed-text = Renewal is automatic.
+next-expired = Domain expires and stops resolving
+next-expired-text = Unless it is renewed.
+next-deleted = Domain is deleted
+next-deleted-text = Unless it is renewed.
+next-deleted-again = Domain returns to redemption
+next-deleted-again-text = Unless the restore report is submitted.
+next-too-late = Restore period ends
+next-too-late-text = Until then, the registrar can restore the domain.
+next-free = Domain is released
+next-free-text = Anyone can register it.
+domain-money = Billing
+delete-gives-back = Refund if deleted now
+
+## Actions
+
+act-renew = Renew
+act-renew-title = Renew { $name }
+act-renew-text = The period is added to the current expiry date.
+act-renew-button = Renew domain
+renew-for = Renew for
+renew-hint = Currently expires on { $date }.
+act-update = Edit
+act-update-title = Edit { $name }
+act-update-text = Only the fields you edit are changed.
+act-update-button = Save changes
+ds-records = DNSSEC (DS records)
+ds-unreadable = “{ $text }” is not a DS record. Enter the key tag, algorithm, digest type and digest, separated by spaces.
+glue-unreadable = “{ $text }” is not an IP address. Enter one name server per line, followed by its addresses.
+ds-records-hint = One per line: key tag, algorithm, digest type, digest. Leave empty if the domain isn’t signed.
+act-code = New authorization code
+act-code-title = New authorization code for { $name }
+act-code-text = Anyone with this code can request a transfer to another registrar.
+act-code-button = Set code
+new-code-hint = Copy it now. It won’t be shown again.
+act-hold = Put on hold
+act-hold-title = Put { $name } on hold
+act-hold-text = Its website and e-mail stop working until the hold is removed.
+act-hold-button = Put on hold
+act-release = Remove hold
+act-release-title = Remove the hold on { $name }
+act-release-text = Its website and e-mail start working again.
+act-release-button = Remove hold
+act-lock = Lock
+act-lock-title = Lock { $name }
+act-lock-text = It can’t be updated, deleted or transferred until it is unlocked.
+act-lock-button = Lock domain
+act-unlock = Unlock
+act-unlock-title = Unlock { $name }
+act-unlock-text = It can be updated, deleted and transferred again.
+act-unlock-button = Unlock domain
+act-delete = Delete
+act-delete-title = Delete { $name }
+act-delete-text = Its website and e-mail stop working immediately.
+act-delete-button = Delete
+act-restore = Restore
+act-restore-title = Restore { $name }
+act-restore-text = The domain returns to its state before the deletion.
+act-restore-button = Restore domain
+restore-report = Why was it deleted, and why are you restoring it?
+restore-report-hint = The registry keeps this as the restore report.
+act-approve = Approve transfer
+act-approve-title = Approve the transfer of { $name }
+act-approve-text = The domain moves to the gaining registrar immediately.
+act-approve-button = Approve transfer
+act-reject = Reject transfer
+act-reject-title = Reject the transfer of { $name }
+act-reject-text = The domain stays with its current registrar, and the gaining registrar is notified.
+act-reject-button = Reject transfer
+act-cancel = Cancel transfer
+act-cancel-title = Cancel the transfer of { $name }
+act-cancel-text = The domain stays with its current registrar.
+act-cancel-button = Cancel transfer
+
+## Registration
+
+register-names = Register domains
+register-lede = You can review everything before it’s registered.
+names-to-check = Domains to check
+names-to-check-hint = Separate them with spaces, commas or line breaks. Omit the TLD to check all TLDs.
+answer = Result
+available = available
+taken = taken
+not-available = not available
+register-title = Register { $name }
+register-for = Registration period
+register-button = { $n ->
+    [one] Register domain
+   *[other] Register { $n } domains
+}
+register-many-title = { $n ->
+    [one] Register { $n } domain
+   *[other] Register { $n } domains
+}
+check-again = Check again
+choose = Select
+taken-by-you = already yours
+first-year = First year
+renewal-costs = renews at { $amount } per year
+same-for-all = applies to all selected domains; you can edit each one later
+names-at-a-time = up to { $n } at a time
+names-free = { $n } available
+names-taken = { $n } not available
+handle-hint = The ID of one of your contacts.
+
+## Transfers
+
+transfers-waiting = Pending transfers
+transfers-hint = earliest deadline first
+transfers-none = No pending transfers.
+from = From
+to = To
+answer-until = Respond by
+transfer-in = Transfer a domain in
+transfer-code-hint = The registrant gets it from the current registrar.
+transfer-title = Request the transfer of { $name }
+transfer-button = Request transfer
+
+## Bulk actions
+
+many-open = Bulk actions
+many-title = Bulk actions
+many-chosen = Edit selected domains
+many-hint = Separate them with spaces, commas or line breaks, or paste a table with a “name” column.
+names-unreadable = We couldn’t read the table: { $why }.
+many-what = Action
+many-years = Years (for renewals)
+many-renew = Renew
+many-hold = Put on hold
+many-release = Remove hold
+many-lock = Lock
+many-unlock = Unlock
+many-approve = Approve transfers
+many-reject = Reject transfers
+many-delete = Delete
+many-renew-title = { $n ->
+    [one] Renew { $n } domain
+   *[other] Renew { $n } domains
+}
+many-hold-title = { $n ->
+    [one] Put { $n } domain on hold
+   *[other] Put { $n } domains on hold
+}
+many-release-title = { $n ->
+    [one] Remove the hold on { $n } domain
+   *[other] Remove the hold on { $n } domains
+}
+many-lock-title = { $n ->
+    [one] Lock { $n } domain
+   *[other] Lock { $n } domains
+}
+many-unlock-title = { $n ->
+    [one] Unlock { $n } domain
+   *[other] Unlock { $n } domains
+}
+many-approve-title = { $n ->
+    [one] Approve { $n } transfer
+   *[other] Approve { $n } transfers
+}
+many-reject-title = { $n ->
+    [one] Reject { $n } transfer
+   *[other] Reject { $n } transfers
+}
+many-delete-title = { $n ->
+    [one] Delete { $n } domain
+   *[other] Delete { $n } domains
+}
+batch-all = all selected
+batch-left-out = { $n ->
+    [one] { $n } domain will be skipped
+   *[other] { $n } domains will be skipped
+}
+batch-names = { $n ->
+    [one] { $n } domain
+   *[other] { $n } domains
+}
+batch-funds = { $amount } available afterwards
+batch-hint = Domains that change before you confirm are skipped.
+batch-changed = Skipped because it changed after your review.
+batch-done = { $n } of { $all } domains completed.
+batch-waits = { $n } of { $all } domains sent for approval.
+batch-missing = This domain isn’t registered.
+batch-proved = Code accepted. You can continue.
+batch-go-on = Continue
+batch-go-on-hint = Processes the remaining domains. Nothing is applied twice.
+batch-empty = Enter at least one domain.
+batch-too-many = You entered { $n } domains. The limit is { $most } at a time.
+why = Reason
+what-changes = Changes
+not-done = not applied
+not-known-yet = outcome unknown
+
+## Contacts
+
+handle = Contact ID
+public-part = Public data
+personal-data = Personal data
+look-reason-hint = For example, “complaint 4711”. Recorded in the audit log with your name.
+look-button = Reveal data
+look-noted = Your access and its reason were recorded in the audit log.
+contacts-filter = Filter contacts
+contacts-filter-hint = Enter the start of a contact ID.
+contacts-none = No contacts found.
+new-contact = New contact
+new-handle-hint = 3 to 16 letters, digits, dots or hyphens. It can’t be changed later.
+contact-hint = The name and address are stored encrypted. The TLD’s policy decides what is public.
+contact-create-title = Create contact { $name }
+contact-create-button = Create
+contact-update-title = Edit contact { $name }
+contact-delete-hint = A contact can only be deleted when no domain uses it.
+full-name = Name
+organisation = Organisation
+street = Street
+city = City
+state-or-province = State or province
+postal-code = Postal code
+country = Country
+country-hint = Two-letter code, such as NL or US.
+email = E-mail
+phone = Phone
+phone-hint = For example, +31 20 123 4567
+address = Address
+used-by = Used by
+used-nowhere = Not used by any domain.
+
+## Hosts
+
+addresses = IP addresses
+addresses-hint = One per line. Only for hosts under a domain in this registry (glue records).
+no-addresses = none
+hosts-filter = Filter hosts
+hosts-filter-hint = Enter the start of a host name.
+hosts-none = No hosts found.
+new-host = New host
+host-create-title = Create host { $name }

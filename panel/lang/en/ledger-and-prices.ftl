@@ -1,0 +1,103 @@
+## Accounts
+
+account-none = No billing account yet.
+account-of = { $name }
+account-limit = prepaid, with a credit limit of { $amount }
+account-change = Account settings
+account-change-hint = A different currency opens a new account.
+account-title = Update the account of { $name }
+payment-enter = Record a payment
+payment-hint = Each reference can be recorded only once.
+payment-title = Record a payment from { $name }
+currency = Currency
+currency-hint = Three-letter code, such as EUR.
+amount = Amount
+number-unreadable = { $field }: enter a whole number in the allowed range, using digits only.
+amount-hint = For example, 1250.00
+amount-unreadable = Enter a valid amount and currency, such as 1250.00 and EUR.
+reference = Bank reference
+reference-hint = As shown on the bank statement.
+credit-limit = Credit limit
+balance = Balance
+balance-text = current
+funds = Available
+funds-text = balance plus credit limit
+set-aside = Reserved
+set-aside-text = for pending orders
+warned-at = Low balance alert
+warned-at-text = sent as a poll message
+warn-at = Low balance alert
+warned-at-hint = Leave empty to turn the alert off.
+entries = Transactions
+entries-of = Transactions in { $month }
+entries-none = No transactions yet.
+entry = Description
+how-many = Quantity
+balance-after = Closing balance
+balance-before = Opening balance
+balance-earlier = Balance brought forward
+entry-create = Registration
+entry-renew = Renewal
+entry-auto-renew = Automatic renewal
+entry-transfer = Transfer
+entry-restore = Restore
+entry-early-access = Early access
+entry-agp = Deletions over the add grace limit
+entry-payment = Payment
+entry-manual = Adjustment
+entry-vat = Tax
+entry-refund = Refund
+statement = Account statement
+statement-of = { $month }, in { $currency }
+
+## Invoices
+
+invoices-lede = Monthly invoices. An invoice never changes after it is issued.
+invoices-none = No invoices yet. Each month is invoiced after it ends.
+credit-notes = Credit notes
+credit-notes-none = No credit notes.
+invoice-number = Number
+invoice-issued = Issued
+invoice-month = Month
+invoice-net = Subtotal
+invoice-tax = Tax
+invoice-tax-of = Tax, { $rate } of { $net }
+invoice-total = Total
+invoice-title = Invoice { $number }
+credit-note-title = Credit note { $number }
+invoice-issued-on = issued on { $date }
+invoice-for = for { $month }
+invoice-corrects = corrects invoice
+invoice-seller = From
+invoice-buyer = Bill to
+invoice-items = Services
+invoice-currency = all amounts in { $currency }
+invoice-price = Unit price
+invoice-settled = Net amounts were charged to your account at the time of purchase. Tax was charged with this invoice.
+invoice-payable = Amount due: { $amount }. Please pay by { $date }.
+invoice-tax-in = Tax in { $currency }
+invoice-xml = E-invoice (XML)
+company-id = Company no. { $id }
+vat-id = VAT { $id }
+tax-reverse = Reverse charge: the buyer is liable for VAT (Articles 44 and 196 of the VAT Directive).
+tax-outside = Not taxable in the registry’s country.
+
+## Prices
+
+prices-lede = Per year, excluding tax.
+prices-none = No prices are set, so domains are free.
+prices-hint = per year, excluding tax
+price-class = Price class
+price-standard = standard
+price-create = Registration
+price-renew = Renewal
+price-transfer = Transfer
+price-restore = Restore
+price-when = Effective
+price-group = group { $name }
+price-registrar = { $name } only
+price-period = { $amount } for { $years ->
+    [one] { $years } year
+   *[other] { $years } years
+}
+price-as-standard = same as standard

@@ -1,0 +1,261 @@
+## Everywhere
+
+registry = Registre
+portal = Portail des bureaux d’enregistrement
+skip = Aller au contenu
+menu = Menu
+main-menu = Menu principal
+search-everything = Rechercher
+search-placeholder = Rechercher un domaine, un contact, une transaction
+your-account = Votre compte :
+fresh-title = Cette page affiche les données de ce nœud.
+fresh-now = à jour
+fresh-behind = { $span } de retard
+fresh-node = sur le nœud { $node }
+back = Retour
+change = Modifier
+save = Enregistrer
+done = effectué
+done-note = Effectué. ID de transaction :
+find = Rechercher
+check = Vérifier
+continue = Continuer
+export = Exporter en CSV
+print = Imprimer
+older = Plus anciens
+newest-first = les plus récents d’abord
+next-from = Page suivante, à partir de { $name }
+at-least = au moins { $n }
+nothing = Aucun
+nobody = Personne
+none = aucun
+hidden = masqué
+changed = modifié
+reason = Motif
+reason-hint = Communiqué au bureau d’enregistrement et inscrit au journal d’audit.
+see-the-plan = Continuer
+nothing-changes-yet = Vous pourrez tout vérifier à l’étape suivante.
+to-overview = Aller à l’aperçu
+
+## Dates and durations
+
+month-1 = janv.
+month-2 = févr.
+month-3 = mars
+month-4 = avr.
+month-5 = mai
+month-6 = juin
+month-7 = juil.
+month-8 = août
+month-9 = sept.
+month-10 = oct.
+month-11 = nov.
+month-12 = déc.
+date = { $day } { $month } { $year }
+date-and-time = { $date }, { $time }
+ahead = dans { $span }
+ago = il y a { $span }
+until = jusqu’au { $date }
+since = depuis le { $date }
+years = { $n ->
+    [one] { $n } an
+   *[other] { $n } ans
+}
+months = { $n } mois
+days = { $n ->
+    [one] { $n } jour
+   *[other] { $n } jours
+}
+hours = { $n ->
+    [one] { $n } heure
+   *[other] { $n } heures
+}
+minutes = { $n ->
+    [one] { $n } minute
+   *[other] { $n } minutes
+}
+seconds = { $n ->
+    [one] { $n } seconde
+   *[other] { $n } secondes
+}
+
+## Menu
+
+menu-overview = Aperçu
+menu-domains = Domaines
+menu-contacts = Contacts
+menu-hosts = Hôtes
+menu-transfers = Transferts
+menu-registrars = Bureaux d’enregistrement
+menu-zones = TLD
+menu-reserved = Noms réservés
+menu-prices = Tarifs
+menu-account = Solde
+menu-invoices = Factures
+menu-cluster = Cluster
+menu-epp = Activité EPP
+menu-approvals = Approbations
+menu-disclosure = Divulgation
+menu-journal = Journal d’audit
+menu-people = Utilisateurs et rôles
+menu-messages = Messages
+menu-access = Accès
+menu-drafts = Brouillons
+menu-verification = Vérification
+group-register = Registre
+group-rules = Politiques
+group-operations = Exploitation
+group-trust = Conformité
+group-portfolio = Portefeuille
+group-connection = Connexion
+group-organisation = Organisation
+group-money = Facturation
+
+## Errors
+
+problem-log-in = Connectez-vous pour continuer
+problem-log-in-text = Votre session a pris fin.
+problem-missing = Page introuvable
+problem-missing-text = Vérifiez l’orthographe. L’objet appartient peut-être à un autre bureau d’enregistrement.
+problem-forbidden = Vous n’avez pas l’autorisation requise
+problem-forbidden-text = Demandez à un administrateur de modifier votre rôle.
+problem-foreign = Requête bloquée
+problem-foreign-text = Cette requête provient d’un autre site : rien n’a été modifié. Ouvrez la page dans la console et réessayez.
+problem-busy = Le registre est surchargé
+problem-busy-text = Rien n’a été modifié. Réessayez dans un instant.
+problem-too-many = Trop de requêtes
+problem-too-many-text = Votre adresse IP a atteint la limite. Rien n’a été modifié. Réessayez dans { $n } min.
+problem-refused = Impossible de traiter cette demande
+problem-unavailable = Temporairement indisponible
+problem-fault = Une erreur s’est produite
+problem-fault-text = Rien n’a été modifié. Les détails figurent dans le journal du nœud.
+unavailable-no-leader = Le cluster n’a pas de leader : impossible d’enregistrer. Votre saisie est conservée. Réessayez dans quelques secondes.
+unavailable-unknown = Le délai est dépassé ; la modification a peut-être été enregistrée. Vous pouvez réessayer : elle ne sera pas appliquée deux fois.
+unavailable-busy = Le registre est surchargé. Rien n’a été modifié. Réessayez.
+unavailable-clock = Impossible d’enregistrer : les horloges des nœuds sont désynchronisées.
+unavailable-node = Ce nœud ne peut rien enregistrer pour le moment. Rien n’a été modifié. Réessayez.
+outcome-internal = Une erreur interne s’est produite. Rien n’a été modifié.
+outcome-late = La demande a expiré, ou quelqu’un a modifié l’objet entre-temps. Rien n’a été modifié.
+
+## Overview
+
+waiting-for-you = À traiter
+waiting-none = Vous êtes à jour.
+most-urgent-first = les plus urgents d’abord
+names = Domaines
+names-text = actuellement enregistrés
+expire-soon = Expirent sous 4 semaines
+expire-soon-text = domaines actifs
+registrars = Bureaux d’enregistrement
+registrars-text = accrédités
+nodes = Nœuds
+nodes-text = dans le cluster
+messages = Messages
+messages-text = non lus
+task-transfer = Approuver ou refuser le transfert de { $name }
+task-transfer-goes = Sans réponse, le transfert est approuvé automatiquement.
+task-transfer-stays = Sans réponse, le transfert est annulé.
+task-approval = Examiner la demande : { $what }
+task-approval-text = Un collègue attend votre approbation.
+task-certificate = Remplacez votre certificat client
+task-certificate-text = Ajoutez le nouveau dès maintenant. Les deux restent valides jusqu’à l’expiration de l’ancien.
+task-messages = { $n ->
+    [one] Lire { $n } message
+   *[other] Lire { $n } messages
+}
+task-messages-text = Ils figurent aussi dans votre file d’attente EPP.
+suspended-own = Votre compte est suspendu : vous ne pouvez rien enregistrer ni modifier. Contactez le registre.
+show-numbers = Afficher le tableau
+day = Jour
+names-a-day = Domaines par jour
+names-a-day-label = Domaines ajoutés ou retirés ces 30 derniers jours : { $n }.
+registered = enregistrés
+moved-in = transferts entrants
+gone = supprimés ou transferts sortants
+epp-a-day = Commandes EPP par jour
+epp-a-day-label = Commandes envoyées ces 30 derniers jours : { $n }.
+carried-out = réussies
+were-refused = refusées
+expiry-weeks = Expirations des 8 prochaines semaines
+expiry-weeks-label = Domaines expirant dans les 8 prochaines semaines : { $n }.
+week-from = Semaine du
+
+## Search
+
+search-title = Résultats pour « { $text } »
+search-hits = Résultats
+search-nothing = Aucun résultat.
+search-register = Vérifier la disponibilité
+kind-domain = domaine
+kind-host = hôte
+kind-contact = contact
+kind-approval = approbation
+kind-draft = brouillon
+kind-registrar = bureau d’enregistrement
+
+## Review step
+
+plan-lede = Vérifiez les détails. Rien n’a encore été modifié.
+plan-steps = Étapes
+plan-step-form = Détails
+plan-step-read = Vérification
+plan-step-done = Terminé
+plan-step-colleague = Approbation
+plan-hint = Si quelqu’un modifie cet élément entre-temps, vous devrez le vérifier à nouveau.
+plan-charged = Débité
+plan-charged-text = du compte du bureau d’enregistrement
+plan-charged-nothing = sans frais
+plan-refunded = Remboursé
+plan-refunded-text = sur le compte du bureau d’enregistrement
+plan-booked = Comptabilisé
+plan-booked-text = sur le compte du bureau d’enregistrement
+plan-approval = Approbation
+plan-approval-one = Requise
+plan-approval-one-text = un second utilisateur doit approuver
+plan-approval-none = Non requise
+plan-approval-none-text = effet immédiat
+plan-told = Notifiés
+plan-told-text = { $n ->
+    [0] aucun autre bureau ne reçoit de message
+    [one] bureau reçoit un message
+   *[other] bureaux reçoivent un message
+}
+plan-created = Création de { $name }
+plan-changed = Modifications de { $name }
+plan-deleted = Suppression de { $name }
+plan-stale = Les détails ont changé depuis votre vérification : rien n’a été enregistré. Vérifiez-les à nouveau.
+plan-failed = Rien n’a été modifié.
+send-for-approval = Envoyer pour approbation
+service-create = { $years ->
+    [one] Enregistrement, { $years } an
+   *[other] Enregistrement, { $years } ans
+}
+service-renew = { $years ->
+    [one] Renouvellement, { $years } an
+   *[other] Renouvellement, { $years } ans
+}
+service-auto-renew = Renouvellement automatique
+service-transfer = { $years ->
+    [0] Transfert
+    [one] Transfert, { $years } an
+   *[other] Transfert, { $years } ans
+}
+service-restore = Restauration
+free-of-charge = gratuit : le registre renonce aux frais
+import-source = Empreinte de la source
+claims-verified = Vérifié
+claims-failed = Inexact
+claims-insufficient = Justificatifs supplémentaires demandés
+rule-applies = S’applique
+listed-omitted = Noms non affichés
+key-epoch = Clé
+seller-alone = Plafond quotidien par utilisateur sans approbation
+seller-company = Numéro d’entreprise
+seller-tax-due = Taxe exigible
+seller-tax-invoice = à la facturation
+seller-tax-payment = à chaque paiement
+seller-invoice-day = Jour de facturation
+seller-payment-days = Délai de paiement en jours
+token-discount = Remise
+token-uses = Utilisations
+token-classes = Classes tarifaires

@@ -1,0 +1,103 @@
+## Accounts
+
+account-none = Pas encore de compte de facturation.
+account-of = { $name }
+account-limit = prépayé, avec une limite de crédit de { $amount }
+account-change = Paramètres du compte
+account-change-hint = Une autre devise ouvre un nouveau compte.
+account-title = Modifier le compte de { $name }
+payment-enter = Enregistrer un paiement
+payment-hint = Chaque référence ne peut être enregistrée qu’une fois.
+payment-title = Enregistrer un paiement de { $name }
+currency = Devise
+currency-hint = Code à trois lettres, par exemple EUR.
+amount = Montant
+number-unreadable = { $field } : saisissez un nombre entier dans la plage autorisée, en chiffres uniquement.
+amount-hint = Par exemple 1250,00
+amount-unreadable = Saisissez un montant et une devise valides, par exemple 1250,00 et EUR.
+reference = Référence bancaire
+reference-hint = Telle qu’elle figure sur le relevé bancaire.
+credit-limit = Limite de crédit
+balance = Solde
+balance-text = actuel
+funds = Disponible
+funds-text = solde plus limite de crédit
+set-aside = Réservé
+set-aside-text = pour les commandes en attente
+warned-at = Seuil d’alerte
+warned-at-text = envoyé comme message EPP
+warn-at = Seuil d’alerte
+warned-at-hint = Laissez vide pour désactiver l’alerte.
+entries = Écritures
+entries-of = Écritures de { $month }
+entries-none = Aucune écriture pour le moment.
+entry = Libellé
+how-many = Quantité
+balance-after = Nouveau solde
+balance-before = Ancien solde
+balance-earlier = Solde reporté
+entry-create = Enregistrement
+entry-renew = Renouvellement
+entry-auto-renew = Renouvellement automatique
+entry-transfer = Transfert
+entry-restore = Restauration
+entry-early-access = Accès anticipé
+entry-agp = Suppressions au-delà de la limite de grâce
+entry-payment = Paiement
+entry-manual = Ajustement
+entry-vat = Taxe
+entry-refund = Remboursement
+statement = Relevé de compte
+statement-of = { $month }, en { $currency }
+
+## Invoices
+
+invoices-lede = Factures mensuelles. Une facture émise n’est jamais modifiée.
+invoices-none = Aucune facture pour le moment. Chaque mois est facturé une fois écoulé.
+credit-notes = Avoirs
+credit-notes-none = Aucun avoir.
+invoice-number = Numéro
+invoice-issued = Émise le
+invoice-month = Mois
+invoice-net = Total HT
+invoice-tax = Taxe
+invoice-tax-of = Taxe, { $rate } de { $net }
+invoice-total = Total
+invoice-title = Facture { $number }
+credit-note-title = Avoir { $number }
+invoice-issued-on = émise le { $date }
+invoice-for = pour { $month }
+invoice-corrects = corrige la facture
+invoice-seller = Émetteur
+invoice-buyer = Destinataire
+invoice-items = Services
+invoice-currency = tous les montants en { $currency }
+invoice-price = Prix unitaire
+invoice-settled = Les montants HT ont été débités de votre compte lors de l’achat, la taxe avec cette facture.
+invoice-payable = Montant dû : { $amount }. Merci de régler avant le { $date }.
+invoice-tax-in = Taxe en { $currency }
+invoice-xml = Facture électronique (XML)
+company-id = N° d’entreprise { $id }
+vat-id = TVA { $id }
+tax-reverse = Autoliquidation : TVA due par le preneur (articles 44 et 196 de la directive TVA).
+tax-outside = Non imposable dans le pays du registre.
+
+## Prices
+
+prices-lede = Par an, hors taxes.
+prices-none = Aucun tarif n’est défini : les domaines sont gratuits.
+prices-hint = par an, hors taxes
+price-class = Classe tarifaire
+price-standard = standard
+price-create = Enregistrement
+price-renew = Renouvellement
+price-transfer = Transfert
+price-restore = Restauration
+price-when = Validité
+price-group = groupe { $name }
+price-registrar = { $name } uniquement
+price-period = { $years ->
+    [one] { $amount } pour { $years } an
+   *[other] { $amount } pour { $years } ans
+}
+price-as-standard = identique au standard

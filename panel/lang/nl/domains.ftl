@@ -1,0 +1,340 @@
+## List and details
+
+name = Naam
+life-cycle = Levenscyclus
+expiry = Verloopt
+time-to-expiry = Resterende tijd
+registrar = Registrar
+domains-filter = Domeinen filteren
+domains-filter-hint = Typ het begin van een domein, of gebruik *zout*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test of registrar:ID.
+domains-caption = { $n ->
+    [one] { $n } domein, op naam
+   *[other] { $n } domeinen, op naam
+}
+domains-shown = { $n ->
+    [one] { $n } domein op deze pagina
+   *[other] { $n } domeinen op deze pagina
+}
+domains-none = Nog geen domeinen.
+domains-none-found = Geen domeinen voldoen aan dit filter.
+lists = Weergaven
+list-all = Alle
+list-expiring = Verloopt binnenkort
+list-held = Opgeschort
+list-locked = Vergrendeld
+list-restorable = In quarantaine
+list-unused = Zonder nameservers
+export-broken = Deze export is onvolledig door een leesfout. Exporteer opnieuw.
+state-registered = geregistreerd
+state-restorable = in quarantaine
+state-restoring = herstel in behandeling
+state-leaving = wordt verwijderd
+state-hold = opgeschort
+state-moving = verhuizing in behandeling
+state-inactive = geen nameservers
+details = Details
+created = Geregistreerd
+owner = Houder
+contact-admin = Administratief contact
+contact-tech = Technisch contact
+contact-billing = Financieel contact
+name-servers = Nameservers
+name-servers-hint = Eén per regel, maximaal 13. Zonder nameservers werkt het domein niet.
+no-name-servers = geen, dus het domein werkt niet
+hosts-below = Onderliggende hosts
+dnssec = DNSSEC
+signed = ondertekend
+not-signed = niet ondertekend
+transfer-code = Verhuiscode
+code-set = ingesteld (niet in te zien)
+code-unset = niet ingesteld, dus verhuizen kan niet
+status = Status
+statuses = Statussen
+meaning = Betekenis
+status-ok = geen beperkingen
+status-inactive = geen nameservers
+status-clienthold = door de registrar uit het DNS gehaald
+status-serverhold = door de registry uit het DNS gehaald
+status-clientdeleteprohibited = verwijderen geblokkeerd door de registrar
+status-clienttransferprohibited = verhuizen geblokkeerd door de registrar
+status-clientupdateprohibited = wijzigen geblokkeerd door de registrar
+status-clientrenewprohibited = verlengen geblokkeerd door de registrar
+status-serverdeleteprohibited = verwijderen geblokkeerd door de registry
+status-servertransferprohibited = verhuizen geblokkeerd door de registry
+status-serverupdateprohibited = wijzigen geblokkeerd door de registry
+status-serverrenewprohibited = verlengen geblokkeerd door de registry
+status-pendingdelete = werkt niet meer en wordt verwijderd
+status-pendingtransfer = een andere registrar heeft verhuizing aangevraagd
+world = Openbare weergave
+asked-now = actueel
+dns-yes = gepubliceerd
+dns-no = niet gepubliceerd
+das-free = beschikbaar
+das-registered = geregistreerd
+das-other = niet beschikbaar
+life-hint = beleid van .{ $zone }, tijden in UTC
+life-registered = Geregistreerd
+life-transferred = Verhuisd
+life-active = Actief
+life-active-text = betaald tot deze datum
+life-renewed = Verlengd
+life-renewed-text = automatisch, met een jaar
+life-expired = Verlopen
+life-expired-text = kan nog worden verlengd
+life-deleted = Verwijderd
+life-restorable = Quarantaine
+life-restorable-text = de registrar kan het herstellen
+life-restored = Hersteld
+life-report = Herstelrapport vereist
+life-report-text = anders wordt het opnieuw verwijderd
+life-leaving = Wordt verwijderd
+life-leaving-text = kan niet meer worden hersteld
+life-free = Vrijgegeven
+life-free-text = voor iedereen beschikbaar
+next-title = Wat er hierna gebeurt
+next-transferred = Verhuizing wordt voltooid
+next-transferred-text = Tenzij de huidige registrar eerder reageert.
+next-kept = Verhuisverzoek vervalt
+next-kept-text = Tenzij de huidige registrar eerder reageert.
+next-unverified = Domein wordt opgeschort en daarna verwijderd
+next-unverified-text = Tenzij de houder wordt geverifieerd.
+next-lapsed = Domein wordt verwijderd
+next-lapsed-text = Tenzij de houder wordt geverifieerd.
+next-refund = Respijtperiode eindigt
+next-refund-text = Tot dan worden bij verwijderen de laatste kosten terugbetaald.
+next-renewed = Domein wordt met een jaar verlengd
+next-renewed-text = Verlenging gaat automatisch.
+next-expired = Domein verloopt en werkt niet meer
+next-expired-text = Tenzij het wordt verlengd.
+next-deleted = Domein wordt verwijderd
+next-deleted-text = Tenzij het wordt verlengd.
+next-deleted-again = Domein gaat terug in quarantaine
+next-deleted-again-text = Tenzij het herstelrapport wordt ingediend.
+next-too-late = Herstelperiode eindigt
+next-too-late-text = Tot dan kan de registrar het domein herstellen.
+next-free = Domein wordt vrijgegeven
+next-free-text = Iedereen kan het registreren.
+domain-money = Facturatie
+delete-gives-back = Terugbetaling bij verwijderen
+
+## Actions
+
+act-renew = Verlengen
+act-renew-title = { $name } verlengen
+act-renew-text = De periode komt bij de huidige vervaldatum.
+act-renew-button = Domein verlengen
+renew-for = Verlengen met
+renew-hint = Verloopt nu op { $date }.
+act-update = Bewerken
+act-update-title = { $name } bewerken
+act-update-text = Alleen de velden die u bewerkt, worden gewijzigd.
+act-update-button = Wijzigingen opslaan
+ds-records = DNSSEC (DS-records)
+ds-unreadable = “{ $text }” is geen DS-record. Voer key tag, algoritme, digesttype en digest in, gescheiden door spaties.
+glue-unreadable = “{ $text }” is geen IP-adres. Voer één nameserver per regel in, gevolgd door de adressen.
+ds-records-hint = Eén per regel: key tag, algoritme, digesttype, digest. Laat leeg als het domein niet is ondertekend.
+act-code = Nieuwe verhuiscode
+act-code-title = Nieuwe verhuiscode voor { $name }
+act-code-text = Iedereen met deze code kan een verhuizing naar een andere registrar aanvragen.
+act-code-button = Code instellen
+new-code-hint = Kopieer de code nu. Ze wordt niet opnieuw getoond.
+act-hold = Opschorten
+act-hold-title = { $name } opschorten
+act-hold-text = Website en e-mail werken niet meer tot de opschorting is opgeheven.
+act-hold-button = Opschorten
+act-release = Opschorting opheffen
+act-release-title = Opschorting van { $name } opheffen
+act-release-text = Website en e-mail werken weer.
+act-release-button = Opschorting opheffen
+act-lock = Vergrendelen
+act-lock-title = { $name } vergrendelen
+act-lock-text = Het kan niet worden gewijzigd, verwijderd of verhuisd tot het is ontgrendeld.
+act-lock-button = Domein vergrendelen
+act-unlock = Ontgrendelen
+act-unlock-title = { $name } ontgrendelen
+act-unlock-text = Het kan weer worden gewijzigd, verwijderd en verhuisd.
+act-unlock-button = Domein ontgrendelen
+act-delete = Verwijderen
+act-delete-title = { $name } verwijderen
+act-delete-text = Website en e-mail werken direct niet meer.
+act-delete-button = Verwijderen
+act-restore = Herstellen
+act-restore-title = { $name } herstellen
+act-restore-text = Het domein keert terug naar de toestand van voor de verwijdering.
+act-restore-button = Domein herstellen
+restore-report = Waarom is het verwijderd, en waarom herstelt u het?
+restore-report-hint = De registry bewaart dit als herstelrapport.
+act-approve = Verhuizing goedkeuren
+act-approve-title = Verhuizing van { $name } goedkeuren
+act-approve-text = Het domein gaat direct naar de nieuwe registrar.
+act-approve-button = Verhuizing goedkeuren
+act-reject = Verhuizing afwijzen
+act-reject-title = Verhuizing van { $name } afwijzen
+act-reject-text = Het domein blijft bij de huidige registrar; de aanvrager krijgt bericht.
+act-reject-button = Verhuizing afwijzen
+act-cancel = Verhuizing annuleren
+act-cancel-title = Verhuizing van { $name } annuleren
+act-cancel-text = Het domein blijft bij de huidige registrar.
+act-cancel-button = Verhuizing annuleren
+
+## Registration
+
+register-names = Domeinen registreren
+register-lede = U kunt alles controleren voordat het wordt geregistreerd.
+names-to-check = Te controleren domeinen
+names-to-check-hint = Scheid ze met spaties, komma’s of regeleinden. Zonder TLD worden alle TLD’s gecontroleerd.
+answer = Resultaat
+available = beschikbaar
+taken = bezet
+not-available = niet beschikbaar
+register-title = { $name } registreren
+register-for = Registratieperiode
+register-button = { $n ->
+    [one] Domein registreren
+   *[other] { $n } domeinen registreren
+}
+register-many-title = { $n ->
+    [one] { $n } domein registreren
+   *[other] { $n } domeinen registreren
+}
+check-again = Opnieuw controleren
+choose = Selecteren
+taken-by-you = al bij u
+first-year = Eerste jaar
+renewal-costs = verlenging { $amount } per jaar
+same-for-all = geldt voor alle geselecteerde domeinen; later per domein te wijzigen
+names-at-a-time = maximaal { $n } tegelijk
+names-free = { $n } beschikbaar
+names-taken = { $n } niet beschikbaar
+handle-hint = De ID van een van uw contacten.
+
+## Transfers
+
+transfers-waiting = Lopende verhuizingen
+transfers-hint = eerste deadline bovenaan
+transfers-none = Geen lopende verhuizingen.
+from = Van
+to = Naar
+answer-until = Reageren vóór
+transfer-in = Domein hierheen verhuizen
+transfer-code-hint = De houder krijgt deze van de huidige registrar.
+transfer-title = Verhuizing van { $name } aanvragen
+transfer-button = Verhuizing aanvragen
+
+## Bulk actions
+
+many-open = Bulkacties
+many-title = Bulkacties
+many-chosen = Selectie bewerken
+many-hint = Scheid ze met spaties, komma’s of regeleinden, of plak een tabel met een kolom “name”.
+names-unreadable = De tabel is niet leesbaar: { $why }.
+many-what = Actie
+many-years = Jaren (bij verlenging)
+many-renew = Verlengen
+many-hold = Opschorten
+many-release = Opschorting opheffen
+many-lock = Vergrendelen
+many-unlock = Ontgrendelen
+many-approve = Verhuizingen goedkeuren
+many-reject = Verhuizingen afwijzen
+many-delete = Verwijderen
+many-renew-title = { $n ->
+    [one] { $n } domein verlengen
+   *[other] { $n } domeinen verlengen
+}
+many-hold-title = { $n ->
+    [one] { $n } domein opschorten
+   *[other] { $n } domeinen opschorten
+}
+many-release-title = { $n ->
+    [one] Opschorting van { $n } domein opheffen
+   *[other] Opschorting van { $n } domeinen opheffen
+}
+many-lock-title = { $n ->
+    [one] { $n } domein vergrendelen
+   *[other] { $n } domeinen vergrendelen
+}
+many-unlock-title = { $n ->
+    [one] { $n } domein ontgrendelen
+   *[other] { $n } domeinen ontgrendelen
+}
+many-approve-title = { $n ->
+    [one] { $n } verhuizing goedkeuren
+   *[other] { $n } verhuizingen goedkeuren
+}
+many-reject-title = { $n ->
+    [one] { $n } verhuizing afwijzen
+   *[other] { $n } verhuizingen afwijzen
+}
+many-delete-title = { $n ->
+    [one] { $n } domein verwijderen
+   *[other] { $n } domeinen verwijderen
+}
+batch-all = de hele selectie
+batch-left-out = { $n ->
+    [one] { $n } domein wordt overgeslagen
+   *[other] { $n } domeinen worden overgeslagen
+}
+batch-names = { $n ->
+    [one] { $n } domein
+   *[other] { $n } domeinen
+}
+batch-funds = daarna { $amount } beschikbaar
+batch-hint = Domeinen die vóór uw bevestiging wijzigen, worden overgeslagen.
+batch-changed = Overgeslagen omdat het na uw controle is gewijzigd.
+batch-done = { $n } van { $all } domeinen verwerkt.
+batch-waits = { $n } van { $all } domeinen ter goedkeuring ingediend.
+batch-missing = Dit domein is niet geregistreerd.
+batch-proved = Code geaccepteerd. U kunt doorgaan.
+batch-go-on = Doorgaan
+batch-go-on-hint = Verwerkt de overige domeinen. Niets wordt dubbel uitgevoerd.
+batch-empty = Voer minstens één domein in.
+batch-too-many = U hebt { $n } domeinen ingevoerd. De limiet is { $most } tegelijk.
+why = Reden
+what-changes = Wijzigingen
+not-done = niet uitgevoerd
+not-known-yet = uitkomst onbekend
+
+## Contacts
+
+handle = Contact-ID
+public-part = Openbare gegevens
+personal-data = Persoonsgegevens
+look-reason-hint = Bijvoorbeeld “klacht 4711”. Wordt met uw naam in het auditlog vastgelegd.
+look-button = Gegevens tonen
+look-noted = Uw inzage en de reden zijn in het auditlog vastgelegd.
+contacts-filter = Contacten filteren
+contacts-filter-hint = Typ het begin van een contact-ID.
+contacts-none = Geen contacten gevonden.
+new-contact = Nieuw contact
+new-handle-hint = 3 tot 16 letters, cijfers, punten of streepjes. Later niet te wijzigen.
+contact-hint = Naam en adres worden versleuteld opgeslagen. Het beleid van de TLD bepaalt wat openbaar is.
+contact-create-title = Contact { $name } aanmaken
+contact-create-button = Aanmaken
+contact-update-title = Contact { $name } bewerken
+contact-delete-hint = Een contact kan alleen worden verwijderd als geen domein het gebruikt.
+full-name = Naam
+organisation = Organisatie
+street = Straat
+city = Plaats
+state-or-province = Provincie of regio
+postal-code = Postcode
+country = Land
+country-hint = Twee letters, bijvoorbeeld NL of BE.
+email = E-mail
+phone = Telefoon
+phone-hint = Bijvoorbeeld +31 20 123 4567
+address = Adres
+used-by = Gebruikt door
+used-nowhere = Door geen enkel domein gebruikt.
+
+## Hosts
+
+addresses = IP-adressen
+addresses-hint = Eén per regel. Alleen voor hosts onder een domein van deze registry (glue-records).
+no-addresses = geen
+hosts-filter = Hosts filteren
+hosts-filter-hint = Typ het begin van een hostnaam.
+hosts-none = Geen hosts gevonden.
+new-host = Nieuwe host
+host-create-title = Host { $name } aanmaken

@@ -1,0 +1,252 @@
+## Everywhere
+
+registry = Registry
+portal = Registrarportaal
+skip = Naar de inhoud
+menu = Menu
+main-menu = Hoofdmenu
+search-everything = Zoeken
+search-placeholder = Zoek domeinen, contacten en transacties
+your-account = Uw account:
+fresh-title = Deze pagina toont de gegevens van deze node.
+fresh-now = actueel
+fresh-behind = { $span } achterstand
+fresh-node = op node { $node }
+back = Terug
+change = Bewerken
+save = Opslaan
+done = voltooid
+done-note = Voltooid. Transactie-ID:
+find = Zoeken
+check = Controleren
+continue = Doorgaan
+export = CSV exporteren
+print = Afdrukken
+older = Ouder
+newest-first = nieuwste eerst
+next-from = Volgende pagina, vanaf { $name }
+at-least = minstens { $n }
+nothing = Geen
+nobody = Niemand
+none = geen
+hidden = verborgen
+changed = gewijzigd
+reason = Reden
+reason-hint = Wordt met de registrar gedeeld en in het auditlog vastgelegd.
+see-the-plan = Doorgaan
+nothing-changes-yet = Op de volgende pagina kunt u alles controleren.
+to-overview = Naar het overzicht
+
+## Dates and durations
+
+month-1 = jan
+month-2 = feb
+month-3 = mrt
+month-4 = apr
+month-5 = mei
+month-6 = jun
+month-7 = jul
+month-8 = aug
+month-9 = sep
+month-10 = okt
+month-11 = nov
+month-12 = dec
+date = { $day } { $month } { $year }
+date-and-time = { $date }, { $time }
+ahead = over { $span }
+ago = { $span } geleden
+until = tot { $date }
+since = sinds { $date }
+years = { $n } jaar
+months = { $n ->
+    [one] { $n } maand
+   *[other] { $n } maanden
+}
+days = { $n ->
+    [one] { $n } dag
+   *[other] { $n } dagen
+}
+hours = { $n } uur
+minutes = { $n ->
+    [one] { $n } minuut
+   *[other] { $n } minuten
+}
+seconds = { $n ->
+    [one] { $n } seconde
+   *[other] { $n } seconden
+}
+
+## Menu
+
+menu-overview = Overzicht
+menu-domains = Domeinen
+menu-contacts = Contacten
+menu-hosts = Hosts
+menu-transfers = Verhuizingen
+menu-registrars = Registrars
+menu-zones = TLD’s
+menu-reserved = Gereserveerde namen
+menu-prices = Prijzen
+menu-account = Saldo
+menu-invoices = Facturen
+menu-cluster = Cluster
+menu-epp = EPP-activiteit
+menu-approvals = Goedkeuringen
+menu-disclosure = Gegevensverzoeken
+menu-journal = Auditlog
+menu-people = Gebruikers en rollen
+menu-messages = Berichten
+menu-access = Toegang
+menu-drafts = Concepten
+menu-verification = Verificatie
+group-register = Registry
+group-rules = Beleid
+group-operations = Beheer
+group-trust = Compliance
+group-portfolio = Portfolio
+group-connection = Koppeling
+group-organisation = Organisatie
+group-money = Facturatie
+
+## Errors
+
+problem-log-in = Log in om door te gaan
+problem-log-in-text = Uw sessie is beëindigd.
+problem-missing = Pagina niet gevonden
+problem-missing-text = Controleer de spelling. Het object kan ook bij een andere registrar horen.
+problem-forbidden = U hebt hiervoor geen rechten
+problem-forbidden-text = Vraag een beheerder om uw rol te wijzigen.
+problem-foreign = Verzoek geblokkeerd
+problem-foreign-text = Dit verzoek kwam van een andere site, dus er is niets gewijzigd. Open de pagina in het controlepaneel en probeer het opnieuw.
+problem-busy = De registry is overbelast
+problem-busy-text = Er is niets gewijzigd. Probeer het zo opnieuw.
+problem-too-many = Te veel verzoeken
+problem-too-many-text = Uw IP-adres heeft de limiet bereikt. Er is niets gewijzigd. Probeer het over { $n } min. opnieuw.
+problem-refused = Dit verzoek kan niet worden uitgevoerd
+problem-unavailable = Tijdelijk niet beschikbaar
+problem-fault = Er is iets misgegaan
+problem-fault-text = Er is niets gewijzigd. Details staan in het log van de node.
+unavailable-no-leader = Het cluster heeft geen leader, dus wijzigingen kunnen niet worden opgeslagen. Uw invoer blijft bewaard. Probeer het over enkele seconden opnieuw.
+unavailable-unknown = Time-out: de wijziging is mogelijk opgeslagen. U kunt het veilig opnieuw proberen; ze wordt niet twee keer uitgevoerd.
+unavailable-busy = De registry is overbelast. Er is niets gewijzigd. Probeer het opnieuw.
+unavailable-clock = Wijzigingen kunnen niet worden opgeslagen omdat de klokken van de nodes uiteenlopen.
+unavailable-node = Deze node kan nu niets opslaan. Er is niets gewijzigd. Probeer het opnieuw.
+outcome-internal = Er is een interne fout opgetreden. Er is niets gewijzigd.
+outcome-late = Het verzoek is verlopen, of iemand anders heeft het object intussen gewijzigd. Er is niets gewijzigd.
+
+## Overview
+
+waiting-for-you = Vraagt uw aandacht
+waiting-none = U bent helemaal bij.
+most-urgent-first = meest urgente eerst
+names = Domeinen
+names-text = nu geregistreerd
+expire-soon = Verlopen binnen 4 weken
+expire-soon-text = actieve domeinen
+registrars = Registrars
+registrars-text = geaccrediteerd
+nodes = Nodes
+nodes-text = in het cluster
+messages = Berichten
+messages-text = ongelezen
+task-transfer = Verhuizing van { $name } goedkeuren of afwijzen
+task-transfer-goes = Zonder reactie wordt de verhuizing automatisch goedgekeurd.
+task-transfer-stays = Zonder reactie wordt de verhuizing geannuleerd.
+task-approval = Verzoek beoordelen: { $what }
+task-approval-text = Een collega heeft uw goedkeuring nodig.
+task-certificate = Vervang uw clientcertificaat
+task-certificate-text = Upload het nieuwe nu. Beide werken tot het oude verloopt.
+task-messages = { $n ->
+    [one] { $n } bericht lezen
+   *[other] { $n } berichten lezen
+}
+task-messages-text = Ze staan ook in uw EPP-wachtrij.
+suspended-own = Uw account is geschorst, dus u kunt niets registreren of wijzigen. Neem contact op met de registry.
+show-numbers = Als tabel tonen
+day = Dag
+names-a-day = Domeinen per dag
+names-a-day-label = Toegevoegde of verwijderde domeinen in de laatste 30 dagen: { $n }.
+registered = geregistreerd
+moved-in = inkomend verhuisd
+gone = verwijderd of wegverhuisd
+epp-a-day = EPP-commando’s per dag
+epp-a-day-label = Commando’s in de laatste 30 dagen: { $n }.
+carried-out = geslaagd
+were-refused = geweigerd
+expiry-weeks = Verlopen in de komende 8 weken
+expiry-weeks-label = Domeinen die in de komende 8 weken verlopen: { $n }.
+week-from = Week van
+
+## Search
+
+search-title = Resultaten voor “{ $text }”
+search-hits = Resultaten
+search-nothing = Geen resultaten.
+search-register = Beschikbaarheid controleren
+kind-domain = domein
+kind-host = host
+kind-contact = contact
+kind-approval = goedkeuring
+kind-draft = concept
+kind-registrar = registrar
+
+## Review step
+
+plan-lede = Controleer de gegevens. Er is nog niets gewijzigd.
+plan-steps = Stappen
+plan-step-form = Gegevens
+plan-step-read = Controleren
+plan-step-done = Klaar
+plan-step-colleague = Goedkeuring
+plan-hint = Als iemand dit intussen wijzigt, vragen we u het opnieuw te controleren.
+plan-charged = Kosten
+plan-charged-text = op de rekening van de registrar
+plan-charged-nothing = gratis
+plan-refunded = Terugbetaling
+plan-refunded-text = op de rekening van de registrar
+plan-booked = Geboekt
+plan-booked-text = op de rekening van de registrar
+plan-approval = Goedkeuring
+plan-approval-one = Vereist
+plan-approval-one-text = een tweede gebruiker moet dit goedkeuren
+plan-approval-none = Niet vereist
+plan-approval-none-text = gaat direct in
+plan-told = Geïnformeerd
+plan-told-text = { $n ->
+    [0] geen andere registrar krijgt een bericht
+    [one] registrar krijgt een bericht
+   *[other] registrars krijgen een bericht
+}
+plan-created = { $name } wordt aangemaakt
+plan-changed = Wijzigingen in { $name }
+plan-deleted = { $name } wordt verwijderd
+plan-stale = De gegevens zijn na uw controle gewijzigd, dus er is niets opgeslagen. Controleer ze opnieuw.
+plan-failed = Er is niets gewijzigd.
+send-for-approval = Ter goedkeuring indienen
+service-create = Registratie, { $years } jaar
+service-renew = Verlenging, { $years } jaar
+service-auto-renew = Automatische verlenging
+service-transfer = { $years ->
+    [0] Verhuizing
+    [one] Verhuizing, { $years } jaar
+   *[other] Verhuizing, { $years } jaar
+}
+service-restore = Herstel
+free-of-charge = gratis: de registry scheldt de kosten kwijt
+import-source = Vingerafdruk van de bron
+claims-verified = Geverifieerd
+claims-failed = Onjuist
+claims-insufficient = Meer bewijs gevraagd
+rule-applies = Geldt
+listed-omitted = Niet getoonde namen
+key-epoch = Sleutel
+seller-alone = Daglimiet per gebruiker zonder goedkeuring
+seller-company = Handelsregisternummer
+seller-tax-due = Btw is verschuldigd
+seller-tax-invoice = bij de factuur
+seller-tax-payment = bij elke betaling
+seller-invoice-day = Factuurdag
+seller-payment-days = Betaaltermijn in dagen
+token-discount = Korting
+token-uses = Aantal keer te gebruiken
+token-classes = Prijsklassen
