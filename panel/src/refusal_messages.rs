@@ -1,17 +1,54 @@
 //! Messages for refusals: what was wrong, and what to do. They come from `lang/`, or else from the refusal itself.
 
-use crate::i18n::{Arg, Texts};
-use registry::{Refusal, Unavailable};
+use crate::i18n::{Arg, Texts, group_digits};
+use registry::{Refusal, Unavailable, billing::Money};
+use serde_json::Value;
 
 /// Says what was wrong.
 pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
+    let id = format!("refusal-{}", refusal.reason().replace('_', "-"));
+    let fields = serde_json::to_value(refusal).unwrap_or_default();
+    let fields = fields.as_object().and_then(|variant| variant.values().next()?.as_object());
+    let plain = VARIABLES.iter().filter_map(|name| match fields?.get(*name)? {
+        Value::String(text) => Some((*name, text.clone())),
+        Value::Number(number) => Some((*name, number.to_string())),
+        _ => None,
+    });
+    let args: Vec<Arg<'_>> =
+        plain.chain(formatted_fields(texts, refusal)).map(|(name, text)| (name, text.into())).collect();
+    let text = texts.find(&id, &args).filter(|text| !text.contains("{$"));
+    text.unwrap_or_else(|| english_sentence(refusal))
+}
+
+fn english_sentence(refusal: &Refusal) -> String {
     let text = operations::command_hint::complete(&refusal.to_string());
     let element = refusal.element().map(|(_, text)| text).unwrap_or_default();
     // a handle such as `alpha` keeps its case
     let begins_with_object = text.split([' ', ':']).next().is_some_and(|word| word == element);
-    let fallback = if begins_with_object { with_full_stop(&text) } else { to_sentence(&text) };
-    let args: [Arg<'_>; 1] = [("what", element.into())];
-    texts.find(&format!("refusal-{}", refusal.reason().replace('_', "-")), &args).unwrap_or(fallback)
+    if begins_with_object { with_full_stop(&text) } else { to_sentence(&text) }
+}
+
+/// The fields of refusals that their texts can use as they are.
+const VARIABLES: &[&str] = &[
+    "address", "currencies", "domain", "domains", "handle", "host", "key_tag", "max", "min", "month", "name", "number",
+    "object", "permission", "phase", "registrant", "registrar", "role", "status", "what",
+];
+
+/// Amounts and times, in the user's language.
+fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, String)> {
+    let money = |amount: &Money| group_digits(&amount.to_string());
+    match refusal {
+        Refusal::InsufficientFunds { available, total, .. } => {
+            vec![("available", money(available)), ("total", money(total))]
+        }
+        Refusal::PriceNotice { was, is, first, .. } => {
+            vec![("was", money(was)), ("is", money(is)), ("first", texts.date_time(*first))]
+        }
+        Refusal::RefundTooLarge { left } => vec![("left", money(left))],
+        Refusal::PhaseClosed { opens, .. } => vec![("opens", texts.date_time(*opens))],
+        Refusal::ObjectionPeriodOpen { until } => vec![("until", texts.date_time(*until))],
+        _ => Vec::new(),
+    }
 }
 
 /// Says what to do about a refusal with this reason. `None`: the sentence is enough.
@@ -53,7 +90,8 @@ fn with_full_stop(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::to_sentence;
+    use super::*;
+    use crate::i18n::CATALOG;
 
     #[test]
     fn names_keep_their_case() {
@@ -62,6 +100,22 @@ mod tests {
             ["xn--orp-ooa.kelp: no IDNs here.", "www.bakery.kelp does not exist.", "clientHold is set."]
         {
             assert_eq!(to_sentence(text), text);
+        }
+    }
+
+    #[test]
+    fn refusal_is_translated_with_its_fields() {
+        let refusal = Refusal::StatusProhibits { name: "www.test".into(), status: "clientHold".into() };
+        let german = Texts::from_accept_language("de");
+        assert_eq!(refusal_message(german, &refusal), "www.test hat den Status clientHold, der das verhindert.");
+    }
+
+    #[test]
+    fn every_text_belongs_to_a_refusal() {
+        for line in CATALOG.source("en").lines() {
+            if let Some((word, _)) = line.strip_prefix("refusal-").and_then(|rest| rest.split_once(" =")) {
+                assert!(Refusal::REASONS.contains(&word.replace('-', "_").as_str()), "{word}");
+            }
         }
     }
 }

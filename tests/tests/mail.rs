@@ -157,7 +157,7 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
     for (sent, subject, tense) in [
         (2, "48 hours left to answer a request for data", "is"),
         (3, "24 hours left to answer a request for data", "is"),
-        (4, "the answer to a request for data is late", "was"),
+        (4, "a disclosure request is overdue", "was"),
     ] {
         admin(&registry, &["clock", "advance", "24h"]);
         let mail = server.wait_for(sent).pop().unwrap();

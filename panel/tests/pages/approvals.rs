@@ -110,7 +110,7 @@ async fn bulk_action_is_approved_with_one_decision() {
     assert_eq!(first(), before);
     assert_shows(&harness.get("abuse", "/approvals").await, &["and 100 more"]);
     assert_shows(&harness.get("abuse", "/approvals/1").await, &["For all 101 names"]);
-    assert_shows(&harness.post("support", "/approvals/1", &all).await, &["101 names are left out"]);
+    assert_shows(&harness.post("support", "/approvals/1", &all).await, &["101 domains will be skipped"]);
     let preview = harness.post("abuse", "/approvals/1", &all).await;
     assert_shows(&preview, &["spam-100.example", "serverHold"]);
     assert_shows(&confirm(&harness, "abuse", &preview).await, &["101 of 101 names are done"]);
@@ -149,7 +149,7 @@ async fn approver_sees_effects_beyond_object_fields() {
         (Command::ManualEntryBatch(ManualEntryBatch { entries: vec![book] }), "7,777.00"),
         (Command::SellerSet(Box::new(SellerSet { seller })), "9,999.00"),
         (Command::TokenCreate(Box::new(token)), "85 %"),
-        (Command::CaseDecide(decide), "Withdraw the case"),
+        (Command::CaseDecide(decide), "Withdraw case"),
     ] {
         let request = Command::ApprovalRequest(ApprovalRequest { command: Box::new(command) });
         harness.run_ok(&Actor::operator("test").with_reason("agreed"), request);
@@ -195,7 +195,7 @@ async fn attestations_are_accepted_and_revoked() {
         submit_and_confirm(&harness, "administrator", &format!("/registrars/alpha/{word}"), &[]).await;
         assert_eq!(attests(), expected);
     }
-    assert_shows(&harness.get("alpha-owner", "/registrars/alpha").await, &["may verify registrants"]);
+    assert_shows(&harness.get("alpha-owner", "/registrars/alpha").await, &["can verify registrants"]);
     let sent =
         submit_and_confirm(&harness, "abuse", "/registrars/alpha/distrust", &[("since", "2025-03-17")]).await;
     assert_shows(

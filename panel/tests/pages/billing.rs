@@ -73,7 +73,7 @@ async fn csv_has_the_same_amounts() {
     assert!(name.contains("account-alpha-EUR-2026-01.csv"), "{name}");
     assert!(statement.text.contains(",-259.25,-1493.75,EUR,2026-000001,"), "{}", statement.text);
     let invoice = harness.get("alpha-accountant", "/invoices/2026-000001?as=csv").await;
-    assert!(invoice.text.contains("Correction,standard,,0,1,1234.50,1234.50,21 %,EUR"), "{}", invoice.text);
+    assert!(invoice.text.contains("Adjustment,standard,,0,1,1234.50,1234.50,21 %,EUR"), "{}", invoice.text);
 }
 
 #[tokio::test]
@@ -107,7 +107,7 @@ async fn domain_page_shows_charges_and_refund() {
     assert_eq!(done.status, 303, "{}", done.text);
     for user_name in ["alpha-owner", "auditor"] {
         let page = harness.get(user_name, "/domains/salt.shop").await;
-        for text in ["A delete gives back", ">21.00 EUR<", "−21.00 EUR", "2 years"] {
+        for text in ["Refund if deleted now", ">21.00 EUR<", "−21.00 EUR", "2 years"] {
             assert!(page.text.contains(text), "{user_name}: no {text} in {}", page.text);
         }
     }

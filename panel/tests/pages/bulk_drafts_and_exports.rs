@@ -22,7 +22,7 @@ async fn registers_many_domains_with_one_preview() {
     let check = harness
         .get(user_name, "/domains/new?names=bulk-a,bulk-b.example,alpha-dns.example,bücher.example")
         .await;
-    for text in ["bulk-a.test", "bulk-a.example", "bulk-b.example", "bücher.example", "yours already"] {
+    for text in ["bulk-a.test", "bulk-a.example", "bulk-b.example", "bücher.example", "already yours"] {
         assert!(check.text.contains(text), "{text} is missing in {}", check.text);
     }
     let picks = ["bulk-a.test", "bulk-a.example", "bulk-b.example", "beta-dns.example", "bulk-a.example"];
@@ -30,7 +30,7 @@ async fn registers_many_domains_with_one_preview() {
     fields.extend([("years", "1"), ("owner", "alpha-owner"), ("admin", "alpha-owner")]);
     let preview = harness.post(user_name, "/domains/new", &fields).await;
     assert!(
-        preview.text.contains("1 name is left out") && !exists(&harness, "bulk-b.example"),
+        preview.text.contains("1 domain will be skipped") && !exists(&harness, "bulk-b.example"),
         "{}",
         preview.text
     );
@@ -92,7 +92,7 @@ async fn price_is_drafted_previewed_and_approved() {
     // finance may draft and approve, so a second user decides
     let sent = confirm(&harness, user_name, &draft).await;
     assert!(sent.status == 303 && sent.location.starts_with("/approvals/"), "{} {}", sent.status, sent.text);
-    assert!(harness.get(user_name, &saved.location).await.text.contains("A colleague has to decide"));
+    assert!(harness.get(user_name, &saved.location).await.text.contains("waiting for a second user"));
     let to = sent.location.split('?').next().unwrap().to_owned();
     let preview = harness.post("finance", &to, &[("say", "grant")]).await;
     assert_eq!(confirm(&harness, "finance", &preview).await.status, 303);
@@ -164,7 +164,7 @@ async fn an_export_has_every_row_and_is_journalled() {
 async fn staff_decide_what_registrants_must_prove() {
     let harness = Harness::new();
     let list = harness.get("support", "/verification").await;
-    for text in ["alpha-owner", "beta-owner", "no case waits for you", "E-mail"] {
+    for text in ["alpha-owner", "beta-owner", "no cases need review", "E-mail"] {
         assert!(list.text.contains(text), "{text} is missing in {}", list.text);
     }
     let own = harness.get("alpha-owner", "/verification").await;
@@ -176,9 +176,9 @@ async fn staff_decide_what_registrants_must_prove() {
     let preview = harness.post("support", "/contacts/alpha-owner/judge", &judge).await;
     assert_eq!(confirm(&harness, "support", &preview).await.status, 303);
     let contact = harness.get("support", "/contacts/alpha-owner").await;
-    assert!(contact.text.contains("verified since"), "{}", contact.text);
+    assert!(contact.text.contains("verified on"), "{}", contact.text);
     let name = harness.get("alpha-owner", "/domains/alpha-asked.secure").await;
-    assert!(name.text.contains("nothing is missing from its registrant"), "{}", name.text);
+    assert!(name.text.contains("no verification required"), "{}", name.text);
     // TLDs that don't verify show nothing of it
     assert!(!harness.get("support", "/domains/alpha-name.test").await.text.contains("proof"));
     let preview = harness.post("alpha-owner", "/contacts/alpha-owner/judge", &judge).await;
@@ -223,7 +223,7 @@ async fn suspended_domain_is_not_shown_as_delegated() {
 #[tokio::test]
 async fn cluster_page_shows_elections() {
     let page = Harness::new().get("operator", "/cluster").await;
-    for text in ["Last elections", "still leads", "5 hours"] {
+    for text in ["Recent elections", "current leader", "5 hours"] {
         assert!(page.text.contains(text), "{text} is missing in {}", page.text);
     }
 }
@@ -233,7 +233,7 @@ async fn cluster_page_shows_stopped_jobs() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/cluster").await;
     assert!(
-        page.text.contains("names no name servers") && !page.text.contains("restore-hold resume"),
+        page.text.contains("add name servers") && !page.text.contains("restore-hold resume"),
         "{}",
         page.text
     );

@@ -29,7 +29,7 @@ async fn the_clients_certificate_is_pinned_and_not_its_issuers() {
 
     let two = params("other", IsCa::NoCa).self_signed(&key).unwrap().pem() + &client.pem();
     let refused = harness.post(&user_name, "/access", &[("certificate", &two)]).await;
-    assert!(refused.status == 422 && refused.text.contains("not one chain"), "{}", refused.text);
+    assert!(refused.status == 422 && refused.text.contains("form one chain"), "{}", refused.text);
 
     let preview = harness.post(&user_name, "/access", &[("certificate", &(ca + &client.pem()))]).await;
     confirm(&harness, &user_name, &preview).await;

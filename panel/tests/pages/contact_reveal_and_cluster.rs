@@ -31,7 +31,7 @@ async fn drill_needs_preview_and_step_up() {
     let harness = Harness::new();
     let kind = [("kind", "kill-leader")];
     let preview = harness.get("operator", "/cluster/drill?kind=kill-leader").await;
-    assert!(preview.text.contains("By itself"), "{}", preview.text);
+    assert!(preview.text.contains("Automatic"), "{}", preview.text);
     assert!(!harness.get("operator", "/cluster").await.text.contains("Last drill:"), "a plan does nothing");
     assert_eq!(harness.post("operator", "/cluster/drill", &kind).await.location, "/cluster#drill");
     let result = harness.get("operator", "/cluster").await;

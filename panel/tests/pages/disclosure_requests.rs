@@ -106,7 +106,7 @@ async fn request_goes_from_form_to_disclosure() {
     let visited = harness.get("", &link).await;
     assert!(visited.status == 200 && visited.text.contains("value=\"confirm\""), "{}", visited.text);
     assert_eq!(harness.index(), index);
-    assert!(harness.get("desk", "/disclosure").await.text.contains("Nobody waits for data"));
+    assert!(harness.get("desk", "/disclosure").await.text.contains("No open requests"));
     assert_eq!(harness.post("", &link, &[("say", "confirm")]).await.status, 303);
 
     let page = format!("/disclosure/{}", newest(&harness).0);
@@ -177,7 +177,7 @@ async fn registrant_can_object_before_the_decision() {
         format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number.0, EMAIL).unwrap());
     let form = harness.get("", &page).await;
     assert!(
-        form.text.contains("a right of yours is violated") && !form.text.contains("Rita"),
+        form.text.contains("infringement of your rights") && !form.text.contains("Rita"),
         "{}",
         form.text
     );
@@ -194,10 +194,10 @@ async fn the_form_says_what_is_wrong_and_keeps_its_text() {
     let harness = setup();
     let index = harness.index();
     for (field, value, says) in [
-        ("domain", "example.org", "no name below a TLD"),
-        ("email", "rita", "no e-mail address"),
-        ("name", "", "Write your name"),
-        ("why", " ", "Say why"),
+        ("domain", "example.org", "Enter a domain under"),
+        ("email", "rita", "Enter a valid e-mail address"),
+        ("name", "", "Enter your name"),
+        ("why", " ", "Explain why"),
     ] {
         let page = send_request(&harness, &[(field, value)]).await;
         assert!(page.status == 422 && page.text.contains(says), "{field}: {}", page.text);
@@ -281,7 +281,7 @@ async fn account_submits_json_with_its_token() {
 async fn the_policy_is_published_with_its_earlier_versions() {
     let harness = setup();
     let page = harness.get("", "/policy/test").await;
-    for text in ["Authority", "a right of yours is violated", "2 people", "All versions"] {
+    for text in ["Authority", "infringement of your rights", "2 people", "All versions"] {
         assert!(page.status == 200 && page.text.contains(text), "no {text} in {}", page.text);
     }
     let json = harness.get("", "/policy/test?as=json").await;
@@ -289,7 +289,7 @@ async fn the_policy_is_published_with_its_earlier_versions() {
     assert_eq!(json.text.matches("\"from\"").count(), 2, "{}", json.text);
     let first = json.text.rsplit("\"from\": \"").next().unwrap().split('"').next().unwrap();
     let old = harness.get("", &format!("/policy/test?from={first}")).await;
-    assert!(old.text.contains("The registry gives no data"), "{}", old.text);
+    assert!(old.text.contains("disclose data. Contact"), "{}", old.text);
     assert_eq!(harness.get("", "/policy/nowhere").await.status, 404);
 
     // figures are published when their year is over, and small ones are hidden

@@ -48,7 +48,7 @@ async fn login_needs_password_and_unused_code() {
         assert!(cookie.contains(word), "{cookie}");
     }
     let again = log_in(&right, &code).await;
-    assert!(again.status == 422 && again.text.contains("used already"), "{}", again.text);
+    assert!(again.status == 422 && again.text.contains("already been used"), "{}", again.text);
 }
 
 #[tokio::test]

@@ -105,9 +105,9 @@ async fn unparsable_input_is_reported() {
     for (user_name, path, field, text, expected) in [
         ("finance", "/registrars/alpha/account", "amount", "9,50", "1250.00 and EUR"),
         ("administrator", "/zones/test/prices", "renew", "1.250,00", "1250.00 and EUR"),
-        ("administrator", "/zones/test/promotion", "limit", "1,000", "not a whole number"),
-        ("administrator", "/registrars/alpha/update", "iana", "99x", "not a whole number"),
-        ("administrator", "/registrars/new", "iana", "99x", "not a whole number"),
+        ("administrator", "/zones/test/promotion", "limit", "1,000", "enter a whole number"),
+        ("administrator", "/registrars/alpha/update", "iana", "99x", "enter a whole number"),
+        ("administrator", "/registrars/new", "iana", "99x", "enter a whole number"),
         ("alpha-engineer", "/domains/alpha-name.test/update", "ds", "1 13 2 ABC", "not a DS record"),
     ] {
         let page = harness.post(user_name, path, &[&[(field, text)], &others[..]].concat()).await;

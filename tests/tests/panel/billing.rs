@@ -66,12 +66,12 @@ async fn raise_renewal_price(browser: &Browser, colleague: &Browser) {
     browser.follow("Change prices").await;
     browser.fill("renew", "11.00").await;
     browser.fill("title", "costs have risen").await;
-    browser.press("See what changes").await;
+    browser.press("Review changes").await;
     // the first day after the notice of 180 days
     browser.wait_for_text("1 Oct 2027").await;
     browser.press("Send for approval").await;
     assert!(browser.steps() <= 5);
-    colleague.approve("Policy changed").await;
+    colleague.approve("Policy updated").await;
 }
 
 async fn launch_promotion(browser: &Browser, colleague: &Browser) {
@@ -80,17 +80,17 @@ async fn launch_promotion(browser: &Browser, colleague: &Browser) {
     browser.fill("name", "spring").await;
     browser.fill("percent", "25").await;
     browser.fill("title", "for the fair").await;
-    browser.press("See what changes").await;
+    browser.press("Review changes").await;
     browser.press("Send for approval").await;
     assert!(browser.steps() <= 4);
-    colleague.approve("Policy changed").await;
+    colleague.approve("Policy updated").await;
 }
 
 async fn compare_invoice_with_statement(browser: &Browser) {
     browser.follow("Account").await;
     browser.follow("Older").await;
     browser.wait_for_text("−36.00").await;
-    let statement = browser.download("Export as CSV", "account-alpha-EUR-2027-03.csv").await;
+    let statement = browser.download("Export CSV", "account-alpha-EUR-2027-03.csv").await;
     assert!(browser.steps() <= 3);
     let charges: Vec<_> = statement.lines().filter(|line| line.contains(",-12.00,")).collect();
     assert_eq!(charges.len(), 3, "{statement}");

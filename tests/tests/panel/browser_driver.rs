@@ -295,7 +295,7 @@ impl Browser {
         self.open("/me").await;
         let button = self.find(Locator::Css("form[action='/logout'] button")).await;
         self.navigate(button, None).await;
-        self.wait_for_text("User name").await;
+        self.wait_for_text("Username").await;
     }
 
     /// Sends a command of Chrome's own protocol.

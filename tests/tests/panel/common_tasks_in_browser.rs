@@ -24,9 +24,9 @@ async fn runs_a_drill() {
     browser.log_in("staff").await;
     let has_begun = async || {
         browser.open("/cluster").await;
-        browser.press("See the preview").await;
-        browser.wait_for_text("How it ends").await;
-        browser.press("Begin now").await;
+        browser.press("Continue").await;
+        browser.wait_for_text("Recovery").await;
+        browser.press("Start drill").await;
         // It does not begin while a node is busy and answers late.
         browser.contains("Last drill").await
     };
@@ -58,7 +58,7 @@ async fn run_tasks(has_scripts: bool) {
 async fn read_cluster_status(browser: &Browser) {
     browser.open("/").await;
     browser.follow("Cluster").await;
-    browser.wait_for_text("Writes and queries work").await;
+    browser.wait_for_text("All systems operational").await;
     assert!(browser.steps() <= 1);
 }
 
@@ -66,9 +66,9 @@ async fn transfer_leadership(browser: &Browser, registry: &TestCluster) {
     let old = registry.leader();
     browser.open("/").await;
     browser.follow("Cluster").await;
-    browser.follow("Move the leader").await;
-    browser.press("Move the leader").await;
-    browser.wait_for_text("leads now").await;
+    browser.follow("Transfer leadership").await;
+    browser.press("Transfer leadership").await;
+    browser.wait_for_text("is now the leader").await;
     assert!(browser.steps() <= 3);
     let until = Instant::now() + Duration::from_secs(60);
     while registry.leader() == old {
@@ -89,7 +89,7 @@ async fn accredit_registrar(browser: &Browser) {
     ] {
         browser.fill(field, text).await;
     }
-    browser.press("See the preview").await;
+    browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Send for approval").await;
     browser.wait_for_text("waits").await;
@@ -100,13 +100,13 @@ async fn find_deleted_domain(browser: &Browser) {
     browser.open("/").await;
     browser.search("example.test").await;
     browser.wait_for_text("What happens next").await;
-    browser.wait_for_text("Life cycle").await;
+    browser.wait_for_text("Lifecycle").await;
     assert!(browser.steps() <= 2);
 }
 
 async fn read_history(browser: &Browser) {
     browser.open("/").await;
-    browser.follow("Audit trail").await;
+    browser.follow("Audit log").await;
     browser.open("/journal?q=example.test").await;
     browser.wait_for_text("Registered").await;
     assert!(browser.steps() <= 2);
@@ -115,11 +115,11 @@ async fn read_history(browser: &Browser) {
 /// One user proposes the change and another approves it, because nobody can do both.
 async fn change_policy_with_approval(browser: &Browser) {
     browser.open("/zones/example").await;
-    browser.follow("Change the policy").await;
+    browser.follow("Edit policy").await;
     browser.fill("transfer_pending_days", "7").await;
     browser.fill("title", "registrars asked for it").await;
-    browser.press("See what changes").await;
-    browser.wait_for_text("nobody does this alone").await;
+    browser.press("Review changes").await;
+    browser.wait_for_text("a second user must approve this").await;
     browser.press("Send for approval").await;
     browser.wait_for_text("waits").await;
     assert!(browser.steps() <= 5);
@@ -128,7 +128,7 @@ async fn change_policy_with_approval(browser: &Browser) {
     browser.log_in("colleague").await;
     browser.approve("Registrar accredited").await;
     browser.reload_until("/registrars", "Names & Sons").await;
-    browser.approve("Policy changed").await;
+    browser.approve("Policy updated").await;
     browser.open("/zones/example").await;
     browser.wait_for_text("The old registrar has 7 days to answer").await;
 }
@@ -136,16 +136,16 @@ async fn change_policy_with_approval(browser: &Browser) {
 async fn register_domains(browser: &Browser) {
     browser.open("/").await;
     browser.search("saltworks.example").await;
-    browser.follow("See whether the name is available").await;
+    browser.follow("Check availability").await;
     browser.wait_for_text("available").await;
-    browser.press("See the preview").await;
+    browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
-    browser.press("Register it").await;
+    browser.press("Register domain").await;
     browser.wait_for_text("The number of this change is").await;
     browser.wait_for_text("saltworks").await;
     // several domains with one preview
     browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
-    browser.press("See the preview").await;
+    browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register").await;
     browser.wait_for_text("2 of 2 names are done").await;
@@ -159,8 +159,8 @@ async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {
     browser.steps();
     // The node that answered writes its file within a second.
     browser.search(&number).await;
-    browser.reload_until(&format!("/epp?q={number}"), "What to do").await;
-    browser.wait_for_text("If it has moved already, the name is renewed").await;
+    browser.reload_until(&format!("/epp?q={number}"), "How to fix it").await;
+    browser.wait_for_text("If it has already moved, the renewal succeeded").await;
     assert!(browser.steps() <= 2);
 }
 
@@ -171,7 +171,7 @@ async fn rotate_certificate(browser: &Browser) {
     for _ in 0..2 {
         browser.open("/access").await;
         browser.fill("certificate", &pem()).await;
-        browser.press("See the preview").await;
+        browser.press("Continue").await;
         browser.wait_for_text("Nothing has changed yet").await;
         browser.press("Save").await;
         browser.wait_for_text("The number of this change is").await;
@@ -183,7 +183,7 @@ async fn rotate_certificate(browser: &Browser) {
 }
 
 async fn renew_by_keyboard(browser: &Browser) {
-    for text in ["Domains", "example.test", "Renew", "See the preview", "Renew it"] {
+    for text in ["Domains", "example.test", "Renew", "Continue", "Renew domain"] {
         browser.tab_to(text).await;
     }
     browser.wait_for_text("The number of this change is").await;

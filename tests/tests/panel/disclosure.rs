@@ -49,12 +49,12 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     for field in ["wants-name", "wants-address", "wants-email"] {
         browser.check(field).await;
     }
-    browser.press("Send the request").await;
-    browser.wait_for_text("Write it down").await;
+    browser.press("Submit request").await;
+    browser.wait_for_text("Save this code now").await;
     let code = browser.code_to_copy().await;
     let path = link(&server, "confirm");
     browser.open(&path).await;
-    browser.press("Yes, this is my request").await;
+    browser.press("Confirm request").await;
     browser.wait_for_text("example.test").await;
 
     browser.log_in("staff").await;
@@ -62,21 +62,21 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.follow("example.test").await;
     assert!(!browser.contains(GRANTED).await, "data is shown without a reason");
     browser.fill("reason", "to decide").await;
-    browser.press("Show it").await;
+    browser.press("Reveal data").await;
     browser.wait_for_text("Rita Rights").await;
     browser.wait_for_text(GRANTED).await;
     browser.check("wants-name").await;
     browser.fill("reason", "The trademark is registered").await;
-    browser.press("See the preview").await;
-    browser.press("Decide so").await;
+    browser.press("Continue").await;
+    browser.press("Confirm decision").await;
     browser.wait_for_text("Proposed").await;
     browser.log_out().await;
 
     browser.log_in("colleague").await;
     browser.open("/disclosure").await;
     browser.follow("example.test").await;
-    browser.press("See the preview").await;
-    browser.press("Decide so").await;
+    browser.press("Continue").await;
+    browser.press("Confirm decision").await;
     browser.wait_for_text("colleague").await;
     browser.log_out().await;
 
@@ -85,7 +85,7 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.wait_for_text("The trademark is registered").await;
     assert!(!browser.contains(GRANTED).await, "data is shown without the code");
     browser.fill("code", &code).await;
-    browser.press("Read the data").await;
+    browser.press("View data").await;
     browser.wait_for_text(GRANTED).await;
 
     let (page, mails, log) = (browser.text().await, server.mails().concat(), registry.log());

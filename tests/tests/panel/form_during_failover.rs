@@ -29,18 +29,18 @@ async fn form_survives_leader_failure() {
     registry.kill(3);
     let read = async || {
         browser.open("/domains/example.test").await;
-        browser.wait_for_text("Life cycle").await;
+        browser.wait_for_text("Lifecycle").await;
     };
     browser.in_new_tab(read).await;
-    browser.press("See the preview").await;
+    browser.press("Continue").await;
     browser.wait_for_text("3 years").await;
-    browser.press("Renew it").await;
-    browser.wait_for_text("Your text is still here").await;
+    browser.press("Renew domain").await;
+    browser.wait_for_text("Your input is still here").await;
     assert_eq!(year_of_expiry(&registry), before);
 
     registry.start_node(3);
     let renew = async || {
-        browser.press("Renew it").await;
+        browser.press("Renew domain").await;
         browser.contains(DONE).await
     };
     browser.wait_until("the renewal", renew).await;
