@@ -155,14 +155,14 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
     let (status, shown) = page(&registry, 1, &path, Some("say=confirm"));
     assert_eq!(status, "303", "{shown}");
     for (sent, subject, tense) in [
-        (2, "48 hours left to answer a request for data", "is"),
-        (3, "24 hours left to answer a request for data", "is"),
+        (2, "48 hours left to answer a disclosure request", "is"),
+        (3, "24 hours left to answer a disclosure request", "is"),
         (4, "a disclosure request is overdue", "was"),
     ] {
         admin(&registry, &["clock", "advance", "24h"]);
         let mail = server.wait_for(sent).pop().unwrap();
         assert_eq!(header(&mail, "Subject"), format!("example.test: {subject}"));
         let text = mail.replace('\n', " ");
-        assert!(text.contains(&format!("The answer {tense} due on 4 March 2027 at 12:00 UTC.")), "{mail}");
+        assert!(text.contains(&format!("The response {tense} due on 4 March 2027 at 12:00 UTC.")), "{mail}");
     }
 }

@@ -3,9 +3,9 @@
 ## Everywhere
 
 countries = DE AT LI
-link = Mehr dazu, und die Knöpfe dafür, finden Sie auf dieser Seite. Sie braucht kein Passwort, und wir fragen nie nach einem:
+link = Öffnen Sie diese Seite, um fortzufahren. Wir fragen nie nach Ihrem Passwort:
 registrar = Der Name wurde über { $registrar } registriert. Auch dort hilft man Ihnen.
-end = Diese Mail hat ein Programm geschrieben. Antworten darauf liest niemand.
+end = Diese Nachricht wurde automatisch erstellt. Bitte antworten Sie nicht darauf.
 date = { $day }. { $month } { $year }
 and = { $first } und { $last }
 month-1 = Januar
@@ -184,3 +184,38 @@ user-email-change =
 user-credentials-changed =
     .subject = Ihre Anmeldedaten wurden geändert
     .text = Das Passwort oder ein zweiter Faktor von { $user } wurde geändert. Falls Sie das nicht erwartet haben, informieren Sie sofort Ihren Administrator.
+
+## To the registry's staff
+
+request-due =
+    .subject = { $name }: noch { $hours ->
+            [0] weniger als eine Stunde
+            [1] 1 Stunde
+           *[other] { $hours } Stunden
+        } für einen Offenlegungsantrag
+    .text =
+        Der Offenlegungsantrag { $request } zu { $name } ist noch offen. Die Antwort ist am { $date } um { $time } UTC fällig. Siehe `namingo-admin disclosure list`.
+request-late =
+    .subject = { $name }: Ein Offenlegungsantrag ist überfällig
+    .text =
+        Der Offenlegungsantrag { $request } zu { $name } ist noch offen. Die Antwort war am { $date } um { $time } UTC fällig. Siehe `namingo-admin disclosure list`.
+alert-brake =
+    .subject = { $zone }: Tageslimit für Deaktivierungen erreicht
+    .text =
+        Der Inhaber { $holder } wurde nicht rechtzeitig verifiziert, daher sollten heute { $names } seiner Domains in { $zone } deaktiviert werden. Das Tageslimit (verify_brake) verschiebt das auf morgen. Hat der Inhaber mehr Domains, als das Limit erlaubt, muss die Registry entscheiden. Siehe `namingo-admin verification show { $quoted }`.
+alert-locked =
+    .subject = { $zone }: Gesperrte Domains von { $holder } konnten nicht gelöscht werden
+    .text =
+        Der Inhaber { $holder } wurde nicht rechtzeitig verifiziert. { $names } seiner Domains in { $zone } sind zur Löschung fällig, haben aber den Status serverDeleteProhibited. Sie bleiben deaktiviert und werden gelöscht, sobald der Status entfernt wird.
+letters-dropped =
+    .subject = E-Mails an den Inhaber { $holder } wurden verworfen
+    .text =
+        Für den Inhaber { $holder } warten zu viele Nachrichten, daher werden neue verworfen. Möglicherweise versucht jemand, das Postfach zu überfluten. Siehe `namingo-admin verification show { $quoted }`.
+service-silent =
+    .subject = Der Verifizierungsdienst ist seit dem { $date } nicht erreichbar
+    .text =
+        Der Verifizierungsdienst antwortet seit dem { $date } nicht. E-Mails, die von ihm abhängen, warten so lange. `namingo-admin mail status` zeigt den letzten Fehler.
+test =
+    .subject = Test
+    .text =
+        Dies ist ein Test der Registry. Der E-Mail-Versand funktioniert.

@@ -1,16 +1,16 @@
-# What the registry writes to holders of domain names, to people who ask for data, and to its own staff.
+# What the registry writes to registrants, to people who ask for data, and to its own staff.
 #
 # Write for somebody who never heard of a registry, and who fears fraud: who we are, what we want, by when, what happens
 # otherwise. The link follows after the text. Lines are joined; an empty line begins a new paragraph.
-# $name: a domain name. $others: how many more names of the holder are concerned. $date: a day.
+# $name: a domain name. $others: how many more domains of the registrant are concerned. $date: a day.
 
 ## Everywhere
 
 # Registrants and registrars in these countries get this language. A country that no language names gets English.
 countries = GB US
-link = This page has more, and the buttons. It needs no password, and we never ask for one:
-registrar = The name was registered through { $registrar }. They can help you, too.
-end = A program wrote this mail, and nobody reads answers to it.
+link = Open this page to continue. We will never ask for your password:
+registrar = This domain was registered through { $registrar }. You can also contact them for help.
+end = This is an automated message. Please don't reply to it.
 date = { $day } { $month } { $year }
 and = { $first } and { $last }
 month-1 = January
@@ -28,66 +28,66 @@ month-12 = December
 claim-name = your name
 claim-address = your postal address
 claim-email = your e-mail address
-claim-phone = your telephone number
+claim-phone = your phone number
 
-## To holders
+## To registrants
 
 ask =
-    .subject = { $name }: please confirm your data by { $date }
+    .subject = { $name }: please confirm your contact details by { $date }
     .text =
-        You are the holder of { $name }{ $others ->
+        You are the registrant of { $name }{ $others ->
             [0] .
-            [one] { " " }and one more domain name.
-           *[other] { " " }and { $others } more domain names.
+            [one] { " " }and one other domain.
+           *[other] { " " }and { $others } other domains.
         }
 
-        A registry must know that it can reach the holders of its names, and that their data is true. Please help us to check this: { $claims }. You have time until { $date }. After that, the name stops working until it is done.
+        As the registry, we need to confirm that registrants' contact details are correct. Please verify { $claims } by { $date }. After that date, your domain will be suspended until you do.
 reminder =
-    .subject = { $name } stops working on { $date }
+    .subject = { $name } will be suspended on { $date }
     .text =
-        We asked you to confirm your data as the holder of { $name }{ $others ->
+        We asked you to confirm your contact details as the registrant of { $name }{ $others ->
             [0] .
-            [one] { " " }and one more domain name.
-           *[other] { " " }and { $others } more domain names.
-        } This is still open: { $claims }.
+            [one] { " " }and one other domain.
+           *[other] { " " }and { $others } other domains.
+        } We still need to verify { $claims }.
 
-        On { $date } the name stops working: no web pages, no mail. It takes you a minute to prevent that.
+        On { $date }, your domain will be suspended, and its website and e-mail will stop working.
 held =
-    .subject = { $name } does not work any more
+    .subject = { $name } has been suspended
     .text =
-        We asked you to confirm your data as the holder of { $name }{ $others ->
+        We asked you to confirm your contact details as the registrant of { $name }{ $others ->
             [0] .
-            [one] { " " }and one more domain name.
-           *[other] { " " }and { $others } more domain names.
-        } This is still open: { $claims }. So the name does not work at the moment: no web pages, no mail.
+            [one] { " " }and one other domain.
+           *[other] { " " }and { $others } other domains.
+        } We still need to verify { $claims }. Your domain is now suspended, so its website and e-mail don't work.
 
-        It works again as soon as this is done. On { $date } it will be deleted.
+        It will be reactivated as soon as you complete the verification. Otherwise, it will be deleted on { $date }.
 last-reminder =
     .subject = { $name } will be deleted on { $date }
     .text =
-        { $name } does not work, because you have not confirmed your data as its holder. This is still open: { $claims }.
+        { $name } is suspended because you haven't confirmed your contact details. We still need to verify { $claims }.
 
-        On { $date } the name will be deleted. It works again as soon as your data is confirmed.
+        The domain will be deleted on { $date }. To reactivate it, complete the verification before then.
 new-address =
-    .subject = { $name }: is this your new e-mail address?
+    .subject = { $name }: confirm your new e-mail address
     .text =
-        Somebody wants us to use this e-mail address for the holder of { $name }. If this is you, please confirm it by { $date }. If not, you need not do anything.
+        We received a request to use this e-mail address for the registrant of { $name }. Please confirm it by { $date }. If you didn't request this, you can ignore this message.
 old-address =
-    .subject = { $name }: your e-mail address is to change
+    .subject = { $name }: request to change your e-mail address
     .text =
-        Your registrar told us that the holder of { $name } has a new e-mail address. If this is true, you need not do anything.
+        Your registrar asked us to change the registrant's e-mail address for { $name }. If you requested this, no action is needed.
 
-        If you know nothing about it, somebody may be trying to take your domain name. You can stop the change.
+        If you didn't, someone may be trying to take over your domain. You can cancel the change.
 old-address-gone =
     .subject = { $name }: your e-mail address has changed
     .text =
-        Your registrar told us that the holder of { $name } has a new e-mail address, and has checked it. From now on we write to the new one. If this is true, you need not do anything.
+        Your registrar has verified a new e-mail address for the registrant of { $name }. We will use it from now on. If you requested this, no action is needed.
 
-        If you know nothing about it, ask your registrar at once.
+        If you didn't, contact your registrar immediately.
 objection =
-    .subject = { $name }: somebody asks for your data
+    .subject = { $name }: someone has requested your data
     .text =
-        Somebody wants to know who the holder of { $name } is, and has told us why. Before we decide, you can say what you think of it, until { $date }.
+        We received a request to disclose the registrant's data for { $name }. You can respond until { $date }, before we decide.
 registrant-message =
     .subject = Message about { $name }
     .text =
@@ -98,32 +98,34 @@ registrant-message =
         share passwords or authorization codes because of it.
 
 disclosed =
-    .subject = { $name }: somebody got your data
+    .subject = { $name }: your data was disclosed
     .text =
-        We gave somebody data of the holder of { $name }, because they had a legal interest in it. You can read who it was, what they got, and why.
+        We disclosed the registrant's data for { $name } to a requester with a legitimate interest. You can see who received it, which data and why.
 
 ## To people who ask for data
 
 confirm =
     .subject = { $name }: please confirm your request
     .text =
-        You asked us for data of the holder of { $name }. Please confirm that this address is yours, by { $date }. Otherwise nothing happens.
+        You requested the registrant's data for { $name }. Please confirm your e-mail address by { $date }, or the request will expire.
 
-        If you did not ask for anything, you need not do anything.
+        If you didn't make this request, you can ignore this message.
 answer =
-    .subject = { $name }: there is an answer to your request
+    .subject = { $name }: we have responded to your request
     .text =
-        There is an answer to your request for data of the holder of { $name }. To read it you need the code that you got when you asked.
+        We have responded to your request for the registrant's data for { $name }. To view the response, you need the access code that you received when you submitted the request.
 
 ## To registrars
 
-details = Your messages in the control panel or over EPP have the details.
+details = For details, see your messages in the control panel or your EPP poll queue.
 unverified =
-    .subject = Holders of your domain names are not verified
-    .text = Names of your customers are out of the zone, or will leave it soon. { details }
+    .subject = Some of your registrants are not verified
+    .text =
+        Some of your customers' domains are suspended or will be suspended soon. { details }
 transfer =
-    .subject = A transfer waits for your answer
-    .text = Another registrar asks for one or more of your domain names. { details }
+    .subject = A transfer needs your response
+    .text =
+        Another registrar has requested the transfer of one or more of your domains. { details }
 case-receipt =
     .subject = We received your report about { $name }
     .text = Thank you for your report about { $name }. It is case { $case }. Our staff will review it, and act if the evidence supports it. Quote this number if you contact us about it.
@@ -166,42 +168,44 @@ case-unanswered =
     .subject = Case { $case }: a registrar did not answer in time
     .text = The case is back with staff. See `namingo-admin case show { $case }`.
 balance =
-    .subject = Your account is low
-    .text = Little or no money is left. Without a payment, registrations may be refused. { details }
+    .subject = Your account balance is low
+    .text =
+        Please add funds. Otherwise, new registrations may be refused. { details }
 prices =
-    .subject = Your prices change
-    .text = The registry changes prices that you pay. { details }
+    .subject = Your prices are changing
+    .text =
+        The registry is changing prices that apply to you. { details }
 
-## To the registry's staff: only in English, like the control panel
+## To the registry's staff
 
 request-due =
     .subject = { $name }: { $hours ->
             [0] less than an hour
             [1] 1 hour
            *[other] { $hours } hours
-        } left to answer a request for data
+        } left to answer a disclosure request
     .text =
-        Somebody asked for data of the holder of { $name }, and nobody has decided. The answer is due on { $date } at { $time } UTC. It is request { $request } in `namingo-admin disclosure list`.
+        Disclosure request { $request } for { $name } is still open. The response is due on { $date } at { $time } UTC. See `namingo-admin disclosure list`.
 request-late =
-    .subject = { $name }: the answer to a request for data is late
+    .subject = { $name }: a disclosure request is overdue
     .text =
-        Somebody asked for data of the holder of { $name }, and nobody has decided. The answer was due on { $date } at { $time } UTC. It is request { $request } in `namingo-admin disclosure list`.
+        Disclosure request { $request } for { $name } is still open. The response was due on { $date } at { $time } UTC. See `namingo-admin disclosure list`.
 alert-brake =
-    .subject = { $zone }: too many names would leave the zone in one day
+    .subject = { $zone }: daily suspension limit reached
     .text =
-        The holder { $holder } did not confirm its data, and { $names } of its names in { $zone } should have left the zone today. The brake (verify_brake) keeps them in, until tomorrow. If the holder has more names than the brake allows in a day, somebody must decide: see `namingo-admin verification show { $quoted }`.
+        The registrant { $holder } wasn't verified in time, so { $names } of their domains in { $zone } were due to be suspended today. The daily limit (verify_brake) postpones this until tomorrow. If the registrant has more domains than the limit allows, staff must decide. See `namingo-admin verification show { $quoted }`.
 alert-locked =
-    .subject = { $zone }: locked names of { $holder } could not be deleted
+    .subject = { $zone }: locked domains of { $holder } could not be deleted
     .text =
-        The holder { $holder } did not confirm its data in time. { $names } of its names in { $zone } should be deleted now, but they have the status serverDeleteProhibited. They stay out of the zone. They are deleted as soon as somebody removes the status.
+        The registrant { $holder } wasn't verified in time. { $names } of their domains in { $zone } are due for deletion, but have the status serverDeleteProhibited. They stay suspended, and will be deleted when the status is removed.
 letters-dropped =
-    .subject = Letters to the holder { $holder } were dropped
+    .subject = Mail to the registrant { $holder } was dropped
     .text =
-        Too many letters wait for the e-mail address of the holder { $holder }, so further ones are dropped. Somebody may be trying to flood this mailbox: see `namingo-admin verification show { $quoted }`.
+        Too many messages are queued for the registrant { $holder }, so new ones are dropped. Someone may be trying to flood this mailbox. See `namingo-admin verification show { $quoted }`.
 service-silent =
-    .subject = The verification service has been out of reach since { $date }
+    .subject = The verification provider has been unreachable since { $date }
     .text =
-        The outside service that verifies holders has not answered since { $date }. Holders get no mails that need it until it answers again. `namingo-admin mail status` shows the last error.
+        The verification provider hasn't responded since { $date }. Mail that depends on it is delayed until it responds. `namingo-admin mail status` shows the last error.
 test =
     .subject = Test
     .text =

@@ -3,9 +3,9 @@
 ## Everywhere
 
 countries = FR MC
-link = Cette page vous en dit plus et contient les boutons. Elle ne demande pas de mot de passe, et nous n'en demandons jamais :
+link = Ouvrez cette page pour continuer. Nous ne vous demanderons jamais votre mot de passe :
 registrar = Le nom a été enregistré par { $registrar }, qui peut aussi vous aider.
-end = Ce message a été écrit par un programme. Personne ne lit les réponses.
+end = Ceci est un message automatique. Merci de ne pas y répondre.
 date = { $day } { $month } { $year }
 and = { $first } et { $last }
 month-1 = janvier
@@ -184,3 +184,38 @@ user-email-change =
 user-credentials-changed =
     .subject = Vos informations de connexion ont été modifiées
     .text = Le mot de passe ou un second facteur de { $user } a été modifié. Si vous ne vous y attendiez pas, prévenez immédiatement votre administrateur.
+
+## To the registry's staff
+
+request-due =
+    .subject = { $name } : il reste { $hours ->
+            [0] moins d'une heure
+            [1] 1 heure
+           *[other] { $hours } heures
+        } pour une demande de divulgation
+    .text =
+        La demande de divulgation { $request } pour { $name } est encore ouverte. La réponse est attendue le { $date } à { $time } UTC. Voir `namingo-admin disclosure list`.
+request-late =
+    .subject = { $name } : une demande de divulgation est en retard
+    .text =
+        La demande de divulgation { $request } pour { $name } est encore ouverte. La réponse était attendue le { $date } à { $time } UTC. Voir `namingo-admin disclosure list`.
+alert-brake =
+    .subject = { $zone } : limite quotidienne de suspensions atteinte
+    .text =
+        Le titulaire { $holder } n'a pas été vérifié à temps : { $names } de ses domaines dans { $zone } devaient être suspendus aujourd'hui. La limite quotidienne (verify_brake) reporte cela à demain. S'il a plus de domaines que la limite ne le permet, le registre doit décider. Voir `namingo-admin verification show { $quoted }`.
+alert-locked =
+    .subject = { $zone } : des domaines verrouillés de { $holder } n'ont pas pu être supprimés
+    .text =
+        Le titulaire { $holder } n'a pas été vérifié à temps. { $names } de ses domaines dans { $zone } doivent être supprimés, mais ont le statut serverDeleteProhibited. Ils restent suspendus et seront supprimés au retrait de ce statut.
+letters-dropped =
+    .subject = Des e-mails au titulaire { $holder } ont été abandonnés
+    .text =
+        Trop de messages sont en attente pour le titulaire { $holder } : les nouveaux sont abandonnés. Quelqu'un tente peut-être de saturer cette boîte. Voir `namingo-admin verification show { $quoted }`.
+service-silent =
+    .subject = Le prestataire de vérification est injoignable depuis le { $date }
+    .text =
+        Le prestataire de vérification ne répond plus depuis le { $date }. Les e-mails qui en dépendent sont retardés. `namingo-admin mail status` affiche la dernière erreur.
+test =
+    .subject = Test
+    .text =
+        Ceci est un test du registre. L'envoi d'e-mails fonctionne.

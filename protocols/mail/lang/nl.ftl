@@ -3,9 +3,9 @@
 ## Everywhere
 
 countries = NL SR
-link = Op deze pagina leest u meer en vindt u de knoppen. U hebt geen wachtwoord nodig, en wij vragen er nooit om:
+link = Open deze pagina om verder te gaan. We vragen nooit om uw wachtwoord:
 registrar = De naam is geregistreerd via { $registrar }. Ook zij kunnen u helpen.
-end = Deze mail is door een programma geschreven. Niemand leest antwoorden erop.
+end = Dit is een automatisch bericht. U kunt er niet op antwoorden.
 date = { $day } { $month } { $year }
 and = { $first } en { $last }
 month-1 = januari
@@ -184,3 +184,38 @@ user-email-change =
 user-credentials-changed =
     .subject = Uw inloggegevens zijn gewijzigd
     .text = Het wachtwoord of een tweede factor van { $user } is gewijzigd. Verwachtte u dit niet, waarschuw dan direct uw beheerder.
+
+## To the registry's staff
+
+request-due =
+    .subject = { $name }: nog { $hours ->
+            [0] minder dan een uur
+            [1] 1 uur
+           *[other] { $hours } uur
+        } voor een gegevensverzoek
+    .text =
+        Gegevensverzoek { $request } voor { $name } staat nog open. Het antwoord moet uiterlijk { $date } om { $time } UTC zijn gegeven. Zie `namingo-admin disclosure list`.
+request-late =
+    .subject = { $name }: een gegevensverzoek is te laat
+    .text =
+        Gegevensverzoek { $request } voor { $name } staat nog open. De termijn verstreek op { $date } om { $time } UTC. Zie `namingo-admin disclosure list`.
+alert-brake =
+    .subject = { $zone }: daglimiet voor opschortingen bereikt
+    .text =
+        De houder { $holder } is niet op tijd geverifieerd, dus { $names } domeinen in { $zone } zouden vandaag worden opgeschort. De daglimiet (verify_brake) stelt dit uit tot morgen. Heeft de houder meer domeinen dan de limiet toestaat, dan moet de registry beslissen. Zie `namingo-admin verification show { $quoted }`.
+alert-locked =
+    .subject = { $zone }: vergrendelde domeinen van { $holder } konden niet worden verwijderd
+    .text =
+        De houder { $holder } is niet op tijd geverifieerd. { $names } domeinen in { $zone } moeten worden verwijderd, maar hebben de status serverDeleteProhibited. Ze blijven opgeschort en worden verwijderd zodra de status weg is.
+letters-dropped =
+    .subject = E-mail aan de houder { $holder } is niet verzonden
+    .text =
+        Er staan te veel berichten klaar voor de houder { $holder }, dus nieuwe vervallen. Mogelijk probeert iemand deze mailbox te overspoelen. Zie `namingo-admin verification show { $quoted }`.
+service-silent =
+    .subject = De verificatiedienst is sinds { $date } onbereikbaar
+    .text =
+        De verificatiedienst reageert sinds { $date } niet. E-mail die ervan afhangt, wacht zolang. `namingo-admin mail status` toont de laatste fout.
+test =
+    .subject = Test
+    .text =
+        Dit is een test van de registry. E-mail werkt.
