@@ -30,8 +30,26 @@ fn english_sentence(refusal: &Refusal) -> String {
 
 /// The fields of refusals that their texts can use as they are.
 const VARIABLES: &[&str] = &[
-    "address", "currencies", "domain", "domains", "handle", "host", "key_tag", "max", "min", "month", "name", "number",
-    "object", "permission", "phase", "registrant", "registrar", "role", "status", "what",
+    "address",
+    "currencies",
+    "domain",
+    "domains",
+    "handle",
+    "host",
+    "key_tag",
+    "max",
+    "min",
+    "month",
+    "name",
+    "number",
+    "object",
+    "permission",
+    "phase",
+    "registrant",
+    "registrar",
+    "role",
+    "status",
+    "what",
 ];
 
 /// Amounts and times, in the user's language.
@@ -107,7 +125,10 @@ mod tests {
     fn refusal_is_translated_with_its_fields() {
         let refusal = Refusal::StatusProhibits { name: "www.test".into(), status: "clientHold".into() };
         let german = Texts::from_accept_language("de");
-        assert_eq!(refusal_message(german, &refusal), "www.test hat den Status clientHold, der das verhindert.");
+        assert_eq!(
+            refusal_message(german, &refusal),
+            "www.test hat den Status clientHold, der das verhindert."
+        );
     }
 
     #[test]
