@@ -6,6 +6,7 @@ mod approvals;
 mod authinfo;
 mod authorization;
 mod billing;
+mod branding_and_languages;
 mod bulk_drafts_and_exports;
 mod certificate_upload;
 mod contact_reveal_and_cluster;
