@@ -3,11 +3,10 @@
 //! The census shares no code with the readers, so it can't repeat their mistakes. It knows nothing of quotes, separators
 //! or namespaces: a row that a reader swallows is still a line here.
 
-use crate::error::SourceError;
+use crate::{error::SourceError, input_file::InputFile};
 use calamine::{DataRef, Xlsx, XlsxError};
 use std::{
     collections::BTreeMap,
-    fs::File,
     io::{BufRead, BufReader},
     path::Path,
 };
@@ -25,8 +24,12 @@ pub(crate) struct LineCensus {
 
 impl LineCensus {
     pub fn from_file(path: &Path) -> Result<LineCensus, SourceError> {
+        LineCensus::from_input(&InputFile::on_disk(path))
+    }
+
+    pub fn from_input(input: &InputFile) -> Result<LineCensus, SourceError> {
         let (mut lines, mut line, mut last) = (LineCensus::default(), 1, 0);
-        for_each_byte(path, |byte| {
+        for_each_byte(input, |byte| {
             match byte {
                 b'\n' if last == b'\r' => {}
                 b'\n' | b'\r' => line += 1,
@@ -96,7 +99,7 @@ pub(crate) fn element_key(name: &str) -> String {
 }
 
 /// The start tags of an XML file, by [`element_key`].
-pub(crate) fn count_elements(path: &Path) -> Result<BTreeMap<String, u64>, SourceError> {
+pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>, SourceError> {
     enum State {
         Text,
         /// After `<`.
@@ -106,7 +109,7 @@ pub(crate) fn count_elements(path: &Path) -> Result<BTreeMap<String, u64>, Sourc
     }
     let (mut state, mut name, mut last) = (State::Text, String::new(), [0; 3]);
     let mut counts = BTreeMap::<String, u64>::new();
-    for_each_byte(path, |byte| {
+    for_each_byte(input, |byte| {
         last = [last[1], last[2], byte];
         match (&state, byte) {
             (State::Text, b'<') => {
@@ -142,8 +145,9 @@ pub(crate) fn count_elements(path: &Path) -> Result<BTreeMap<String, u64>, Sourc
 }
 
 /// Gives `visit` the bytes of a file. Of UTF-16 it gives one for each unit, which is 0x80 or more outside ASCII.
-fn for_each_byte(path: &Path, mut visit: impl FnMut(u8)) -> Result<(), SourceError> {
-    let mut input = BufReader::with_capacity(1 << 16, File::open(path).map_err(SourceError::io(path))?);
+fn for_each_byte(file: &InputFile, mut visit: impl FnMut(u8)) -> Result<(), SourceError> {
+    let path = &file.path;
+    let mut input = BufReader::with_capacity(1 << 16, file.open().map_err(SourceError::io(path))?);
     let unit: Option<fn([u8; 2]) -> u16> = match input.fill_buf().map_err(SourceError::io(path))? {
         [0xFF, 0xFE, ..] | [_, 0, ..] => Some(u16::from_le_bytes),
         [0xFE, 0xFF, ..] | [0, _, ..] => Some(u16::from_be_bytes),

@@ -13,6 +13,7 @@ mod compare_objects;
 mod count_lines_and_elements;
 mod deposit;
 mod error;
+mod input_file;
 mod limits_and_list_syntax;
 mod list_input_files;
 mod normalize_keywords;
@@ -24,14 +25,19 @@ mod record_error;
 mod timestamp;
 mod write_any_format;
 
+pub use deposit::{
+    DepositDataModel, DepositExpectations, DepositFinding, DepositHeader, DepositInput, DepositName,
+    DepositVerdict, IdnTableRecord, verify_deposit,
+};
+pub use input_file::{ArchiveOpener, DepositArchive, tar_of_one};
 pub use error::{FileLocation, SourceError};
 pub use object_records::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
-    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
+    IdnRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
     ReservedRecord, RgpRecord, TransferRecord,
 };
 pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
 pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use record_error::RecordError;
 pub use timestamp::RecordTime;
-pub use write_any_format::{DepositHeader, RecordWriter};
+pub use write_any_format::RecordWriter;

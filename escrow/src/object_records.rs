@@ -297,6 +297,26 @@ pub struct DomainRecord {
     pub class: Option<String>,
     /// The transfer secret.
     pub authinfo: Option<String>,
+    /// Only for an internationalized name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idn: Option<IdnRecord>,
+}
+
+/// What a deposit says of an internationalized name. Readers take only the table: the rest follows from the name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct IdnRecord {
+    /// The language tag of its IDN table.
+    pub table: String,
+    /// The name with U-labels.
+    pub unicode_name: Option<String>,
+    /// The name of which it is a variant.
+    pub original_name: Option<String>,
+}
+
+impl IdnRecord {
+    pub(crate) fn of_table(table: String) -> IdnRecord {
+        IdnRecord { table, ..IdnRecord::default() }
+    }
 }
 
 /// Shows no authInfo.
@@ -315,6 +335,7 @@ impl fmt::Debug for DomainRecord {
             rgp,
             class,
             authinfo: _,
+            idn: _,
         } = self;
         let links = (registrant, contacts, hosts, attributes);
         write!(f, "Domain({name} {expiry:?} {links:?} {ds:?} {keys:?} {rgp:?} {class:?} {meta:?})")

@@ -4,6 +4,7 @@ use crate::{
     ObjectRecord, RecordError, RecordKind, RecordTime, cocca,
     deposit::Deposit,
     error::{FileLocation, SourceError},
+    input_file::{DepositArchive, InputFile},
     list_input_files,
     plain_csv::TableSet,
     read_notices_and_counts::{Diagnostics, SourceReport},
@@ -12,7 +13,6 @@ use ring::digest::{Context, SHA256};
 use std::{
     collections::BTreeMap,
     fmt,
-    fs::File,
     io::Read,
     path::{Path, PathBuf},
 };
@@ -101,6 +101,14 @@ impl RecordSource {
         Ok(RecordSource { input, entries })
     }
 
+    /// Opens the deposit in an archive.
+    ///
+    /// # Errors
+    /// The archive holds no deposit.
+    pub fn open_archive(archive: &DepositArchive) -> Result<RecordSource, SourceError> {
+        Ok(RecordSource { input: Input::Deposit(Deposit::open(&archive.xml()?)?), entries: Vec::new() })
+    }
+
     /// Sets the IDs of the registry's registrars by IANA ID, for a deposit that names sponsors by that ID alone.
     pub fn set_registrars(&mut self, handles: BTreeMap<u32, String>) {
         if let Input::Deposit(deposit) = &mut self.input {
@@ -146,7 +154,9 @@ impl RecordSource {
         mut visit: impl FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceReport, E> {
         let log = Diagnostics::enabled();
-        list_input_files::report_unread(&self.entries, &self.files(), &log);
+        let files = self.files();
+        let paths: Vec<&Path> = files.iter().map(|file| file.path.as_path()).collect();
+        list_input_files::report_unread(&self.entries, &paths, &log);
         let summary = self.read_with(&RecordKind::ALL, &log, &mut visit)?;
         Ok(log.finish(summary))
     }
@@ -164,23 +174,24 @@ impl RecordSource {
         }
     }
 
-    fn files(&self) -> Vec<&Path> {
+    fn files(&self) -> Vec<InputFile> {
         match &self.input {
-            Input::Deposit(deposit) => deposit.files().collect(),
-            Input::Folder(folder) => folder.files().collect(),
-            Input::Cocca(export) => export.files().collect(),
+            Input::Deposit(deposit) => deposit.files().cloned().collect(),
+            Input::Folder(folder) => folder.files().map(InputFile::on_disk).collect(),
+            Input::Cocca(export) => export.files().map(InputFile::on_disk).collect(),
         }
     }
 
     /// SHA-256 of all its files.
     pub fn digest(&self) -> Result<[u8; 32], SourceError> {
         let mut files = self.files();
-        files.sort();
-        files.dedup();
+        files.sort_by(|one, other| one.path.cmp(&other.path));
+        files.dedup_by(|one, other| one.path == other.path);
         let mut context = Context::new(&SHA256);
         let mut buffer = vec![0; 1 << 20];
-        for path in files {
-            let mut file = File::open(path).map_err(SourceError::io(path))?;
+        for input in &files {
+            let path = &input.path;
+            let mut file = input.open().map_err(SourceError::io(path))?;
             loop {
                 let read = file.read(&mut buffer).map_err(SourceError::io(path))?;
                 if read == 0 {
@@ -205,11 +216,11 @@ fn open_file(path: &Path) -> Result<Input, SourceError> {
         ));
     }
     match list_input_files::kind(path)? {
-        Some(FileKind::Xml | FileKind::Html) => Ok(Input::Deposit(Deposit::open(path)?)),
+        Some(FileKind::Xml | FileKind::Html) => Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?)),
         Some(FileKind::Workbook) => Ok(Input::Folder(TableSet::from_workbook(path)?)),
         Some(kind) => Err(list_input_files::unreadable(path, kind)),
         None if metadata.len() == 0 => Err(SourceError::in_file(path, "the file is empty")),
-        None if list_input_files::has_extension(path, &["xml"]) => Ok(Input::Deposit(Deposit::open(path)?)),
+        None if list_input_files::has_extension(path, &["xml"]) => Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?)),
         None => {
             Err(SourceError::in_file(path, "this is one table, not a deposit: name the folder that holds it"))
         }

@@ -1,7 +1,7 @@
 //! Writes the objects of a registry in any of the formats.
 
 use crate::{
-    DataFormat, ObjectRecord, RecordKind, RecordTime,
+    DataFormat, DepositHeader, ObjectRecord, RecordKind,
     deposit::{CsvDepositWriter, XmlDepositWriter},
     error::SourceError,
     plain_csv::PlainCsvWriter,
@@ -9,28 +9,19 @@ use crate::{
 use std::{
     collections::BTreeMap,
     fs::{self, File, OpenOptions},
+    io::Write,
     os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
 };
-
-/// What a deposit says of itself.
-#[derive(Clone, Debug)]
-pub struct DepositHeader {
-    /// 1 to 13 word characters.
-    pub id: String,
-    /// When the registry was in this state.
-    pub watermark: RecordTime,
-    pub tld: String,
-    /// The namespaces of EPP that the registry speaks: objects, then extensions.
-    pub objects: Vec<String>,
-    pub extensions: Vec<String>,
-}
 
 /// A new folder with the files. Only its owner can read them, since they may have personal data.
 pub struct RecordWriter {
     out: FormatWriter,
     counts: BTreeMap<RecordKind, u64>,
-    folder: PathBuf,
+    /// The kinds that are written.
+    kinds: Vec<RecordKind>,
+    /// `None` for a stream.
+    folder: Option<PathBuf>,
 }
 
 enum FormatWriter {
@@ -52,7 +43,10 @@ impl RecordWriter {
         }
         fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(SourceError::io(folder))?;
         let out = match format {
-            DataFormat::XmlDeposit => FormatWriter::Xml(Box::new(XmlDepositWriter::create(folder, header)?)),
+            DataFormat::XmlDeposit => {
+                let path = folder.join("deposit.xml");
+                FormatWriter::Xml(Box::new(XmlDepositWriter::new(Box::new(create(&path)?), &path, header)?))
+            }
             DataFormat::CsvDeposit => {
                 FormatWriter::Tables(Box::new(CsvDepositWriter::create(folder, header)?))
             }
@@ -61,13 +55,23 @@ impl RecordWriter {
                 return Err(SourceError::in_file(folder, "the exports of CoCCA can only be read"));
             }
         };
-        Ok(RecordWriter { out, counts: BTreeMap::new(), folder: folder.to_owned() })
+        let kinds = if format == DataFormat::PlainCsv { RecordKind::ALL.into() } else { header.kinds.clone() };
+        Ok(RecordWriter { out, counts: BTreeMap::new(), kinds, folder: Some(folder.to_owned()) })
+    }
+
+    /// Writes an XML deposit to a stream instead of a folder.
+    ///
+    /// # Errors
+    /// The stream's error.
+    pub fn xml_stream(out: Box<dyn Write + Send>, header: &DepositHeader) -> Result<RecordWriter, SourceError> {
+        let out = FormatWriter::Xml(Box::new(XmlDepositWriter::new(out, Path::new("deposit.xml"), header)?));
+        Ok(RecordWriter { out, counts: BTreeMap::new(), kinds: header.kinds.clone(), folder: None })
     }
 
     /// Deposits can't express names that are free at another price. Those are left out there.
     pub fn add(&mut self, object: &ObjectRecord) -> Result<(), SourceError> {
         let is_free = matches!(object, ObjectRecord::Reserved(reserved) if reserved.state.is_empty());
-        if is_free && !matches!(self.out, FormatWriter::Plain(_)) {
+        if is_free && !matches!(self.out, FormatWriter::Plain(_)) || !self.kinds.contains(&object.kind()) {
             return Ok(());
         }
         *self.counts.entry(object.kind()).or_default() += 1;
@@ -80,14 +84,17 @@ impl RecordWriter {
 
     /// Completes the files and returns how many objects they have. Without this, they are not complete.
     pub fn finish(self) -> Result<BTreeMap<RecordKind, u64>, SourceError> {
+        let is_deposit = !matches!(self.out, FormatWriter::Plain(_));
         match self.out {
             FormatWriter::Xml(xml) => xml.finish(&self.counts)?,
             FormatWriter::Tables(tables) => tables.finish(&self.counts)?,
             FormatWriter::Plain(files) => files.finish()?,
         }
-        File::open(&self.folder)
-            .and_then(|folder| folder.sync_all())
-            .map_err(SourceError::io(&self.folder))?;
+        if let Some(folder) = &self.folder {
+            for path in is_deposit.then(|| folder.join("deposit.xml")).iter().chain([folder]) {
+                File::open(path).and_then(|file| file.sync_all()).map_err(SourceError::io(path))?;
+            }
+        }
         Ok(self.counts)
     }
 }

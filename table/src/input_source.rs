@@ -34,6 +34,10 @@ impl<'a> TableSource<'a> {
         Ok(TableSource(Box::new(Cursor::new(bytes))))
     }
 
+    pub fn reader(reader: impl Read + Seek + Send + 'a) -> TableSource<'a> {
+        TableSource(Box::new(reader))
+    }
+
     pub fn bytes(bytes: &'a [u8]) -> TableSource<'a> {
         TableSource(Box::new(Cursor::new(bytes)))
     }

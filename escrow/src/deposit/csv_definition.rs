@@ -3,15 +3,14 @@
 use super::xml_element::Element;
 use crate::{
     error::{self, FileLocation, SourceError},
+    input_file::InputFile,
     list_input_files::file_name,
     read_notices_and_counts::sanitize,
 };
 use ring::digest::{Context, SHA256};
 use std::{
     fmt::Write,
-    fs::File,
     io::Read,
-    path::{Path, PathBuf},
     sync::Arc,
 };
 
@@ -33,7 +32,7 @@ pub(super) struct CsvDefinition {
 
 #[derive(Debug)]
 pub(super) struct CsvFile {
-    pub path: PathBuf,
+    pub input: InputFile,
     /// What messages call it.
     pub name: Arc<str>,
     /// The algorithm and the value.
@@ -83,14 +82,14 @@ impl CsvDefinition {
 
 impl CsvFile {
     fn verify(&self) -> Result<(), DefinitionError> {
-        let name = sanitize(&file_name(&self.path));
-        if !self.path.is_file() {
+        let name = sanitize(&file_name(&self.input.path));
+        if !self.input.exists() {
             return Err(DefinitionError::MissingFile(name));
         }
         let Some((algorithm, expected)) = &self.checksum else { return Ok(()) };
         let found = match algorithm.to_ascii_uppercase().as_str() {
-            "CRC32" => crc32(&self.path),
-            "SHA256" | "SHA-256" => sha256(&self.path),
+            "CRC32" => crc32(&self.input),
+            "SHA256" | "SHA-256" => sha256(&self.input),
             _ => return Err(DefinitionError::UnknownChecksum { name, algorithm: algorithm.clone() }),
         };
         let found = found.map_err(|cause| DefinitionError::Io { name: name.clone(), cause })?;
@@ -104,7 +103,7 @@ impl CsvFile {
 /// Reads an element such as `csvDomain:contents`.
 pub(super) fn tables(
     contents: &Element,
-    xml: &Path,
+    xml: &InputFile,
     location: &FileLocation,
 ) -> Result<Vec<CsvDefinition>, SourceError> {
     let mut found = Vec::new();
@@ -157,7 +156,7 @@ fn fields(described: &[Element]) -> Vec<String> {
 }
 
 /// The name is untrusted, so the file must be beside the XML file.
-fn file(element: &Element, xml: &Path) -> Result<CsvFile, DefinitionError> {
+fn file(element: &Element, xml: &InputFile) -> Result<CsvFile, DefinitionError> {
     let name = element.text().ok_or(DefinitionError::UnnamedFile)?;
     if name.contains(['/', '\\']) || name.starts_with('.') {
         return Err(DefinitionError::OutsideFolder(name));
@@ -172,12 +171,12 @@ fn file(element: &Element, xml: &Path) -> Result<CsvFile, DefinitionError> {
     }
     let algorithm = element.attribute("cksumAlg").unwrap_or("CRC32").to_owned();
     let checksum = element.attribute("cksum").map(|sum| (algorithm, sum.to_owned()));
-    let path = xml.with_file_name(&name);
-    Ok(CsvFile { name: error::display_name(&path), path, checksum })
+    let input = xml.sibling(&name);
+    Ok(CsvFile { name: error::display_name(&input.path), input, checksum })
 }
 
-fn for_each_chunk(path: &Path, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {
-    let (mut file, mut buffer) = (File::open(path)?, vec![0; 1 << 20]);
+fn for_each_chunk(input: &InputFile, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {
+    let (mut file, mut buffer) = (input.open()?, vec![0; 1 << 20]);
     loop {
         match file.read(&mut buffer)? {
             0 => return Ok(()),
@@ -186,15 +185,15 @@ fn for_each_chunk(path: &Path, mut visit: impl FnMut(&[u8])) -> std::io::Result<
     }
 }
 
-pub(super) fn crc32(path: &Path) -> std::io::Result<String> {
+pub(super) fn crc32(input: &InputFile) -> std::io::Result<String> {
     let mut sum = crc32fast::Hasher::new();
-    for_each_chunk(path, |chunk| sum.update(chunk))?;
+    for_each_chunk(input, |chunk| sum.update(chunk))?;
     Ok(format!("{:08X}", sum.finalize()))
 }
 
-fn sha256(path: &Path) -> std::io::Result<String> {
+fn sha256(input: &InputFile) -> std::io::Result<String> {
     let mut sum = Context::new(&SHA256);
-    for_each_chunk(path, |chunk| sum.update(chunk))?;
+    for_each_chunk(input, |chunk| sum.update(chunk))?;
     Ok(sum.finish().as_ref().iter().fold(String::new(), |mut text, byte| {
         let _ = write!(text, "{byte:02X}");
         text

@@ -49,11 +49,11 @@ pub(super) fn rows<'t, E: From<SourceError>>(
 ) -> Result<(), E> {
     for file in &table.files {
         let mut lines =
-            if log.is_enabled() { LineCensus::from_file(&file.path)? } else { LineCensus::default() };
-        log.found(&file_name(&file.path), lines.count());
+            if log.is_enabled() { LineCensus::from_input(&file.input)? } else { LineCensus::default() };
+        log.found(&file_name(&file.input.path), lines.count());
         let to_error = |error| SourceError::from_table(&file.name, error);
-        let records = table::TableSource::path(&file.path)
-            .and_then(|source| table::CsvRecords::new(source, table.separator));
+        let opened = file.input.open().map_err(SourceError::io(&file.input.path))?;
+        let records = table::CsvRecords::new(table::TableSource::reader(opened), table.separator);
         for record in records.map_err(to_error)?.columns(table.fields.len()) {
             let table::CsvRecord { line, cells, .. } = record.map_err(to_error)?;
             if cells.iter().all(|cell| cell.trim().is_empty()) {
@@ -147,12 +147,12 @@ impl Row<'_> {
 
     pub fn count_as_read(&self, log: &Diagnostics) {
         if log.is_enabled() {
-            log.read(&file_name(&self.file.path), self.lines.into());
+            log.read(&file_name(&self.file.input.path), self.lines.into());
         }
     }
 
     pub fn count_as_ignored(&self, log: &Diagnostics) {
-        log.skipped(&file_name(&self.file.path), self.lines.into());
+        log.skipped(&file_name(&self.file.input.path), self.lines.into());
     }
 
     /// Reports the values that were not read.

@@ -8,6 +8,7 @@ use super::{
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
     RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError,
+    input_file::InputFile,
     write_any_format::create,
 };
 use csv::Writer;
@@ -40,6 +41,9 @@ const TABLES: &[Table] = &[
             "rdeCsv:fUpDate",
             "rdeCsv:fExDate",
             "rdeCsv:fTrDate",
+            "rdeCsv:fUName",
+            "rdeCsv:fIdnTableId",
+            "csvDomain:fOriginalName",
         ],
     ),
     ("csvDomain", "domainContacts", &[DOMAIN, "csvContact:fId", "csvDomain:fContactType"]),
@@ -173,14 +177,17 @@ const TABLES: &[Table] = &[
         ],
     ),
     ("csvNNDN", "NNDN", &["csvNNDN:fAName", "csvNNDN:fNameState", "rdeCsv:fCrDate"]),
+    ("csvIDN", "idnLanguage", &["rdeCsv:fIdnTableId isRequired=\"true\"", "rdeCsv:fUrl isRequired=\"true\""]),
 ];
 
 const TRANSFER: [&str; 5] =
     ["rdeCsv:fTrStatus", "rdeCsv:fReRr", "rdeCsv:fReDate", "rdeCsv:fAcRr", "rdeCsv:fAcDate"];
 
-/// The namespaces of the objects.
-const NAMESPACES: [&str; 8] =
-    ["rdeHeader", "rdeCsv", "csvDomain", "csvHost", "csvContact", "csvRegistrar", "csvNNDN", "rdeEppParams"];
+/// The tables of the kinds that a deposit has.
+fn tables(header: &DepositHeader) -> Vec<Table> {
+    let namespaces = header.counts("csv", &BTreeMap::new());
+    TABLES.iter().copied().filter(|(own, ..)| namespaces.iter().any(|(namespace, _)| namespace == own)).collect()
+}
 
 /// A deposit in an XML file and CSV files.
 pub(crate) struct CsvDepositWriter {
@@ -192,11 +199,13 @@ pub(crate) struct CsvDepositWriter {
 impl CsvDepositWriter {
     pub fn create(folder: &Path, header: &DepositHeader) -> Result<CsvDepositWriter, SourceError> {
         let mut files = BTreeMap::new();
-        for (_, name, _) in TABLES {
+        for (_, name, _) in tables(header) {
             let file = create(&folder.join(format!("{name}.csv")))?;
-            files.insert(*name, Writer::from_writer(BufWriter::new(file)));
+            files.insert(name, Writer::from_writer(BufWriter::new(file)));
         }
-        Ok(CsvDepositWriter { folder: folder.to_owned(), header: header.clone(), files })
+        let mut writer = CsvDepositWriter { folder: folder.to_owned(), header: header.clone(), files };
+        header.idn_tables.iter().try_for_each(|table| writer.row("idnLanguage", &[&table.id, &table.url]))?;
+        Ok(writer)
     }
 
     fn row(&mut self, name: &str, cells: &[&str]) -> Result<(), SourceError> {
@@ -225,16 +234,21 @@ impl CsvDepositWriter {
             let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
             file.sync_all().map_err(SourceError::io(&path))?;
         }
-        let mut writer = XmlWriter::create(&self.folder.join("deposit.xml"), &self.header, &NAMESPACES)?;
-        for part in TABLES.chunk_by(|one, other| one.0 == other.0) {
+        let xml = self.folder.join("deposit.xml");
+        let mut writer = XmlWriter::new(Box::new(create(&xml)?), &xml, &self.header, "csv")?;
+        for part in tables(&self.header).chunk_by(|one, other| one.0 == other.0) {
             let space = part[0].0;
             writer.raw(&format!("<{space}:contents>\n"))?;
             for (_, name, fields) in part {
                 let path = self.folder.join(format!("{name}.csv"));
-                let sum = crc32(&path).map_err(SourceError::io(&path))?;
+                let sum = crc32(&InputFile::on_disk(&path)).map_err(SourceError::io(&path))?;
                 // RFC 9022 has both forms of DNSSEC data under one name
                 let table = if *name == "dnssecKeys" { "dnssec" } else { name };
-                let fields: String = fields.iter().map(|field| format!("<{field}/>")).collect();
+                let element = |field: &&str| match *field {
+                    "rdeCsv:fRegistrant" if self.header.requires_registrant => format!("<{field} isRequired=\"true\"/>"),
+                    _ => format!("<{field}/>"),
+                };
+                let fields: String = fields.iter().map(element).collect();
                 writer.raw(&format!(
                     "<rdeCsv:csv name=\"{table}\" sep=\",\"><rdeCsv:fields>{fields}</rdeCsv:fields><rdeCsv:files>\
                      <rdeCsv:file cksum=\"{sum}\">{name}.csv</rdeCsv:file></rdeCsv:files></rdeCsv:csv>\n"
@@ -278,7 +292,7 @@ impl CsvDepositWriter {
     }
 
     fn domain(&mut self, domain: &DomainRecord) -> Result<(), SourceError> {
-        let (name, meta) = (domain.name.as_str(), &domain.past);
+        let (name, meta, idn) = (domain.name.as_str(), &domain.past, domain.idn.as_ref());
         self.row(
             "domain",
             &[
@@ -292,6 +306,9 @@ impl CsvDepositWriter {
                 &time(meta.updated),
                 &time(domain.expiry),
                 &time(meta.transferred),
+                text(idn.and_then(|idn| idn.unicode_name.as_ref())),
+                text(idn.map(|idn| &idn.table)),
+                text(idn.and_then(|idn| idn.original_name.as_ref())),
             ],
         )?;
         self.domain_statuses(domain)?;

@@ -5,15 +5,21 @@ mod csv_definition;
 mod csv_join_child_rows;
 mod csv_row;
 mod csv_writer;
+mod header;
 mod parse_csv_objects;
 mod parse_xml_objects;
 mod read;
+mod verify;
 mod xml_charset_decoding;
 mod xml_element;
 mod xml_reader;
 mod xml_writer;
 
 pub(crate) use csv_writer::CsvDepositWriter;
+pub use header::{DepositHeader, DepositName, IdnTableRecord};
+pub use verify::{
+    DepositDataModel, DepositExpectations, DepositFinding, DepositInput, DepositVerdict, verify_deposit,
+};
 pub(crate) use read::Deposit;
 pub(crate) use xml_writer::XmlDepositWriter;
 

@@ -187,6 +187,7 @@ impl<'t> ObjectRows<'_, 't> {
             past: RecordMeta { transfer: self.transfer("domainTransfer")?, ..meta },
             expiry: self.row.time("rdeCsv:fExDate", self.at)?,
             registrant: self.row.get("rdeCsv:fRegistrant"),
+            idn: self.row.get("rdeCsv:fIdnTableId").map(crate::IdnRecord::of_table),
             contacts: self.read_children("domainContacts", contact)?,
             hosts: self.read_children("domainNameServers", host)?,
             rgp: self.read_children("domainStatuses", rgp)?.into_iter().flatten().collect(),

@@ -97,6 +97,7 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
         past: meta(element, at)?,
         expiry: time(element, "exDate", at)?,
         registrant: element.get("registrant"),
+        idn: element.get("idnTableId").map(crate::IdnRecord::of_table),
         contacts: element.all("contact").map(role).collect::<Result<_, RecordError>>()?,
         hosts: servers.into_iter().flat_map(|ns| ns.all("hostObj")).filter_map(Element::text).collect(),
         attributes: servers

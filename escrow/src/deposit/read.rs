@@ -11,18 +11,19 @@ use crate::{
     RecordError, RecordKind, RecordTime,
     count_lines_and_elements::{self, element_key},
     error::{FileLocation, SourceError},
+    input_file::InputFile,
     read_any_format::{ParsedRecord, SourceSummary},
     read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::{
     collections::BTreeMap,
-    path::{Path, PathBuf},
+    path::Path,
 };
 
 /// An XML file with a full deposit.
 #[derive(Debug)]
 pub(crate) struct Deposit {
-    path: PathBuf,
+    xml: InputFile,
     /// When the registry was in this state.
     pub watermark: Option<RecordTime>,
     /// The CSV files that it describes; `None`: it has the objects itself.
@@ -33,18 +34,18 @@ pub(crate) struct Deposit {
 
 impl Deposit {
     /// Reads as much of the file as is needed to know which model it uses.
-    pub fn open(path: &Path) -> Result<Deposit, SourceError> {
-        let (mut elements, log) = (XmlReader::open(path)?, Diagnostics::default());
-        let watermark = read_prologue(&mut elements, path, &log)?;
+    pub fn open(xml: &InputFile) -> Result<Deposit, SourceError> {
+        let (mut elements, log) = (XmlReader::open(xml)?, Diagnostics::default());
+        let watermark = read_prologue(&mut elements, &xml.path, &log)?;
         let mut deposit =
-            Deposit { path: path.to_owned(), watermark, tables: None, registrars: BTreeMap::new() };
+            Deposit { xml: xml.clone(), watermark, tables: None, registrars: BTreeMap::new() };
         let mut described = Vec::new();
         while let Some((start, location)) = next_child(&mut elements, &log)? {
             if kind_of(&start).is_some() {
                 return Ok(deposit);
             }
             if has_tables(&start) {
-                let found = tables(&elements.read_subtree(start)?, path, &location)?;
+                let found = tables(&elements.read_subtree(start)?, xml, &location)?;
                 found.iter().try_for_each(CsvDefinition::verify)?;
                 described.extend(found);
             } else {
@@ -59,9 +60,9 @@ impl Deposit {
         self.tables.is_some()
     }
 
-    pub fn files(&self) -> impl Iterator<Item = &Path> {
+    pub fn files(&self) -> impl Iterator<Item = &InputFile> {
         let tables = self.tables.iter().flatten().flat_map(|table| &table.files);
-        tables.map(|file| file.path.as_path()).chain([self.path.as_path()])
+        tables.map(|file| &file.input).chain([&self.xml])
     }
 
     /// Reads the objects of some kinds.
@@ -72,13 +73,13 @@ impl Deposit {
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceSummary, E> {
         if log.is_enabled() {
-            count_lines_and_elements::count_elements(&self.path)?
+            count_lines_and_elements::count_elements(&self.xml)?
                 .iter()
                 .for_each(|(part, count)| log.found(part, *count));
         }
-        let mut elements = XmlReader::open(&self.path)?;
+        let mut elements = XmlReader::open(&self.xml)?;
         let mut summary = SourceSummary::default();
-        read_prologue(&mut elements, &self.path, log)?;
+        read_prologue(&mut elements, &self.xml.path, log)?;
         while let Some((start, location)) = next_child(&mut elements, log)? {
             let at = log.at(&location);
             match kind_of(&start) {
@@ -106,7 +107,7 @@ impl Deposit {
                 }
                 None if has_tables(&start) => {
                     let element = elements.read_subtree(start)?;
-                    tables(&element, &self.path, &location)?;
+                    tables(&element, &self.xml, &location)?;
                     element.report_unread(log, at);
                 }
                 None => skip(&mut elements, &start, &location, log)?,
@@ -246,11 +247,11 @@ fn skip(
     elements.skip(start, log)
 }
 
-fn has_tables(element: &Element) -> bool {
+pub(super) fn has_tables(element: &Element) -> bool {
     element.namespace.starts_with("csv") && element.name == "contents"
 }
 
-fn kind_of(element: &Element) -> Option<RecordKind> {
+pub(super) fn kind_of(element: &Element) -> Option<RecordKind> {
     match (element.namespace.as_str(), element.name.as_str()) {
         ("rdeDomain", "domain") => Some(RecordKind::Domain),
         ("rdeHost", "host") => Some(RecordKind::Host),

@@ -1,18 +1,14 @@
 //! Reads an XML file as UTF-8, whatever its encoding is (XML 1.0, appendix F).
 
 use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8, UTF_16BE, UTF_16LE};
-use std::{
-    fs::File,
-    io::{self, Cursor, Read, Seek},
-};
+use std::io::{self, Cursor, Read};
 
 const CHUNK_BYTES: u64 = 64 << 10;
 
 /// The file in UTF-8, and the encoding that it wrongly declares, if any.
-pub(super) fn utf8(mut file: File) -> io::Result<(Box<dyn Read>, Option<String>)> {
+pub(super) fn utf8(mut file: Box<dyn Read>) -> io::Result<(Box<dyn Read>, Option<String>)> {
     let mut start = Vec::new();
     file.by_ref().take(256).read_to_end(&mut start)?;
-    file.rewind()?;
     let detected = match start[..] {
         [b'<', 0, ..] => Some(UTF_16LE),
         [0, b'<', ..] => Some(UTF_16BE),
@@ -30,8 +26,9 @@ pub(super) fn utf8(mut file: File) -> io::Result<(Box<dyn Read>, Option<String>)
     let encoding = detected.or(named.filter(|named| !is_wide(named))).unwrap_or(UTF_8);
     let is_wrong = named.is_some_and(|named| named != encoding && !(is_wide(named) && is_wide(encoding)));
     let invalid = label.filter(|_| is_wrong);
+    let file: Box<dyn Read> = Box::new(Cursor::new(start).chain(file));
     if encoding == UTF_8 {
-        return Ok((Box::new(file), invalid));
+        return Ok((file, invalid));
     }
     let decoder = encoding.new_decoder_with_bom_removal();
     Ok((Box::new(DecodingReader { file, decoder, text: Cursor::default(), state: State::Open }), invalid))
@@ -44,7 +41,7 @@ fn declared(start: &str) -> Option<String> {
 }
 
 struct DecodingReader {
-    file: File,
+    file: Box<dyn Read>,
     decoder: Decoder,
     text: Cursor<String>,
     state: State,

@@ -4,6 +4,7 @@ use super::{URN, xml_charset_decoding, xml_element::Element};
 use crate::{
     count_lines_and_elements::element_key,
     error::{FileLocation, SourceError, display_name},
+    input_file::InputFile,
     limits_and_list_syntax::{BUFFER_BYTES, CountingReader, ReadCounter},
     read_notices_and_counts::Diagnostics,
 };
@@ -15,7 +16,6 @@ use quick_xml::{
 use std::{
     cell::Cell,
     fmt,
-    fs::File,
     io::{BufReader, Read},
     path::Path,
     sync::Arc,
@@ -51,9 +51,13 @@ pub(super) enum XmlEvent {
 }
 
 impl XmlReader {
-    pub fn open(path: &Path) -> Result<XmlReader, SourceError> {
-        let (file, wrong_encoding) =
-            File::open(path).and_then(xml_charset_decoding::utf8).map_err(SourceError::io(path))?;
+    pub fn open(input: &InputFile) -> Result<XmlReader, SourceError> {
+        XmlReader::new(Box::new(input.open().map_err(SourceError::io(&input.path))?), &input.path)
+    }
+
+    /// `path` is what messages call the bytes.
+    pub fn new(bytes: Box<dyn Read>, path: &Path) -> Result<XmlReader, SourceError> {
+        let (file, wrong_encoding) = xml_charset_decoding::utf8(bytes).map_err(SourceError::io(path))?;
         let count = ReadCounter::default();
         let counted = CountingReader::new(BufReader::with_capacity(BUFFER_BYTES, file), count.clone());
         let mut reader = NsReader::from_reader(counted);

@@ -4,21 +4,17 @@ use super::{DISCLOSED, URN};
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
     RecordKind, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord, TransferRecord, error::SourceError,
-    write_any_format::create,
 };
 use std::{
     borrow::Cow,
-    collections::BTreeMap,
-    fs::File,
+    collections::{BTreeMap, BTreeSet},
     io::{BufWriter, Write},
     path::{Path, PathBuf},
 };
 
-/// The namespaces whose objects can be in a deposit.
-const NAMESPACES: [&str; 7] =
-    ["rdeHeader", "rdeDomain", "rdeHost", "rdeContact", "rdeRegistrar", "rdeNNDN", "rdeEppParams"];
-/// Those whose elements the objects borrow.
-const BORROWED: [&str; 4] = ["domain", "contact", "rgp", "epp"];
+/// The namespaces that are declared although the menu may not list them.
+const BORROWED: [&str; 5] = ["domain", "contact", "rgp", "epp", "rdePolicy"];
+const BUFFER_BYTES: usize = 64 << 10;
 
 /// The string types of the schemas, and XML 1.0 itself, can't hold these characters. They become spaces.
 pub(super) fn normalized(text: &str) -> Cow<'_, str> {
@@ -27,39 +23,42 @@ pub(super) fn normalized(text: &str) -> Cow<'_, str> {
 }
 
 /// A text, or the value of an attribute.
-fn escape(text: &str) -> Cow<'_, str> {
+pub(super) fn escape(text: &str) -> Cow<'_, str> {
     quick_xml::escape::escape(normalized(text))
 }
 
 /// Writes an XML file piece by piece.
 pub(super) struct XmlWriter {
     path: PathBuf,
-    out: BufWriter<File>,
+    out: BufWriter<Box<dyn Write + Send>>,
 }
 
 impl XmlWriter {
-    /// `namespaces`: the namespaces of the objects. `header` has the rest of the beginning.
-    pub fn create(
+    /// Writes everything up to the first object. `model` is `rde` or `csv`, and `path` is what messages call the file.
+    pub fn new(
+        out: Box<dyn Write + Send>,
         path: &Path,
         header: &DepositHeader,
-        namespaces: &[&str],
+        model: &str,
     ) -> Result<XmlWriter, SourceError> {
-        let mut writer = XmlWriter { path: path.to_owned(), out: BufWriter::new(create(path)?) };
+        let mut writer = XmlWriter { path: path.to_owned(), out: BufWriter::with_capacity(BUFFER_BYTES, out) };
         let uri = |namespace: &str| format!("{URN}{namespace}-1.0");
-        let declared = namespaces
-            .iter()
-            .chain(&BORROWED)
-            .map(|namespace| format!("\n  xmlns:{namespace}=\"{}\"", uri(namespace)));
-        let declared: String = declared.collect();
+        let counted = header.counts(model, &BTreeMap::new());
+        let menu: Vec<&str> = ["rdeHeader"].into_iter().chain(counted.iter().map(|(name, _)| name.as_str())).collect();
+        // tables borrow each other's fields
+        let tables = ["rdeCsv", "csvHost", "csvContact"].into_iter().filter(|_| model == "csv");
+        let declared: BTreeSet<&str> = menu.iter().copied().chain(BORROWED).chain(tables).collect();
+        let declared: String = declared.iter().map(|name| format!("\n  xmlns:{name}=\"{}\"", uri(name))).collect();
         let id = escape(&header.id);
+        let resend = if header.resend > 0 { format!(" resend=\"{}\"", header.resend) } else { String::new() };
         writer.raw(&format!(
-            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<rde:deposit type=\"FULL\" id=\"{id}\"\n  \
+            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<rde:deposit type=\"FULL\" id=\"{id}\"{resend}\n  \
              xmlns:rde=\"{URN}rde-1.0\"\n  xmlns:secDNS=\"{URN}secDNS-1.1\"{declared}>\n"
         ))?;
         writer.leaf("rde:watermark", &header.watermark.to_string())?;
         writer.raw("<rde:rdeMenu>")?;
         writer.leaf("rde:version", "1.0")?;
-        for namespace in namespaces.iter().filter(|namespace| **namespace != "rdeCsv") {
+        for namespace in menu {
             writer.leaf("rde:objURI", &uri(namespace))?;
         }
         writer.raw("</rde:rdeMenu>\n<rde:contents>\n")?;
@@ -73,7 +72,7 @@ impl XmlWriter {
     /// An element with a text.
     pub fn leaf(&mut self, tag: &str, text: &str) -> Result<(), SourceError> {
         let name = tag.split(' ').next().unwrap_or(tag);
-        self.raw(&format!("<{tag}>{}</{name}>", escape(text)))
+        ["<", tag, ">", &escape(text), "</", name, ">"].into_iter().try_for_each(|piece| self.raw(piece))
     }
 
     fn optional_leaf(&mut self, tag: &str, text: Option<&String>) -> Result<(), SourceError> {
@@ -91,6 +90,15 @@ impl XmlWriter {
         model: &str,
         counts: &BTreeMap<RecordKind, u64>,
     ) -> Result<(), SourceError> {
+        if !header.objects.is_empty() {
+            self.epp_parameters(header)?;
+        }
+        self.raw(&header.to_xml(model, counts))?;
+        self.raw("</rde:contents>\n</rde:deposit>\n")?;
+        self.out.flush().map_err(SourceError::io(&self.path))
+    }
+
+    fn epp_parameters(&mut self, header: &DepositHeader) -> Result<(), SourceError> {
         self.raw("<rdeEppParams:eppParams>")?;
         self.leaf("rdeEppParams:version", "1.0")?;
         self.leaf("rdeEppParams:lang", "en")?;
@@ -105,23 +113,8 @@ impl XmlWriter {
             "</rdeEppParams:svcExtension><rdeEppParams:dcp><epp:access><epp:all/></epp:access><epp:statement>\
              <epp:purpose><epp:admin/><epp:prov/></epp:purpose><epp:recipient><epp:ours/><epp:public/></epp:recipient>\
              <epp:retention><epp:stated/></epp:retention></epp:statement></rdeEppParams:dcp>\
-             </rdeEppParams:eppParams>\n<rdeHeader:header>",
-        )?;
-        self.leaf("rdeHeader:tld", &header.tld)?;
-        for (kind, name) in [
-            (RecordKind::Domain, "Domain"),
-            (RecordKind::Host, "Host"),
-            (RecordKind::Contact, "Contact"),
-            (RecordKind::Registrar, "Registrar"),
-            (RecordKind::Reserved, "NNDN"),
-        ] {
-            let count = counts.get(&kind).copied().unwrap_or_default();
-            self.leaf(&format!("rdeHeader:count uri=\"{URN}{model}{name}-1.0\""), &count.to_string())?;
-        }
-        self.leaf(&format!("rdeHeader:count uri=\"{URN}rdeEppParams-1.0\""), "1")?;
-        self.raw("</rdeHeader:header>\n</rde:contents>\n</rde:deposit>\n")?;
-        let file = self.out.into_inner().map_err(|cause| SourceError::in_file(&self.path, cause))?;
-        file.sync_all().map_err(SourceError::io(&self.path))
+             </rdeEppParams:eppParams>\n",
+        )
     }
 }
 
@@ -132,8 +125,19 @@ pub(crate) struct XmlDepositWriter {
 }
 
 impl XmlDepositWriter {
-    pub fn create(folder: &Path, header: &DepositHeader) -> Result<XmlDepositWriter, SourceError> {
-        let writer = XmlWriter::create(&folder.join("deposit.xml"), header, &NAMESPACES)?;
+    pub fn new(out: Box<dyn Write + Send>, path: &Path, header: &DepositHeader) -> Result<XmlDepositWriter, SourceError> {
+        let mut writer = XmlWriter::new(out, path, header, "rde")?;
+        for table in &header.idn_tables {
+            writer.raw(&format!("<rdeIDN:idnTableRef id=\"{}\">", escape(&table.id)))?;
+            writer.leaf("rdeIDN:url", &table.url)?;
+            writer.leaf("rdeIDN:urlPolicy", &table.policy_url)?;
+            writer.raw("</rdeIDN:idnTableRef>\n")?;
+        }
+        if header.requires_registrant {
+            writer.raw(
+                "<rdePolicy:policy scope=\"//rde:deposit/rde:contents/rdeDomain:domain\" element=\"rdeDomain:registrant\"/>\n",
+            )?;
+        }
         Ok(XmlDepositWriter { writer, header: header.clone() })
     }
 
@@ -205,6 +209,11 @@ impl XmlWriter {
         self.raw("<rdeDomain:domain>")?;
         self.leaf("rdeDomain:name", &domain.name)?;
         self.optional_leaf("rdeDomain:roid", domain.past.roid.as_ref())?;
+        if let Some(idn) = &domain.idn {
+            self.optional_leaf("rdeDomain:uName", idn.unicode_name.as_ref())?;
+            self.leaf("rdeDomain:idnTableId", &idn.table)?;
+            self.optional_leaf("rdeDomain:originalName", idn.original_name.as_ref())?;
+        }
         self.statuses("rdeDomain", &domain.past)?;
         for rgp in &domain.rgp {
             self.leaf(&format!("rdeDomain:rgpStatus s=\"{}\"", escape(&rgp.status)), &rgp.text())?;

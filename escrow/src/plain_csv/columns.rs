@@ -228,6 +228,7 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
         rgp: rgp(row)?,
         class: row.get("price_class"),
         authinfo: row.get("auth_info"),
+        idn: None,
     })
 }
 

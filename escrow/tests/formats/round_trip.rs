@@ -22,6 +22,10 @@ fn header() -> DepositHeader {
         id: "20260131001".into(),
         watermark: RecordTime(1_769_860_800_000),
         tld: "test".into(),
+        resend: 0,
+        kinds: RecordKind::ALL.into(),
+        requires_registrant: false,
+        idn_tables: Vec::new(),
         objects: vec!["urn:ietf:params:xml:ns:domain-1.0".into()],
         extensions: vec!["urn:ietf:params:xml:ns:rgp-1.0".into()],
     }
@@ -166,6 +170,7 @@ fn domain() -> impl Strategy<Value = ObjectRecord> {
                 rgp,
                 class: None,
                 authinfo: None,
+                idn: None,
             }))
         },
     )
