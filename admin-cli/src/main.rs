@@ -132,13 +132,16 @@ enum Command {
     #[command(subcommand)]
     Import(crate::commands::migration::ImportCommand),
     Export(crate::commands::migration::ExportArgs),
+    /// Escrow deposits and reports to ICANN: what is due, what was delivered, and where they go.
+    #[command(subcommand)]
+    Duty(commands::duties::DutyCommand),
     /// Find the outcome of a command whose response was lost.
     Outcome(crate::commands::journal_and_outcome::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
     Journal(crate::commands::journal_and_outcome::JournalArgs),
     /// Speak EPP with a server, as a registrar does.
     Epp(Box<crate::commands::epp::EppArgs>),
-    /// Run ICANN's registry tests against an EPP server.
+    /// Run ICANN's registry tests against an EPP server or an escrow deposit.
     #[command(subcommand)]
     Rst(crate::commands::icann_rst::RstCommand),
     /// Write the manual pages of all commands.
@@ -219,6 +222,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::History(command) => command.run(target).await,
         Command::Import(command) => command.run(target).await,
         Command::Export(command) => command.run(target).await,
+        Command::Duty(command) => command.run(target).await,
         Command::Outcome(command) => command.run(target).await,
         Command::Journal(command) => command.run(target).await,
         Command::Epp(command) => command.run(target, cli.json),

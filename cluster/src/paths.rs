@@ -22,6 +22,8 @@ pub const EPP_KEY: &str = "epp.key";
 pub const ACME: &str = "acme_certificates";
 /// The directory of sealing keys.
 pub const KEYS: &str = "keys";
+/// Encrypted deposits that wait for their upload.
+pub const DEPOSITS: &str = "deposits";
 /// The commands that registrars sent to the node.
 pub const COMMAND_LOG: &str = "activity";
 pub const ADMIN_SOCKET: &str = "admin.sock";

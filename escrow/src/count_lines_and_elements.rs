@@ -139,7 +139,7 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
     if counts.len() > NAMES_MAX {
         let message =
             format!("the file has more than {NAMES_MAX} different element names, so it is no deposit");
-        return Err(SourceError::in_file(path, message));
+        return Err(SourceError::in_file(&input.path, message));
     }
     Ok(counts.into_iter().map(|(name, count)| (element_key(&name), count)).collect())
 }

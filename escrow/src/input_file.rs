@@ -59,9 +59,7 @@ fn list_members(open: &ArchiveOpener) -> io::Result<BTreeMap<String, (u64, u64)>
     let (mut archive, mut members) = (tar::Archive::new(open()?), BTreeMap::new());
     // the library's message quotes the header, which here may be any part of the deposit
     let no_archive = |error: io::Error| match error.kind() {
-        io::ErrorKind::Other if !error.to_string().contains("OpenPGP") => {
-            io::Error::other("the content is not a complete tar archive")
-        }
+        io::ErrorKind::Other => io::Error::other("the content is not a complete tar archive"),
         _ => error,
     };
     // raw: the library would read the long names of a damaged archive into memory, whatever their size
@@ -73,7 +71,9 @@ fn list_members(open: &ArchiveOpener) -> io::Result<BTreeMap<String, (u64, u64)>
         let name = crate::list_input_files::file_name(&entry.path()?);
         let is_repeated = members.insert(name, (entry.raw_file_position(), entry.size())).is_some();
         if is_repeated || members.len() > MEMBERS_MAX {
-            return Err(io::Error::other(format!("the archive has a name twice, or more than {MEMBERS_MAX} files")));
+            return Err(io::Error::other(format!(
+                "the archive has a name twice, or more than {MEMBERS_MAX} files"
+            )));
         }
     }
     io::copy(&mut archive.into_inner(), &mut io::sink())?;
@@ -159,12 +159,7 @@ impl Seek for Member {
 ///
 /// # Errors
 /// The name is longer than 100 bytes.
-pub fn tar_of_one(
-    name: &str,
-    modified_s: u64,
-    size: u64,
-    content: impl Read,
-) -> io::Result<impl Read> {
+pub fn tar_of_one(name: &str, modified_s: u64, size: u64, content: impl Read) -> io::Result<impl Read> {
     const BLOCK: u64 = 512;
     let mut header = tar::Header::new_ustar();
     header.set_path(name)?;

@@ -29,12 +29,12 @@ pub use deposit::{
     DepositDataModel, DepositExpectations, DepositFinding, DepositHeader, DepositInput, DepositName,
     DepositVerdict, IdnTableRecord, verify_deposit,
 };
-pub use input_file::{ArchiveOpener, DepositArchive, tar_of_one};
 pub use error::{FileLocation, SourceError};
+pub use input_file::{ArchiveOpener, DepositArchive, tar_of_one};
 pub use object_records::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
-    IdnRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
-    ReservedRecord, RgpRecord, TransferRecord,
+    IdnRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
 };
 pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
 pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};

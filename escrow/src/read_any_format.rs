@@ -220,7 +220,9 @@ fn open_file(path: &Path) -> Result<Input, SourceError> {
         Some(FileKind::Workbook) => Ok(Input::Folder(TableSet::from_workbook(path)?)),
         Some(kind) => Err(list_input_files::unreadable(path, kind)),
         None if metadata.len() == 0 => Err(SourceError::in_file(path, "the file is empty")),
-        None if list_input_files::has_extension(path, &["xml"]) => Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?)),
+        None if list_input_files::has_extension(path, &["xml"]) => {
+            Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?))
+        }
         None => {
             Err(SourceError::in_file(path, "this is one table, not a deposit: name the folder that holds it"))
         }

@@ -55,7 +55,8 @@ impl RecordWriter {
                 return Err(SourceError::in_file(folder, "the exports of CoCCA can only be read"));
             }
         };
-        let kinds = if format == DataFormat::PlainCsv { RecordKind::ALL.into() } else { header.kinds.clone() };
+        let kinds =
+            if format == DataFormat::PlainCsv { RecordKind::ALL.into() } else { header.kinds.clone() };
         Ok(RecordWriter { out, counts: BTreeMap::new(), kinds, folder: Some(folder.to_owned()) })
     }
 
@@ -63,7 +64,10 @@ impl RecordWriter {
     ///
     /// # Errors
     /// The stream's error.
-    pub fn xml_stream(out: Box<dyn Write + Send>, header: &DepositHeader) -> Result<RecordWriter, SourceError> {
+    pub fn xml_stream(
+        out: Box<dyn Write + Send>,
+        header: &DepositHeader,
+    ) -> Result<RecordWriter, SourceError> {
         let out = FormatWriter::Xml(Box::new(XmlDepositWriter::new(out, Path::new("deposit.xml"), header)?));
         Ok(RecordWriter { out, counts: BTreeMap::new(), kinds: header.kinds.clone(), folder: None })
     }

@@ -8,6 +8,7 @@ mod backups;
 mod certificates;
 mod command_log_search;
 mod data_dir;
+mod deliveries;
 mod demo;
 mod dev;
 mod dev_mode;

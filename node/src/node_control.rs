@@ -40,6 +40,7 @@ pub struct NodeController {
     pub job_registry: job::JobRegistry,
     pub elections: Elections,
     pub command_log: Option<CommandLog>,
+    pub rdap_url: Option<String>,
     pub epp_sessions: epp::OpenSessions,
     pub file: Arc<cluster::ClusterFile>,
 }
@@ -257,6 +258,13 @@ impl NodeControl for NodeController {
 
     fn panel_url(&self) -> Option<String> {
         self.mail.as_ref().map(|mail| mail.pages.clone())
+    }
+
+    fn deposit_services(
+        &self,
+        view: &storage::View,
+    ) -> Result<operations::DepositServices, storage::StorageError> {
+        crate::deliveries::deposit_services(view, self.rdap_url.as_deref())
     }
 
     fn mail_server(&self) -> Option<String> {

@@ -252,6 +252,7 @@ fn build_jobs(
         svtrids,
         key_ring,
         readiness: Arc::default(),
+        rdap_url: crate::deliveries::rdap_url(file),
         metrics: metrics.clone(),
     })
 }
@@ -280,6 +281,7 @@ fn build_services(
         job_registry,
         elections,
         command_log: command_log.clone(),
+        rdap_url: jobs.rdap_url.clone(),
         epp_sessions: jobs.epp_sessions.clone(),
         file: Arc::new(file.clone()),
     });
@@ -300,6 +302,7 @@ fn register_collectors(
         checks: jobs.dns_checks.clone(),
     }));
     registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
+    registry.register_collector(Box::new(crate::deliveries::DutyCollector(store.clone())));
     registry.register_collector(Box::new(jobs.job_registry.clone()));
 }
 

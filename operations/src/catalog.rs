@@ -159,6 +159,12 @@ catalog! {
     Query "import/list" => ListImports -> Vec<ImportView>, [RegistryMove];
     Stream "export" => ExportRegistry -> String, [RegistryMove];
 
+    Query "duty/list" => ListDuties -> DutiesView, [ClusterRead];
+    Mutation "duty/resend" => ResendDelivery -> Receipt, [ClusterOperate];
+    Mutation "duty/set-sftp" => SetSftpDestination -> Receipt, [RegistryMove];
+    Mutation "duty/set-icann-api" => SetIcannAccount -> Receipt, [RegistryMove];
+    Mutation "duty/remove" => RemoveDestination -> Receipt, [RegistryMove];
+
     Query "disclosure/list" => ListDisclosures -> Vec<DisclosureView>, [DisclosureRead];
     Workflow "disclosure/show" => ShowDisclosure -> DisclosureDetails, [DisclosureRead];
     Mutation "disclosure/propose" => ProposeDisclosure -> DisclosureDecided, [DisclosurePropose];

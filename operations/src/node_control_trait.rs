@@ -153,6 +153,11 @@ pub trait NodeControl: Send + Sync {
         None
     }
 
+    /// What deposits say about this node's EPP and RDAP.
+    fn deposit_services(&self, _view: &View) -> Result<crate::DepositServices, storage::StorageError> {
+        Ok(crate::DepositServices::default())
+    }
+
     /// The SMTP server, if the node has one.
     fn mail_server(&self) -> Option<String> {
         None

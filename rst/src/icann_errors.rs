@@ -4,8 +4,9 @@ use std::{collections::BTreeMap, sync::LazyLock};
 
 /// Severity and text by ID.
 static ERRORS: LazyLock<BTreeMap<String, (String, String)>> = LazyLock::new(|| {
-    let mut reader = csv::Reader::from_reader(include_str!("../data/epp-errors.csv").as_bytes());
-    let rows = reader.records().filter_map(Result::ok);
+    let files = [include_str!("../data/epp-errors.csv"), include_str!("../data/rde-errors.csv")];
+    let rows = files.into_iter().flat_map(|file| csv::Reader::from_reader(file.as_bytes()).into_records());
+    let rows = rows.filter_map(Result::ok);
     rows.map(|row| (row[0].to_owned(), (row[1].to_owned(), row[2].to_owned()))).collect()
 });
 
@@ -27,12 +28,15 @@ mod tests {
     #[test]
     fn errors_are_known() {
         let mut named = 0;
-        for folder in ["src", "src/cases"] {
+        for folder in ["src", "src/cases", "../escrow/src/deposit/verify"] {
             for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
                 let path = entry.unwrap().path();
                 let Ok(text) = fs::read_to_string(&path) else { continue };
-                let is_error =
-                    |word: &&str| word.starts_with("EPP_") && word.len() > 4 && !word.contains([' ', '{']);
+                let is_error = |word: &&str| {
+                    (word.starts_with("EPP_") || word.starts_with("RDE_"))
+                        && word.len() > 4
+                        && !word.contains([' ', '{'])
+                };
                 for word in text.split('"').filter(is_error) {
                     named += 1;
                     assert!(explain(word).is_some(), "{}: {word}", path.display());

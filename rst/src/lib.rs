@@ -4,17 +4,21 @@
 //! and one for each further requirement in a case's text. The module `cases` has the cases, `harness` the sessions and
 //! verdicts. `detect_tld_settings` finds out what a TLD accepts.
 //!
-//! Not here: the test suites that are not about EPP (DNS, RDAP, IDN, escrow).
+//! [`run_escrow`] runs the escrow cases on a deposit file.
+//!
+//! Not here: the test suites for DNS, RDAP and IDN.
 
 mod cases;
 mod csv_test_data;
 mod detect_tld_settings;
+mod escrow_cases;
 mod harness;
 mod icann_errors;
 mod input_parameters;
 mod report;
 
 pub use cases::{all, run};
+pub use escrow_cases::{EscrowInputs, escrow_cases, run_escrow};
 pub use icann_errors::explain;
 pub use input_parameters::{
     CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar,

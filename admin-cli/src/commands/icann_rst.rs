@@ -23,11 +23,15 @@ pub enum RstCommand {
     /// registrars. They detect each TLD's data model, host model and DNSSEC interface unless you declare them. With
     /// several addresses, commands take turns between them.
     ///
+    /// With --deposit, the escrow cases run on that file instead, and no server is needed.
+    ///
     /// Exit status 1 means that something failed.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin rst run --clid01 alpha --clid02 beta --tld example --frames failed\n  \
         namingo-admin rst run --host epp.example --clid01 clid-01 --pwd01-file 01.password --clid02 clid-02 \\\n      \
-        --pwd02-file 02.password --tld example --case epp-14 --json > report.json")]
+        --pwd02-file 02.password --tld example --case epp-14 --json > report.json\n  \
+        namingo-admin rst run --deposit example_2027-03-07_full_S1_R0.ryde --decryption-key agent-secret.asc \\\n      \
+        --signer-key registry.asc --data-model maximum")]
     Run(Box<RstArgs>),
     /// List the test cases.
     #[command(after_long_help = "Example:\n  namingo-admin rst cases")]
@@ -35,9 +39,10 @@ pub enum RstCommand {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum DataModelArg {
+pub(super) enum DataModelArg {
     Minimum,
     Maximum,
+    PerRegistrar,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -72,7 +77,7 @@ pub struct RstArgs {
     #[command(flatten)]
     service: EppServerArgs,
     /// A TLD to test in
-    #[arg(long = "tld", value_name = "TLD", required = true)]
+    #[arg(long = "tld", value_name = "TLD", required_unless_present = "deposit")]
     zones: Vec<String>,
     /// Only this case
     #[arg(long = "case", value_name = "CASE")]
@@ -89,14 +94,16 @@ pub struct RstArgs {
     two: SecondRegistrarArgs,
     #[command(flatten)]
     registry: RegistryArgs,
+    #[command(flatten)]
+    escrow: super::icann_rst_escrow::EscrowArgs,
 }
 
 #[derive(Debug, Args)]
 #[command(next_help_heading = "The first registrar")]
 struct FirstRegistrarArgs {
     /// Its clID
-    #[arg(long, value_name = "CLID")]
-    clid01: String,
+    #[arg(long, value_name = "CLID", required_unless_present = "deposit", conflicts_with = "deposit")]
+    clid01: Option<String>,
     /// A file whose first line is its password [default: ask at the terminal]
     #[arg(long, value_name = "FILE")]
     pwd01_file: Option<PathBuf>,
@@ -115,8 +122,8 @@ struct FirstRegistrarArgs {
 #[command(next_help_heading = "The second registrar")]
 struct SecondRegistrarArgs {
     /// Its clID
-    #[arg(long, value_name = "CLID")]
-    clid02: String,
+    #[arg(long, value_name = "CLID", required_unless_present = "deposit", conflicts_with = "deposit")]
+    clid02: Option<String>,
     /// As for the first
     #[arg(long, value_name = "FILE")]
     pwd02_file: Option<PathBuf>,
@@ -176,7 +183,10 @@ impl RstCommand {
     pub fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             RstCommand::Cases => {
-                let all: Vec<[String; 2]> = rst::all().map(|(id, what)| [id.into(), what.into()]).collect();
+                let all: Vec<[String; 2]> = rst::all()
+                    .chain(rst::escrow_cases())
+                    .map(|(id, what)| [id.into(), what.into()])
+                    .collect();
                 CommandOutput::new(&all, columns(["CASE", "WHAT IT IS ABOUT"], &all))
             }
             RstCommand::Run(run) => run.run(target),
@@ -186,11 +196,19 @@ impl RstCommand {
 
 impl RstArgs {
     fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let known: Vec<&str> = rst::all().map(|(id, _)| id).collect();
+        let known: Vec<&str> = rst::all().chain(rst::escrow_cases()).map(|(id, _)| id).collect();
         if let Some(unknown) = self.cases.iter().find(|case| !known.contains(&case.as_str())) {
             return Err(CliError::Usage(format!(
                 "there is no case {unknown}; `namingo-admin rst cases` lists them"
             )));
+        }
+        if self.escrow.is_wanted(&self.cases)? {
+            let has_host_objects =
+                self.registry.host_model.map(|model| matches!(model, HostModelArg::Objects));
+            let report =
+                self.escrow.run(&self.zones, &self.cases, self.registry.data_model, has_host_objects)?;
+            let is_passed = report.count(Verdict::Failed) == 0;
+            return Ok(CommandOutput::new(&report, render_report(&report, None))?.with_success(is_passed));
         }
         let frames = self.frames;
         let inputs = self.inputs(&self.service.resolve(target)?)?;
@@ -208,7 +226,7 @@ impl RstArgs {
         };
         report.findings.iter_mut().filter(|finding| !keeps_frames(finding)).for_each(|f| f.exchanges.clear());
         let complete = report.count(Verdict::Failed) == 0;
-        Ok(CommandOutput::new(&report, render_report(&report, inputs.seed))?.with_success(complete))
+        Ok(CommandOutput::new(&report, render_report(&report, Some(inputs.seed)))?.with_success(complete))
     }
 
     fn inputs(&self, endpoint: &EppEndpoint) -> Result<RstInputs, CliError> {
@@ -221,9 +239,10 @@ impl RstArgs {
                 let mut login = endpoint.login(clid, password.as_deref())?;
                 login.extension.clone_from(&extension);
                 let has_certificate = identity.is_some();
-                let data = data.or(registry.data_model).map(|data| match data {
-                    DataModelArg::Minimum => rst::RstDataModel::Minimum,
-                    DataModelArg::Maximum => rst::RstDataModel::Maximum,
+                let data = data.or(registry.data_model).and_then(|data| match data {
+                    DataModelArg::Minimum => Some(rst::RstDataModel::Minimum),
+                    DataModelArg::Maximum => Some(rst::RstDataModel::Maximum),
+                    DataModelArg::PerRegistrar => None,
                 });
                 Ok::<_, CliError>(RstRegistrar {
                     login,
@@ -240,8 +259,18 @@ impl RstArgs {
             servers: endpoint.servers(&endpoint.tls(None)?)?,
             tlds: self.zones.iter().map(|zone| zone.trim_matches('.').to_lowercase()).collect(),
             registrars: [
-                registrar(&one.clid01, &one.pwd01_file, first, one.clid01_data_model)?,
-                registrar(&two.clid02, &two.pwd02_file, second, two.clid02_data_model)?,
+                registrar(
+                    one.clid01.as_deref().unwrap_or_default(),
+                    &one.pwd01_file,
+                    first,
+                    one.clid01_data_model,
+                )?,
+                registrar(
+                    two.clid02.as_deref().unwrap_or_default(),
+                    &two.pwd02_file,
+                    second,
+                    two.clid02_data_model,
+                )?,
             ],
             host_model: registry.host_model.map(|model| match model {
                 HostModelArg::Objects => rst::RstHostModel::Objects,
@@ -281,7 +310,8 @@ fn render_frame(xml: &str) -> String {
     Vec::from_iter(indented(xml).lines().map(|line| format!("  {}", line.replace('\t', "  ")))).join("\n")
 }
 
-fn render_report(report: &RstReport, seed: u64) -> String {
+fn render_report(report: &RstReport, seed: Option<u64>) -> String {
+    let seed = seed.map(|seed| format!(" (--seed {seed})")).unwrap_or_default();
     let row = |f: &Finding| {
         let case = if f.zone.is_empty() { f.case.to_owned() } else { format!("{} .{}", f.case, f.zone) };
         [case, f.verdict.to_string(), f.what.clone(), f.expected.clone(), f.received.clone()]
@@ -311,7 +341,7 @@ fn render_report(report: &RstReport, seed: u64) -> String {
     let count = |verdict| report.count(verdict);
     let _ = writeln!(
         text,
-        "\n{} passed, {} failed, {} with a warning, {} skipped (--seed {seed})",
+        "\n{} passed, {} failed, {} with a warning, {} skipped{seed}",
         count(Verdict::Passed),
         count(Verdict::Failed),
         count(Verdict::Warning),

@@ -2,6 +2,7 @@
 
 pub(crate) mod argument_parsers;
 pub(crate) mod label_file;
+pub(crate) mod openpgp_keys;
 pub(crate) mod password;
 pub(crate) mod table_file;
 

@@ -8,11 +8,7 @@ use crate::{
     read_notices_and_counts::sanitize,
 };
 use ring::digest::{Context, SHA256};
-use std::{
-    fmt::Write,
-    io::Read,
-    sync::Arc,
-};
+use std::{fmt::Write, io::Read, sync::Arc};
 
 /// How many fields a file may have. A row has a bit for each.
 const FIELDS_MAX: usize = 100;

@@ -8,8 +8,7 @@ use super::{
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
     RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError,
-    input_file::InputFile,
-    write_any_format::create,
+    input_file::InputFile, write_any_format::create,
 };
 use csv::Writer;
 use std::{
@@ -186,7 +185,11 @@ const TRANSFER: [&str; 5] =
 /// The tables of the kinds that a deposit has.
 fn tables(header: &DepositHeader) -> Vec<Table> {
     let namespaces = header.counts("csv", &BTreeMap::new());
-    TABLES.iter().copied().filter(|(own, ..)| namespaces.iter().any(|(namespace, _)| namespace == own)).collect()
+    TABLES
+        .iter()
+        .copied()
+        .filter(|(own, ..)| namespaces.iter().any(|(namespace, _)| namespace == own))
+        .collect()
 }
 
 /// A deposit in an XML file and CSV files.
@@ -245,7 +248,9 @@ impl CsvDepositWriter {
                 // RFC 9022 has both forms of DNSSEC data under one name
                 let table = if *name == "dnssecKeys" { "dnssec" } else { name };
                 let element = |field: &&str| match *field {
-                    "rdeCsv:fRegistrant" if self.header.requires_registrant => format!("<{field} isRequired=\"true\"/>"),
+                    "rdeCsv:fRegistrant" if self.header.requires_registrant => {
+                        format!("<{field} isRequired=\"true\"/>")
+                    }
                     _ => format!("<{field}/>"),
                 };
                 let fields: String = fields.iter().map(element).collect();

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DepositHeader {
     /// 1 to 13 letters and digits.
     pub id: String,
@@ -52,7 +52,8 @@ impl DepositHeader {
     /// The namespaces of the deposit's objects, each with its count. `model` is `rde` or `csv`.
     pub(super) fn counts(&self, model: &str, counts: &BTreeMap<RecordKind, u64>) -> Vec<(String, u64)> {
         let own = KINDS.iter().filter(|(kind, _)| self.kinds.contains(kind));
-        let own = own.map(|(kind, name)| (format!("{model}{name}"), counts.get(kind).copied().unwrap_or_default()));
+        let own =
+            own.map(|(kind, name)| (format!("{model}{name}"), counts.get(kind).copied().unwrap_or_default()));
         let others = [
             (format!("{model}IDN"), self.idn_tables.len() as u64),
             ("rdeEppParams".to_owned(), u64::from(!self.objects.is_empty())),
@@ -66,7 +67,10 @@ impl DepositHeader {
             format!("<rdeHeader:count uri=\"{URN}{namespace}-1.0\">{count}</rdeHeader:count>")
         };
         let counts: String = self.counts(model, counts).into_iter().map(count).collect();
-        format!("<rdeHeader:header><rdeHeader:tld>{}</rdeHeader:tld>{counts}</rdeHeader:header>\n", escape(&self.tld))
+        format!(
+            "<rdeHeader:header><rdeHeader:tld>{}</rdeHeader:tld>{counts}</rdeHeader:header>\n",
+            escape(&self.tld)
+        )
     }
 
     /// The report of an XML deposit, for ICANN's reporting interface.
@@ -81,7 +85,8 @@ impl DepositHeader {
             ("kind", "FULL".to_owned()),
             ("watermark", self.watermark.to_string()),
         ];
-        let fields = fields.map(|(name, text)| format!("<rdeReport:{name}>{}</rdeReport:{name}>\n", escape(&text)));
+        let fields =
+            fields.map(|(name, text)| format!("<rdeReport:{name}>{}</rdeReport:{name}>\n", escape(&text)));
         format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<rdeReport:report xmlns:rdeReport=\"{URN}rdeReport-1.0\" \
              xmlns:rdeHeader=\"{URN}rdeHeader-1.0\">\n{}{}</rdeReport:report>\n",

@@ -17,10 +17,10 @@ mod xml_writer;
 
 pub(crate) use csv_writer::CsvDepositWriter;
 pub use header::{DepositHeader, DepositName, IdnTableRecord};
+pub(crate) use read::Deposit;
 pub use verify::{
     DepositDataModel, DepositExpectations, DepositFinding, DepositInput, DepositVerdict, verify_deposit,
 };
-pub(crate) use read::Deposit;
 pub(crate) use xml_writer::XmlDepositWriter;
 
 /// The namespaces of the RFCs begin like this.

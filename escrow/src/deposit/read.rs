@@ -15,10 +15,7 @@ use crate::{
     read_any_format::{ParsedRecord, SourceSummary},
     read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
 };
-use std::{
-    collections::BTreeMap,
-    path::Path,
-};
+use std::{collections::BTreeMap, path::Path};
 
 /// An XML file with a full deposit.
 #[derive(Debug)]
@@ -37,8 +34,7 @@ impl Deposit {
     pub fn open(xml: &InputFile) -> Result<Deposit, SourceError> {
         let (mut elements, log) = (XmlReader::open(xml)?, Diagnostics::default());
         let watermark = read_prologue(&mut elements, &xml.path, &log)?;
-        let mut deposit =
-            Deposit { xml: xml.clone(), watermark, tables: None, registrars: BTreeMap::new() };
+        let mut deposit = Deposit { xml: xml.clone(), watermark, tables: None, registrars: BTreeMap::new() };
         let mut described = Vec::new();
         while let Some((start, location)) = next_child(&mut elements, &log)? {
             if kind_of(&start).is_some() {

@@ -41,14 +41,17 @@ impl XmlWriter {
         header: &DepositHeader,
         model: &str,
     ) -> Result<XmlWriter, SourceError> {
-        let mut writer = XmlWriter { path: path.to_owned(), out: BufWriter::with_capacity(BUFFER_BYTES, out) };
+        let mut writer =
+            XmlWriter { path: path.to_owned(), out: BufWriter::with_capacity(BUFFER_BYTES, out) };
         let uri = |namespace: &str| format!("{URN}{namespace}-1.0");
         let counted = header.counts(model, &BTreeMap::new());
-        let menu: Vec<&str> = ["rdeHeader"].into_iter().chain(counted.iter().map(|(name, _)| name.as_str())).collect();
+        let menu: Vec<&str> =
+            ["rdeHeader"].into_iter().chain(counted.iter().map(|(name, _)| name.as_str())).collect();
         // tables borrow each other's fields
         let tables = ["rdeCsv", "csvHost", "csvContact"].into_iter().filter(|_| model == "csv");
         let declared: BTreeSet<&str> = menu.iter().copied().chain(BORROWED).chain(tables).collect();
-        let declared: String = declared.iter().map(|name| format!("\n  xmlns:{name}=\"{}\"", uri(name))).collect();
+        let declared: String =
+            declared.iter().map(|name| format!("\n  xmlns:{name}=\"{}\"", uri(name))).collect();
         let id = escape(&header.id);
         let resend = if header.resend > 0 { format!(" resend=\"{}\"", header.resend) } else { String::new() };
         writer.raw(&format!(
@@ -125,7 +128,11 @@ pub(crate) struct XmlDepositWriter {
 }
 
 impl XmlDepositWriter {
-    pub fn new(out: Box<dyn Write + Send>, path: &Path, header: &DepositHeader) -> Result<XmlDepositWriter, SourceError> {
+    pub fn new(
+        out: Box<dyn Write + Send>,
+        path: &Path,
+        header: &DepositHeader,
+    ) -> Result<XmlDepositWriter, SourceError> {
         let mut writer = XmlWriter::new(out, path, header, "rde")?;
         for table in &header.idn_tables {
             writer.raw(&format!("<rdeIDN:idnTableRef id=\"{}\">", escape(&table.id)))?;

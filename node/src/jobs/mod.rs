@@ -65,6 +65,8 @@ pub struct Jobs {
     pub key_ring: Arc<KeyRing>,
     pub readiness: Arc<Readiness>,
     pub metrics: NodeMetrics,
+    /// The public URL of RDAP, which deposits name for the IDN tables.
+    pub rdap_url: Option<String>,
     pub dns_checks: Arc<DnsChecks>,
 }
 
@@ -95,6 +97,7 @@ impl Jobs {
         }
         tasks.spawn(self.clone().scan_delegations());
         tasks.spawn(self.clone().close_months());
+        self.start_deliveries(tasks, bundle.dir.join(cluster::paths::DEPOSITS));
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().apply_retention());
         tasks.spawn(self.clone().count_usage(command_log));

@@ -3,9 +3,9 @@
 use crate::ApiError;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use escrow::{
-    AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
-    ObjectRecord, PhoneRecord, PostalRecord, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord,
-    RgpRecord, TransferRecord,
+    AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, IdnRecord,
+    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RecordTime,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
 };
 use registry::{
     ContactId, DomainName, ObjectId, RegistrarId, Timestamp,
@@ -46,6 +46,8 @@ pub(crate) struct Exporter<'v> {
     /// Registrars by id.
     registrars: BTreeMap<RegistrarId, String>,
     at: Timestamp,
+    /// The kinds of objects, if they are for a deposit.
+    deposit: Option<Vec<RecordKind>>,
 }
 
 impl<'v> Exporter<'v> {
@@ -57,7 +59,25 @@ impl<'v> Exporter<'v> {
         let registrars =
             registrar::all(view)?.into_iter().map(|(id, registrar)| (id, registrar.handle)).collect();
         let is_complete = tld::all(view)?.iter().all(|(name, _)| tlds.contains(name));
-        Ok(Exporter { view, tlds, is_complete, keys, registrars, at: Timestamp(view.header().state_time) })
+        Ok(Exporter {
+            view,
+            tlds,
+            is_complete,
+            keys,
+            registrars,
+            at: Timestamp(view.header().state_time),
+            deposit: None,
+        })
+    }
+
+    /// Leaves out the other kinds, and reserved names that are registered: in a deposit, no name may be both (RFC 9022
+    /// section 8).
+    pub fn for_deposit(self, kinds: &[RecordKind]) -> Exporter<'v> {
+        Exporter { deposit: Some(kinds.to_vec()), ..self }
+    }
+
+    fn has(&self, kind: RecordKind) -> bool {
+        self.deposit.as_ref().is_none_or(|kinds| kinds.contains(&kind))
     }
 
     /// Emits the objects in an order in which a registry can import them.
@@ -65,11 +85,15 @@ impl<'v> Exporter<'v> {
         for (_, found) in registrar::all(self.view)? {
             emit(ObjectRecord::Registrar(Box::new(export_registrar(found))))?;
         }
-        self.labels(emit)?;
-        if self.keys.is_some() {
+        if self.has(RecordKind::Reserved) {
+            self.labels(emit)?;
+        }
+        if self.has(RecordKind::Contact) {
             self.contacts(emit)?;
         }
-        self.hosts(emit)?;
+        if self.has(RecordKind::Host) {
+            self.hosts(emit)?;
+        }
         self.domains(emit)
     }
 
@@ -78,6 +102,12 @@ impl<'v> Exporter<'v> {
             let Some(tld) = tld::by_name(self.view, name)? else { continue };
             for row in tld::label_entries(self.view, tld.id, String::new())? {
                 let (label, entry) = row?;
+                if self.deposit.is_some()
+                    && let Ok(full) = DomainName::parse(&format!("{label}.{name}"))
+                    && self.view.get(&DOMAIN, &full)?.is_some()
+                {
+                    continue;
+                }
                 let state = match entry.kind {
                     None => "",
                     Some(ReservationType::Reserved) => "reserved",
@@ -245,7 +275,17 @@ impl<'v> Exporter<'v> {
             // without a class, an import would take that of the premium list
             class: Some(found.class.as_deref().unwrap_or(STANDARD).to_owned()),
             authinfo: None,
+            idn: self.idn(name, tld)?,
         })
+    }
+
+    fn idn(&self, name: &DomainName, tld: &Tld) -> Result<Option<IdnRecord>, ApiError> {
+        let Some(table) = registry::idn::table_of(self.view, tld, name.label())? else { return Ok(None) };
+        Ok(Some(IdnRecord {
+            table: table.tag().to_owned(),
+            unicode_name: registry::view::to_unicode(name),
+            original_name: registry::idn::original_name(self.view, tld, name)?.map(|name| name.to_string()),
+        }))
     }
 
     fn rgp(&self, found: &domain::Domain) -> Vec<RgpRecord> {

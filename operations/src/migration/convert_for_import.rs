@@ -254,7 +254,7 @@ impl Importer {
             class: domain.class,
             authinfo: self.authinfo(domain.authinfo.as_ref())?,
             name: domain.name,
-            idn_table: None,
+            idn_table: domain.idn.as_ref().map(|idn| idn.table.clone()),
         })
     }
 }

@@ -1,9 +1,13 @@
 //! Streams all objects of some TLDs, for another registry or for an escrow deposit.
 
-use super::{convert_for_export, import_batches::find_tlds};
-use crate::{ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream, password_hasher::no_keys};
+use super::{DepositScope, convert_for_export, deposit_header, import_batches::find_tlds};
+use crate::{
+    ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream,
+    password_hasher::{no_keys, random},
+};
 use bytes::Bytes;
-use registry::{Command, Timestamp, auth::Permission, import};
+use escrow::DepositHeader;
+use registry::{Command, Timestamp, auth::Permission, delivery, import};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::io;
@@ -25,6 +29,9 @@ pub struct ExportRegistry {
     pub contacts: bool,
     /// Why this is done. The journal keeps it.
     pub reason: String,
+    /// Whether the objects are for an escrow deposit. Then there is one TLD, and the first line has the deposit's header.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deposit: bool,
 }
 
 impl Stream for ExportRegistry {
@@ -36,24 +43,39 @@ impl Stream for ExportRegistry {
             services.keys.current().map_err(|_| no_keys())?;
         }
         let names = find_tlds(&context.view().await?, &self.zones)?;
+        if self.deposit && names.len() != 1 {
+            return Err(ApiError::bad_request("zones", "a deposit has one TLD"));
+        }
         let texts: Vec<String> = names.iter().map(ToString::to_string).collect();
         let begin = import::ExportBegin { tlds: texts.clone(), personal: self.contacts };
         context.submit(Prepared::with_reason(Command::ExportBegin(begin), self.reason)).await?;
         let view = context.view().await?;
+        let deposit_services = self.deposit.then(|| services.control.deposit_services(&view)).transpose()?;
         let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
         let (keys, repository) = (services.keys.clone(), services.repository.clone());
+        let (state_time, random) = (view.header().state_time, u64::from_be_bytes(random()?));
         tokio::task::spawn_blocking(move || {
-            let head = ExportHeader { at: DateTime(Timestamp(view.header().state_time)), zones: texts };
             let mut out = JsonLines { chunks: &chunks, buffer: Vec::new() };
-            let sent = out.line(&head).and_then(|()| {
-                let exporter = convert_for_export::Exporter::new(
-                    &view,
-                    names,
-                    self.contacts.then_some((&*keys, repository)),
-                )?;
+            let send = || {
+                let (mut view, at) = (view, Timestamp(state_time));
+                let mut deposit = None;
+                if let Some(services) = deposit_services {
+                    view = delivery::settled(&view, at)?;
+                    let scope =
+                        if self.contacts { DepositScope::Full } else { DepositScope::WithoutContacts };
+                    deposit =
+                        Some(deposit_header(&view, &names[0], (unique_id(random, at), 0), scope, &services)?);
+                }
+                let keys = self.contacts.then_some((&*keys, repository));
+                let mut exporter = convert_for_export::Exporter::new(&view, names, keys)?;
+                if let Some(header) = &deposit {
+                    exporter = exporter.for_deposit(&header.kinds);
+                }
+                out.line(&ExportHeader { at: DateTime(at), zones: texts, deposit })?;
                 exporter.all(&mut |object| out.line(&object))?;
                 out.flush()
-            });
+            };
+            let sent: Result<(), ApiError> = send();
             if let Err(reason) = sent {
                 // break the connection, so that half an export doesn't look complete
                 let _ = chunks.blocking_send(Err(io::Error::other(reason.to_string())));
@@ -63,11 +85,18 @@ impl Stream for ExportRegistry {
     }
 }
 
+/// The date and five random characters, such as `20270307K3F9Z`.
+fn unique_id(random: u64, at: Timestamp) -> String {
+    format!("{}{}", at.date().replace('-', ""), delivery::base36(random, 5))
+}
+
 /// The first line of an export.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExportHeader {
     pub at: DateTime,
     pub zones: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deposit: Option<DepositHeader>,
 }
 
 /// Sends JSON, one value on each line.

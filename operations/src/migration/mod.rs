@@ -3,11 +3,13 @@
 
 mod convert_for_export;
 mod convert_for_import;
+mod deposit;
 mod export_stream;
 mod import_batches;
 pub(crate) mod import_dry_run;
 mod import_warnings;
 
+pub use deposit::*;
 pub use export_stream::*;
 pub use import_batches::*;
 pub use import_dry_run::*;

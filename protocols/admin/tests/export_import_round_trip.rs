@@ -175,7 +175,7 @@ async fn empty() -> Node {
 }
 
 async fn objects(node: &Node) -> Vec<ObjectRecord> {
-    let export = ExportRegistry { zones: Vec::new(), contacts: true, reason: "test".into() };
+    let export = ExportRegistry { zones: Vec::new(), contacts: true, reason: "test".into(), deposit: false };
     let mut text = Vec::new();
     node.client
         .stream(&export, |chunk| {

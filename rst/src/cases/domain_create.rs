@@ -16,6 +16,10 @@ const PROPERTIES: &str = "EPP_DOMAIN_CREATE_INFO_RESPONSE_MISSING_OBJECT_PROPERT
 static REPOSITORIES: LazyLock<BTreeSet<&str>> =
     LazyLock::new(|| include_str!("../../data/repository-ids.csv").lines().skip(1).collect());
 
+pub(crate) fn is_repository_id(id: &str) -> bool {
+    REPOSITORIES.contains(id)
+}
+
 /// Writes the `<secDNS:dsData>` or `<secDNS:keyData>` of a row, whichever the registry accepts.
 pub fn dnssec(interface: RstDnssecInterface, cells: &Cells) -> String {
     let all = |columns: [(&str, &str); 4]| {

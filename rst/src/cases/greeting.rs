@@ -25,6 +25,10 @@ fn registered() -> BTreeSet<&'static str> {
     lines.filter_map(|line| line.trim().strip_prefix("uri:")).map(str::trim).collect()
 }
 
+pub(crate) fn is_epp_extension(uri: &str) -> bool {
+    registered().contains(uri)
+}
+
 type Check = (&'static str, fn(&XmlElement) -> TestResult);
 
 const CHECKS: [Check; 6] = [

@@ -12,6 +12,9 @@ mod host_rename_and_glue;
 mod hosts;
 mod login;
 
+pub(crate) use domain_create::is_repository_id;
+pub(crate) use greeting::is_epp_extension;
+
 use crate::{
     detect_tld_settings::TldUnderTest,
     harness::Harness,

@@ -32,12 +32,13 @@ const LENGTH_EXCEPTIONS: [(&str, &str); 4] = [
 ];
 
 /// External crates that only these crates may use.
-const WRAPPED_CRATES: [(&str, &[&str]); 4] = [
+const WRAPPED_CRATES: [(&str, &[&str]); 5] = [
     ("openraft", &["raft"]),
     ("openraft_rt_tokio", &["raft"]),
     // bench compares our log with other stores, and one of them is redb.
     ("redb", &["storage", "bench"]),
     ("bincode", &["storage"]),
+    ("pgp", &["openpgp"]),
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
@@ -60,24 +61,31 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["tls-provider", "cluster", "migrate", "raft", "registry", "storage"]),
     ("panel", &["command-log", "mail", "net", "operations", "registry", "storage", "table", "translations"]),
-    ("operations", &["cluster", "command-log", "escrow", "lgr", "net", "registry", "storage", "table"]),
+    (
+        "operations",
+        &["cluster", "command-log", "escrow", "lgr", "net", "openpgp", "registry", "storage", "table"],
+    ),
     ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
     ("table", &[]),
     ("lgr", &["registry", "storage"]),
     ("escrow", &["table"]),
+    ("openpgp", &[]),
+    ("delivery", &["escrow", "openpgp"]),
     ("mail", &["tls-provider", "job", "registry", "storage", "translations"]),
     ("epp-client", &["tls-provider"]),
-    ("rst", &["epp-client"]),
+    ("rst", &["delivery", "escrow", "openpgp", "epp-client"]),
     (
         "namingo-admin",
         &[
             "admin",
             "backup",
             "cluster",
+            "delivery",
             "epp-client",
             "escrow",
             "mail",
             "net",
+            "openpgp",
             "operations",
             "registry",
             "rst",

@@ -99,7 +99,12 @@ impl CompareArgs {
             undecided: Vec::new(),
             input: input.clone(),
         };
-        let export = ExportRegistry { zones, contacts: !self.files.without_contacts, reason: self.reason };
+        let export = ExportRegistry {
+            zones,
+            contacts: !self.files.without_contacts,
+            reason: self.reason,
+            deposit: false,
+        };
         let now = comparison.load(client, export).await?;
         comparison.find_purged(client).await?;
         let started = import.as_ref().map(|import| RecordTime(import.begun.0.0));

@@ -9,7 +9,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, ValueEnum};
-use escrow::{DataFormat, DepositHeader, ObjectRecord, RecordTime, RecordWriter};
+use escrow::{DataFormat, ObjectRecord, RecordWriter};
 use operations::{ExportHeader, ExportRegistry as Wire};
 use std::{io, path::PathBuf};
 
@@ -48,10 +48,6 @@ enum ExportFormat {
     DepositCsv,
 }
 
-/// What the registry speaks over EPP, as deposits say it.
-const OBJECTS: [&str; 3] = ["domain-1.0", "host-1.0", "contact-1.0"];
-const EXTENSIONS: [&str; 2] = ["secDNS-1.1", "rgp-1.0"];
-
 impl ExportArgs {
     pub async fn run(self, node: &Node) -> Result<CommandOutput, CliError> {
         let client = node.client()?;
@@ -63,12 +59,19 @@ impl ExportArgs {
         if form != DataFormat::PlainCsv && self.zone.len() != 1 {
             return Err(CliError::Usage("a deposit has one TLD: name it with --tld".into()));
         }
-        let request = Wire { zones: self.zone, contacts: !self.without_contacts, reason: self.reason };
+        let deposit = form != DataFormat::PlainCsv;
+        let request =
+            Wire { zones: self.zone, contacts: !self.without_contacts, reason: self.reason, deposit };
         let mut out = None;
         receive(&client, &request, |piece| {
             match piece {
                 ExportItem::Head(head) => {
-                    out = Some(RecordWriter::create(&self.folder, form, &deposit_header(&head))?);
+                    if deposit && head.deposit.is_none() {
+                        return Err(CliError::Failed(
+                            "the node is too old for this program: use its own".into(),
+                        ));
+                    }
+                    out = Some(RecordWriter::create(&self.folder, form, &head.deposit.unwrap_or_default())?);
                 }
                 ExportItem::Object(object) => out.as_mut().map_or(Ok(()), |out| out.add(&object))?,
             }
@@ -83,21 +86,9 @@ impl ExportArgs {
     }
 }
 
-fn deposit_header(head: &ExportHeader) -> DepositHeader {
-    let date: String = head.at.to_string().chars().filter(char::is_ascii_digit).take(8).collect();
-    let uri = |name: &&str| format!("urn:ietf:params:xml:ns:{name}");
-    DepositHeader {
-        id: format!("{date}001"),
-        watermark: RecordTime(head.at.0.0),
-        tld: head.zones.first().cloned().unwrap_or_default(),
-        objects: OBJECTS.iter().map(uri).collect(),
-        extensions: EXTENSIONS.iter().map(uri).collect(),
-    }
-}
-
 /// A part of an export.
 pub enum ExportItem {
-    Head(ExportHeader),
+    Head(Box<ExportHeader>),
     Object(ObjectRecord),
 }
 

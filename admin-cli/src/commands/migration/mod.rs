@@ -23,7 +23,7 @@ mod temp_file_store;
 pub use export::ExportArgs;
 
 use crate::{
-    input::argument_parsers,
+    input::{argument_parsers, openpgp_keys::RydeKeyArgs},
     output::{
         columns::{columns, or_dash},
         output_and_error::{CliError, CommandOutput},
@@ -44,6 +44,7 @@ pub enum ImportCommand {
     /// The files are an escrow deposit (RFC 8909 and RFC 9022, XML or CSV) or a folder with plain CSV files.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin import dry-run deposit.xml\n  \
+        namingo-admin import dry-run example_2027-03-07_full_S1_R0.ryde --decryption-key ours.asc --signer-key theirs.asc\n  \
         namingo-admin import dry-run files --tld example --list refused.txt")]
     #[command(alias = "try")]
     DryRun(SourceArgs),
@@ -68,7 +69,7 @@ pub enum ImportCommand {
 
 #[derive(Clone, Debug, Args)]
 pub struct SourceArgs {
-    /// The XML file of a deposit, or a folder
+    /// A deposit's .ryde or XML file, or a folder
     path: PathBuf,
     /// Only import this TLD [default: all TLDs that the files have]
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
@@ -91,6 +92,8 @@ pub struct SourceArgs {
     /// Write everything that is ignored, assumed or changed to this file, object by object
     #[arg(long, value_name = "FILE")]
     notes: Option<PathBuf>,
+    #[command(flatten)]
+    keys: RydeKeyArgs,
 }
 
 impl ImportCommand {
@@ -166,6 +169,14 @@ impl SourceArgs {
         self.zone.iter().for_each(|zone| option("--tld", zone.clone()));
         self.registrar.iter().for_each(|(old, new)| option("--registrar", format!("{old}={new}")));
         self.contact_prefix.iter().for_each(|prefix| option("--contact-prefix", prefix.clone()));
+        let RydeKeyArgs { decryption_key, passphrase_file, signer_key } = &self.keys;
+        for (name, path) in [
+            ("--decryption-key", decryption_key),
+            ("--passphrase-file", passphrase_file),
+            ("--signer-key", signer_key),
+        ] {
+            path.iter().for_each(|path| option(name, path.display().to_string()));
+        }
         all.extend(self.without_contacts.then(|| "--without-contacts".to_owned()));
         all.extend(self.repair.then(|| "--repair".to_owned()));
         all

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::output::output_and_error::CliError;
 use admin::Client;
+use delivery::ryde;
 use escrow::{
     DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, ParsedRecord, RecordKind,
     RecordSource,
@@ -17,7 +18,7 @@ use operations::{
     ListRegistrars,
 };
 use ring::digest::{Context, SHA256};
-use std::{collections::HashSet, sync::Arc};
+use std::{collections::HashSet, path::PathBuf, sync::Arc};
 
 /// How many names one request looks up.
 const LOOKUPS_MAX: usize = 2000;
@@ -40,7 +41,7 @@ pub struct SourceItem {
 impl ImportSource {
     /// Reads the files once. The notes are about the objects that are left out.
     pub async fn open(client: &Client, files: &SourceArgs) -> Result<(Arc<ImportSource>, Notes), CliError> {
-        let mut source = RecordSource::open(&files.path)?;
+        let mut source = open_source(files)?;
         if source.format() == DataFormat::CsvDeposit {
             // such a deposit may name registrars by their IANA IDs
             let all = client.call(&ListRegistrars {}).await?;
@@ -143,6 +144,26 @@ impl ImportSource {
         let digests = flags.iter().map(|flag| self.digest(*flag)).collect::<Result<Vec<_>, _>>()?;
         Ok(open.into_iter().find(|import| digests.contains(&import.source)))
     }
+}
+
+/// A `.ryde` file is decrypted in memory, again for each pass.
+fn open_source(files: &SourceArgs) -> Result<RecordSource, CliError> {
+    if !ryde::is_ryde(&files.path) && files.keys.decryption_key.is_none() {
+        return Ok(RecordSource::open(&files.path)?);
+    }
+    let failed = |error: ryde::RydeError| CliError::Failed(error.to_string());
+    if ryde::name_of(&files.path).is_some_and(|name| name.kind == "thin") {
+        return Err(CliError::Failed("a thin deposit has no hosts and contacts: take a full one".into()));
+    }
+    let key = files.keys.decryption_key()?;
+    match files.keys.signer_key()? {
+        Some(signer) => {
+            let verify = |part: &PathBuf| ryde::verify(part, &part.with_extension("sig"), &signer);
+            ryde::parts_of(&files.path).iter().try_for_each(verify).map_err(failed)?;
+        }
+        None => crate::output::note("the signature is not checked: name the sender's key with --signer-key"),
+    }
+    Ok(RecordSource::open_archive(&ryde::open(&files.path, key).map_err(failed)?)?)
 }
 
 /// A request for those of some names that exist here.

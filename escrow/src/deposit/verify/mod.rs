@@ -124,7 +124,12 @@ struct Findings(BTreeMap<(u8, &'static str), DepositFinding>);
 
 impl Findings {
     /// Something that only ICANN requires.
-    fn add(&mut self, case: u8, error: &'static str, message: impl FnOnce() -> String) -> &mut DepositFinding {
+    fn add(
+        &mut self,
+        case: u8,
+        error: &'static str,
+        message: impl FnOnce() -> String,
+    ) -> &mut DepositFinding {
         let new = || DepositFinding { case, error, is_fatal: false, count: 0, examples: Vec::new() };
         let finding = self.0.entry((case, error)).or_insert_with(new);
         finding.count += 1;
@@ -181,7 +186,8 @@ impl Verifier<'_> {
             Some(stream) => XmlReader::new(stream, &file.path)?,
             None => XmlReader::open(&file)?,
         };
-        let is_deposit = |(root, _): &(Element, FileLocation)| root.namespace == "rde" && root.name == "deposit";
+        let is_deposit =
+            |(root, _): &(Element, FileLocation)| root.namespace == "rde" && root.name == "deposit";
         let Some((root, location)) = self.next(&mut xml, true)?.filter(is_deposit) else {
             return Err(SourceError::in_file(&file.path, "the first element is not rde:deposit (RFC 8909)"));
         };
@@ -189,7 +195,11 @@ impl Verifier<'_> {
         self.verdict.is_full = root.attribute("type") == Some("FULL");
         let mut order = Vec::new();
         while let Some((start, location)) = self.next(&mut xml, false)? {
-            let name = if start.namespace == "rde" && order.len() < 5 { start.name.clone() } else { "other".to_owned() };
+            let name = if start.namespace == "rde" && order.len() < 5 {
+                start.name.clone()
+            } else {
+                "other".to_owned()
+            };
             match name.as_str() {
                 "contents" => self.contents(&mut xml, &file)?,
                 "watermark" | "rdeMenu" => self.object(&xml.read_subtree(start)?, &location, &file),
@@ -197,9 +207,11 @@ impl Verifier<'_> {
             }
             order.extend((order.len() < 5).then_some(name));
         }
-        let rest = order.strip_prefix(&["watermark".to_owned(), "rdeMenu".to_owned()]).map(|rest| rest.join(" "));
+        let rest =
+            order.strip_prefix(&["watermark".to_owned(), "rdeMenu".to_owned()]).map(|rest| rest.join(" "));
         if !matches!(rest.as_deref(), Some("" | "contents" | "deletes contents" | "deletes")) {
-            self.findings.invalid(&location, "<deposit> needs <watermark>, <rdeMenu> and <contents>, in this order");
+            self.findings
+                .invalid(&location, "<deposit> needs <watermark>, <rdeMenu> and <contents>, in this order");
         }
         if self.next(&mut xml, true)?.is_some() {
             return Err(SourceError::at(&xml.location(), "the file goes on after the end of the deposit"));
@@ -211,13 +223,19 @@ impl Verifier<'_> {
     }
 
     /// The next element inside the current one, or at the top of the file.
-    fn next(&mut self, xml: &mut XmlReader, is_top: bool) -> Result<Option<(Element, FileLocation)>, SourceError> {
+    fn next(
+        &mut self,
+        xml: &mut XmlReader,
+        is_top: bool,
+    ) -> Result<Option<(Element, FileLocation)>, SourceError> {
         loop {
             match xml.next()? {
                 XmlEvent::Start(start, location) => return Ok(Some((start, location))),
                 XmlEvent::Text(text) if text.trim_ascii().is_empty() => {}
                 XmlEvent::Text(_) => self.findings.invalid(&xml.location(), "text outside the objects"),
-                XmlEvent::Eof if !is_top => return Err(SourceError::at(&xml.location(), "the file ends too early")),
+                XmlEvent::Eof if !is_top => {
+                    return Err(SourceError::at(&xml.location(), "the file ends too early"));
+                }
                 XmlEvent::End | XmlEvent::Eof => return Ok(None),
             }
         }
@@ -236,7 +254,8 @@ impl Verifier<'_> {
     fn validate(&mut self, element: &Element, location: &FileLocation) -> bool {
         let name = || ["id", "name", "aName"].iter().find_map(|key| element.get(key));
         let Err(error) = schema::validate(element) else { return true };
-        self.findings.invalid(location, name().map_or_else(|| error.to_string(), |name| format!("{name}: {error}")));
+        self.findings
+            .invalid(location, name().map_or_else(|| error.to_string(), |name| format!("{name}: {error}")));
         false
     }
 
@@ -249,7 +268,8 @@ impl Verifier<'_> {
 
     fn object(&mut self, element: &Element, location: &FileLocation, file: &InputFile) {
         let is_valid = self.validate(element, location);
-        let texts = |parent: &Element, name: &str| parent.all(name).filter_map(Element::text).collect::<Vec<_>>();
+        let texts =
+            |parent: &Element, name: &str| parent.all(name).filter_map(Element::text).collect::<Vec<_>>();
         let attribute = |name: &str| element.attribute(name).unwrap_or_default().to_owned();
         if let Some(kind) = kind_of(element) {
             self.count(&element.namespace);
@@ -260,14 +280,18 @@ impl Verifier<'_> {
                 self.objects.refer_to_idn_table(&table, &element.get("aName").unwrap_or_default());
             }
             match object(kind, element, Diagnostics::default().at(location)) {
-                Ok(record) => self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings),
+                Ok(record) => {
+                    self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings)
+                }
                 Err(error) if is_valid => self.findings.invalid(location, error),
                 Err(_) => {}
             }
             return;
         }
         match (element.namespace.as_str(), element.name.as_str()) {
-            ("rde", "watermark") => self.verdict.watermark = element.text().and_then(|it| RecordTime::parse(&it)),
+            ("rde", "watermark") => {
+                self.verdict.watermark = element.text().and_then(|it| RecordTime::parse(&it))
+            }
             ("rde", "rdeMenu") => self.manifest.menu = texts(element, "objURI"),
             ("rdeHeader", "header") => self.header(element),
             ("rdePolicy", "policy") if self.manifest.policies.len() < LIST_MAX => {
@@ -314,21 +338,28 @@ impl Verifier<'_> {
         self.count(namespace);
         let is_url = |url: &String| {
             let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
-            rest.is_some_and(|rest| rest.starts_with(|c: char| c.is_alphanumeric() || c == '[') && !rest.contains(' '))
+            rest.is_some_and(|rest| {
+                rest.starts_with(|c: char| c.is_alphanumeric() || c == '[') && !rest.contains(' ')
+            })
         };
         if !urls.iter().flatten().all(is_url) {
-            self.findings.add(11, "RDE_IDN_OBJECT_INVALID", || format!("the IDN table {id} has an invalid URL"));
+            self.findings
+                .add(11, "RDE_IDN_OBJECT_INVALID", || format!("the IDN table {id} has an invalid URL"));
         }
         if !self.objects.define_idn_table(id) {
-            self.findings.fatal(11, "RDE_IDN_OBJECT_INVALID", || format!("the IDN table {id} is there twice"));
+            self.findings
+                .fatal(11, "RDE_IDN_OBJECT_INVALID", || format!("the IDN table {id} is there twice"));
         } else if self.manifest.idn_tables.len() < LIST_MAX {
             self.manifest.idn_tables.push(id.to_owned());
         }
     }
 
     fn csv_definitions(&mut self, contents: &Element, location: &FileLocation, file: &InputFile) {
-        let mut fields = contents.all("csv").filter_map(|csv| csv.child("fields")).flat_map(|all| &all.children);
-        if let Some(required) = fields.find(|it| it.name == "fRegistrant").and_then(|it| it.attribute("isRequired")) {
+        let mut fields =
+            contents.all("csv").filter_map(|csv| csv.child("fields")).flat_map(|all| &all.children);
+        if let Some(required) =
+            fields.find(|it| it.name == "fRegistrant").and_then(|it| it.attribute("isRequired"))
+        {
             self.manifest.is_registrant_required = Some(matches!(required, "true" | "1"));
         }
         match tables(contents, file, location) {
@@ -364,8 +395,12 @@ impl Verifier<'_> {
             join.objects::<SourceError>(kind, &mut |parsed| {
                 self.count(&namespace);
                 match parsed.object {
-                    Ok(record) => self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings),
-                    Err(error) => self.findings.fatal(4, "RDE_INVALID_CSV", || format!("{}: {error}", parsed.location)),
+                    Ok(record) => {
+                        self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings)
+                    }
+                    Err(error) => {
+                        self.findings.fatal(4, "RDE_INVALID_CSV", || format!("{}: {error}", parsed.location))
+                    }
                 }
                 Ok(())
             })?;

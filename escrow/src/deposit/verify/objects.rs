@@ -125,7 +125,8 @@ impl ObjectChecks {
     fn define(&mut self, space: Space, id: &str, (case, error): (u8, &'static str), findings: &mut Findings) {
         let hash = self.hasher.hash_one((space, id));
         if self.in_xml.as_ref().is_some_and(|all| all.contains(&hash)) {
-            findings.fatal(4, "RDE_OBJECT_HAS_MIXED_TYPES", || format!("{id} is in the XML and in a CSV file"));
+            findings
+                .fatal(4, "RDE_OBJECT_HAS_MIXED_TYPES", || format!("{id} is in the XML and in a CSV file"));
         } else if !self.defined.insert(hash) {
             findings.fatal(case, error, || format!("{id} is there twice"));
         }
@@ -160,7 +161,9 @@ impl ObjectChecks {
 
     fn ensure_one_of_both(&self, other: Space, name: &str, findings: &mut Findings) {
         if self.has(other, name) {
-            findings.fatal(12, "RDE_NNDN_CONFLICTS_WITH_DOMAIN", || format!("{name} is both a domain and an NNDN"));
+            findings.fatal(12, "RDE_NNDN_CONFLICTS_WITH_DOMAIN", || {
+                format!("{name} is both a domain and an NNDN")
+            });
         }
     }
 
@@ -174,7 +177,8 @@ impl ObjectChecks {
         let roid = meta.roid.as_deref().unwrap_or_default();
         self.define(Space::Roid, roid, (errors.case, errors.repeated_roid), findings);
         if !roid.rsplit_once('-').is_some_and(|(_, suffix)| (expected.is_repository_id)(suffix)) {
-            let message = || format!("the ROID {roid:?} of the {} {name} has no registered repository ID", errors.noun);
+            let message =
+                || format!("the ROID {roid:?} of the {} {name} has no registered repository ID", errors.noun);
             findings.add(errors.case, errors.invalid_roid, message);
         }
         let transfer = meta.transfer.as_ref();
@@ -190,7 +194,13 @@ impl ObjectChecks {
         }
     }
 
-    fn domain(&mut self, name: &str, domain: &DomainRecord, (expected, watermark): Setting<'_>, findings: &mut Findings) {
+    fn domain(
+        &mut self,
+        name: &str,
+        domain: &DomainRecord,
+        (expected, watermark): Setting<'_>,
+        findings: &mut Findings,
+    ) {
         self.define(Space::Domain, name, (7, "RDE_DOMAIN_HAS_NON_UNIQUE_NAME"), findings);
         self.ensure_one_of_both(Space::Reserved, name, findings);
         self.common((name, &domain.past), &DOMAIN, expected, findings);
@@ -205,7 +215,11 @@ impl ObjectChecks {
             (domain.past.created.is_none(), "RDE_DOMAIN_HAS_MISSING_CRDATE", "has no crDate"),
             (is_later, "RDE_DOMAIN_HAS_INVALID_CRDATE", "was created after the watermark"),
             (domain.expiry.is_none(), "RDE_DOMAIN_HAS_MISSING_EXDATE", "has no exDate"),
-            (is_expired, "RDE_DOMAIN_HAS_INVALID_EXDATE", "expired before the watermark, and is not pendingDelete"),
+            (
+                is_expired,
+                "RDE_DOMAIN_HAS_INVALID_EXDATE",
+                "expired before the watermark, and is not pendingDelete",
+            ),
         ];
         for (_, error, text) in checks.into_iter().filter(|(is_wrong, ..)| *is_wrong) {
             findings.add(7, error, || format!("{name} {text}"));
@@ -232,7 +246,13 @@ impl ObjectChecks {
         }
     }
 
-    fn host(&mut self, name: &str, host: &HostRecord, expected: &DepositExpectations, findings: &mut Findings) {
+    fn host(
+        &mut self,
+        name: &str,
+        host: &HostRecord,
+        expected: &DepositExpectations,
+        findings: &mut Findings,
+    ) {
         self.define(Space::Host, name, (8, "RDE_HOST_HAS_NON_UNIQUE_NAME"), findings);
         self.common((name, &host.past), &HOST, expected, findings);
         if !is_dns_name(name) {
@@ -242,7 +262,8 @@ impl ObjectChecks {
             findings.add(8, "RDE_HOST_HAS_MISSING_STATUS", || format!("{name} has no status"));
         }
         for address in host.addresses.iter().filter(|address| address.parse::<IpAddr>().is_err()) {
-            findings.add(8, "RDE_HOST_HAS_INVALID_IP_ADDRESS", || format!("{name} has the address {address}"));
+            findings
+                .add(8, "RDE_HOST_HAS_INVALID_IP_ADDRESS", || format!("{name} has the address {address}"));
         }
         if host.addresses.is_empty() {
             // the header may come last, so the host is noted for each suffix that can be the TLD
@@ -258,9 +279,14 @@ impl ObjectChecks {
         self.define(Space::Contact, id, (9, "RDE_CONTACT_HAS_NON_UNIQUE_ID"), findings);
         self.common((id, &contact.past), &CONTACT, expected, findings);
         let local = contact.postal.iter().filter(|postal| postal.is_local).count();
-        let has_countries = contact.postal.iter().all(|postal| (expected.is_country)(&postal.address.country));
+        let has_countries =
+            contact.postal.iter().all(|postal| (expected.is_country)(&postal.address.country));
         let checks = [
-            (local > 1 || contact.postal.len() - local > 1, "RDE_CONTACT_HAS_MULTIPLE_POSTALINFO_TYPES", "two addresses of one type"),
+            (
+                local > 1 || contact.postal.len() - local > 1,
+                "RDE_CONTACT_HAS_MULTIPLE_POSTALINFO_TYPES",
+                "two addresses of one type",
+            ),
             (!has_countries, "RDE_CONTACT_HAS_INVALID_CC", "a country code that ISO 3166 doesn't list"),
             (!is_email_address(&contact.email), "RDE_CONTACT_HAS_INVALID_EMAIL", "an invalid email address"),
         ];
@@ -290,11 +316,17 @@ impl ObjectChecks {
         }
         let Some(tld) = tld else { return };
         let suffix = format!(".{tld}");
-        for (_, sample) in self.parents.iter().filter(|(parent, _)| *parent != tld && !parent.ends_with(&suffix)) {
+        for (_, sample) in
+            self.parents.iter().filter(|(parent, _)| *parent != tld && !parent.ends_with(&suffix))
+        {
             sample.report(findings, (7, "RDE_DOMAIN_HAS_INVALID_NAME"), &format!("is not below {tld}"));
         }
         if let Some(sample) = self.hosts_without_address.get(tld) {
-            sample.report(findings, (8, "RDE_HOST_HAS_MISSING_IP_ADDRESS"), "is in the TLD and has no address");
+            sample.report(
+                findings,
+                (8, "RDE_HOST_HAS_MISSING_IP_ADDRESS"),
+                "is in the TLD and has no address",
+            );
         }
     }
 }
@@ -336,6 +368,7 @@ fn is_email_address(address: &str) -> bool {
         text.len() > 1 && text.starts_with(open) && text.ends_with(close) && text.is_ascii()
     };
     address.rsplit_once('@').is_some_and(|(local, domain)| {
-        (is_dot_atom(local) || is_enclosed(local, '"', '"')) && (is_dot_atom(domain) || is_enclosed(domain, '[', ']'))
+        (is_dot_atom(local) || is_enclosed(local, '"', '"'))
+            && (is_dot_atom(domain) || is_enclosed(domain, '[', ']'))
     })
 }

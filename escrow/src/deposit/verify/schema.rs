@@ -116,7 +116,12 @@ static SCHEMA: LazyLock<HashMap<&str, ComplexType>> = LazyLock::new(|| {
         Particle { name, min, max, kind }
     };
     let attribute = |text: &'static str| Particle { min: usize::from(text.contains("!:")), ..particle(text) };
-    let complex = |&(name, namespace, attributes, content): &(&'static str, &'static str, &'static str, &'static str)| {
+    let complex = |&(name, namespace, attributes, content): &(
+        &'static str,
+        &'static str,
+        &'static str,
+        &'static str,
+    )| {
         let steps = content.split_whitespace().filter(|_| !namespace.is_empty());
         let sequence = steps.map(|step| step.split('|').map(particle).collect()).collect();
         let attributes = attributes.split_whitespace().map(attribute).collect();
@@ -156,7 +161,8 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
     }
     let (own, complex) = (|| sanitize(&element.name), SCHEMA.get(kind));
     let declared = complex.map_or(&[][..], |complex| &complex.attributes);
-    let is_declared = |name: &str, value: &str| declared.iter().any(|it| it.name == name && is_valid(value, it.kind));
+    let is_declared =
+        |name: &str, value: &str| declared.iter().any(|it| it.name == name && is_valid(value, it.kind));
     let wrong = element.attributes.iter().find(|(name, value, _)| !is_declared(name, value));
     let absent = declared.iter().find(|it| it.min > 0 && element.raw_attribute(it.name).is_none());
     if let Some(attribute) = wrong.map(|(name, ..)| name.as_str()).or(absent.map(|it| it.name)) {
@@ -169,7 +175,8 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
     }
     if let Some(ComplexType { namespace, sequence, .. }) = parent {
         for alternatives in sequence {
-            let fits = |child: &Element, it: &Particle| child.name == it.name && child.namespace == *namespace;
+            let fits =
+                |child: &Element, it: &Particle| child.name == it.name && child.namespace == *namespace;
             let chosen = alternatives.iter().find(|it| children.peek().is_some_and(|child| fits(child, it)));
             let (particle, mut count) = (chosen.unwrap_or(&alternatives[0]), 0);
             while count < particle.max
@@ -183,14 +190,18 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
             }
         }
     }
-    children.next().map_or(Ok(()), |child| Err(SchemaError::Unexpected { parent: own(), child: sanitize(&child.name) }))
+    children
+        .next()
+        .map_or(Ok(()), |child| Err(SchemaError::Unexpected { parent: own(), child: sanitize(&child.name) }))
 }
 
 /// Whether a text is of a simple type.
 fn is_valid(raw: &str, kind: &str) -> bool {
     let text = raw.trim_ascii();
     // the length after white space is collapsed
-    let length = || text.split_ascii_whitespace().map(|word| word.chars().count() + 1).sum::<usize>().saturating_sub(1);
+    let length = || {
+        text.split_ascii_whitespace().map(|word| word.chars().count() + 1).sum::<usize>().saturating_sub(1)
+    };
     let has = |text: &str, max: usize, test: fn(char) -> bool| {
         (1..=max).contains(&text.chars().count()) && text.chars().all(test)
     };
@@ -220,15 +231,18 @@ fn is_valid(raw: &str, kind: &str) -> bool {
         "dateTime" => is_date_time(text),
         "depositId" => has(text, 13, is_word),
         "language" => text.split('-').enumerate().all(|(place, part)| {
-            has(part, 8, |c| c.is_ascii_alphanumeric()) && (place > 0 || !part.contains(|c: char| c.is_ascii_digit()))
+            has(part, 8, |c| c.is_ascii_alphanumeric())
+                && (place > 0 || !part.contains(|c: char| c.is_ascii_digit()))
         }),
         "roid" => text
             .rsplit_once('-')
             .is_some_and(|(own, suffix)| has(&own.replace('_', "0"), 80, is_word) && has(suffix, 8, is_word)),
         "e164" => {
-            let parts = text.strip_prefix('+').and_then(|number| number.split_once('.')).filter(|_| text.len() <= 17);
+            let parts =
+                text.strip_prefix('+').and_then(|number| number.split_once('.')).filter(|_| text.len() <= 17);
             let is_digit: fn(char) -> bool = |c| c.is_ascii_digit();
-            text.is_empty() || parts.is_some_and(|(code, number)| has(code, 3, is_digit) && has(number, 14, is_digit))
+            text.is_empty()
+                || parts.is_some_and(|(code, number)| has(code, 3, is_digit) && has(number, 14, is_digit))
         }
         _ => match kind.strip_prefix('=') {
             Some(words) => words.split('/').any(|word| word == text),
@@ -241,14 +255,18 @@ fn is_base64(text: &str) -> bool {
     let packed: String = text.split_ascii_whitespace().collect();
     let data = packed.trim_end_matches('=');
     let is_digit = |b: u8| b.is_ascii_alphanumeric() || b == b'+' || b == b'/';
-    !data.is_empty() && packed.len().is_multiple_of(4) && packed.len() - data.len() <= 2 && data.bytes().all(is_digit)
+    !data.is_empty()
+        && packed.len().is_multiple_of(4)
+        && packed.len() - data.len() <= 2
+        && data.bytes().all(is_digit)
 }
 
 /// `2026-01-31T12:00:00`, perhaps with a fraction and a zone. The calendar library accepts more forms.
 fn is_date_time(text: &str) -> bool {
     let Some((civil, rest)) = text.split_at_checked(19) else { return false };
     let has_form = |text: &str, form: &str| {
-        let fits = |(byte, wanted): (u8, u8)| if wanted == b'0' { byte.is_ascii_digit() } else { byte == wanted };
+        let fits =
+            |(byte, wanted): (u8, u8)| if wanted == b'0' { byte.is_ascii_digit() } else { byte == wanted };
         text.len() == form.len() && text.bytes().zip(form.bytes()).all(fits)
     };
     let digits = rest.strip_prefix('.').filter(|digits| digits.starts_with(|c: char| c.is_ascii_digit()));

@@ -1,0 +1,316 @@
+//! `namingo-admin duty …`: escrow deposits and reports to ICANN.
+
+use crate::{
+    input::{
+        self,
+        openpgp_keys::{read_public_key, read_secret_key},
+        password,
+    },
+    output::{
+        columns::{KeyValues, columns, or_dash},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::Client;
+use clap::{Args, Subcommand};
+use operations::{
+    DepositWeekday, DestinationView, DutiesView, DutyKind, DutyView, ListDuties, RemoveDestination,
+    ResendDelivery, Secret, SetIcannAccount, SetSftpDestination, SignatureFormat,
+};
+use std::{
+    fmt::Write,
+    path::{Path, PathBuf},
+};
+
+#[derive(Debug, Subcommand)]
+pub enum DutyCommand {
+    /// Show what is due when, and what was delivered with which receipt.
+    #[command(
+        after_long_help = "Examples:\n  namingo-admin duty list\n  namingo-admin duty list --tld example --days 60"
+    )]
+    List(ListDuties),
+    /// Show one deposit or report: its files, checksums, warnings and receipt.
+    #[command(after_long_help = "Example:\n  namingo-admin duty show deposit example --period 2027-03-07")]
+    Show(ShowArgs),
+    /// Send a deposit or a report again.
+    ///
+    /// A deposit is written from the current state, with the next revision. Only that of the current day, or week, can
+    /// be sent again. A report is sent as it was.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin duty resend deposit example --reason \"the agent asks for it\""
+    )]
+    Resend(ResendDelivery),
+    /// Set where a TLD's deposits or reports go. Options that you leave out stay as they are.
+    #[command(subcommand)]
+    Set(SetCommand),
+    /// Show the destinations with the fingerprints of their keys.
+    #[command(after_long_help = "Example:\n  namingo-admin duty destinations")]
+    Destinations,
+    /// Remove a destination and its credentials.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin duty remove brda example --reason \"the contract has ended\""
+    )]
+    Remove(RemoveDestination),
+}
+
+#[derive(Debug, Subcommand)]
+pub enum SetCommand {
+    /// The escrow agent. The first deposit is sent at once, and then one every night.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin duty set escrow example --host sftp.agent.example --user example --host-key agent-host.pub \\\n      \
+        --ssh-key id_ed25519 --recipient-key agent.asc --signing-key registry-secret.asc\n  \
+        namingo-admin duty set escrow example --host-key new-host.pub")]
+    Escrow(Box<SftpArgs>),
+    /// The server from which ICANN fetches the weekly thin deposit (BRDA).
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin duty set brda example --weekday tuesday --host sftp.registry.example --user brda \\\n      \
+        --host-key host.pub --ssh-key id_ed25519 --recipient-key icann.asc --signing-key registry-secret.asc")]
+    Brda(Box<BrdaArgs>),
+    /// The account at ICANN's reporting interface, for the reports of deposits and the monthly reports.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin duty set icann-api example --url https://api.icann.example --password-file icann.password")]
+    IcannApi(ApiArgs),
+}
+
+#[derive(Args, Debug)]
+pub struct ShowArgs {
+    /// What to show
+    #[arg(value_enum)]
+    kind: DutyKind,
+    /// The TLD
+    tld: String,
+    /// A date such as 2027-03-07, or a month such as 2027-03 [default: the latest]
+    #[arg(long, value_name = "PERIOD")]
+    period: Option<String>,
+}
+
+#[derive(Args, Debug)]
+pub struct SftpArgs {
+    /// The TLD
+    tld: String,
+    /// The SFTP server's name or IP address
+    #[arg(long, value_name = "HOST")]
+    host: Option<String>,
+    /// The server's port [default: 22]
+    #[arg(long, value_name = "PORT")]
+    port: Option<u16>,
+    /// The login name
+    #[arg(long, value_name = "NAME")]
+    user: Option<String>,
+    /// The directory on the server [default: the one after the login]
+    #[arg(long, value_name = "PATH")]
+    directory: Option<String>,
+    /// The server's public host keys, as in a .pub or known_hosts file. No other server gets anything
+    #[arg(long, value_name = "FILE")]
+    host_key: Option<PathBuf>,
+    /// The private SSH key for the login, without a passphrase
+    #[arg(long, value_name = "FILE")]
+    ssh_key: Option<PathBuf>,
+    /// The receiver's public OpenPGP key
+    #[arg(long, value_name = "FILE")]
+    recipient_key: Option<PathBuf>,
+    /// The registry's secret OpenPGP key, which signs the files
+    #[arg(long, value_name = "FILE")]
+    signing_key: Option<PathBuf>,
+    /// A file whose first line is the signing key's passphrase [default: ask at the terminal, if it has one]
+    #[arg(long, value_name = "FILE", requires = "signing_key")]
+    passphrase_file: Option<PathBuf>,
+    /// Split the encrypted file into parts of this size; 0: don't [default: 0]
+    #[arg(long, value_name = "KIB")]
+    part_kib: Option<u32>,
+    /// The format of the signatures [default: armored]
+    #[arg(long, value_enum, value_name = "FORMAT")]
+    signature: Option<SignatureFormat>,
+}
+
+#[derive(Args, Debug)]
+pub struct BrdaArgs {
+    #[command(flatten)]
+    sftp: SftpArgs,
+    /// The deposit has the state of 00:00 UTC on this day, the day before ICANN fetches it [default: sunday]
+    #[arg(long, value_enum, value_name = "DAY")]
+    weekday: Option<DepositWeekday>,
+}
+
+#[derive(Args, Debug)]
+pub struct ApiArgs {
+    /// The TLD
+    tld: String,
+    /// The interface's base URL
+    #[arg(long, value_name = "URL")]
+    url: Option<String>,
+    /// The login name [default: TLD_ry]
+    #[arg(long, value_name = "NAME")]
+    user: Option<String>,
+    /// A file whose first line is the password
+    #[arg(long, value_name = "FILE")]
+    password_file: Option<PathBuf>,
+}
+
+impl DutyCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            DutyCommand::List(request) => {
+                let view = client.call(&request).await?;
+                CommandOutput::new(&view, render_list(&view))
+            }
+            DutyCommand::Show(show) => show.run(&client).await,
+            DutyCommand::Resend(request) => {
+                let what = format!("the {} of {} will be sent again", request.kind.as_str(), request.tld);
+                CommandOutput::receipt(&client.call(&request).await?, &what)
+            }
+            DutyCommand::Set(set) => set.run(&client).await,
+            DutyCommand::Destinations => {
+                let all = client.call(&ListDuties { tld: None, days: Some(0) }).await?.destinations;
+                let text: Vec<String> = all.iter().map(render_destination).collect();
+                CommandOutput::new(&all, if all.is_empty() { NOTHING.to_owned() } else { text.join("\n") })
+            }
+            DutyCommand::Remove(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "the destination is removed")
+            }
+        }
+    }
+}
+
+const NOTHING: &str = "no destination is set: see `namingo-admin duty set --help`";
+
+impl SetCommand {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let receipt = match self {
+            SetCommand::Escrow(sftp) => client.call(&sftp.request()?).await?,
+            SetCommand::Brda(brda) => {
+                let BrdaArgs { sftp, weekday } = *brda;
+                client.call(&SetSftpDestination { brda: true, weekday, ..sftp.request()? }).await?
+            }
+            SetCommand::IcannApi(ApiArgs { tld, url, user, password_file }) => {
+                let password =
+                    password_file.map(|path| password::read_existing(&tld, Some(&path))).transpose()?;
+                client.call(&SetIcannAccount { tld, url, user, password }).await?
+            }
+        };
+        CommandOutput::receipt(
+            &receipt,
+            "the destination is set; `namingo-admin duty list` shows what is sent",
+        )
+    }
+}
+
+impl SftpArgs {
+    fn request(self) -> Result<SetSftpDestination, CliError> {
+        let text = |path: &Path| input::read_text(path, input::SMALL_FILE_MAX);
+        let failed = |error: openpgp::OpenPgpError| CliError::Failed(error.to_string());
+        let public = |path: &Path| read_public_key(path)?.to_armored().map_err(failed);
+        let secret = |path: &Path| {
+            read_secret_key(path, self.passphrase_file.as_deref())?.to_armored().map_err(failed)
+        };
+        Ok(SetSftpDestination {
+            host_keys: self.host_key.as_deref().map(text).transpose()?,
+            ssh_key: self.ssh_key.as_deref().map(text).transpose()?.map(Secret::new),
+            recipient_key: self.recipient_key.as_deref().map(public).transpose()?,
+            signing_key: self.signing_key.as_deref().map(secret).transpose()?.map(Secret::new),
+            tld: self.tld,
+            brda: false,
+            host: self.host,
+            port: self.port,
+            user: self.user,
+            directory: self.directory,
+            part_kib: self.part_kib,
+            signature: self.signature,
+            weekday: None,
+        })
+    }
+}
+
+impl ShowArgs {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let all =
+            client.call(&ListDuties { tld: Some(self.tld.clone()), days: Some(u16::MAX) }).await?.duties;
+        let is_wanted = |duty: &&DutyView| {
+            duty.kind == self.kind
+                && self.period.as_ref().map_or(duty.status != "upcoming", |it| *it == duty.period)
+        };
+        let Some(duty) = all.iter().find(is_wanted) else {
+            let (tld, kind) = (&self.tld, self.kind.as_str());
+            return Err(CliError::Failed(format!("{tld} has no such {kind}: see `namingo-admin duty list`")));
+        };
+        let file = |file: &operations::DepositFileView| {
+            format!("{}, {} bytes, SHA-256 {}", file.name, file.bytes, file.sha256)
+        };
+        let text = KeyValues::default()
+            .with("duty", &format!("{} of {} for {}", duty.kind.as_str(), duty.tld, duty.period))
+            .with("deadline", &duty.deadline)
+            .with("status", &status(duty))
+            .with_optional("revision", duty.revision)
+            .with_optional("watermark", duty.watermark)
+            .with_each("files", duty.files.iter().map(file))
+            .with_optional("receipt", receipt(duty))
+            .with_each("notes", notes(duty));
+        CommandOutput::new(duty, text.text())
+    }
+}
+
+fn status(duty: &DutyView) -> String {
+    if duty.at_risk { format!("{}, AT RISK", duty.status) } else { duty.status.clone() }
+}
+
+fn receipt(duty: &DutyView) -> Option<String> {
+    let receipt = duty.receipt.as_ref()?;
+    let code = receipt.code.map(|code| format!("{code} ")).unwrap_or_default();
+    Some(format!("{}: {code}{}", receipt.at, receipt.message))
+}
+
+fn notes(duty: &DutyView) -> Vec<String> {
+    let late = duty
+        .watermark
+        .filter(|_| duty.late_watermark)
+        .map(|at| format!("it has the state of {at}, not of midnight"));
+    duty.error.iter().cloned().chain(late).chain(duty.warnings.iter().cloned()).collect()
+}
+
+fn render_list(view: &DutiesView) -> String {
+    let row = |duty: &DutyView| {
+        let (kind, revision) = (duty.kind.as_str().to_owned(), or_dash(duty.revision));
+        [
+            duty.tld.clone(),
+            kind,
+            duty.period.clone(),
+            duty.deadline.to_string(),
+            status(duty),
+            revision,
+            or_dash(receipt(duty)),
+        ]
+    };
+    let rows: Vec<[String; 7]> = view.duties.iter().map(row).collect();
+    let mut text = match rows.is_empty() {
+        true => format!("{NOTHING}\n"),
+        false => columns(["TLD", "DUTY", "PERIOD", "DEADLINE", "STATUS", "REVISION", "RECEIPT"], &rows),
+    };
+    // older notes are in `duty show`
+    for same in view.duties.chunk_by(|one, other| (&one.tld, one.kind) == (&other.tld, other.kind)) {
+        let Some(duty) = same.iter().find(|duty| duty.revision.is_some()) else { continue };
+        for note in notes(duty) {
+            let _ = write!(text, "\n{} of {} for {}: {note}", duty.kind.as_str(), duty.tld, duty.period);
+        }
+    }
+    for missing in view.destinations.iter().filter(|it| it.address.is_none()) {
+        let _ = write!(text, "\n{} has icann = true, and no destination {}", missing.tld, missing.kind);
+    }
+    text
+}
+
+fn render_destination(destination: &DestinationView) -> String {
+    let word = |value: &dyn std::fmt::Debug| format!("{value:?}").to_lowercase();
+    KeyValues::default()
+        .with("destination", &format!("{} of {}", destination.kind, destination.tld))
+        .with("address", destination.address.as_deref().unwrap_or("not set"))
+        .with_optional("since", destination.since)
+        .with_each("host keys", &destination.host_keys)
+        .with_optional("encrypted to", destination.recipient_fingerprint.as_ref())
+        .with_optional("signed by", destination.signer_fingerprint.as_ref())
+        .with_optional("signatures", destination.signature.map(|format| word(&format)))
+        .with_optional("parts", destination.part_kib.map(|kib| format!("{kib} KiB")))
+        .with_optional("weekday", destination.weekday.map(|day| word(&day)))
+        .text()
+}

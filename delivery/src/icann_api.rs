@@ -1,0 +1,116 @@
+//! The client of ICANN's reporting interface (draft-lozano-icann-registry-interfaces). It was only ever run against a
+//! mock.
+
+use reqwest::{Client, header::CONTENT_TYPE, redirect};
+use std::{error::Error, time::Duration};
+
+const TIMEOUT: Duration = Duration::from_secs(60);
+const RESPONSE_BYTES_MAX: usize = 64 << 10;
+const NAMESPACE: &str = "urn:ietf:params:xml:ns:iirdea-1.0";
+const ACCEPTED: u16 = 1000;
+/// The interface is switched off for the TLD, for now.
+const DISABLED: u16 = 2007;
+
+/// A failure after which the same report may succeed.
+#[derive(Debug, thiserror::Error)]
+pub enum IcannApiError {
+    #[error("ICANN's interface can't be reached: {}", with_causes(.0))]
+    Http(#[from] reqwest::Error),
+    #[error(
+        "ICANN's interface refused the login (HTTP {0}): check the password, and that every voter's address is listed"
+    )]
+    Login(u16),
+    #[error("ICANN's interface responded with HTTP {0} and no result code")]
+    NoResult(u16),
+    #[error("ICANN's interface responded with HTTP {status} and code {code}: {message}")]
+    Temporary { status: u16, code: u16, message: String },
+}
+
+fn with_causes(error: &reqwest::Error) -> String {
+    let causes = std::iter::successors(Some(error as &dyn Error), |error| (*error).source());
+    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+}
+
+#[derive(Clone, Copy, Debug)]
+pub enum ReportKind {
+    Deposit,
+    Transactions,
+    Activity,
+}
+
+pub struct Report<'a> {
+    /// The interface's base URL.
+    pub url: &'a str,
+    pub user: &'a str,
+    pub password: &'a str,
+    pub kind: ReportKind,
+    pub tld: &'a str,
+    /// The deposit's ID, or the month.
+    pub id: &'a str,
+    pub body: &'a str,
+}
+
+/// ICANN's final response to a report.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReportResult {
+    pub code: u16,
+    pub message: String,
+}
+
+impl ReportResult {
+    /// A rejection can come with HTTP 200, so only the code counts.
+    pub fn is_accepted(&self) -> bool {
+        self.code == ACCEPTED
+    }
+}
+
+/// Keeps its connections open, because ICANN limits the rate of logins.
+#[derive(Clone, Debug)]
+pub struct IcannApi(Client);
+
+impl IcannApi {
+    /// The process must have a default provider for rustls.
+    ///
+    /// # Errors
+    /// The machine has no root certificates.
+    pub fn new() -> Result<IcannApi, IcannApiError> {
+        Ok(IcannApi(
+            Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).no_proxy().build()?,
+        ))
+    }
+
+    /// # Errors
+    /// There is no final response.
+    pub async fn send(&self, report: &Report<'_>) -> Result<ReportResult, IcannApiError> {
+        let (path, media_type) = match report.kind {
+            ReportKind::Deposit => ("registry-escrow-report", "text/xml"),
+            ReportKind::Transactions => ("registrar-transactions", "text/csv"),
+            ReportKind::Activity => ("registry-functions-activity", "text/csv"),
+        };
+        let request = self.0.put(format!("{}/report/{path}/{}/{}", report.url, report.tld, report.id));
+        let request = request.basic_auth(report.user, Some(report.password)).header(CONTENT_TYPE, media_type);
+        let mut response = request.body(report.body.to_owned()).send().await?;
+        let (status, mut body) = (response.status().as_u16(), Vec::new());
+        while body.len() <= RESPONSE_BYTES_MAX
+            && let Some(chunk) = response.chunk().await?
+        {
+            body.extend_from_slice(&chunk);
+        }
+        match parse_result(&String::from_utf8_lossy(&body)) {
+            _ if matches!(status, 401 | 403) => Err(IcannApiError::Login(status)),
+            None => Err(IcannApiError::NoResult(status)),
+            Some(ReportResult { code, message }) if code == DISABLED || status >= 500 || status == 429 => {
+                Err(IcannApiError::Temporary { status, code, message })
+            }
+            Some(result) => Ok(result),
+        }
+    }
+}
+
+fn parse_result(xml: &str) -> Option<ReportResult> {
+    let document = roxmltree::Document::parse(xml).ok()?;
+    let result = document.root_element().children().find(|node| node.has_tag_name((NAMESPACE, "result")))?;
+    let texts = result.children().filter(roxmltree::Node::is_element).filter_map(|node| node.text());
+    let message = texts.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ");
+    Some(ReportResult { code: result.attribute("code")?.trim().parse().ok()?, message })
+}

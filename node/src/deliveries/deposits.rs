@@ -1,0 +1,328 @@
+//! Takes each deposit through its steps: start, pack, upload under temporary names, stage, rename, deliver.
+//! `registry::delivery::DeliveryRecord` explains why a failover can't mix two attempts.
+
+use super::{
+    DeliveryError, SPEC, open_deposits,
+    pack_deposit::{DepositOrder, PackedDeposit},
+};
+use crate::{
+    jobs::{JobError, Jobs},
+    raft_startup::may_act_externally,
+    random::random_u64,
+};
+use ::delivery::{
+    ryde::Packing,
+    sftp::{Listing, SftpDirectory, Upload},
+};
+use escrow::DepositName;
+use job::JobProgress;
+use openpgp::{PublicKey, SecretKey};
+use operations::DestinationCredentials;
+use registry::{
+    Backend, Timestamp,
+    delivery::{
+        DeliveredFile, Delivery, DeliveryId, DeliveryState, DeliveryStep, Destination, Endpoint, PARTS_MAX,
+        SftpEndpoint,
+    },
+};
+use std::{
+    fs::{self, DirBuilder},
+    io,
+    os::unix::fs::DirBuilderExt,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+use storage::Read;
+
+/// How many steps one run takes for one deposit. Three are usual; a new revision needs two more.
+const STEPS_MAX: usize = 8;
+
+/// A private folder, until it is dropped.
+struct WorkFolder(PathBuf);
+
+impl WorkFolder {
+    fn create(parent: &Path) -> io::Result<WorkFolder> {
+        let path = parent.join(format!("{:016x}", random_u64()));
+        DirBuilder::new().recursive(true).mode(0o700).create(&path)?;
+        Ok(WorkFolder(path))
+    }
+}
+
+impl Drop for WorkFolder {
+    fn drop(&mut self) {
+        // the next start removes what stays
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// A packed deposit. It is kept, so that a retry sends the same bytes.
+struct Spooled {
+    id: DeliveryId,
+    attempt: u32,
+    /// A change of keys or part size needs new files.
+    packed_for: PackedFor,
+    folder: WorkFolder,
+    deposit: PackedDeposit,
+}
+
+type PackedFor = (String, String, Option<u64>, bool);
+
+/// A destination with its credentials.
+struct Server {
+    sftp: SftpEndpoint,
+    credentials: DestinationCredentials,
+}
+
+impl Server {
+    fn directory<'a>(&'a self, folder: &'a WorkFolder) -> SftpDirectory<'a> {
+        let SftpEndpoint { host, port, user, directory, host_keys, .. } = &self.sftp;
+        let identity = self.credentials.ssh_key.expose();
+        SftpDirectory { host, port: *port, user, directory, host_keys, identity, work_folder: &folder.0 }
+    }
+
+    fn packed_for(&self) -> PackedFor {
+        let sftp = &self.sftp;
+        (sftp.recipient_key.clone(), sftp.signer_fingerprint.clone(), sftp.part_bytes, sftp.armors_signatures)
+    }
+}
+
+struct Depositor {
+    jobs: Jobs,
+    folder: PathBuf,
+    progress: JobProgress,
+    spooled: Vec<Spooled>,
+    /// Deposits whose state of midnight failed the verification. The current state may have been repaired.
+    invalid: Vec<DeliveryId>,
+}
+
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub(super) async fn send_deposits(self, folder: PathBuf) {
+        // what an earlier process left belongs to an attempt that is over
+        let _ = fs::remove_dir_all(&folder);
+        let mut job = self.outgoing_job("deposits", SPEC);
+        let progress = job.progress();
+        let mut depositor =
+            Depositor { jobs: self, folder, progress, spooled: Vec::new(), invalid: Vec::new() };
+        loop {
+            job.wait().await;
+            job.run(Box::pin(depositor.send_open())).await;
+            if !may_act_externally(&depositor.jobs.cluster) {
+                depositor.spooled.clear();
+            }
+        }
+    }
+}
+
+impl Depositor {
+    /// One TLD's failure doesn't stop the others.
+    async fn send_open(&mut self) -> Result<(), DeliveryError> {
+        let open = open_deposits(&self.jobs.cluster.store().view())?;
+        self.spooled.retain(|spooled| open.contains(&spooled.id));
+        self.invalid.retain(|id| open.contains(id));
+        let mut result = Ok(());
+        for id in open {
+            if let Err(cause) = self.send(&id).await {
+                result = result.and(Err(self.jobs.record_failure(&id, cause).await));
+            }
+        }
+        result
+    }
+
+    async fn send(&mut self, id: &DeliveryId) -> Result<(), DeliveryError> {
+        let Some((destination, credentials)) = self.jobs.destination(id)? else { return Ok(()) };
+        let previous =
+            DeliveryId { period: id.kind.period_at(&destination, id.period.plus_ms(-1)), ..id.clone() };
+        let Destination { endpoint: Endpoint::Sftp(sftp), .. } = destination else { return Ok(()) };
+        let server = Server { sftp: *sftp, credentials };
+        // a failover just before midnight may have left it half renamed
+        if let Some(record) = self.load(&previous)?.filter(|record| record.state == DeliveryState::Staged)
+            && let Err(error) = self.publish(&previous, &record, &server).await
+        {
+            tracing::warn!(id = %previous, %error, "an earlier deposit could not be completed");
+        }
+        for _ in 0..STEPS_MAX {
+            self.progress.report();
+            let record = self.load(id)?.unwrap_or_default();
+            let is_current =
+                |it: &Spooled| it.attempt == record.attempt && it.packed_for == server.packed_for();
+            self.spooled.retain(|spooled| spooled.id != *id || is_current(spooled));
+            let revision = match (record.state, self.spooled.iter().find(|spooled| spooled.id == *id)) {
+                (DeliveryState::Delivered | DeliveryState::Rejected, _) => return Ok(()),
+                (DeliveryState::Staged, _) => {
+                    let is_delivered = self.publish(id, &record, &server).await?;
+                    (!is_delivered).then_some(record.revision.saturating_add(1))
+                }
+                (_, Some(spooled)) => self.upload(spooled, &server).await?,
+                (_, None) => Some(record.revision),
+            };
+            if let Some(revision) = revision
+                && !self.start(id, record.attempt, revision, &server).await?
+            {
+                return Ok(());
+            }
+        }
+        Err(DeliveryError::Unsettled)
+    }
+
+    fn load(&self, id: &DeliveryId) -> Result<Option<Delivery>, DeliveryError> {
+        Ok(id.load(&self.jobs.cluster.store().view())?)
+    }
+
+    /// Begins the next attempt and packs it. `false`: its period has just ended.
+    async fn start(
+        &mut self,
+        id: &DeliveryId,
+        attempt: u32,
+        revision: u16,
+        server: &Server,
+    ) -> Result<bool, DeliveryError> {
+        let cluster = &self.jobs.cluster;
+        let current = cluster.store().view();
+        if !open_deposits(&current)?.contains(id) {
+            return Ok(false);
+        }
+        let now = Timestamp(current.header().state_time);
+        let kept = cluster.midnight().get().filter(|(at, view)| {
+            let has_tld = matches!(registry::tld::by_name(view, &id.tld), Ok(Some(_)));
+            *at == id.period && has_tld && !self.invalid.contains(id)
+        });
+        let (watermark, view) = kept.unwrap_or((now, current));
+        let packing = Packing {
+            recipient: PublicKey::parse(server.sftp.recipient_key.as_bytes())?,
+            signer: SecretKey::parse(server.credentials.signing_key.expose().as_bytes(), "")?,
+            part_bytes: server.sftp.part_bytes.unwrap_or(u64::MAX),
+            parts_max: PARTS_MAX,
+            armors_signatures: server.sftp.armors_signatures,
+        };
+        self.jobs.record(id, attempt, DeliveryStep::Start { revision, watermark }).await?;
+        tracing::info!(%id, revision, %watermark, "writing a deposit");
+        let (folder, is_wanted) = (WorkFolder::create(&self.folder)?, Arc::new(()));
+        let order = DepositOrder {
+            id: id.clone(),
+            revision,
+            view,
+            watermark,
+            now: cluster.now().max(now),
+            keys: self.jobs.key_ring.keys().clone(),
+            rdap_url: self.jobs.rdap_url.clone(),
+            packing,
+            folder: folder.0.clone(),
+            progress: self.progress.clone(),
+            is_wanted: Arc::downgrade(&is_wanted),
+        };
+        let (done, packed) = tokio::sync::oneshot::channel();
+        std::thread::Builder::new().name("deposit".into()).spawn(move || drop(done.send(order.pack())))?;
+        let packed = async { packed.await.map_err(|_| io::Error::other("its thread panicked"))? };
+        let deposit = self.while_leading(packed, false).await;
+        if matches!(deposit, Err(DeliveryError::Invalid(_))) && !self.invalid.contains(id) {
+            self.invalid.push(id.clone());
+        }
+        let (attempt, packed_for) = (attempt.saturating_add(1), server.packed_for());
+        self.spooled.push(Spooled { id: id.clone(), attempt, packed_for, folder, deposit: deposit? });
+        Ok(true)
+    }
+
+    /// Uploads and stages the files. `Some`: the server has files of this revision from elsewhere, such as the cluster
+    /// from which this one was restored, and that revision is free.
+    async fn upload(&self, spooled: &Spooled, server: &Server) -> Result<Option<u16>, DeliveryError> {
+        let (directory, PackedDeposit { name, files, report, warnings }) =
+            (server.directory(&spooled.folder), &spooled.deposit);
+        let listing = directory.list().await?;
+        let own = |file: &str| {
+            let stem = file.strip_suffix(".ryde").or_else(|| file.strip_suffix(".sig"))?;
+            DepositName::parse(stem).filter(|other| (&other.tld, &other.kind) == (&name.tld, &name.kind))
+        };
+        let taken = listing.keys().filter_map(|file| own(file)).filter(|other| other.date == name.date);
+        if let Some(taken) = taken.map(|other| other.revision).max().filter(|taken| *taken >= name.revision) {
+            return Ok(Some(u16::try_from(taken.saturating_add(1)).unwrap_or(u16::MAX)));
+        }
+        // a former leader that wakes up must not remove its successor's files
+        let is_obsolete = |file: &&str| {
+            let parts = file.strip_suffix(".part").and_then(|rest| rest.rsplit_once('.'));
+            let found =
+                parts.and_then(|(file, attempt)| Some((own(file)?.date, attempt.parse::<u32>().ok()?)));
+            found.is_some_and(|found| found < (name.date.clone(), spooled.attempt))
+        };
+        let obsolete: Vec<&str> = listing.keys().map(String::as_str).filter(is_obsolete).collect();
+        let uploads: Vec<Upload<'_>> = files
+            .iter()
+            .map(|file| Upload {
+                local: &file.name,
+                remote: temporary(&file.name, spooled.attempt),
+                bytes: file.bytes,
+            })
+            .collect();
+        self.while_leading(async { Ok(directory.upload(&obsolete, &uploads).await?) }, true).await?;
+        let files = files.iter().map(|it| DeliveredFile {
+            name: it.name.clone(),
+            bytes: it.bytes,
+            sha256: it.sha256,
+        });
+        let stage = DeliveryStep::Stage {
+            files: files.collect(),
+            report: report.clone(),
+            warnings: warnings.clone(),
+        };
+        self.jobs.record(&spooled.id, spooled.attempt, stage).await?;
+        Ok(None)
+    }
+
+    /// Gives the staged files their final names, signatures last. `false`: the server no longer has all of them.
+    async fn publish(
+        &self,
+        id: &DeliveryId,
+        record: &Delivery,
+        server: &Server,
+    ) -> Result<bool, DeliveryError> {
+        let folder = WorkFolder::create(&self.folder)?;
+        let directory = server.directory(&folder);
+        let Some(renames) = renames(record, &directory.list().await?) else { return Ok(false) };
+        if !renames.is_empty() {
+            directory.rename(&renames).await?;
+        }
+        let message = Endpoint::Sftp(Box::new(server.sftp.clone())).to_string();
+        self.jobs.record(id, record.attempt, DeliveryStep::Deliver { code: None, message }).await?;
+        tracing::info!(%id, revision = record.revision, "a deposit is delivered");
+        Ok(true)
+    }
+
+    /// Drops `work` when this node no longer leads. With `has_deadline`, waiting for it counts as progress.
+    async fn while_leading<T>(
+        &self,
+        work: impl Future<Output = Result<T, DeliveryError>>,
+        has_deadline: bool,
+    ) -> Result<T, DeliveryError> {
+        let deposed = async {
+            while may_act_externally(&self.jobs.cluster) {
+                tokio::time::sleep(Duration::from_millis(250)).await;
+                if has_deadline {
+                    self.progress.report();
+                }
+            }
+        };
+        tokio::select! {
+            result = work => result,
+            () = deposed => Err(JobError::LostLeadership.into()),
+        }
+    }
+}
+
+fn temporary(name: &str, attempt: u32) -> String {
+    format!("{name}.{attempt}.part")
+}
+
+/// The renames that are still to do. `None`: a file is there under neither name.
+fn renames<'r>(record: &'r Delivery, listing: &Listing) -> Option<Vec<(String, &'r str)>> {
+    let mut renames = Vec::new();
+    for file in &record.files {
+        let temporary = temporary(&file.name, record.attempt);
+        if listing.get(&temporary) == Some(&file.bytes) {
+            renames.push((temporary, file.name.as_str()));
+        } else if listing.get(&file.name) != Some(&file.bytes) {
+            return None;
+        }
+    }
+    Some(renames)
+}

@@ -1,0 +1,61 @@
+//! Metrics of deposits and reports. They are read from the state, so every node has them.
+
+use prometheus_client::{
+    collector::Collector,
+    encoding::{DescriptorEncoder, EncodeMetric},
+    metrics::{MetricType, gauge::ConstGauge},
+};
+use registry::{
+    Timestamp,
+    delivery::{self, Duty, DutyStatus},
+};
+use std::{fmt, sync::Arc};
+use storage::{Read, Store};
+
+pub struct DutyCollector(pub Arc<Store>);
+
+impl fmt::Debug for DutyCollector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("DutyCollector")
+    }
+}
+
+/// Name, help, and the value for the duties of one TLD and kind, the newest first.
+type Gauge = (&'static str, &'static str, fn(&[Duty]) -> usize);
+
+const GAUGES: [Gauge; 2] = [
+    (
+        "namingo_duties_at_risk",
+        "Deposits and reports that fail, were rejected, or are close to or past their deadline",
+        |duties| duties.iter().filter(|duty| duty.is_at_risk).count(),
+    ),
+    (
+        "namingo_deposit_flaws",
+        "Warnings about the newest delivered deposit: a watermark after midnight, or findings of ICANN's tests",
+        |duties| {
+            let newest = duties.iter().find(|duty| duty.status == DutyStatus::Delivered);
+            let warnings = |duty: &Duty| duty.delivery.as_ref().map_or(0, |record| record.warnings.len());
+            newest.map_or(0, |duty| warnings(duty) + usize::from(duty.has_late_watermark))
+        },
+    ),
+];
+
+impl Collector for DutyCollector {
+    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
+        let view = self.0.view();
+        let Ok(duties) = delivery::duties(&view, Timestamp(view.header().state_time), 1) else {
+            return Ok(());
+        };
+        for (name, help, value) in GAUGES {
+            let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+            for same in
+                duties.chunk_by(|one, other| (&one.id.tld, one.id.kind) == (&other.id.tld, other.id.kind))
+            {
+                let labels = [("tld", same[0].id.tld.as_str()), ("kind", same[0].id.kind.as_str())];
+                let gauge = ConstGauge::new(i64::try_from(value(same)).unwrap_or(i64::MAX));
+                gauge.encode(family.encode_family(&labels)?)?;
+            }
+        }
+        Ok(())
+    }
+}

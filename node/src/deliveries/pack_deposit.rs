@@ -1,0 +1,189 @@
+//! Turns a view into the files of a deposit, in two passes over it. The first verifies the XML and learns its size, which
+//! tar needs in advance. The second encrypts it. So the XML exists only in a pipe.
+
+use super::{DeliveryError, deposit_services};
+use ::delivery::ryde::{Checksum, PackedFile, Packing, XmlStream};
+use escrow::{
+    DepositDataModel, DepositExpectations, DepositHeader, DepositInput, DepositName, RecordKind, RecordTime,
+};
+use job::JobProgress;
+use operations::DepositScope;
+use registry::{
+    Timestamp,
+    crypto::seal::Keys,
+    delivery::{self, DeliveryId, DeliveryKind},
+    tld::{self, DataModel, HostModel, Policy},
+    types::country_codes::is_country,
+};
+use std::{
+    collections::BTreeMap,
+    io::{self, PipeReader, PipeWriter, Write},
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, PoisonError, Weak},
+    thread,
+};
+use storage::View;
+
+/// The scheduling priority of the threads that write a deposit. Registrars' commands come first.
+const NICENESS: i32 = 10;
+
+/// Everything that a deposit is made from.
+pub(super) struct DepositOrder {
+    pub id: DeliveryId,
+    pub revision: u16,
+    /// A state at or before the watermark, with no command between the two.
+    pub view: View,
+    pub watermark: Timestamp,
+    pub now: Timestamp,
+    pub keys: Arc<Keys>,
+    pub rdap_url: Option<String>,
+    pub packing: Packing,
+    pub folder: PathBuf,
+    pub progress: JobProgress,
+    /// The work stops when this is gone.
+    pub is_wanted: Weak<()>,
+}
+
+pub(super) struct PackedDeposit {
+    pub name: DepositName,
+    pub files: Vec<PackedFile>,
+    pub report: String,
+    pub warnings: Vec<String>,
+}
+
+/// The result of one pass.
+#[derive(PartialEq)]
+struct Written {
+    counts: BTreeMap<RecordKind, u64>,
+    bytes: u64,
+    sha256: [u8; 32],
+}
+
+impl DepositOrder {
+    /// Blocks, and lowers the priority of its thread for good.
+    pub fn pack(mut self) -> Result<PackedDeposit, DeliveryError> {
+        // on Linux this affects only the calling thread and those that it starts
+        let _ = rustix::process::nice(NICENESS);
+        self.view = delivery::settled(&self.view, self.watermark)?;
+        let (id, is_thin) = (&self.id, self.id.kind == DeliveryKind::Brda);
+        let tld = tld::by_name(&self.view, &id.tld)?.ok_or(DeliveryError::Changed)?;
+        let scope = if is_thin { DepositScope::Thin } else { DepositScope::Full };
+        let services = deposit_services(&self.view, self.rdap_url.as_deref())?;
+        let header = operations::deposit_header(
+            &self.view,
+            &id.tld,
+            (id.deposit_id(tld.id), self.revision),
+            scope,
+            &services,
+        )?;
+        let name = DepositName {
+            tld: id.tld.to_string(),
+            date: self.watermark.date(),
+            kind: if is_thin { "thin" } else { "full" }.to_owned(),
+            part: 1,
+            revision: self.revision.into(),
+        };
+        let expected = self.expectations(&tld.policy, &header);
+        let (verified, verdict) = self.pass(&header, scope, |xml| {
+            let input = DepositInput::Stream(Box::new(xml.try_clone()?), Path::new("deposit.xml"));
+            let verdict = escrow::verify_deposit(input, &expected);
+            io::copy(xml, &mut io::sink())?;
+            Ok(verdict)
+        })?;
+        let findings = |is_fatal: bool| {
+            let found = verdict.findings.iter().filter(move |finding| finding.is_fatal == is_fatal);
+            found.map(|finding| format!("rde-{:02}: {finding}", finding.case)).collect::<Vec<_>>()
+        };
+        if !findings(true).is_empty() {
+            return Err(DeliveryError::Invalid(findings(true).join("; ")));
+        }
+        let modified_s = u64::try_from(self.watermark.0 / 1000).unwrap_or_default();
+        let (encrypted, files) = self.pass(&header, scope, |xml| {
+            Ok(self.packing.pack(
+                &self.folder,
+                &name,
+                XmlStream { content: xml, bytes: verified.bytes, modified_s },
+            )?)
+        })?;
+        if encrypted != verified {
+            return Err(DeliveryError::Changed);
+        }
+        let report =
+            if is_thin { String::new() } else { header.report(&verified.counts, RecordTime(self.now.0)) };
+        let warnings = if tld.policy.icann { findings(false) } else { Vec::new() };
+        Ok(PackedDeposit { name, files, report, warnings })
+    }
+
+    fn expectations(&self, policy: &Policy, header: &DepositHeader) -> DepositExpectations {
+        DepositExpectations {
+            now: RecordTime(self.now.0),
+            data_model: Some(match policy.data {
+                DataModel::Minimum => DepositDataModel::Minimum,
+                DataModel::Maximum => DepositDataModel::Maximum,
+                DataModel::Registrar => DepositDataModel::PerRegistrar,
+            }),
+            has_host_objects: Some(policy.hosts == HostModel::Objects),
+            idn_tables: Some(header.idn_tables.iter().map(|table| table.id.clone()).collect()),
+            is_thin: self.id.kind == DeliveryKind::Brda,
+            // these two don't change from night to night, and our copies of IANA's lists age: `rst run` checks them
+            is_repository_id: |_| true,
+            is_epp_extension: |_| true,
+            is_country,
+        }
+    }
+
+    /// Writes the XML on another thread, while `read` consumes it.
+    fn pass<T>(
+        &self,
+        header: &DepositHeader,
+        scope: DepositScope,
+        read: impl FnOnce(&mut PipeReader) -> Result<T, DeliveryError>,
+    ) -> Result<(Written, T), DeliveryError> {
+        let (mut reader, pipe) = io::pipe()?;
+        let checksum = Arc::new(Mutex::new(Checksum::new(io::sink())));
+        let out = XmlSink {
+            pipe,
+            checksum: checksum.clone(),
+            progress: self.progress.clone(),
+            is_wanted: self.is_wanted.clone(),
+        };
+        let repository =
+            tld::repository_settings::load(&self.view).map_err(crate::jobs::JobError::from)?.name;
+        let (view, keys) = (&self.view, (&*self.keys, repository.as_str()));
+        let (counts, result) = thread::scope(|threads| {
+            let writer =
+                threads.spawn(move || operations::write_deposit(view, header, scope, keys, Box::new(out)));
+            let result = read(&mut reader);
+            drop(reader);
+            (writer.join(), result)
+        });
+        // if the reader failed, the writer only saw a closed pipe
+        let result = result?;
+        let counts = counts.map_err(|_| io::Error::other("the export panicked"))??;
+        let mut checksum = checksum.lock().unwrap_or_else(PoisonError::into_inner);
+        let (bytes, sha256) = std::mem::replace(&mut *checksum, Checksum::new(io::sink())).finish();
+        Ok((Written { counts, bytes, sha256 }, result))
+    }
+}
+
+struct XmlSink {
+    pipe: PipeWriter,
+    checksum: Arc<Mutex<Checksum<io::Sink>>>,
+    progress: JobProgress,
+    is_wanted: Weak<()>,
+}
+
+impl Write for XmlSink {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.is_wanted.strong_count() == 0 {
+            return Err(io::Error::other("the deposit was cancelled"));
+        }
+        self.pipe.write_all(bytes)?;
+        self.progress.report();
+        self.checksum.lock().unwrap_or_else(PoisonError::into_inner).write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

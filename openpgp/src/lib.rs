@@ -1,0 +1,171 @@
+//! OpenPGP for escrow deposits, in the forms that GnuPG 2.2 reads: ZIP, AES-256 in a version 1 SEIPD packet, and
+//! detached signatures. Everything is streamed. Only this crate uses `pgp`.
+
+mod keys;
+
+pub use keys::{PublicKey, SecretKey};
+
+use pgp::{
+    composed::{
+        ArmorOptions, DecryptionOptions, Deserializable, DetachedSignature, Message, MessageBuilder, TheRing,
+    },
+    crypto::sym::SymmetricKeyAlgorithm,
+    ser::Serialize,
+    types::{CompressionAlgorithm, KeyDetails, Password, Seipdv1ReadMode, SigningKey},
+};
+use rand::rngs::OsRng;
+use std::{
+    fmt,
+    io::{self, BufReader, Read, Write},
+};
+
+/// How often a message may be compressed inside itself.
+const NESTING_MAX: usize = 2;
+
+#[derive(Debug, thiserror::Error)]
+pub enum OpenPgpError {
+    #[error("this is not one public OpenPGP key; export it with `gpg --armor --export KEY`")]
+    NoPublicKey,
+    #[error("this is not one secret OpenPGP key; export it with `gpg --armor --export-secret-keys KEY`")]
+    NoSecretKey,
+    #[error("the secret key is protected, and its passphrase is missing or wrong")]
+    Locked,
+    #[error("the key {fingerprint} can't {purpose}: it has expired, was revoked, or has no subkey for that")]
+    Unusable { fingerprint: String, purpose: &'static str },
+    #[error("this is not a detached OpenPGP signature")]
+    NoSignature,
+    #[error("the signature was not made by the key {0}")]
+    OtherSigner(String),
+    #[error("the signature does not match the file")]
+    BadSignature,
+    #[error("this is not an encrypted OpenPGP message")]
+    NotEncrypted,
+    #[error("the message is not encrypted to the key {0}")]
+    OtherRecipient(String),
+    #[error("OpenPGP: {0}")]
+    Library(Box<pgp::errors::Error>),
+}
+
+impl From<pgp::errors::Error> for OpenPgpError {
+    fn from(error: pgp::errors::Error) -> OpenPgpError {
+        OpenPgpError::Library(Box::new(error))
+    }
+}
+
+impl PublicKey {
+    /// Writes `data` as one binary message, compressed and encrypted to this key. `name` is the data's file name.
+    ///
+    /// # Errors
+    /// The key can't encrypt, or reading or writing failed.
+    pub fn encrypt(&self, name: &str, data: &mut dyn Read, out: &mut dyn Write) -> Result<(), OpenPgpError> {
+        let subkey = self.choose("encrypt", |flags| flags.encrypt_comms() || flags.encrypt_storage())?;
+        let mut message =
+            MessageBuilder::from_reader(name.to_owned(), data).seipd_v1(OsRng, SymmetricKeyAlgorithm::AES256);
+        message.compression(CompressionAlgorithm::ZIP);
+        match subkey {
+            Some(subkey) => message.encrypt_to_key(OsRng, subkey)?,
+            None => message.encrypt_to_key(OsRng, &self.0)?,
+        };
+        Ok(message.to_writer(OsRng, out)?)
+    }
+
+    /// Checks a detached signature, binary or armored.
+    ///
+    /// # Errors
+    /// It is no signature, is by another key, or is for other data.
+    pub fn verify(&self, signature: &[u8], data: &mut dyn Read) -> Result<(), OpenPgpError> {
+        let (detached, _) =
+            DetachedSignature::from_reader_single(signature).map_err(|_| OpenPgpError::NoSignature)?;
+        let signature = &detached.signature;
+        let is_issuer = |key: &dyn KeyDetails| {
+            signature.issuer_fingerprint().contains(&&key.fingerprint())
+                || signature.issuer_key_id().contains(&&key.legacy_key_id())
+        };
+        let checked = match self.subkeys().find(|(subkey, _)| is_issuer(*subkey)) {
+            Some((subkey, _)) => signature.verify(subkey, data),
+            None if is_issuer(&self.0) => signature.verify(&self.0, data),
+            None => return Err(OpenPgpError::OtherSigner(self.fingerprint())),
+        };
+        checked.map_err(|_| OpenPgpError::BadSignature)
+    }
+}
+
+impl SecretKey {
+    /// A detached signature of `data`.
+    ///
+    /// # Errors
+    /// The key can't sign, or reading failed.
+    pub fn sign(&self, data: &mut dyn Read, is_armored: bool) -> Result<Vec<u8>, OpenPgpError> {
+        let (public, none) = (self.public(), Password::empty());
+        let chosen = public.choose("sign", pgp::packet::KeyFlags::sign)?.map(KeyDetails::fingerprint);
+        let subkey =
+            self.0.secret_subkeys.iter().map(|it| &it.key).find(|key| Some(key.fingerprint()) == chosen);
+        let signature = match (subkey, &self.0.primary_key) {
+            (Some(key), _) => DetachedSignature::sign_binary_data(OsRng, key, &none, key.hash_alg(), data)?,
+            (None, key) => DetachedSignature::sign_binary_data(OsRng, key, &none, key.hash_alg(), data)?,
+        };
+        Ok(if is_armored {
+            signature.to_armored_bytes(ArmorOptions::default())?
+        } else {
+            signature.to_bytes()?
+        })
+    }
+
+    /// The content of an encrypted message. Its integrity is known only when it was read to its end; a failure is an
+    /// error of the kind `InvalidData`.
+    ///
+    /// # Errors
+    /// It is no encrypted message, or is for another key.
+    pub fn decrypt(&self, message: Box<dyn Read + Send>) -> Result<Box<dyn Read + Send>, OpenPgpError> {
+        let parsed = Message::from_reader(BufReader::new(Source(message))).ok();
+        let (message, _) = parsed.filter(|(it, _)| it.is_encrypted()).ok_or(OpenPgpError::NotEncrypted)?;
+        let none = Password::empty();
+        let ring = TheRing {
+            secret_keys: vec![&self.0],
+            key_passwords: vec![&none],
+            decrypt_options: DecryptionOptions::new()
+                .enable_gnupg_aead()
+                .set_seipdv1_read_mode(Seipdv1ReadMode::Streaming),
+            ..TheRing::default()
+        };
+        let mut message = match message.decrypt_the_ring(ring, true) {
+            Ok((message, _)) => message,
+            Err(pgp::errors::Error::MissingKey) => {
+                return Err(OpenPgpError::OtherRecipient(self.public().fingerprint()));
+            }
+            Err(error) => return Err(error.into()),
+        };
+        for _ in 0..NESTING_MAX {
+            message = message.decompress()?;
+        }
+        Ok(Box::new(Content(message)))
+    }
+}
+
+/// The library needs a reader that has `Debug`.
+struct Source(Box<dyn Read + Send>);
+
+impl fmt::Debug for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Source")
+    }
+}
+
+impl Read for Source {
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        self.0.read(out)
+    }
+}
+
+struct Content(Message<'static>);
+
+impl Read for Content {
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        self.0.read(out).map_err(|cause| {
+            io::Error::new(
+                io::ErrorKind::InvalidData,
+                format!("the message is damaged, or a part is missing ({cause})"),
+            )
+        })
+    }
+}

@@ -1,0 +1,8 @@
+//! Escrow deposits and reports to ICANN: where they go, what is due, and sending again.
+
+mod destinations;
+mod list_and_resend;
+mod ssh_keys;
+
+pub use destinations::*;
+pub use list_and_resend::*;
