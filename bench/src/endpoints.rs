@@ -9,6 +9,7 @@ pub const WHOIS: u16 = 7043;
 pub const DAS: u16 = 7044;
 pub const DNS: u16 = 7053;
 pub const RDAP: u16 = 7080;
+pub const RDAP_HTTPS: u16 = 7081;
 pub const METRICS: u16 = 7090;
 
 /// Distance between the ports of two nodes.

@@ -137,7 +137,7 @@ impl PublicLoad {
 
     pub async fn rdap(self) -> BenchResult {
         let (public, addresses) = self.public(endpoints::RDAP).await?;
-        self.common.report("rdap", Arc::new(Rdap(public)), &addresses).await
+        self.common.report("rdap", Arc::new(Rdap::plain(public)), &addresses).await
     }
 }
 

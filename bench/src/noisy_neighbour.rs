@@ -126,7 +126,7 @@ impl Settings {
         Ok([
             Candidate::new("Another's check", check, nobody()),
             Candidate::new("WHOIS", Whois(public(WHOIS).await?), nobody()),
-            Candidate::new("RDAP", Rdap(public(RDAP).await?), nobody()),
+            Candidate::new("RDAP", Rdap::plain(public(RDAP).await?), nobody()),
             Candidate::new("DAS", Das { public: public(DAS).await?, pipeline: 1 }, nobody()),
         ])
     }

@@ -90,7 +90,7 @@ impl Settings {
         let nobody = Processes::default;
         Ok(vec![
             Candidate::new("WHOIS", Whois(public(WHOIS).await?), nobody()),
-            Candidate::new("RDAP", Rdap(public(RDAP).await?), nobody()),
+            Candidate::new("RDAP", Rdap::plain(public(RDAP).await?), nobody()),
             Candidate::new("DAS", Das { public: public(DAS).await?, pipeline: 1 }, nobody()),
             Candidate::new("DAS by 32", Das { public: public(DAS).await?, pipeline: 32 }, nobody()),
         ])

@@ -1,7 +1,7 @@
 //! RDAP: `GET /domain/NAME` over open connections (RFC 7480). Checks only the status and length of a response, not its
 //! body.
 
-use super::{PublicTarget, Request, connect};
+use super::{PublicTarget, Request, connect, insecure_tls::Connector};
 use crate::load::{Connection, ResponseKind, Responses, Target};
 use memchr::memmem;
 use std::io;
@@ -9,13 +9,24 @@ use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
 };
+use tokio_rustls::client::TlsStream;
 
 /// Buffer size: the longest response with its header.
 const READ_BYTES: usize = 64 * 1024;
 
-pub struct Rdap(pub PublicTarget);
+pub struct Rdap(PublicTarget, Option<Connector>);
 
 impl Rdap {
+    pub fn plain(target: PublicTarget) -> Rdap {
+        Rdap(target, None)
+    }
+
+    /// # Errors
+    /// TLS can't be set up.
+    pub fn https(target: PublicTarget) -> Result<Rdap, rustls::Error> {
+        Ok(Rdap(target, Some(Connector::new()?)))
+    }
+
     /// The body of a response.
     ///
     /// # Errors
@@ -31,14 +42,22 @@ impl Target for Rdap {
     type Connection = RdapConnection;
 
     async fn connect(&self, number: usize) -> io::Result<RdapConnection> {
-        let stream = connect(self.0.address(number)).await?;
+        let stream = match &self.1 {
+            Some(tls) => Stream::Tls(Box::new(tls.open(self.0.address(number)).await?)),
+            None => Stream::Plain(connect(self.0.address(number)).await?),
+        };
         let request = self.0.request("GET /domain/", " HTTP/1.1\r\nHost: localhost\r\n\r\n");
         Ok(RdapConnection { stream, request, buffer: vec![0; READ_BYTES] })
     }
 }
 
+enum Stream {
+    Plain(TcpStream),
+    Tls(Box<TlsStream<TcpStream>>),
+}
+
 pub struct RdapConnection {
-    stream: TcpStream,
+    stream: Stream,
     request: Request,
     buffer: Vec<u8>,
 }
@@ -56,10 +75,16 @@ struct Head {
 impl RdapConnection {
     /// Sends the next request and reads the whole answer.
     async fn query(&mut self) -> io::Result<Head> {
-        self.stream.write_all(self.request.next()).await?;
+        match &mut self.stream {
+            Stream::Plain(stream) => stream.write_all(self.request.next()).await?,
+            Stream::Tls(stream) => stream.write_all(self.request.next()).await?,
+        }
         let (mut filled, mut head) = (0, None);
         loop {
-            let received = self.stream.read(&mut self.buffer[filled..]).await?;
+            let received = match &mut self.stream {
+                Stream::Plain(stream) => stream.read(&mut self.buffer[filled..]).await?,
+                Stream::Tls(stream) => stream.read(&mut self.buffer[filled..]).await?,
+            };
             if received == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }

@@ -3,6 +3,7 @@
 
 mod creates_against_etcd;
 mod queries_against_reference;
+mod rdap_under_search;
 mod reference_server_process;
 
 use crate::{
@@ -25,6 +26,10 @@ pub enum Comparison {
     Whois,
     /// RDAP, compared with a fixed body from hyper
     Rdap,
+    /// RDAP over HTTPS, compared with a fixed body from hyper with rustls
+    RdapHttps,
+    /// RDAP look-ups during the most expensive searches, compared with an idle registry
+    RdapSearch,
     /// DAS, one query at a time, compared with fixed lines
     Das,
     /// DAS, 32 queries at a time, compared with fixed lines
@@ -98,7 +103,7 @@ impl Settings {
     /// The number of voters. A single node answers public queries; EPP needs a cluster.
     fn nodes(&self) -> u16 {
         match self.what {
-            Comparison::Whois | Comparison::Rdap | Comparison::Das | Comparison::DasPipelined => 1,
+            Comparison::Whois | Comparison::Rdap | Comparison::RdapHttps | Comparison::RdapSearch | Comparison::Das | Comparison::DasPipelined => 1,
             Comparison::EppCheck | Comparison::EppInfo | Comparison::EppCreate => 3,
         }
     }

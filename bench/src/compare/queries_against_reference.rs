@@ -10,7 +10,7 @@ use crate::{
         whois::Whois,
     },
     dev_cluster::DevCluster,
-    endpoints::{DAS, EPP, RDAP, TargetNodes, WHOIS},
+    endpoints::{DAS, EPP, RDAP, RDAP_HTTPS, TargetNodes, WHOIS},
     reference_servers::ReferenceKind,
 };
 use std::error::Error;
@@ -29,12 +29,20 @@ pub async fn compare(s: &Settings, dev: &DevCluster, accounts: Vec<Account>) -> 
             s.compare_in_turns(&about, &two(dev, &reference, other, product)).await
         }
         Comparison::Rdap => {
-            let product = Rdap(public(s, dev, RDAP).await?);
+            let product = Rdap::plain(public(s, dev, RDAP).await?);
             let reference = Reference::start(ReferenceKind::Http, product.sample().await?.len())?;
-            let other = Rdap(at_reference(s, &reference));
+            let other = Rdap::plain(at_reference(s, &reference));
             let about = format!("RDAP, kept connections, {}", s.drawn());
             s.compare_in_turns(&about, &two(dev, &reference, other, product)).await
         }
+        Comparison::RdapHttps => {
+            let product = Rdap::https(public(s, dev, RDAP_HTTPS).await?)?;
+            let reference = Reference::start(ReferenceKind::Https, product.sample().await?.len())?;
+            let other = Rdap::https(at_reference(s, &reference))?;
+            let about = format!("RDAP over HTTPS, kept connections, {}", s.drawn());
+            s.compare_in_turns(&about, &two(dev, &reference, other, product)).await
+        }
+        Comparison::RdapSearch => super::rdap_under_search::compare(s, dev).await,
         Comparison::Das => das(s, dev, 1).await,
         Comparison::DasPipelined => das(s, dev, PIPELINE).await,
         Comparison::EppCheck => epp(s, dev, accounts, EppWorkload::Check(s.population.clone())).await,

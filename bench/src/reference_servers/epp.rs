@@ -31,7 +31,7 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> Result<(), Box<dyn Er
 }
 
 /// A self-signed certificate like the product's own, loaded in the same way.
-fn identity() -> Result<ServerIdentity, Box<dyn Error>> {
+pub(super) fn identity() -> Result<ServerIdentity, Box<dyn Error>> {
     let dir = tempfile::tempdir()?;
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()])?;
     let (chain, key) = (dir.path().join("epp.crt"), dir.path().join("epp.key"));

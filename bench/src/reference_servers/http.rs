@@ -13,8 +13,9 @@ use hyper::{
 use hyper_util::rt::TokioIo;
 use std::{convert::Infallible, io};
 use tokio::net::TcpListener;
+use tokio_rustls::TlsAcceptor;
 
-pub async fn serve(listener: TcpListener, bytes: usize) -> io::Result<()> {
+pub async fn serve(listener: TcpListener, bytes: usize, tls: Option<TlsAcceptor>) -> io::Result<()> {
     let body = Bytes::from(padded("{\"", bytes, "\":0}"));
     loop {
         let (stream, _) = listener.accept().await?;
@@ -25,8 +26,13 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> io::Result<()> {
             response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/rdap+json"));
             async move { Ok::<_, Infallible>(response) }
         });
-        let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), reply);
+        let (http, tls) = (http1::Builder::new(), tls.clone());
         // ignore clients that disconnect early
-        tokio::spawn(async move { drop(connection.await) });
+        tokio::spawn(async move {
+            let Some(tls) = tls else { return drop(http.serve_connection(TokioIo::new(stream), reply).await) };
+            if let Ok(stream) = tls.accept(stream).await {
+                drop(http.serve_connection(TokioIo::new(stream), reply).await);
+            }
+        });
     }
 }

@@ -22,6 +22,8 @@ pub enum ReferenceKind {
     Das,
     /// HTTP/1.1 with hyper
     Http,
+    /// The same with the product's TLS
+    Https,
     /// RFC 5734 frames with the product's TLS
     EppTls,
 }
@@ -77,7 +79,11 @@ pub async fn serve(
     match kind {
         ReferenceKind::Whois => Ok(whois::serve(listener, bytes.unwrap_or(1500)).await?),
         ReferenceKind::Das => Ok(das::serve(listener, bytes.unwrap_or(20)).await?),
-        ReferenceKind::Http => Ok(http::serve(listener, bytes.unwrap_or(3000)).await?),
+        ReferenceKind::Http => Ok(http::serve(listener, bytes.unwrap_or(3000), None).await?),
+        ReferenceKind::Https => {
+            let tls = epp::identity()?.web_config()?;
+            Ok(http::serve(listener, bytes.unwrap_or(3000), Some(tls.into())).await?)
+        }
         ReferenceKind::EppTls => epp::serve(listener, bytes.unwrap_or(500)).await,
     }
 }
@@ -138,7 +144,7 @@ mod tests {
         let found = responses(ReferenceKind::Whois, None, |at| Whois(public(at))).await;
         assert_eq!(found, ResponseKind::Text("found"));
         assert_eq!(
-            responses(ReferenceKind::Http, None, |at| Rdap(public(at))).await,
+            responses(ReferenceKind::Http, None, |at| Rdap::plain(public(at))).await,
             ResponseKind::Code(200)
         );
         for pipeline in [1, 32] {
