@@ -4,7 +4,11 @@ use std::{collections::BTreeMap, sync::LazyLock};
 
 /// Severity and text by ID.
 static ERRORS: LazyLock<BTreeMap<String, (String, String)>> = LazyLock::new(|| {
-    let files = [include_str!("../data/epp-errors.csv"), include_str!("../data/rde-errors.csv")];
+    let files = [
+        include_str!("../data/epp-errors.csv"),
+        include_str!("../data/rdap-errors.csv"),
+        include_str!("../data/rde-errors.csv"),
+    ];
     let rows = files.into_iter().flat_map(|file| csv::Reader::from_reader(file.as_bytes()).into_records());
     let rows = rows.filter_map(Result::ok);
     rows.map(|row| (row[0].to_owned(), (row[1].to_owned(), row[2].to_owned()))).collect()

@@ -1,12 +1,12 @@
-//! ICANN's Registry System Testing, version 2: every EPP case, for any server.
+//! ICANN's Registry System Testing, version 2: every EPP and RDAP case, for any server.
 //!
 //! [`run`] takes the operator's [`RstInputs`] and returns a [`RstReport`]. It has one finding for each row of ICANN's sheets,
 //! and one for each further requirement in a case's text. The module `cases` has the cases, `harness` the sessions and
 //! verdicts. `detect_tld_settings` finds out what a TLD accepts.
 //!
-//! [`run_escrow`] runs the escrow cases on a deposit file.
+//! [`run_escrow`] runs the escrow cases on a deposit file, and [`run_rdap`] the RDAP cases.
 //!
-//! Not here: the test suites for DNS, RDAP and IDN.
+//! Not here: the test suites for DNS and IDN.
 
 mod cases;
 mod csv_test_data;
@@ -15,6 +15,7 @@ mod escrow_cases;
 mod harness;
 mod icann_errors;
 mod input_parameters;
+mod rdap;
 mod report;
 
 pub use cases::{all, run};
@@ -23,4 +24,5 @@ pub use icann_errors::explain;
 pub use input_parameters::{
     CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar,
 };
+pub use rdap::{RDAP_CASES, RdapInputs, run_rdap};
 pub use report::{Exchange, Finding, RstReport, Verdict};

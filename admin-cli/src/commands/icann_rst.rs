@@ -1,7 +1,10 @@
-//! `namingo-admin rst …`: runs ICANN's tests against any EPP server.
+//! `namingo-admin rst …`: runs ICANN's tests against any EPP or RDAP server.
 
 use crate::{
-    commands::epp::server_options::{EppEndpoint, EppServerArgs, identity},
+    commands::{
+        epp::server_options::{EppEndpoint, EppServerArgs, identity},
+        icann_rst_rdap::RdapArgs,
+    },
     input, output,
     output::{
         columns::columns,
@@ -19,9 +22,11 @@ use std::{fmt::Write, path::PathBuf};
 pub enum RstCommand {
     /// Run every case against a server and report the results.
     ///
-    /// The tests create domains, hosts and contacts and leave most of them behind, so use a test server. They need two
+    /// The EPP cases create domains, hosts and contacts and leave most of them behind, so use a test server. They need two
     /// registrars. They detect each TLD's data model, host model and DNSSEC interface unless you declare them. With
     /// several addresses, commands take turns between them.
+    ///
+    /// With --rdap, the RDAP cases run against that URL instead. They only read.
     ///
     /// With --deposit, the escrow cases run on that file instead, and no server is needed.
     ///
@@ -30,6 +35,7 @@ pub enum RstCommand {
         namingo-admin rst run --clid01 alpha --clid02 beta --tld example --frames failed\n  \
         namingo-admin rst run --host epp.example --clid01 clid-01 --pwd01-file 01.password --clid02 clid-02 \\\n      \
         --pwd02-file 02.password --tld example --case epp-14 --json > report.json\n  \
+        namingo-admin rst run --rdap https://rdap.example/ --test-domain nic.example\n  \
         namingo-admin rst run --deposit example_2027-03-07_full_S1_R0.ryde --decryption-key agent-secret.asc \\\n      \
         --signer-key registry.asc --data-model maximum")]
     Run(Box<RstArgs>),
@@ -77,7 +83,7 @@ pub struct RstArgs {
     #[command(flatten)]
     service: EppServerArgs,
     /// A TLD to test in
-    #[arg(long = "tld", value_name = "TLD", required_unless_present = "deposit")]
+    #[arg(long = "tld", value_name = "TLD", required_unless_present_any = ["deposit", "rdap"])]
     zones: Vec<String>,
     /// Only this case
     #[arg(long = "case", value_name = "CASE")]
@@ -95,6 +101,8 @@ pub struct RstArgs {
     #[command(flatten)]
     registry: RegistryArgs,
     #[command(flatten)]
+    rdap_service: RdapArgs,
+    #[command(flatten)]
     escrow: super::icann_rst_escrow::EscrowArgs,
 }
 
@@ -102,7 +110,7 @@ pub struct RstArgs {
 #[command(next_help_heading = "The first registrar")]
 struct FirstRegistrarArgs {
     /// Its clID
-    #[arg(long, value_name = "CLID", required_unless_present = "deposit", conflicts_with = "deposit")]
+    #[arg(long, value_name = "CLID", required_unless_present_any = ["deposit", "rdap"], conflicts_with_all = ["deposit", "rdap"])]
     clid01: Option<String>,
     /// A file whose first line is its password [default: ask at the terminal]
     #[arg(long, value_name = "FILE")]
@@ -122,7 +130,7 @@ struct FirstRegistrarArgs {
 #[command(next_help_heading = "The second registrar")]
 struct SecondRegistrarArgs {
     /// Its clID
-    #[arg(long, value_name = "CLID", required_unless_present = "deposit", conflicts_with = "deposit")]
+    #[arg(long, value_name = "CLID", required_unless_present_any = ["deposit", "rdap"], conflicts_with_all = ["deposit", "rdap"])]
     clid02: Option<String>,
     /// As for the first
     #[arg(long, value_name = "FILE")]
@@ -184,6 +192,7 @@ impl RstCommand {
         match self {
             RstCommand::Cases => {
                 let all: Vec<[String; 2]> = rst::all()
+                    .chain(rst::RDAP_CASES)
                     .chain(rst::escrow_cases())
                     .map(|(id, what)| [id.into(), what.into()])
                     .collect();
@@ -196,10 +205,14 @@ impl RstCommand {
 
 impl RstArgs {
     fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let known: Vec<&str> = rst::all().chain(rst::escrow_cases()).map(|(id, _)| id).collect();
+        let rdap = self.rdap_service.rdap.as_deref();
+        let known: Vec<&str> = match rdap {
+            Some(_) => rst::RDAP_CASES.map(|(id, _)| id).into(),
+            None => rst::all().chain(rst::escrow_cases()).map(|(id, _)| id).collect(),
+        };
         if let Some(unknown) = self.cases.iter().find(|case| !known.contains(&case.as_str())) {
             return Err(CliError::Usage(format!(
-                "there is no case {unknown}; `namingo-admin rst cases` lists them"
+                "there is no case {unknown}; `namingo-admin rst cases` lists them, and those of RDAP need --rdap"
             )));
         }
         if self.escrow.is_wanted(&self.cases)? {
@@ -209,6 +222,15 @@ impl RstArgs {
                 self.escrow.run(&self.zones, &self.cases, self.registry.data_model, has_host_objects)?;
             let is_passed = report.count(Verdict::Failed) == 0;
             return Ok(CommandOutput::new(&report, render_report(&report, None))?.with_success(is_passed));
+        }
+        if let Some(url) = rdap {
+            let seed = self.seed.map_or_else(random_seed, Ok)?;
+            let report =
+                rst::run_rdap(&self.rdap_service.inputs(url, self.service.ca.clone(), &self.cases, seed)?);
+            let complete = report.count(Verdict::Failed) == 0;
+            return Ok(
+                CommandOutput::new(&report, render_report(&report, Some(seed)))?.with_success(complete)
+            );
         }
         let frames = self.frames;
         let inputs = self.inputs(&self.service.resolve(target)?)?;

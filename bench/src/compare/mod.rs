@@ -103,7 +103,12 @@ impl Settings {
     /// The number of voters. A single node answers public queries; EPP needs a cluster.
     fn nodes(&self) -> u16 {
         match self.what {
-            Comparison::Whois | Comparison::Rdap | Comparison::RdapHttps | Comparison::RdapSearch | Comparison::Das | Comparison::DasPipelined => 1,
+            Comparison::Whois
+            | Comparison::Rdap
+            | Comparison::RdapHttps
+            | Comparison::RdapSearch
+            | Comparison::Das
+            | Comparison::DasPipelined => 1,
             Comparison::EppCheck | Comparison::EppInfo | Comparison::EppCreate => 3,
         }
     }

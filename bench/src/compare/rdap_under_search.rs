@@ -14,8 +14,12 @@ use crate::{
 use std::{io, net::SocketAddr};
 
 /// Those that match nothing use the whole budget of a page. The others fill their pages.
-const SEARCHES: [&str; 4] =
-    ["/domains?name=*-no-such-ending", "/domains?nsLdhName=*", "/entities?fn=*-no-such-ending", "/domains?name=*"];
+const SEARCHES: [&str; 4] = [
+    "/domains?name=*-no-such-ending",
+    "/domains?nsLdhName=*",
+    "/entities?fn=*-no-such-ending",
+    "/domains?name=*",
+];
 const SEARCHERS: u32 = 8;
 /// Look-ups a second, unless `--rate` is given. They don't fill the processor, so their time shows the searches' effect.
 const RATE: f64 = 1000.0;
@@ -44,7 +48,11 @@ impl Connection for Searcher {
 pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
     let (tld, at) = (epp::tld(s.thick), dev.endpoints.node(1, RDAP)?);
     tld_setup::change(&dev.data_dir, tld, &[("rdap_search", "\"everybody\"")])?;
-    let lookups = Candidate::new("look-ups", Rdap::plain(PublicTarget::new(vec![at], &s.population, tld)), Processes::default());
+    let lookups = Candidate::new(
+        "look-ups",
+        Rdap::plain(PublicTarget::new(vec![at], &s.population, tld)),
+        Processes::default(),
+    );
     let mut tables = Vec::new();
     for plan in s.plans() {
         let asking = LoadPlan { rate: plan.rate.or(Some(RATE)), threads: Some(1), ..plan.clone() };
@@ -58,8 +66,14 @@ pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
                 busy.push(asked?);
                 searched.push(found?);
             }
-            let rows = vec![ReportRow::median("look-ups, idle", &idle), ReportRow::median("look-ups, during searches", &busy)];
-            let title = format!("RDAP while {SEARCHERS} clients repeat {search}; {} names", grouped(s.population.names));
+            let rows = vec![
+                ReportRow::median("look-ups, idle", &idle),
+                ReportRow::median("look-ups, during searches", &busy),
+            ];
+            let title = format!(
+                "RDAP while {SEARCHERS} clients repeat {search}; {} names",
+                grouped(s.population.names)
+            );
             let mut table = ReportTable::compared(title, rows);
             table.rows.push(ReportRow::median("searches beside them", &searched));
             tables.push(table);

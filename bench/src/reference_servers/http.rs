@@ -29,7 +29,9 @@ pub async fn serve(listener: TcpListener, bytes: usize, tls: Option<TlsAcceptor>
         let (http, tls) = (http1::Builder::new(), tls.clone());
         // ignore clients that disconnect early
         tokio::spawn(async move {
-            let Some(tls) = tls else { return drop(http.serve_connection(TokioIo::new(stream), reply).await) };
+            let Some(tls) = tls else {
+                return drop(http.serve_connection(TokioIo::new(stream), reply).await);
+            };
             if let Ok(stream) = tls.accept(stream).await {
                 drop(http.serve_connection(TokioIo::new(stream), reply).await);
             }

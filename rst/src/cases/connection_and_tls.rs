@@ -13,12 +13,12 @@ use std::{
 };
 
 const HELLO_LIMIT: Duration = Duration::from_secs(10);
-const TLS_1_1: u16 = 0x0302;
-const TLS_1_2: u16 = 0x0303;
+pub const TLS_1_1: u16 = 0x0302;
+pub const TLS_1_2: u16 = 0x0303;
 /// ECDHE with AES-GCM or ChaCha20-Poly1305, as RFC 9325 recommends.
-const STRONG_CIPHERS: [u16; 6] = [0xC02B, 0xC02C, 0xC02F, 0xC030, 0xCCA8, 0xCCA9];
+pub const STRONG_CIPHERS: [u16; 6] = [0xC02B, 0xC02C, 0xC02F, 0xC030, 0xCCA8, 0xCCA9];
 /// CBC, 3DES and RC4, with and without forward secrecy.
-const WEAK_CIPHERS: [u16; 10] =
+pub const WEAK_CIPHERS: [u16; 10] =
     [0xC013, 0xC014, 0xC009, 0xC00A, 0xC012, 0x002F, 0x0035, 0x003C, 0x000A, 0x0005];
 
 /// Connects to every address. The other cases use those that send a greeting.
@@ -42,7 +42,7 @@ pub fn connect_all(harness: &mut Harness<'_>) -> TestResult {
 }
 
 /// Returns ICANN's error for a connection that failed.
-fn connect_failure(error: &io::Error) -> Failure {
+pub fn connect_failure(error: &io::Error) -> Failure {
     let tls = error.get_ref().and_then(|inner| inner.downcast_ref::<TlsError>());
     let name = match tls {
         None => "EPP_SERVICE_PORT_UNREACHABLE",
@@ -97,7 +97,7 @@ pub fn connection(harness: &mut Harness<'_>) -> TestResult {
 }
 
 /// Returns the TLS version that the server selects when a client offers one version and these ciphers.
-fn negotiated_version(server: &Server, version: u16, ciphers: &[u16], random: &str) -> Option<u16> {
+pub fn negotiated_version(server: &Server, version: u16, ciphers: &[u16], random: &str) -> Option<u16> {
     let mut stream = TcpStream::connect_timeout(&server.address, HELLO_LIMIT).ok()?;
     stream.set_read_timeout(Some(HELLO_LIMIT)).ok()?;
     stream.write_all(&client_hello(&server.name, version, ciphers, random)).ok()?;

@@ -13,7 +13,7 @@ use std::{collections::BTreeSet, sync::LazyLock};
 const PROPERTIES: &str = "EPP_DOMAIN_CREATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
 
 /// The repository IDs that were registered with IANA in 2023.
-static REPOSITORIES: LazyLock<BTreeSet<&str>> =
+pub static REPOSITORIES: LazyLock<BTreeSet<&str>> =
     LazyLock::new(|| include_str!("../../data/repository-ids.csv").lines().skip(1).collect());
 
 pub(crate) fn is_repository_id(id: &str) -> bool {

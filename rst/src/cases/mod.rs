@@ -1,10 +1,10 @@
 //! The cases in ICANN's order. Later ones depend on earlier ones.
 
 mod check_commands;
-mod connection_and_tls;
+pub(crate) mod connection_and_tls;
 mod consistency;
 mod contacts;
-mod domain_create;
+pub(crate) mod domain_create;
 mod domain_renew_transfer_delete;
 mod domain_update;
 mod greeting;
