@@ -41,15 +41,15 @@ pub struct UpdateSettings {
     pub mail_domains: Option<Vec<String>>,
     /// After how many days an unused contact is deleted; 0: never
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[arg(long, value_name = "DAYS")]
+    #[arg(skip)]
     pub unused_contact_days: Option<u16>,
     /// After how many days an unused host is deleted; 0: never
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[arg(long, value_name = "DAYS")]
+    #[arg(skip)]
     pub unused_host_days: Option<u16>,
     /// How many days a contact's former data is kept; 0: none is kept, and what was kept is erased
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[arg(long, value_name = "DAYS")]
+    #[arg(skip)]
     pub former_contact_days: Option<u16>,
 }
 

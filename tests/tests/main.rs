@@ -18,6 +18,7 @@ mod dev_history;
 mod dns_secondaries;
 mod docs_match_code;
 mod epp_transcripts;
+mod erasure;
 mod failover_with_real_labels;
 mod foreign_registries;
 mod frozen_clock;

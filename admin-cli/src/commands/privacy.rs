@@ -9,7 +9,7 @@ use crate::{
 };
 use clap::Subcommand;
 use operations::{
-    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord,
+    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord, ShowSettings, UpdateSettings,
 };
 use serde_json::json;
 
@@ -32,6 +32,20 @@ pub enum PrivacyCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin privacy registrant example.test --on 2026-03-01 --reason \"court order 33/27\"")]
     Registrant(ShowRegistrantHistory),
+    /// Show or change how long unused objects and former versions of contacts are kept.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin privacy retention --unused-contact-days 365 --former-contact-days 730")]
+    Retention {
+        /// After how many days an unused contact is deleted; 0: never
+        #[arg(long, value_name = "DAYS")]
+        unused_contact_days: Option<u16>,
+        /// After how many days an unused host is deleted; 0: never
+        #[arg(long, value_name = "DAYS")]
+        unused_host_days: Option<u16>,
+        /// How many days a contact's former data is kept. Older versions are erased at once; 0: all of them
+        #[arg(long, value_name = "DAYS")]
+        former_contact_days: Option<u16>,
+    },
 }
 
 impl PrivacyCommand {
@@ -56,6 +70,19 @@ impl PrivacyCommand {
                     None => format!("records: {total}; nothing can be erased"),
                 });
                 CommandOutput::new(&json!({ "records": records, "erasure": receipt }), parts.join("\n"))
+            }
+            PrivacyCommand::Retention { unused_contact_days, unused_host_days, former_contact_days } => {
+                let request = UpdateSettings { unused_contact_days, unused_host_days, former_contact_days, ..UpdateSettings::default() };
+                let settings = match request == UpdateSettings::default() {
+                    true => client.call(&ShowSettings {}).await?,
+                    false => client.call(&request).await?,
+                };
+                let days = |days: u16| if days == 0 { "off".to_owned() } else { format!("{days} days") };
+                let text = KeyValues::default()
+                    .with("unused contacts", &days(settings.unused_contact_days))
+                    .with("unused hosts", &days(settings.unused_host_days))
+                    .with("former versions of contacts", &days(settings.former_contact_days));
+                CommandOutput::new(&settings, text.text())
             }
             PrivacyCommand::Registrant(request) => {
                 let all = client.call(&request).await?;
@@ -84,7 +111,8 @@ fn render_record(record: &SubjectRecord, is_erased: bool) -> String {
         Some("pending") => "no: a transfer or a new e-mail address is pending",
         Some("verification") => "no: a verification case is open",
         Some("disclosure") => "no: a disclosure request is in progress",
-        Some("user") => "no: remove the user, or their address",
+        Some("delivery") => "no: it waits for its mail",
+Some("user") => "no: remove the user, or their address",
         Some("journal") => "no: the journal is permanent, but has only the contact's handle",
         Some(_) => "no: the registry must be able to account for it",
     };

@@ -140,15 +140,11 @@ fn render_registrant(registrant: &RegistrantView) -> String {
 }
 
 fn render_settings(rules: &SettingsView) -> String {
-    let days = |days: u16| if days == 0 { "off".to_owned() } else { format!("{days} days") };
     KeyValues::default()
         .with("new e-mail address waits", &format!("{} hours", rules.email_change_hours))
         .with("mails a day", &rules.mails_a_day)
         .with("secrecy period", &format!("{} days", rules.quiet_days))
         .with("open requests", &rules.open_requests)
         .with_each("throwaway mailboxes", &rules.mail_domains)
-        .with("unused contacts deleted after", &days(rules.unused_contact_days))
-        .with("unused hosts deleted after", &days(rules.unused_host_days))
-        .with("former contact data kept for", &days(rules.former_contact_days))
         .text()
 }

@@ -214,17 +214,17 @@ test =
 ## To users of the control panel
 
 user-invitation =
-    .subject = You’re invited to the registry’s control panel
-    .text = You’re invited to the registry’s control panel. Your user name is { $user }. Open this link within 7 days to choose your password and set up an authenticator app. It works once.
+    .subject = You're invited to the registry's control panel
+    .text = You're invited to the registry's control panel. Your user name is { $user }. Open this link within 7 days to choose your password and set up an authenticator app. It works once.
 user-password-reset =
     .subject = Reset your password
-    .text = Someone asked to reset the password of { $user }. If it wasn’t you, ignore this e-mail. Otherwise open this link within an hour. It works once, and your second factor stays as it is.
+    .text = Someone asked to reset the password of { $user }. If it wasn't you, ignore this e-mail. Otherwise open this link within an hour. It works once, and your second factor stays as it is.
 user-email-confirmation =
     .subject = Confirm your e-mail address
-    .text = This address was entered for the user { $user } of the registry’s control panel. If that is you, open this link within 24 hours to confirm it. If not, ignore this e-mail.
+    .text = This address was entered for the user { $user } of the registry's control panel. If that is you, open this link within 24 hours to confirm it. If not, ignore this e-mail.
 user-email-change =
     .subject = Your e-mail address is being changed
-    .text = A new e-mail address was entered for { $user }. Password resets will go there once it is confirmed. If you didn’t expect this, change your password, which cancels it, and tell your administrator.
+    .text = A new e-mail address was entered for { $user }. Password resets will go there once it is confirmed. If you didn't expect this, change your password, which cancels it, and tell your administrator.
 user-credentials-changed =
     .subject = Your sign-in details were changed
-    .text = The password or a second factor of { $user } was changed. If you didn’t expect this, tell your administrator at once.
+    .text = The password or a second factor of { $user } was changed. If you didn't expect this, tell your administrator at once.

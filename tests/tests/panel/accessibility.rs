@@ -46,6 +46,9 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/approvals",
             "/people",
             "/people/new",
+"/me/password",
+"/me/authenticator",
+"/privacy",
             "/people/staff",
             "/disclosure",
             "/disclosure/new",
@@ -127,6 +130,15 @@ async fn every_page_passes_axe() {
     }
     findings.extend(browser.csp_violations().await);
     assert!(findings.is_empty(), "{}", findings.join("\n"));
+}
+
+/// Saves a picture of a page that has no fixed address, and lets axe-core judge it.
+pub async fn check_page(browser: &Browser, name: &str) {
+    let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
+    save_screenshot(browser, &target.join(format!("pictures/{name}.png"))).await;
+    if let Ok(axe) = fs::read_to_string(target.join("axe-core/package/axe.min.js")) {
+        assert_eq!(axe_violations(browser, &axe).await, [""; 0], "{name}");
+    }
 }
 
 /// Saves a picture of the whole page, including what needs scrolling.

@@ -74,6 +74,11 @@ impl Browser {
         Some(Browser { driver, port, client, session, base, steps: Cell::new(0), code: Cell::new(0) })
     }
 
+    /// Passkeys need a host name.
+    pub fn use_localhost(&mut self) {
+        self.base = self.base.replace("127.0.0.1", "localhost");
+    }
+
     pub async fn open(&self, path: &str) {
         self.client.goto(&format!("{}{path}", self.base)).await.unwrap_or_else(|e| panic!("{path}: {e}"));
     }
@@ -176,6 +181,11 @@ impl Browser {
         let path = format!("//button[contains(normalize-space(.), '{text}')]");
         let button = self.find(Locator::XPath(&path)).await;
         self.navigate(button, None).await;
+    }
+
+    /// Clicks a link or a button by its CSS selector.
+    pub async fn click(&self, selector: &str) {
+        self.navigate(self.find(Locator::Css(selector)).await, None).await;
     }
 
     /// Submits a text in the search field.

@@ -10,3 +10,4 @@ mod common_tasks_in_browser;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
+mod onboarding;

@@ -1,0 +1,121 @@
+//! Invitations without mail, and what users change themselves.
+
+use crate::harness::{Harness, TestResponse, hidden_field};
+use registry::{Timestamp, auth::TotpSecret};
+use std::time::UNIX_EPOCH;
+
+const PASSWORD: &str = "a long pass phrase";
+
+/// The text of the first `code` element that begins with `start`, without that beginning.
+fn code_after<'p>(page: &'p TestResponse, start: &str) -> Option<&'p str> {
+    page.text.split(&format!("<code class=\"dn\">{start}")).nth(1)?.split('<').next()
+}
+
+fn totp(page: &TestResponse) -> String {
+    let now = Timestamp(UNIX_EPOCH.elapsed().unwrap().as_millis().try_into().unwrap());
+    TotpSecret::parse(code_after(page, "").unwrap()).unwrap().code(now)
+}
+
+/// Alpha's owner invites `nina`, who accepts. Returns her cookie and her first recovery code.
+async fn onboard(harness: &Harness) -> (String, String) {
+    let review = harness.post("alpha-owner", "/people/new", &[("name", "nina"), ("role", "engineer")]).await;
+    harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
+    let link = code_after(&harness.get("alpha-owner", "/people/nina").await, "https://panel.test").unwrap().to_owned();
+    assert!(!harness.get("administrator", "/people/nina").await.text.contains("/user/nina"));
+
+    let form = harness.get("", &link).await;
+    let (secret, code) = (hidden_field(&form, "secret"), totp(&form));
+    let send = async |code: &str, password: &str, repeat: &str| {
+        harness.post("", &link, &[("secret", &secret), ("code", code), ("password", password), ("repeat", repeat)]).await
+    };
+    for (wrong, field) in [
+        (send("abcdef", PASSWORD, PASSWORD).await, "code"),
+        (send(&code, "short", "short").await, "password"),
+        (send(&code, PASSWORD, "something else").await, "repeat"),
+    ] {
+        assert!(wrong.status == 422 && wrong.text.contains(&format!("id=\"{field}-error\"")), "{}", wrong.text);
+        assert_eq!(code_after(&wrong, ""), code_after(&form, ""), "nobody has to scan again");
+    }
+    let done = send(&code, PASSWORD, PASSWORD).await;
+    assert_eq!(send(&code, PASSWORD, PASSWORD).await.status, 404);
+    (cookie(&done), first_recovery_code(&done))
+}
+
+fn cookie(page: &TestResponse) -> String {
+    page.headers["set-cookie"].split(';').next().unwrap().to_owned()
+}
+
+fn first_recovery_code(page: &TestResponse) -> String {
+    page.text.split("aria-labelledby=\"recovery-codes\">").nth(1).unwrap()[..19].to_owned()
+}
+
+async fn post(harness: &Harness, cookie: &str, path: &str, body: &str) -> TestResponse {
+    harness.request("", "POST", path, body.into(), &[("sec-fetch-site", "same-origin"), ("cookie", cookie)]).await
+}
+
+#[tokio::test]
+async fn own_credentials_need_the_password_and_a_recent_second_factor() {
+    let harness = Harness::new();
+    let (session, code) = onboard(&harness).await;
+    let change = |current: &str| format!("current={current}&password=a+newer+pass+phrase&repeat=a+newer+pass+phrase");
+    assert_eq!(post(&harness, &session, "/me/secrets", &change("guess")).await.status, 422);
+    assert_eq!(post(&harness, &session, "/me/secrets", &change("a+long+pass+phrase")).await.status, 303);
+    assert_eq!(post(&harness, &session, "/me/email", "email=nobody").await.status, 422);
+    assert_eq!(post(&harness, &session, "/me/passkeys", "label=a&passkey=%7B%7D&challenge=AA").await.status, 422);
+
+    let form = harness.request("", "GET", "/me/authenticator", String::new(), &[("cookie", &session)]).await;
+    let body = format!("secret={}&code={}", hidden_field(&form, "secret"), totp(&form));
+    assert_eq!(post(&harness, &session, "/me/authenticator", &body).await.status, 303);
+
+    harness.advance(6 * 60_000);
+    let before = harness.index();
+    for path in ["/me/secrets", "/me/email", "/me/authenticator", "/me/recovery-codes", "/me/passkeys"] {
+        let page = post(&harness, &session, path, "email=nina%40example.com").await;
+        assert!(page.text.contains("action=\"/prove\""), "{path}: {}", page.text);
+    }
+    assert_eq!(harness.index(), before);
+    let session = cookie(&post(&harness, &session, "/prove", &format!("to=/me&recovery={code}")).await);
+    let fresh = first_recovery_code(&post(&harness, &session, "/me/recovery-codes", "").await);
+    assert_eq!(post(&harness, &session, "/prove", &format!("to=/me&recovery={code}")).await.status, 422);
+    assert_eq!(post(&harness, &session, "/prove", &format!("to=/me&recovery={fresh}")).await.status, 303);
+}
+
+#[tokio::test]
+async fn the_chosen_language_beats_that_of_the_browser() {
+    let harness = Harness::new();
+    for (choice, expected) in [("auto", "fr"), ("de", "de"), ("en", "en"), ("auto", "fr")] {
+        let saved = harness.post("support", "/me/language", &[("language", choice)]).await;
+        assert_eq!(saved.location, "/me?saved=language", "it needs no review");
+        let page = harness.request("support", "GET", "/me", String::new(), &[("accept-language", "fr")]).await;
+        assert!(page.text.contains(&format!("<html lang=\"{expected}\"")), "{choice}");
+    }
+}
+
+#[tokio::test]
+async fn a_reset_request_reveals_nothing_and_is_limited() {
+    let harness = Harness::new();
+    let ask = async |name: &str| harness.post("", "/login/forgot", &[("name", name)]).await;
+    let known = ask("support").await;
+    for _ in 1..10 {
+        let unknown = ask("nobody").await;
+        assert_eq!((unknown.status, &unknown.text), (200, &known.text));
+    }
+    assert_eq!(ask("support").await.status, 429);
+}
+
+#[tokio::test]
+async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
+    let harness = Harness::new();
+    let ask = async |reason: &str, format: &str| {
+        harness.post("support", "/privacy/request", &[("emails", "person@alpha.test"), ("reason", reason), ("as", format)]).await
+    };
+    let (before, refused) = (harness.index(), ask("", "").await);
+    assert!(refused.status == 422 && !refused.text.contains("Person of"), "{}", refused.text);
+    let page = ask("ticket 5", "").await;
+    assert!(page.text.contains("Person of alpha") && page.text.contains("alpha-name.test"), "{}", page.text);
+    assert!(!page.text.contains("Person of beta") && !page.text.contains("/privacy/erase"), "{}", page.text);
+    assert!(ask("ticket 5", "csv").await.text.contains("contact,alpha-owner,name,Person of alpha\r\n"));
+    let fields = [("name", "alpha-name.test"), ("on", "2026-01-01"), ("reason", "court")];
+    assert!(harness.post("support", "/privacy/registrant", &fields).await.text.contains("Person of alpha"));
+    assert_eq!(harness.index(), before + 3);
+}
