@@ -3,9 +3,16 @@
 
 use crate::mail::create;
 use cluster::SealingKeys;
-use registry::{contact, crypto::seal::{Keys, Sealed}};
+use registry::{
+    contact,
+    crypto::seal::{Keys, Sealed},
+};
 use serde_json::Value;
-use std::{collections::BTreeSet, fs, path::{Path, PathBuf}};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
 use tests::test_cluster::TestCluster;
 
 /// A sealed record begins with its epoch, its nonce and its length.
@@ -22,7 +29,9 @@ fn json(registry: &TestCluster, line: &str) -> Value {
 }
 
 fn epp(registry: &TestCluster, command: &str, object: &str, inside: &str) {
-    let frame = format!("<{command}><{command} xmlns='urn:ietf:params:xml:ns:{object}-1.0'>{inside}</{command}></{command}>");
+    let frame = format!(
+        "<{command}><{command} xmlns='urn:ietf:params:xml:ns:{object}-1.0'>{inside}</{command}></{command}>"
+    );
     let response = registry.session(1, "alpha").command(&frame).unwrap();
     assert!(response.code < 2000, "{}", response.xml);
 }
@@ -47,7 +56,8 @@ fn readable(registry: &TestCluster) -> BTreeSet<(String, u32)> {
         let record = bytes.get(at..at + HEAD + usize::from(bytes[at + HEAD - 1])).unwrap_or_default();
         let Ok(sealed) = storage::codec::decode::<Sealed>(record) else { continue };
         for handle in ["h-ada", "h-bob", "h-eve"] {
-            found.extend(contact::open(&keys, "main", handle, &sealed).map(|data| (data.email, sealed.epoch)));
+            found
+                .extend(contact::open(&keys, "main", handle, &sealed).map(|data| (data.email, sealed.epoch)));
         }
     }
     found
@@ -62,7 +72,10 @@ fn after_erasure_no_key_opens_the_former_data() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-01-10T12:00:00Z");
     admin(&registry, &format!("keys export {}", registry.data_dir.join("first.keys").display()));
     assert!(registry.stop());
-    registry.configure("[repository]", "[backup]\nto = \"backup\"\nevery_h = 8760\nkeep_days = 400\n[repository]");
+    registry.configure(
+        "[repository]",
+        "[backup]\nto = \"backup\"\nevery_h = 8760\nkeep_days = 400\n[repository]",
+    );
     registry.restart(1, 0);
     registry.set_policy("test", &[("contacts", "[]")]);
     admin(&registry, "verification settings --email-change-hours 0");
@@ -87,7 +100,9 @@ fn after_erasure_no_key_opens_the_former_data() {
     let is_resealed = |address: &str, found: &BTreeSet<(String, u32)>| {
         found.iter().filter(|(own, _)| own == address).map(|(_, epoch)| *epoch).eq([2])
     };
-    registry.wait_until("former versions have the new key", || is_resealed("ada@person.example", &readable(&registry)));
+    registry.wait_until("former versions have the new key", || {
+        is_resealed("ada@person.example", &readable(&registry))
+    });
     assert_eq!(addresses(&readable(&registry)), ["ada-new", "ada", "bob-new", "bob", "eve"]);
 
     let kinds = |reply: &Value| {
@@ -102,10 +117,15 @@ fn after_erasure_no_key_opens_the_former_data() {
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "bob", "eve"]);
     assert!(admin(&registry, then).contains("not kept, or erased"));
     let journal = admin(&registry, "journal --rows 100");
-    assert!(journal.contains("ticket-1") && journal.contains("court") && !journal.contains("person.example"), "{journal}");
+    assert!(
+        journal.contains("ticket-1") && journal.contains("court") && !journal.contains("person.example"),
+        "{journal}"
+    );
 
     admin(&registry, "clock advance 31d");
-    registry.wait_until("the unused host is deleted", || !registry.admin(1, &["host", "show", "idle.example.net"]).0);
+    registry.wait_until("the unused host is deleted", || {
+        !registry.admin(1, &["host", "show", "idle.example.net"]).0
+    });
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "eve"]);
     assert!(!registry.log().contains("person.example"));
 }

@@ -9,7 +9,8 @@ use crate::{
 };
 use clap::Subcommand;
 use operations::{
-    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord, ShowSettings, UpdateSettings,
+    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
+    SubjectRecord, UpdateSettings,
 };
 use serde_json::json;
 
@@ -72,7 +73,12 @@ impl PrivacyCommand {
                 CommandOutput::new(&json!({ "records": records, "erasure": receipt }), parts.join("\n"))
             }
             PrivacyCommand::Retention { unused_contact_days, unused_host_days, former_contact_days } => {
-                let request = UpdateSettings { unused_contact_days, unused_host_days, former_contact_days, ..UpdateSettings::default() };
+                let request = UpdateSettings {
+                    unused_contact_days,
+                    unused_host_days,
+                    former_contact_days,
+                    ..UpdateSettings::default()
+                };
                 let settings = match request == UpdateSettings::default() {
                     true => client.call(&ShowSettings {}).await?,
                     false => client.call(&request).await?,
@@ -107,12 +113,12 @@ fn render_record(record: &SubjectRecord, is_erased: bool) -> String {
         None if is_erased => "done",
         None => "possible",
         Some("domain") => "no: a domain uses it",
-        Some("locked") => "no: the registry has locked the contact",
+        Some("locked") => "no: the registry has locked the contact or one of its domains",
         Some("pending") => "no: a transfer or a new e-mail address is pending",
         Some("verification") => "no: a verification case is open",
         Some("disclosure") => "no: a disclosure request is in progress",
         Some("delivery") => "no: it waits for its mail",
-Some("user") => "no: remove the user, or their address",
+        Some("user") => "no: remove the user, or their address",
         Some("journal") => "no: the journal is permanent, but has only the contact's handle",
         Some(_) => "no: the registry must be able to account for it",
     };

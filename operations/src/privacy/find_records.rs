@@ -7,13 +7,20 @@ use registry::{
     audit::history::{self, ObjectKind},
     auth::sign_in,
     contact::{self, Contact, ContactData, fold_handle},
-    crypto::seal::Keys,
+    crypto::{
+        document::{self, Person},
+        seal::Keys,
+    },
     disclosure::{self, DisclosureApplication, DocumentKind},
     engine::{
         event::Event,
         record_with_history::RecordChange,
-        tables::{CONTACT, DISCLOSURE, FORMER_CONTACT, JOURNAL, USER_SIGN_IN},
+        tables::{
+            CONTACT, DISCLOSURE, DOMAIN_CASE, FORMER_CONTACT, JOURNAL, REGISTRANT_MESSAGE, REGISTRY_LOCK,
+            USER_SIGN_IN,
+        },
     },
+    mail::registrant_message,
     registrar,
     retention::{
         InUse, RetentionSettings, contact_use,
@@ -110,6 +117,7 @@ impl Subject {
             former_domains(view, &mut found)?;
         }
         self.disclosure_requests(view, &mut found)?;
+        self.correspondents(view, &mut found)?;
         self.users(view, &mut found)?;
         Ok(found)
     }
@@ -248,6 +256,43 @@ impl Subject {
             if self.has_address(&owner.email) {
                 let fields = vec![field("name", owner.name), field("email", owner.email)];
                 found.add(("requester_account", &name), (Some("accountability"), None), fields)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The fields of a document with a [`Person`], if that is this one.
+    fn person(&self, view: &View, id: u64) -> Result<Option<Vec<PersonalField>>, ApiError> {
+        let person: Option<Person> = document::by_id(view, id)?.map(|it| it.open(self.keys())).transpose()?;
+        let own = person.filter(|person| self.has_address(&person.email));
+        Ok(own.map(|person| vec![field("name", person.name), field("email", person.email)]))
+    }
+
+    /// Reporters of abuse, contacts of registry locks, and senders of messages to registrants.
+    fn correspondents(&self, view: &View, found: &mut Findings) -> Result<(), ApiError> {
+        for row in view.range(&DOMAIN_CASE, ..) {
+            let (number, case) = row?;
+            if let Some(mut fields) = case.reporter.map_or(Ok(None), |id| self.person(view, id))? {
+                fields.push(field("created", case.received));
+                fields.extend(case.domains.iter().map(|domain| field("domain", &domain.name)));
+                found.add(("abuse_report", &number.to_string()), (Some("accountability"), None), fields)?;
+            }
+        }
+        for row in view.range(&REGISTRY_LOCK, ..) {
+            let (name, lock) = row?;
+            for id in lock.contacts {
+                if let Some(fields) = self.person(view, id)? {
+                    found.add(("lock_contact", name.as_str()), (Some("domain"), None), fields)?;
+                }
+            }
+        }
+        for number in view.row_keys(&REGISTRANT_MESSAGE, ..) {
+            let number = number?;
+            let message = registrant_message::open(view, self.keys(), number)?;
+            if let Some(own) = message.filter(|message| self.has_address(&message.email)) {
+                let fields =
+                    vec![field("name", own.sender), field("email", own.email), field("text", own.text)];
+                found.add(("message", &number.to_string()), (Some("delivery"), None), fields)?;
             }
         }
         Ok(())

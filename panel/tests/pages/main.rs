@@ -14,7 +14,7 @@ mod disclosure_requests;
 mod email_confirmation_links;
 mod harness;
 mod login;
-mod own_account;
 mod long_reserved_lists;
+mod own_account;
 mod preview_and_confirm;
 mod translations;

@@ -20,20 +20,32 @@ fn totp(page: &TestResponse) -> String {
 async fn onboard(harness: &Harness) -> (String, String) {
     let review = harness.post("alpha-owner", "/people/new", &[("name", "nina"), ("role", "engineer")]).await;
     harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
-    let link = code_after(&harness.get("alpha-owner", "/people/nina").await, "https://panel.test").unwrap().to_owned();
+    let link = code_after(&harness.get("alpha-owner", "/people/nina").await, "https://panel.test")
+        .unwrap()
+        .to_owned();
     assert!(!harness.get("administrator", "/people/nina").await.text.contains("/user/nina"));
 
     let form = harness.get("", &link).await;
     let (secret, code) = (hidden_field(&form, "secret"), totp(&form));
     let send = async |code: &str, password: &str, repeat: &str| {
-        harness.post("", &link, &[("secret", &secret), ("code", code), ("password", password), ("repeat", repeat)]).await
+        harness
+            .post(
+                "",
+                &link,
+                &[("secret", &secret), ("code", code), ("password", password), ("repeat", repeat)],
+            )
+            .await
     };
     for (wrong, field) in [
         (send("abcdef", PASSWORD, PASSWORD).await, "code"),
         (send(&code, "short", "short").await, "password"),
         (send(&code, PASSWORD, "something else").await, "repeat"),
     ] {
-        assert!(wrong.status == 422 && wrong.text.contains(&format!("id=\"{field}-error\"")), "{}", wrong.text);
+        assert!(
+            wrong.status == 422 && wrong.text.contains(&format!("id=\"{field}-error\"")),
+            "{}",
+            wrong.text
+        );
         assert_eq!(code_after(&wrong, ""), code_after(&form, ""), "nobody has to scan again");
     }
     let done = send(&code, PASSWORD, PASSWORD).await;
@@ -50,18 +62,24 @@ fn first_recovery_code(page: &TestResponse) -> String {
 }
 
 async fn post(harness: &Harness, cookie: &str, path: &str, body: &str) -> TestResponse {
-    harness.request("", "POST", path, body.into(), &[("sec-fetch-site", "same-origin"), ("cookie", cookie)]).await
+    harness
+        .request("", "POST", path, body.into(), &[("sec-fetch-site", "same-origin"), ("cookie", cookie)])
+        .await
 }
 
 #[tokio::test]
 async fn own_credentials_need_the_password_and_a_recent_second_factor() {
     let harness = Harness::new();
     let (session, code) = onboard(&harness).await;
-    let change = |current: &str| format!("current={current}&password=a+newer+pass+phrase&repeat=a+newer+pass+phrase");
+    let change =
+        |current: &str| format!("current={current}&password=a+newer+pass+phrase&repeat=a+newer+pass+phrase");
     assert_eq!(post(&harness, &session, "/me/secrets", &change("guess")).await.status, 422);
     assert_eq!(post(&harness, &session, "/me/secrets", &change("a+long+pass+phrase")).await.status, 303);
     assert_eq!(post(&harness, &session, "/me/email", "email=nobody").await.status, 422);
-    assert_eq!(post(&harness, &session, "/me/passkeys", "label=a&passkey=%7B%7D&challenge=AA").await.status, 422);
+    assert_eq!(
+        post(&harness, &session, "/me/passkeys", "label=a&passkey=%7B%7D&challenge=AA").await.status,
+        422
+    );
 
     let form = harness.request("", "GET", "/me/authenticator", String::new(), &[("cookie", &session)]).await;
     let body = format!("secret={}&code={}", hidden_field(&form, "secret"), totp(&form));
@@ -86,7 +104,8 @@ async fn the_chosen_language_beats_that_of_the_browser() {
     for (choice, expected) in [("auto", "fr"), ("de", "de"), ("en", "en"), ("auto", "fr")] {
         let saved = harness.post("support", "/me/language", &[("language", choice)]).await;
         assert_eq!(saved.location, "/me?saved=language", "it needs no review");
-        let page = harness.request("support", "GET", "/me", String::new(), &[("accept-language", "fr")]).await;
+        let page =
+            harness.request("support", "GET", "/me", String::new(), &[("accept-language", "fr")]).await;
         assert!(page.text.contains(&format!("<html lang=\"{expected}\"")), "{choice}");
     }
 }
@@ -107,7 +126,13 @@ async fn a_reset_request_reveals_nothing_and_is_limited() {
 async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
     let harness = Harness::new();
     let ask = async |reason: &str, format: &str| {
-        harness.post("support", "/privacy/request", &[("emails", "person@alpha.test"), ("reason", reason), ("as", format)]).await
+        harness
+            .post(
+                "support",
+                "/privacy/request",
+                &[("emails", "person@alpha.test"), ("reason", reason), ("as", format)],
+            )
+            .await
     };
     let (before, refused) = (harness.index(), ask("", "").await);
     assert!(refused.status == 422 && !refused.text.contains("Person of"), "{}", refused.text);

@@ -6,7 +6,7 @@ use super::{
     former_data::{self, VersionKey},
 };
 use crate::{
-    Command, ContactId,
+    Command, ContactId, ObjectId,
     auth::approval::Approval,
     contact::{self, ContactDelete},
     engine::{
@@ -14,14 +14,18 @@ use crate::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::{APPROVAL, CONTACT, FORMER_CONTACT},
+        tables::{APPROVAL, CONTACT, DOMAIN_CONTACT, FORMER_CONTACT},
     },
+    restriction,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
 /// How many contacts and versions one erasure has at most.
 pub const ERASE_MAX: usize = 500;
+
+/// How many domains of a contact are searched for a case or a registry lock.
+const DOMAINS_MAX: usize = 1000;
 
 /// How many handles the journal names.
 const NAMED_MAX: usize = 20;
@@ -66,6 +70,11 @@ pub struct SubjectErase {
 /// Why a contact's former versions can't be erased on request: somebody may still need them as evidence.
 pub fn legal_hold(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
     let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
+    for link in db.keys(&DOMAIN_CONTACT, id.name_keys()).take(DOMAINS_MAX) {
+        if restriction::is_restricted(db, &link?.1)? {
+            return Ok(Some(InUse::Locked));
+        }
+    }
     Ok(contact_use(db, id, &contact)?.filter(|reason| !matches!(reason, InUse::Domain | InUse::Pending)))
 }
 

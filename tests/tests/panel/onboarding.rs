@@ -1,7 +1,10 @@
 //! From nothing to a new registrar's user who is signed in, and every way back into the account. The mail server is
 //! Exim, the QR code is read by zbar, and the passkey is Chromium's virtual authenticator.
 
-use crate::{mail::link, panel::{accessibility::check_page, browser_driver::Browser}};
+use crate::{
+    mail::link,
+    panel::{accessibility::check_page, browser_driver::Browser},
+};
 use registry::{Timestamp, auth::TotpSecret};
 use serde_json::json;
 use std::{process::Command, time::UNIX_EPOCH};
@@ -15,7 +18,8 @@ const NEW_PASSWORD: &str = "another long pass phrase";
 
 /// Waits for the mail to Olga that has a link and this word in its subject.
 async fn mailed_link(browser: &Browser, server: &MailServer, subject: &str) -> String {
-    let is_it = |mail: &String| header(mail, "To").contains("olga@") && header(mail, "Subject").contains(subject);
+    let is_it =
+        |mail: &String| header(mail, "To").contains("olga@") && header(mail, "Subject").contains(subject);
     browser.wait_until(subject, async || server.mails().iter().any(is_it)).await;
     format!("/{}", link(&server.mails().into_iter().find(is_it).unwrap().replace("=\n", "")))
 }
@@ -29,7 +33,9 @@ async fn scan(browser: &Browser, registry: &TestCluster) -> TotpSecret {
             let uri = String::from_utf8(read.stdout).unwrap();
             assert_eq!(uri.trim(), format!("otpauth://totp/Registry:olga?secret={key}&issuer=Registry"));
         }
-        Err(_) => println!("SKIPPED: zbar-tools is not installed, so the QR code was not read; run tests/run"),
+        Err(_) => {
+            println!("SKIPPED: zbar-tools is not installed, so the QR code was not read; run tests/run")
+        }
     }
     TotpSecret::parse(&key).unwrap()
 }
@@ -47,7 +53,9 @@ async fn is_signed_in(browser: &Browser) -> bool {
 
 async fn use_recovery_code(browser: &Browser, password: &str, code: &str) -> bool {
     enter_password(browser, password).await;
-    browser.devtools("Runtime.evaluate", &json!({ "expression": "document.querySelector('summary').click()" })).await;
+    browser
+        .devtools("Runtime.evaluate", &json!({ "expression": "document.querySelector('summary').click()" }))
+        .await;
     browser.fill("recovery", code).await;
     browser.click("details button").await;
     is_signed_in(browser).await
@@ -79,13 +87,16 @@ async fn a_new_registrar_gets_in_and_back_in() {
     browser.click("main form button").await;
     check_page(browser, "recovery-codes").await;
     let text = browser.text().await;
-    let codes: Vec<_> = text.lines().filter(|line| line.len() == 19 && line.matches('-').count() == 3).collect();
+    let codes: Vec<_> =
+        text.lines().filter(|line| line.len() == 19 && line.matches('-').count() == 3).collect();
     assert_eq!(codes.len(), 10, "{text}");
     browser.click("main a.btn.go").await;
     assert!(is_signed_in(browser).await && browser.contains("Names & Sons").await);
     // one more for the link in the mail
     let user = browser.steps() + 1;
-    println!("clicks to a new registrar's user signed in: staff {staff}, approver {colleague}, the user {user}");
+    println!(
+        "clicks to a new registrar's user signed in: staff {staff}, approver {colleague}, the user {user}"
+    );
     assert!(staff <= 4 && colleague <= 4 && user <= 3);
     browser.open(&invitation).await;
     assert!(browser.contains("no longer valid").await);
@@ -108,7 +119,10 @@ async fn a_new_registrar_gets_in_and_back_in() {
     browser.click("a[href^='/me/passkeys/remove']").await;
     browser.click("form[action='/me/passkeys/remove'] button").await;
     browser.log_out().await;
-    assert!(!use_passkey(browser, NEW_PASSWORD).await, "the authenticator still has it, but the registry doesn't");
+    assert!(
+        !use_passkey(browser, NEW_PASSWORD).await,
+        "the authenticator still has it, but the registry doesn't"
+    );
     enter_password(browser, NEW_PASSWORD).await;
     browser.fill("code", &app.code(now().plus_ms(30_000))).await;
     browser.click("main form button").await;
