@@ -17,4 +17,6 @@ mod login;
 mod long_reserved_lists;
 mod own_account;
 mod preview_and_confirm;
+mod review_amounts;
 mod translations;
+mod working_day;

@@ -176,6 +176,20 @@ impl Browser {
         self.navigate(self.link(text).await, None).await;
     }
 
+    /// Clicks the first link or button that matches a CSS selector.
+    pub async fn click(&self, selector: &str) {
+        self.navigate(self.find(Locator::Css(selector)).await, None).await;
+    }
+
+    /// Waits for the message that says what a change did.
+    pub async fn wait_for_done(&self) {
+        self.wait_until("the message that it is done", async || self.is_done().await).await;
+    }
+
+    pub async fn is_done(&self) -> bool {
+        self.client.find(Locator::Id("done")).await.is_ok()
+    }
+
     /// Clicks a button that submits a form.
     pub async fn press(&self, text: &str) {
         let path = format!("//button[contains(normalize-space(.), '{text}')]");
@@ -298,7 +312,7 @@ impl Browser {
         self.press("Approve").await;
         self.wait_for_text("Nothing has changed yet").await;
         self.press("Approve").await;
-        self.wait_for_text("The number of this change is").await;
+        self.wait_for_done().await;
     }
 
     pub async fn log_out(&self) {

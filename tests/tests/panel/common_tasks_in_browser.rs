@@ -141,7 +141,7 @@ async fn register_domains(browser: &Browser) {
     browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register domain").await;
-    browser.wait_for_text("The number of this change is").await;
+    browser.wait_for_done().await;
     browser.wait_for_text("saltworks").await;
     // several domains with one preview
     browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
@@ -174,17 +174,17 @@ async fn rotate_certificate(browser: &Browser) {
         browser.press("Continue").await;
         browser.wait_for_text("Nothing has changed yet").await;
         browser.press("Save").await;
-        browser.wait_for_text("The number of this change is").await;
+        browser.wait_for_done().await;
     }
     browser.press("Withdraw").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Save").await;
-    browser.wait_for_text("The number of this change is").await;
+    browser.wait_for_done().await;
 }
 
 async fn renew_by_keyboard(browser: &Browser) {
     for text in ["Domains", "example.test", "Renew", "Continue", "Renew domain"] {
         browser.tab_to(text).await;
     }
-    browser.wait_for_text("The number of this change is").await;
+    browser.wait_for_done().await;
 }

@@ -3,8 +3,6 @@
 use crate::panel::browser_driver::Browser;
 use tests::test_cluster::{TestCluster, whois};
 
-const DONE: &str = "The number of this change is";
-
 fn year_of_expiry(registry: &TestCluster) -> u32 {
     let reply = whois(registry.at(1, 7043), "example.test").expect("an answer");
     let (_, date) = reply.split_once("Registry Expiry Date: ").expect("an expiry");
@@ -41,10 +39,10 @@ async fn form_survives_leader_failure() {
     registry.start_node(3);
     let renew = async || {
         browser.press("Renew domain").await;
-        browser.contains(DONE).await
+        browser.is_done().await
     };
     browser.wait_until("the renewal", renew).await;
     browser.back_and_resend().await;
-    browser.wait_for_text(DONE).await;
+    browser.wait_for_done().await;
     assert_eq!(year_of_expiry(&registry), before + 3);
 }

@@ -6,8 +6,12 @@
 mod accessibility;
 mod billing;
 mod browser_driver;
+mod click_counts;
 mod common_tasks_in_browser;
+mod crawler;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
 mod onboarding;
+mod http_client;
+mod support;

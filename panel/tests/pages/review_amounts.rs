@@ -1,0 +1,165 @@
+//! For every action that moves money, the amounts in the review equal what is then booked or reserved.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, TestResponse, add_user},
+};
+use registry::{
+    Actor, Command, DomainName,
+    auth::{self, Role, SessionBegin},
+    billing::{self, Currency},
+    domain::{self, Domain},
+    registrar,
+    tld::{SetPremiumClass, TldCreate},
+};
+use std::collections::BTreeMap;
+
+const SEEDS: u64 = 4;
+const STEPS: usize = 70;
+const NAMES: u64 = 12;
+const REGISTRARS: [&str; 2] = ["alpha", "beta"];
+const CODE: &str = "h7Kq2mZp9RtW4xYc8VbN3jLd6FgS";
+const DAY_MS: i64 = 86_400_000;
+
+/// A xorshift generator.
+struct Random(u64);
+
+impl Random {
+    fn below(&mut self, bound: u64) -> u64 {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        (self.0 >> 8) % bound
+    }
+
+    fn name(&mut self) -> String {
+        format!("n{}.shop", self.below(NAMES))
+    }
+}
+
+/// A TLD with random prices, a premium name, and a promotion that runs out in the middle of a bulk action.
+fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
+    let mut price = || format!("\"{}.{:02}\"", 1 + random.below(20), random.below(100));
+    let file = format!(
+        "zone = \"shop\"\ncurrencies = [\"EUR\"]\nadd_grace_days = {}\ntransfer_pending_days = {}\nrestore_report_days = 0\n\
+         price = [{{ currency = \"EUR\", create = {}, renew = {}, transfer = {}, restore = {} }},\n\
+         {{ currency = \"EUR\", class = \"gold\", create = \"310.00\", renew = \"120.00\", transfer = \"120.00\", restore = \"standard\" }}]\n\
+         promotion = [{{ name = \"launch\", on = [\"create\", \"renew\"], percent = 35, from = 2026-01-01, until = 2026-12-01, limit = 2 }}]\n",
+        5 * (seed % 2),
+        if seed % 4 == 3 { 0 } else { 5 },
+        price(), price(), price(), price()
+    );
+    let read = operations::read_policy(&file);
+    assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
+    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: read.policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    let premium = SetPremiumClass { tld: "shop".into(), label: "n0".into(), class: Some("gold".into()) };
+    harness.run_ok(&Actor::operator("test"), Command::SetPremiumClass(premium));
+}
+
+/// Sessions end when the clock jumps, so each period has its own users: `alpha-N`, `beta-N` and `staff-N`.
+fn sign_in(harness: &Harness, period: usize) {
+    for (name, role) in [("alpha", Role::Owner), ("beta", Role::Owner), ("staff", Role::Support)] {
+        let user = format!("{name}-{period}");
+        harness.run_ok(&Actor::operator("test"), add_user(&user, role, (role == Role::Owner).then_some(name)));
+        let actor = auth::user_by_name(&harness.backend.store().view(), &user).unwrap().unwrap().actor("");
+        let token = auth::token(&auth::token(user.as_bytes()));
+        harness.run_ok(&actor, Command::SessionBegin(SessionBegin { user, token, code: 1 }));
+    }
+}
+
+/// The balance and the reserved funds that somebody sees, in cents.
+fn funds(harness: &Harness, viewer: &str) -> (i64, i64) {
+    let view = harness.backend.store().view();
+    let visible = REGISTRARS.into_iter().filter(|handle| viewer == "staff" || viewer == *handle);
+    visible.fold((0, 0), |(balance, held), handle| {
+        let (id, _) = registrar::by_handle(&view, handle).unwrap().unwrap();
+        let account = billing::account(&view, id, Currency::parse("EUR").unwrap()).unwrap().unwrap();
+        (balance + account.balance, held + account.held)
+    })
+}
+
+/// A figure of the review in cents; 0 if the page lacks it.
+fn figure(review: &TestResponse, key: &str) -> i64 {
+    let Some((_, rest)) = review.text.split_once(&format!("data-stat=\"{key}\"")) else { return 0 };
+    let amount = rest.split_once("<dd>").unwrap().1.split('<').next().unwrap();
+    let cents: i64 = amount.chars().filter(char::is_ascii_digit).collect::<String>().parse().unwrap();
+    assert_ne!(cents, 0, "the review shows a {key} of nothing");
+    cents
+}
+
+fn find(harness: &Harness, name: &str) -> Option<(Domain, &'static str, &'static str)> {
+    let view = harness.backend.store().view();
+    let domain = domain::find_effective(&view, &DomainName::parse(name).unwrap()).unwrap()?;
+    let is_alpha = registrar::handle_of(&view, domain.sponsor).unwrap() == "alpha";
+    Some(if is_alpha { (domain, "alpha", "beta") } else { (domain, "beta", "alpha") })
+}
+
+/// An action that suits the state of a name: who does it, its kind, and its path.
+fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, &'static str, String) {
+    let Some((domain, sponsor, other)) = find(harness, name) else {
+        let who = ["alpha", "beta", "alpha", "staff"][random.below(4) as usize];
+        return (who, if random.below(3) == 0 { "bulk create" } else { "create" }, "/domains/new".into());
+    };
+    let kinds: &[&str] = match () {
+        () if domain.stage.is_deleted() => &["restore"],
+        () if domain.pending_transfer().is_some() => &["approve", "approve", "reject", "cancel"],
+        () => &["renew", "bulk renew", "delete", "transfer", "transfer"],
+    };
+    let kind = kinds[random.below(kinds.len() as u64) as usize];
+    match kind {
+        "transfer" => (other, kind, "/transfers".into()),
+        "cancel" => (other, kind, format!("/domains/{name}/cancel")),
+        "bulk renew" => (sponsor, kind, "/bulk".into()),
+        _ => (if random.below(4) == 0 { "staff" } else { sponsor }, kind, format!("/domains/{name}/{kind}")),
+    }
+}
+
+#[tokio::test]
+async fn the_review_shows_what_is_booked_or_reserved() {
+    let mut with_money = BTreeMap::<&str, u32>::new();
+    for seed in 0..SEEDS {
+        let (harness, mut random) = (Harness::new(), Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1)));
+        create_tld(&harness, seed, &mut random);
+        for step in 0..STEPS {
+            let period = step / (STEPS / 2);
+            if step % (STEPS / 2) == 0 {
+                // a year later there are automatic renewals, which a delete or a transfer refunds
+                harness.advance(period as i64 * 370 * DAY_MS);
+                sign_in(&harness, period);
+            }
+            let (name, years) = (random.name(), (1 + random.below(2)).to_string());
+            let (who, kind, path) = choose(&harness, &name, &mut random);
+            if kind == "transfer" {
+                let sponsor = format!("{}-{period}", find(&harness, &name).unwrap().1);
+                let review = harness.post(&sponsor, &format!("/domains/{name}/code"), &[("code", CODE)]).await;
+                confirm(&harness, &sponsor, &review).await;
+            }
+            let more = (0..3).filter(|_| kind.starts_with("bulk")).map(|_| random.name());
+            let names = more.fold(name.clone(), |names, more| format!("{names} {more}"));
+            let mut fields = vec![("names", &*names), ("years", &years), ("act", "renew"), ("sponsor", "beta")];
+            fields.extend([("reason", "a test"), ("report", "by mistake")]);
+            if kind == "transfer" {
+                fields.extend([("name", &*name), ("code", CODE)]);
+            }
+            let user = format!("{who}-{period}");
+            let review = harness.post(&user, &path, &fields).await;
+            if !review.text.contains("name=\"ticket\"") {
+                continue;
+            }
+            let before = funds(&harness, who);
+            let done = confirm(&harness, &user, &review).await;
+            let after = funds(&harness, who);
+            let booked = figure(&review, "refunded") - figure(&review, "charged");
+            let reserved = figure(&review, "reserved") - figure(&review, "released");
+            let what = format!("seed {seed}, step {step}: {kind} of {names} by {who}");
+            assert!([200, 303].contains(&done.status), "{what}: {}", done.text);
+            assert_eq!((after.0 - before.0, after.1 - before.1), (booked, reserved), "{what}");
+            *with_money.entry(kind).or_default() += u32::from(after != before);
+        }
+    }
+    println!("actions that moved money: {with_money:?}");
+    for kind in ["create", "bulk create", "renew", "bulk renew", "delete", "restore", "transfer", "approve", "cancel"] {
+        assert!(with_money.get(kind).is_some_and(|count| *count > 0), "no {kind} moved money: {with_money:?}");
+    }
+}

@@ -1,0 +1,226 @@
+//! Follows every link and submits every form of the demonstration, as each role and in every language. No page may be
+//! missing, forbidden or broken, or lack a text.
+//!
+//! The demonstration has thousands of objects, so the crawler opens a few pages of each kind. It fills in forms, confirms
+//! their reviews, and opens the pages to which they lead.
+
+use crate::panel::http_client::{Client, HtmlField, HtmlForm, Response};
+use panel::{routes, server::percent_encode};
+use registry::auth::Role;
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    fs,
+    path::Path,
+};
+use tests::test_cluster::TestCluster;
+
+const LANGUAGES: [&str; 4] = ["en", "de", "fr", "nl"];
+/// The registrar of the demonstration that has something on every page.
+const REGISTRAR: &str = "northwind";
+/// Query parameters whose values select another page, and not only other rows.
+const SELECTORS: [&str; 5] = ["as", "only", "list", "kind", "tab"];
+
+#[test]
+fn every_link_and_form_works_for_every_role() {
+    let registry = TestCluster::demo(1);
+    let (ids, mut client) = (text_ids(), Client::new(&registry));
+    // staff can suspend the registrar, and the administrator can remove the others, so they come last
+    let mut roles = Role::ALL;
+    roles.sort_by_key(|role| (role.is_staff(), role.permissions().len()));
+    let (mut findings, mut reached, mut totals) = (Vec::new(), BTreeSet::new(), [0; 3]);
+    for (role, language) in roles.into_iter().zip(LANGUAGES.into_iter().cycle()) {
+        let user = format!("crawler-{role}");
+        let mut arguments = vec!["user", "add", &user, "--role", role.as_str(), "--language", language];
+        arguments.extend(if role.is_staff() { &[][..] } else { &["--registrar", REGISTRAR] });
+        let (is_done, output) = registry.admin(1, &arguments);
+        assert!(is_done, "{output}");
+        let samples = if matches!(role, Role::Administrator | Role::Owner) { 3 } else { 1 };
+        let mut crawler = Crawler { client: &mut client, user, samples, ids: &ids, log: Log::default() };
+        crawler.run();
+        let Log { findings: found, pages, forms, confirmed, .. } = crawler.log;
+        totals = [totals[0] + pages.values().sum::<usize>(), totals[1] + forms.len(), totals[2] + confirmed];
+        reached.extend(pages.into_keys().chain(forms).map(|kind| kind.split('?').next().unwrap_or_default().to_owned()));
+        findings.extend(found);
+    }
+    println!("{} pages, {} forms, {} confirmed changes", totals[0], totals[1], totals[2]);
+    let unreached = routes::all().iter().map(|route| route.path).filter(|path| !reached.contains(*path));
+    println!("no link or form leads to {:?}", unreached.collect::<BTreeSet<_>>());
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
+    assert!(totals[0] > 500 && totals[2] > 50, "the crawler stopped early");
+}
+
+/// The ids of the texts that can't be mistaken for a word or a name.
+fn text_ids() -> BTreeSet<String> {
+    let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../panel/lang/en")).expect("texts");
+    let all: String = files.map(|file| fs::read_to_string(file.expect("a file").path()).expect("its text")).collect();
+    let ids = all.lines().filter_map(|line| Some(line.split_once(" =")?.0.to_owned()));
+    ids.filter(|id| id.contains('-') && !id.contains(' ')).collect()
+}
+
+/// The route of a URL, with what else selects its page.
+fn kind_of(url: &str) -> String {
+    let (path, query) = url.split_once('?').unwrap_or((url, ""));
+    let fill = |route: &'static str| {
+        let (own, given): (Vec<_>, Vec<_>) = (route.split('/').collect(), path.split('/').collect());
+        let fits = own.len() == given.len() && own.iter().zip(&given).all(|(own, is)| own.starts_with('{') || own == is);
+        fits.then(|| (route.matches('{').count(), route, given.last().copied().filter(|_| route.ends_with("{act}"))))
+    };
+    let best = routes::all().iter().filter_map(|route| fill(route.path)).min();
+    let (_, route, action) = best.unwrap_or((0, "unknown", Some(path)));
+    let parameters = query.split('&').map(|pair| match pair.split_once('=') {
+        Some((name, _)) if !SELECTORS.contains(&name) => name,
+        _ => pair,
+    });
+    format!("{route}?{}", action.into_iter().chain(parameters).collect::<Vec<_>>().join("&"))
+}
+
+#[derive(Default)]
+struct Log {
+    /// How many pages of each kind were opened.
+    pages: BTreeMap<String, usize>,
+    forms: BTreeSet<String>,
+    urls: BTreeSet<String>,
+    confirmed: usize,
+    findings: Vec<String>,
+}
+
+struct Crawler<'c> {
+    client: &'c mut Client,
+    user: String,
+    /// How many pages of each kind are opened.
+    samples: usize,
+    ids: &'c BTreeSet<String>,
+    log: Log,
+}
+
+impl Crawler<'_> {
+    /// Reads all pages first, since a form can remove what a link leads to. Then it opens each form's page again, and
+    /// submits the form.
+    fn run(&mut self) {
+        self.client.log_in(&self.user);
+        let (mut queue, mut with_forms) = (VecDeque::from([("/".to_owned(), String::new())]), Vec::new());
+        let mut form_kinds = BTreeSet::new();
+        while let Some((url, from)) = queue.pop_front() {
+            let opened = self.log.pages.entry(kind_of(&url)).or_default();
+            // the tabs of a list lead to objects in other states
+            let limit = if from.starts_with("/domains?q=") || url.starts_with("/domains?q=") { 8 } else { self.samples };
+            if *opened >= limit || !self.log.urls.insert(url.clone()) {
+                continue;
+            }
+            *opened += 1;
+            let Some(page) = self.request(&url, None, &from) else { continue };
+            queue.extend(first_of_each_kind(page.links(), self.samples).into_iter().map(|link| (link, url.clone())));
+            let new_forms = page.forms().into_iter().map(|form| form_kind(&url, &form));
+            with_forms.extend(new_forms.filter(|kind| form_kinds.insert(kind.clone())).map(|kind| (url.clone(), kind)));
+        }
+        with_forms.sort_by_key(|(_, kind)| ["delete", "remove", "suspend"].iter().any(|word| kind.contains(word)));
+        for (url, kind) in with_forms {
+            self.client.log_in(&self.user);
+            let form = self.client.get(&url).forms().into_iter().find(|form| form_kind(&url, form) == kind);
+            if let Some(form) = form {
+                self.log.forms.insert(kind);
+                self.submit(&form, &url);
+            }
+        }
+    }
+
+    /// Submits a form, confirms its review, and opens the links of the last page's content.
+    fn submit(&mut self, form: &HtmlForm, from: &str) {
+        let number = self.log.forms.len();
+        let values = form.fields.iter().filter_map(|field| Some((field, self.value_for(form, field, number)?)));
+        let body = values.map(|(field, value)| format!("{}={}", field.name, percent_encode(&value)));
+        let body = body.collect::<Vec<_>>().join("&");
+        let page = match form.is_post {
+            true => self.request(&form.action, Some(&body), from),
+            false => self.request(&format!("{}?{body}", form.action), None, from),
+        };
+        let is_confirmation = |form: &HtmlForm| form.action.starts_with("/apply");
+        let Some(page) = page else { return };
+        if is_confirmation(form) {
+            self.log.confirmed += usize::from(page.status == 200);
+            let content = page.text.split_once("<main").map_or("", |(_, content)| content).to_owned();
+            for link in first_of_each_kind(Response { text: content, ..page }.links(), 1).into_iter().take(2) {
+                self.request(&link, None, &format!("the result of {from}"));
+            }
+        } else if let Some(review) = page.forms().into_iter().find(is_confirmation)
+            // the crawler keeps its own user as it is
+            && !form.action.contains(&self.user)
+        {
+            self.submit(&review, &format!("{from}, {}", form.action));
+        }
+    }
+
+    /// Sends a request and follows its redirects. `None`: it led to no page, which may be a finding.
+    fn request(&mut self, url: &str, body: Option<&str>, from: &str) -> Option<Response> {
+        let (mut response, mut last) = (self.client.send(url, body), url.to_owned());
+        for _ in 0..5 {
+            let Some(to) = response.as_ref().ok().filter(|one| one.status == 303).map(|one| one.location.clone()) else { break };
+            last = to.split('#').next().unwrap_or_default().to_owned();
+            response = self.client.send(&last, None);
+        }
+        let is_missing_text = |text: &&str| self.ids.contains(*text) || text.contains("{$");
+        let finding = match &response {
+            Err(error) => Some(error.to_string()),
+            Ok(page) if ![200, 422].contains(&page.status) => Some(format!("status {}", page.status)),
+            Ok(page) if page.is_html => page.texts().find(is_missing_text).map(|text| format!("no text for {text}")),
+            Ok(_) => None,
+        };
+        let method = if body.is_some() { "POST" } else { "GET" };
+        let place = format!("{}: {method} {url} (from {from}, ends at {last})", self.user);
+        self.log.findings.extend(finding.map(|finding| format!("{place}: {finding}")));
+        response.ok().filter(|page| page.is_html)
+    }
+
+    /// What a user would enter. Fields that are filled in stay as they are.
+    fn value_for(&self, form: &HtmlForm, field: &HtmlField, number: usize) -> Option<String> {
+        let given = field.value.clone().or_else(|| (field.name == "acknowledged").then(|| "yes".to_owned()))?;
+        if !given.is_empty() || field.kind == "hidden" {
+            return Some(given);
+        }
+        let (action, unique) = (form.action.as_str(), format!("{}{number}", self.user.replace("crawler-", "c").replace('-', "")));
+        Some(match (field.name.as_str(), field.kind.as_str()) {
+            (_, "select") if field.is_required => field.options.last().cloned().unwrap_or_default(),
+            (_, "select") => String::new(),
+            ("names", _) => format!("{unique}.town"),
+            ("name", _) if action.starts_with("/hosts") => format!("ns.{unique}.example.net"),
+            ("name" | "domain", _) if action == "/transfers" || field.name == "domain" => "example.test".into(),
+            ("name" | "handle" | "label", _) => unique,
+            ("servers", _) => format!("ns.{unique}.example.net"),
+            ("email", _) => format!("{unique}@crawler.example"),
+            ("voice", _) => "020 123 4567".into(),
+            ("city", _) => "Amsterdam".into(),
+            ("country", _) => "NL".into(),
+            ("currency", _) => "EUR".into(),
+            ("amount" | "renew", _) => "11.00".into(),
+            ("percent" | "days", _) => "10".into(),
+            ("password", _) => "Kq7.tR2_xW5+zD8m".into(),
+            ("until", _) if field.is_required => "2040-01-01".into(),
+            ("reason" | "title", _) => "the crawler tries it".into(),
+            _ if !field.is_required => String::new(),
+            (_, "email") => format!("{unique}@crawler.example"),
+            (_, "date") => "2039-01-01".into(),
+            (_, "number") => "1".into(),
+            _ => unique,
+        })
+    }
+}
+
+fn first_of_each_kind(links: Vec<String>, samples: usize) -> Vec<String> {
+    let mut counts = BTreeMap::<String, usize>::new();
+    let is_early = |link: &String| {
+        let count = counts.entry(kind_of(link)).or_default();
+        *count += 1;
+        *count <= samples || link.starts_with("/domains?q=")
+    };
+    links.into_iter().filter(is_early).collect()
+}
+
+/// Forms are of one kind if they go to the same route with the same fields. A review belongs to its page.
+fn form_kind(page: &str, form: &HtmlForm) -> String {
+    let fields = form.fields.iter().map(|field| match field.value.as_deref() {
+        Some(word) if field.kind == "hidden" && word.bytes().all(|b| b.is_ascii_lowercase()) => format!("{}={word}", field.name),
+        _ => field.name.clone(),
+    });
+    let page = if form.action.starts_with("/apply") { kind_of(page) } else { String::new() };
+    format!("{}{page} {:?}", kind_of(&form.action), fields.collect::<BTreeSet<_>>())
+}

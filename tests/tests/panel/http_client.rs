@@ -1,0 +1,155 @@
+//! Requests the panel's pages without a browser, and reads their links and forms.
+
+use regex_lite::Regex;
+use std::{
+    io::{self, Read, Write},
+    net::SocketAddr,
+    sync::{Arc, LazyLock},
+};
+use tests::{
+    epp_session::insecure_tls_config,
+    test_cluster::{TestCluster, connect},
+};
+
+pub struct Client {
+    at: SocketAddr,
+    tls: Arc<rustls::ClientConfig>,
+    /// The key of the demonstration's login links.
+    key: String,
+    cookie: String,
+}
+
+pub struct Response {
+    pub status: u16,
+    pub location: String,
+    pub is_html: bool,
+    pub text: String,
+}
+
+pub struct HtmlForm {
+    pub is_post: bool,
+    pub action: String,
+    pub fields: Vec<HtmlField>,
+}
+
+pub struct HtmlField {
+    pub name: String,
+    /// The type of an input, or `select` or `textarea`.
+    pub kind: String,
+    /// What a browser would send; `None` for a box that is not checked.
+    pub value: Option<String>,
+    pub is_required: bool,
+    /// The values of a select's options.
+    pub options: Vec<String>,
+}
+
+impl Client {
+    /// A client of node 1 of a `dev` registry.
+    pub fn new(registry: &TestCluster) -> Client {
+        registry.wait_logged("Ctrl-C");
+        let log = registry.log();
+        let key = log.split_once("&key=").expect("a login link").1.split_whitespace().next().expect("a key");
+        let tls = insecure_tls_config(None).expect("TLS settings");
+        Client { at: registry.at(1, 7070), tls, key: key.to_owned(), cookie: String::new() }
+    }
+
+    pub fn login_link(&self, user: &str) -> String {
+        panel::login_link(user, &self.key)
+    }
+
+    pub fn log_in(&mut self, user: &str) {
+        let response = self.send(&self.login_link(user), None).expect("a response");
+        assert_eq!(response.status, 303, "{user} can't sign in: {}", response.text);
+    }
+
+    pub fn get(&mut self, path: &str) -> Response {
+        self.send(path, None).unwrap_or_else(|error| panic!("{path}: {error}"))
+    }
+
+    /// A POST if there is a body. With HTTP/1.0, the body of the response ends with the connection.
+    pub fn send(&mut self, path: &str, body: Option<&str>) -> io::Result<Response> {
+        let name = "localhost".try_into().expect("a server name");
+        let connection = rustls::ClientConnection::new(self.tls.clone(), name).map_err(io::Error::other)?;
+        let mut stream = rustls::StreamOwned::new(connection, connect(self.at)?);
+        let (method, body) = body.map_or(("GET", ""), |body| ("POST", body));
+        let request = format!(
+            "{method} {path} HTTP/1.0\r\nHost: localhost:{}\r\nCookie: {}\r\nSec-Fetch-Site: same-origin\r\n\
+             Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n\r\n{body}",
+            self.at.port(),
+            self.cookie,
+            body.len()
+        );
+        stream.write_all(request.as_bytes())?;
+        let mut bytes = Vec::new();
+        let ended = stream.read_to_end(&mut bytes);
+        let all = String::from_utf8_lossy(&bytes);
+        let Some((head, text)) = all.split_once("\r\n\r\n") else {
+            return Err(ended.err().unwrap_or_else(|| io::Error::other("the server sent no response")));
+        };
+        let header = |name: &str| head.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
+        if let Some(cookie) = header("set-cookie").filter(|cookie| cookie.starts_with(panel::server::COOKIE)) {
+            cookie.split(';').next().unwrap_or_default().clone_into(&mut self.cookie);
+        }
+        Ok(Response {
+            status: head.split(' ').nth(1).and_then(|code| code.parse().ok()).unwrap_or_default(),
+            location: header("location").unwrap_or_default().to_owned(),
+            is_html: header("content-type").is_some_and(|kind| kind.starts_with("text/html")),
+            text: text.to_owned(),
+        })
+    }
+}
+
+fn unescape(html: &str) -> String {
+    let entities = [("&#34;", "\""), ("&#39;", "'"), ("&#60;", "<"), ("&#62;", ">"), ("&#38;", "&"), ("&amp;", "&")];
+    entities.iter().fold(html.to_owned(), |text, (entity, character)| text.replace(entity, character))
+}
+
+fn attribute(tag: &str, name: &str) -> Option<String> {
+    Some(unescape(tag.split_once(&format!(" {name}=\""))?.1.split('"').next()?))
+}
+
+impl Response {
+    /// The links that stay in the panel, without fragments.
+    pub fn links(&self) -> Vec<String> {
+        let tags = self.text.split("<a").skip(1).filter_map(|rest| attribute(rest.split('>').next()?, "href"));
+        tags.filter(|href| href.starts_with('/')).map(|href| href.split('#').next().unwrap_or_default().into()).collect()
+    }
+
+    pub fn forms(&self) -> Vec<HtmlForm> {
+        let form = |rest: &str| {
+            let (tag, content) = rest.split("</form>").next()?.split_once('>')?;
+            let mut all = fields(content);
+            // checkboxes in a table belong to a form by its id
+            if let Some(id) = attribute(tag, "id") {
+                let outside = self.text.split_inclusive('>').filter(|piece| piece.contains(&format!(" form=\"{id}\"")));
+                all.extend(outside.flat_map(fields));
+            }
+            Some(HtmlForm { is_post: tag.contains("method=\"post\""), action: attribute(tag, "action")?, fields: all })
+        };
+        self.text.split("<form").skip(1).filter_map(form).collect()
+    }
+
+    /// The pieces of text between the tags.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        self.text.split('<').filter_map(|piece| Some(piece.split_once('>')?.1.trim())).filter(|text| !text.is_empty())
+    }
+}
+
+fn fields(html: &str) -> Vec<HtmlField> {
+    static START: LazyLock<Regex> = LazyLock::new(|| Regex::new("<(input|select|textarea)( [^>]*)>").expect("a pattern"));
+    let field = |found: regex_lite::Captures<'_>| {
+        let (element, tag) = (&found[1], &found[2]);
+        let content = || html[found.get(0).map_or(0, |all| all.end())..].split(&format!("</{element}>")).next();
+        let kind = attribute(tag, "type").unwrap_or_else(|| element.to_owned());
+        let tags = if element == "select" { content()?.split("<option").skip(1).collect() } else { Vec::new() };
+        let options: Vec<String> = tags.iter().filter_map(|tag| attribute(tag, "value")).collect();
+        let value = match kind.as_str() {
+            "select" => options.get(tags.iter().position(|tag| tag.contains(" selected>")).unwrap_or(0)).cloned(),
+            "textarea" => Some(unescape(content()?.trim_start_matches('\n'))),
+            "checkbox" | "radio" => attribute(tag, "value").filter(|_| tag.contains(" checked")),
+            _ => Some(attribute(tag, "value").unwrap_or_default()),
+        };
+        Some(HtmlField { name: attribute(tag, "name")?, kind, value, is_required: tag.contains(" required"), options })
+    };
+    START.captures_iter(html).filter_map(field).collect()
+}
