@@ -44,10 +44,13 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
         "zone = \"shop\"\ncurrencies = [\"EUR\"]\nadd_grace_days = {}\ntransfer_pending_days = {}\nrestore_report_days = 0\n\
          price = [{{ currency = \"EUR\", create = {}, renew = {}, transfer = {}, restore = {} }},\n\
          {{ currency = \"EUR\", class = \"gold\", create = \"310.00\", renew = \"120.00\", transfer = \"120.00\", restore = \"standard\" }}]\n\
-         promotion = [{{ name = \"launch\", on = [\"create\", \"renew\"], percent = 35, from = 2026-01-01, until = 2026-12-01, limit = 2 }}]\n",
+         promotion = [{{ name = \"launch\", on = [\"create\", \"renew\"], percent = 35, from = 2026-01-01T00:00:00Z, until = 2026-12-01T00:00:00Z, limit = 2 }}]\n",
         5 * (seed % 2),
         if seed % 4 == 3 { 0 } else { 5 },
-        price(), price(), price(), price()
+        price(),
+        price(),
+        price(),
+        price()
     );
     let read = operations::read_policy(&file);
     assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
@@ -61,7 +64,8 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
 fn sign_in(harness: &Harness, period: usize) {
     for (name, role) in [("alpha", Role::Owner), ("beta", Role::Owner), ("staff", Role::Support)] {
         let user = format!("{name}-{period}");
-        harness.run_ok(&Actor::operator("test"), add_user(&user, role, (role == Role::Owner).then_some(name)));
+        harness
+            .run_ok(&Actor::operator("test"), add_user(&user, role, (role == Role::Owner).then_some(name)));
         let actor = auth::user_by_name(&harness.backend.store().view(), &user).unwrap().unwrap().actor("");
         let token = auth::token(&auth::token(user.as_bytes()));
         harness.run_ok(&actor, Command::SessionBegin(SessionBegin { user, token, code: 1 }));
@@ -119,7 +123,8 @@ fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, 
 async fn the_review_shows_what_is_booked_or_reserved() {
     let mut with_money = BTreeMap::<&str, u32>::new();
     for seed in 0..SEEDS {
-        let (harness, mut random) = (Harness::new(), Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1)));
+        let (harness, mut random) =
+            (Harness::new(), Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1)));
         create_tld(&harness, seed, &mut random);
         for step in 0..STEPS {
             let period = step / (STEPS / 2);
@@ -132,12 +137,14 @@ async fn the_review_shows_what_is_booked_or_reserved() {
             let (who, kind, path) = choose(&harness, &name, &mut random);
             if kind == "transfer" {
                 let sponsor = format!("{}-{period}", find(&harness, &name).unwrap().1);
-                let review = harness.post(&sponsor, &format!("/domains/{name}/code"), &[("code", CODE)]).await;
+                let review =
+                    harness.post(&sponsor, &format!("/domains/{name}/code"), &[("code", CODE)]).await;
                 confirm(&harness, &sponsor, &review).await;
             }
             let more = (0..3).filter(|_| kind.starts_with("bulk")).map(|_| random.name());
             let names = more.fold(name.clone(), |names, more| format!("{names} {more}"));
-            let mut fields = vec![("names", &*names), ("years", &years), ("act", "renew"), ("sponsor", "beta")];
+            let mut fields =
+                vec![("names", &*names), ("years", &years), ("act", "renew"), ("sponsor", "beta")];
             fields.extend([("reason", "a test"), ("report", "by mistake")]);
             if kind == "transfer" {
                 fields.extend([("name", &*name), ("code", CODE)]);
@@ -159,7 +166,12 @@ async fn the_review_shows_what_is_booked_or_reserved() {
         }
     }
     println!("actions that moved money: {with_money:?}");
-    for kind in ["create", "bulk create", "renew", "bulk renew", "delete", "restore", "transfer", "approve", "cancel"] {
-        assert!(with_money.get(kind).is_some_and(|count| *count > 0), "no {kind} moved money: {with_money:?}");
+    for kind in
+        ["create", "bulk create", "renew", "bulk renew", "delete", "restore", "transfer", "approve", "cancel"]
+    {
+        assert!(
+            with_money.get(kind).is_some_and(|count| *count > 0),
+            "no {kind} moved money: {with_money:?}"
+        );
     }
 }

@@ -27,7 +27,8 @@ fn find(harness: &Harness, name: &str) -> Option<Domain> {
 fn name_servers(harness: &Harness, name: &str) -> Vec<String> {
     let view = harness.backend.store().view();
     let hosts = find(harness, name).unwrap().hosts;
-    let mut names: Vec<String> = hosts.iter().map(|id| host::load_linked(&view, *id).unwrap().name.to_string()).collect();
+    let mut names: Vec<String> =
+        hosts.iter().map(|id| host::load_linked(&view, *id).unwrap().name.to_string()).collect();
     names.sort();
     names
 }
@@ -59,7 +60,9 @@ async fn one_form_creates_the_contact_the_hosts_and_the_domain() {
     let index = harness.index();
     assert_eq!(confirm(&harness, USER, &review).await.location, done.location);
     assert_eq!(harness.index(), index, "a second click does nothing");
-    assert!(harness.get(USER, &done.location).await.text.contains("bakery.test is registered until 1 Jan 2027"));
+    assert!(
+        harness.get(USER, &done.location).await.text.contains("bakery.test is registered until 1 Jan 2027")
+    );
     assert_eq!(name_servers(&harness, "bakery.test"), ["ns.hosting.example.net", "ns1.bakery.test"]);
     assert!(find(&harness, "bakery.test").unwrap().registrant.is_some());
 }
@@ -68,7 +71,8 @@ async fn one_form_creates_the_contact_the_hosts_and_the_domain() {
 async fn a_name_that_is_taken_after_the_review_leaves_nothing_behind() {
     let harness = Harness::new();
     let review = register_bakery(&harness).await;
-    complete(&harness, "beta-owner", "/domains/new", &[("names", "bakery.test"), ("owner", "beta-owner")]).await;
+    complete(&harness, "beta-owner", "/domains/new", &[("names", "bakery.test"), ("owner", "beta-owner")])
+        .await;
     let index = harness.index();
     assert_eq!((confirm(&harness, USER, &review).await.status, harness.index()), (422, index));
 }
@@ -85,7 +89,10 @@ async fn mistakes_in_the_registration_keep_the_form() {
     ] {
         let fields = [&[(field, text), ("names", "bakery.test")], &PERSON[..]].concat();
         let page = harness.post(USER, "/domains/new", &fields).await;
-        let alert = page.text.split_once("role=\"alert\"").map_or("", |(_, rest)| rest.split("</div>").next().unwrap());
+        let alert = page
+            .text
+            .split_once("role=\"alert\"")
+            .map_or("", |(_, rest)| rest.split("</div>").next().unwrap());
         assert!(page.status == 422 && alert.contains(expected), "{field}: {alert}");
         assert!(page.text.contains("sigrun@bakery.example"), "{field}");
     }
@@ -96,15 +103,27 @@ async fn mistakes_in_the_registration_keep_the_form() {
 #[tokio::test]
 async fn staff_register_a_name_create_a_tld_and_change_access() {
     let harness = Harness::new();
-    let fields = [("names", "ministry.test"), ("sponsor", "beta"), ("reason", "decree 7"), ("servers", "ns.gov.example.net")];
+    let fields = [
+        ("names", "ministry.test"),
+        ("sponsor", "beta"),
+        ("reason", "decree 7"),
+        ("servers", "ns.gov.example.net"),
+    ];
     complete(&harness, "support", "/domains/new", &[&fields[..], &PERSON[..]].concat()).await;
     assert_eq!(harness.get("beta-owner", "/domains/ministry.test").await.status, 200);
     for (path, fields) in [
-        ("/new-tld", &[("name", ".kelp"), ("data", "maximum"), ("contacts", "tech"), ("reason", "launch")][..]),
+        (
+            "/new-tld",
+            &[("name", ".kelp"), ("data", "maximum"), ("contacts", "tech"), ("reason", "launch")][..],
+        ),
         ("/registrars/beta/access", &[("networks", "192.0.2.0/24"), ("reason", "ticket 9")]),
     ] {
         let page = complete(&harness, "administrator", path, fields).await;
-        assert!(page.text.contains(if path == "/new-tld" { "kelp" } else { "192.0.2.0/24" }), "{}", page.text);
+        assert!(
+            page.text.contains(if path == "/new-tld" { "kelp" } else { "192.0.2.0/24" }),
+            "{}",
+            page.text
+        );
     }
 }
 
@@ -120,7 +139,11 @@ async fn both_registrars_end_a_transfer_on_pages_that_exist() {
     let list = harness.get(USER, &done.location).await;
     assert!(list.status == 200 && list.text.contains("alpha-name.test was transferred."), "{}", list.text);
     let registrant = harness.get("beta-owner", "/contacts/alpha-owner").await;
-    assert!(registrant.text.contains("Person of alpha") && !registrant.text.contains("alpha-asked"), "{}", registrant.text);
+    assert!(
+        registrant.text.contains("Person of alpha") && !registrant.text.contains("alpha-asked"),
+        "{}",
+        registrant.text
+    );
     for user in [USER, "beta-owner", "support"] {
         assert!(harness.get(user, "/transfers?list=past").await.text.contains("alpha-name.test"), "{user}");
     }
@@ -131,14 +154,16 @@ async fn changes_name_servers_and_contacts_in_bulk() {
     let harness = Harness::new();
     let names = ("names", "alpha-name.test alpha-dns.example beta-name.test");
     for servers in [["a.one.example.net", "b.one.example.net"], ["b.one.example.net", "c.two.example.net"]] {
-        complete(&harness, USER, "/bulk", &[names, ("act", "servers"), ("servers", &servers.join("\n"))]).await;
+        complete(&harness, USER, "/bulk", &[names, ("act", "servers"), ("servers", &servers.join("\n"))])
+            .await;
         assert_eq!(name_servers(&harness, "alpha-name.test"), servers);
         assert_eq!(name_servers(&harness, "alpha-dns.example"), servers);
     }
     assert!(name_servers(&harness, "beta-name.test").is_empty());
     let before = find(&harness, "alpha-name.test").unwrap();
     complete(&harness, USER, "/contacts/new", &[&[("handle", "new-tech")], &PERSON[..]].concat()).await;
-    complete(&harness, USER, "/bulk", &[names, ("act", "contacts"), ("tech", "new-tech"), ("owner", "")]).await;
+    complete(&harness, USER, "/bulk", &[names, ("act", "contacts"), ("tech", "new-tech"), ("owner", "")])
+        .await;
     let (id, _) = contact::by_handle(&harness.backend.store().view(), "new-tech").unwrap().unwrap();
     let after = find(&harness, "alpha-name.test").unwrap();
     assert_eq!((after.registrant, after.contacts.len()), (before.registrant, before.contacts.len() + 1));
@@ -149,28 +174,47 @@ async fn changes_name_servers_and_contacts_in_bulk() {
 async fn support_finds_people_with_a_permission_and_an_audit_entry() {
     let harness = Harness::new();
     let finds = async |user: &str, text: &str, domain: &str| {
-        harness.get(user, &format!("/search?q={}", panel::server::percent_encode(text))).await.text.contains(domain)
+        harness
+            .get(user, &format!("/search?q={}", panel::server::percent_encode(text)))
+            .await
+            .text
+            .contains(domain)
     };
     assert!(finds("support", "person ALPHA", "alpha-name.test").await);
     // the index follows later changes
     confirm(&harness, USER, &register_bakery(&harness).await).await;
     let start = harness.index();
     for text in ["sigrun jonsd", "Jónsdóttir", "SIGRUN@bakery.example"] {
-        for (user, expected) in [("support", true), (USER, true), ("beta-owner", false), ("read-only", false), ("alpha-reader", false)] {
+        for (user, expected) in [
+            ("support", true),
+            (USER, true),
+            ("beta-owner", false),
+            ("read-only", false),
+            ("alpha-reader", false),
+        ] {
             assert_eq!(finds(user, text, "/domains/bakery.test").await, expected, "{user}: {text}");
         }
     }
     assert!(!finds("support", "sigrun other", "bakery.test").await);
     let view = harness.backend.store().view();
-    let rows: Vec<_> = view::journal_after(&view, start).map(Result::unwrap).filter(|row| &*row.command == "contact_search").collect();
-    assert_eq!(rows.iter().map(|row| row.object.starts_with("C-")).collect::<Vec<_>>(), [true, true, true, false]);
+    let rows: Vec<_> = view::journal_after(&view, start)
+        .map(Result::unwrap)
+        .filter(|row| &*row.command == "contact_search")
+        .collect();
+    assert_eq!(
+        rows.iter().map(|row| row.object.starts_with("C-")).collect::<Vec<_>>(),
+        [true, true, true, false]
+    );
     assert!(rows.iter().all(|row| row.by.user_name() == Some("support")));
     assert!(!format!("{rows:?}").to_lowercase().contains("sigrun"));
 
     let handle = &rows[0].object;
     let renamed = [&[("name", "Helga Berg"), ("email", "helga@bakery.example")], &PERSON[2..]].concat();
     complete(&harness, USER, &format!("/contacts/{handle}/update"), &renamed).await;
-    assert!(finds("support", "helga", "/domains/bakery.test").await && !finds("support", "sigrun", "/domains/bakery.test").await);
+    assert!(
+        finds("support", "helga", "/domains/bakery.test").await
+            && !finds("support", "sigrun", "/domains/bakery.test").await
+    );
     assert!(harness.get(USER, "/contacts?q=helga").await.text.contains(&**handle));
 }
 
@@ -190,7 +234,10 @@ async fn search_takes_urls_and_names_of_registrars() {
 async fn the_policy_form_has_proper_fields() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/zones/test/rules").await.text;
-    assert!(page.contains("<select id=\"icann\"") && page.contains("name=\"redemption_days\" type=\"number\""), "{page}");
+    assert!(
+        page.contains("<select id=\"icann\"") && page.contains("name=\"redemption_days\" type=\"number\""),
+        "{page}"
+    );
     let fields = [
         ("title", "new rules"),
         ("contacts", ""),
@@ -210,7 +257,13 @@ async fn the_policy_form_has_proper_fields() {
     let (_, draft) = tld::drafts(&harness.backend.store().view()).unwrap().remove(0);
     let value = |key: &str| draft.keys.iter().find(|own| own.key == key).map(|own| own.value.as_str());
     assert_eq!((value("contacts"), value("create_years")), (Some("[\"tech\"]"), Some("[2, 5]")));
-    assert!(value("dns").is_some_and(|dns| dns.contains("b.nic.test 192.0.2.1")) && draft.keys.len() == 5, "{draft:?}");
+    assert!(
+        value("dns").is_some_and(|dns| dns.contains("b.nic.test 192.0.2.1")) && draft.keys.len() == 5,
+        "{draft:?}"
+    );
     let rules = harness.get("alpha-reader", "/zones/test/policy").await.text;
-    assert!(rules.contains("1 to 10 years") && !rules.contains("[]") && !rules.contains("create_years"), "{rules}");
+    assert!(
+        rules.contains("1 to 10 years") && !rules.contains("[]") && !rules.contains("create_years"),
+        "{rules}"
+    );
 }

@@ -46,7 +46,8 @@ async fn daily_tasks_take_few_clicks() {
         report(&format!("approving a transfer from {start}"), 2);
     }
 
-    let refused = Session::open(registry.at(1, 7000)).try_login("tulip", "old-Pass-2025").expect("a response");
+    let refused =
+        Session::open(registry.at(1, 7000)).try_login("tulip", "old-Pass-2025").expect("a response");
     assert_eq!(refused.code, 2200);
     browser.open(&client.login_link("staff")).await;
     browser.click("nav.rail a[href='/registrars']").await;

@@ -39,7 +39,9 @@ fn every_link_and_form_works_for_every_role() {
         crawler.run();
         let Log { findings: found, pages, forms, confirmed, .. } = crawler.log;
         totals = [totals[0] + pages.values().sum::<usize>(), totals[1] + forms.len(), totals[2] + confirmed];
-        reached.extend(pages.into_keys().chain(forms).map(|kind| kind.split('?').next().unwrap_or_default().to_owned()));
+        reached.extend(
+            pages.into_keys().chain(forms).map(|kind| kind.split('?').next().unwrap_or_default().to_owned()),
+        );
         findings.extend(found);
     }
     println!("{} pages, {} forms, {} confirmed changes", totals[0], totals[1], totals[2]);
@@ -52,7 +54,8 @@ fn every_link_and_form_works_for_every_role() {
 /// The ids of the texts that can't be mistaken for a word or a name.
 fn text_ids() -> BTreeSet<String> {
     let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../panel/lang/en")).expect("texts");
-    let all: String = files.map(|file| fs::read_to_string(file.expect("a file").path()).expect("its text")).collect();
+    let all: String =
+        files.map(|file| fs::read_to_string(file.expect("a file").path()).expect("its text")).collect();
     let ids = all.lines().filter_map(|line| Some(line.split_once(" =")?.0.to_owned()));
     ids.filter(|id| id.contains('-') && !id.contains(' ')).collect()
 }
@@ -62,8 +65,11 @@ fn kind_of(url: &str) -> String {
     let (path, query) = url.split_once('?').unwrap_or((url, ""));
     let fill = |route: &'static str| {
         let (own, given): (Vec<_>, Vec<_>) = (route.split('/').collect(), path.split('/').collect());
-        let fits = own.len() == given.len() && own.iter().zip(&given).all(|(own, is)| own.starts_with('{') || own == is);
-        fits.then(|| (route.matches('{').count(), route, given.last().copied().filter(|_| route.ends_with("{act}"))))
+        let fits = own.len() == given.len()
+            && own.iter().zip(&given).all(|(own, is)| own.starts_with('{') || own == is);
+        fits.then(|| {
+            (route.matches('{').count(), route, given.last().copied().filter(|_| route.ends_with("{act}")))
+        })
     };
     let best = routes::all().iter().filter_map(|route| fill(route.path)).min();
     let (_, route, action) = best.unwrap_or((0, "unknown", Some(path)));
@@ -103,17 +109,26 @@ impl Crawler<'_> {
         while let Some((url, from)) = queue.pop_front() {
             let opened = self.log.pages.entry(kind_of(&url)).or_default();
             // the tabs of a list lead to objects in other states
-            let limit = if from.starts_with("/domains?q=") || url.starts_with("/domains?q=") { 8 } else { self.samples };
+            let limit = if from.starts_with("/domains?q=") || url.starts_with("/domains?q=") {
+                8
+            } else {
+                self.samples
+            };
             if *opened >= limit || !self.log.urls.insert(url.clone()) {
                 continue;
             }
             *opened += 1;
             let Some(page) = self.request(&url, None, &from) else { continue };
-            queue.extend(first_of_each_kind(page.links(), self.samples).into_iter().map(|link| (link, url.clone())));
+            queue.extend(
+                first_of_each_kind(page.links(), self.samples).into_iter().map(|link| (link, url.clone())),
+            );
             let new_forms = page.forms().into_iter().map(|form| form_kind(&url, &form));
-            with_forms.extend(new_forms.filter(|kind| form_kinds.insert(kind.clone())).map(|kind| (url.clone(), kind)));
+            with_forms.extend(
+                new_forms.filter(|kind| form_kinds.insert(kind.clone())).map(|kind| (url.clone(), kind)),
+            );
         }
-        with_forms.sort_by_key(|(_, kind)| ["delete", "remove", "suspend"].iter().any(|word| kind.contains(word)));
+        with_forms
+            .sort_by_key(|(_, kind)| ["delete", "remove", "suspend"].iter().any(|word| kind.contains(word)));
         for (url, kind) in with_forms {
             self.client.log_in(&self.user);
             let form = self.client.get(&url).forms().into_iter().find(|form| form_kind(&url, form) == kind);
@@ -127,7 +142,8 @@ impl Crawler<'_> {
     /// Submits a form, confirms its review, and opens the links of the last page's content.
     fn submit(&mut self, form: &HtmlForm, from: &str) {
         let number = self.log.forms.len();
-        let values = form.fields.iter().filter_map(|field| Some((field, self.value_for(form, field, number)?)));
+        let values =
+            form.fields.iter().filter_map(|field| Some((field, self.value_for(form, field, number)?)));
         let body = values.map(|(field, value)| format!("{}={}", field.name, percent_encode(&value)));
         let body = body.collect::<Vec<_>>().join("&");
         let page = match form.is_post {
@@ -139,7 +155,8 @@ impl Crawler<'_> {
         if is_confirmation(form) {
             self.log.confirmed += usize::from(page.status == 200);
             let content = page.text.split_once("<main").map_or("", |(_, content)| content).to_owned();
-            for link in first_of_each_kind(Response { text: content, ..page }.links(), 1).into_iter().take(2) {
+            for link in first_of_each_kind(Response { text: content, ..page }.links(), 1).into_iter().take(2)
+            {
                 self.request(&link, None, &format!("the result of {from}"));
             }
         } else if let Some(review) = page.forms().into_iter().find(is_confirmation)
@@ -154,7 +171,11 @@ impl Crawler<'_> {
     fn request(&mut self, url: &str, body: Option<&str>, from: &str) -> Option<Response> {
         let (mut response, mut last) = (self.client.send(url, body), url.to_owned());
         for _ in 0..5 {
-            let Some(to) = response.as_ref().ok().filter(|one| one.status == 303).map(|one| one.location.clone()) else { break };
+            let Some(to) =
+                response.as_ref().ok().filter(|one| one.status == 303).map(|one| one.location.clone())
+            else {
+                break;
+            };
             last = to.split('#').next().unwrap_or_default().to_owned();
             response = self.client.send(&last, None);
         }
@@ -162,7 +183,9 @@ impl Crawler<'_> {
         let finding = match &response {
             Err(error) => Some(error.to_string()),
             Ok(page) if ![200, 422].contains(&page.status) => Some(format!("status {}", page.status)),
-            Ok(page) if page.is_html => page.texts().find(is_missing_text).map(|text| format!("no text for {text}")),
+            Ok(page) if page.is_html => {
+                page.texts().find(is_missing_text).map(|text| format!("no text for {text}"))
+            }
             Ok(_) => None,
         };
         let method = if body.is_some() { "POST" } else { "GET" };
@@ -173,17 +196,23 @@ impl Crawler<'_> {
 
     /// What a user would enter. Fields that are filled in stay as they are.
     fn value_for(&self, form: &HtmlForm, field: &HtmlField, number: usize) -> Option<String> {
-        let given = field.value.clone().or_else(|| (field.name == "acknowledged").then(|| "yes".to_owned()))?;
+        let given =
+            field.value.clone().or_else(|| (field.name == "acknowledged").then(|| "yes".to_owned()))?;
         if !given.is_empty() || field.kind == "hidden" {
             return Some(given);
         }
-        let (action, unique) = (form.action.as_str(), format!("{}{number}", self.user.replace("crawler-", "c").replace('-', "")));
+        let (action, unique) = (
+            form.action.as_str(),
+            format!("{}{number}", self.user.replace("crawler-", "c").replace('-', "")),
+        );
         Some(match (field.name.as_str(), field.kind.as_str()) {
             (_, "select") if field.is_required => field.options.last().cloned().unwrap_or_default(),
             (_, "select") => String::new(),
             ("names", _) => format!("{unique}.town"),
             ("name", _) if action.starts_with("/hosts") => format!("ns.{unique}.example.net"),
-            ("name" | "domain", _) if action == "/transfers" || field.name == "domain" => "example.test".into(),
+            ("name" | "domain", _) if action == "/transfers" || field.name == "domain" => {
+                "example.test".into()
+            }
             ("name" | "handle" | "label", _) => unique,
             ("servers", _) => format!("ns.{unique}.example.net"),
             ("email", _) => format!("{unique}@crawler.example"),
@@ -218,7 +247,9 @@ fn first_of_each_kind(links: Vec<String>, samples: usize) -> Vec<String> {
 /// Forms are of one kind if they go to the same route with the same fields. A review belongs to its page.
 fn form_kind(page: &str, form: &HtmlForm) -> String {
     let fields = form.fields.iter().map(|field| match field.value.as_deref() {
-        Some(word) if field.kind == "hidden" && word.bytes().all(|b| b.is_ascii_lowercase()) => format!("{}={word}", field.name),
+        Some(word) if field.kind == "hidden" && word.bytes().all(|b| b.is_ascii_lowercase()) => {
+            format!("{}={word}", field.name)
+        }
         _ => field.name.clone(),
     });
     let page = if form.action.starts_with("/apply") { kind_of(page) } else { String::new() };

@@ -87,7 +87,8 @@ impl Client {
             return Err(ended.err().unwrap_or_else(|| io::Error::other("the server sent no response")));
         };
         let header = |name: &str| head.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-        if let Some(cookie) = header("set-cookie").filter(|cookie| cookie.starts_with(panel::server::COOKIE)) {
+        if let Some(cookie) = header("set-cookie").filter(|cookie| cookie.starts_with(panel::server::COOKIE))
+        {
             cookie.split(';').next().unwrap_or_default().clone_into(&mut self.cookie);
         }
         Ok(Response {
@@ -100,7 +101,8 @@ impl Client {
 }
 
 fn unescape(html: &str) -> String {
-    let entities = [("&#34;", "\""), ("&#39;", "'"), ("&#60;", "<"), ("&#62;", ">"), ("&#38;", "&"), ("&amp;", "&")];
+    let entities =
+        [("&#34;", "\""), ("&#39;", "'"), ("&#60;", "<"), ("&#62;", ">"), ("&#38;", "&"), ("&amp;", "&")];
     entities.iter().fold(html.to_owned(), |text, (entity, character)| text.replace(entity, character))
 }
 
@@ -111,8 +113,11 @@ fn attribute(tag: &str, name: &str) -> Option<String> {
 impl Response {
     /// The links that stay in the panel, without fragments.
     pub fn links(&self) -> Vec<String> {
-        let tags = self.text.split("<a").skip(1).filter_map(|rest| attribute(rest.split('>').next()?, "href"));
-        tags.filter(|href| href.starts_with('/')).map(|href| href.split('#').next().unwrap_or_default().into()).collect()
+        let tags =
+            self.text.split("<a").skip(1).filter_map(|rest| attribute(rest.split('>').next()?, "href"));
+        tags.filter(|href| href.starts_with('/'))
+            .map(|href| href.split('#').next().unwrap_or_default().into())
+            .collect()
     }
 
     pub fn forms(&self) -> Vec<HtmlForm> {
@@ -121,35 +126,54 @@ impl Response {
             let mut all = fields(content);
             // checkboxes in a table belong to a form by its id
             if let Some(id) = attribute(tag, "id") {
-                let outside = self.text.split_inclusive('>').filter(|piece| piece.contains(&format!(" form=\"{id}\"")));
+                let outside =
+                    self.text.split_inclusive('>').filter(|piece| piece.contains(&format!(" form=\"{id}\"")));
                 all.extend(outside.flat_map(fields));
             }
-            Some(HtmlForm { is_post: tag.contains("method=\"post\""), action: attribute(tag, "action")?, fields: all })
+            Some(HtmlForm {
+                is_post: tag.contains("method=\"post\""),
+                action: attribute(tag, "action")?,
+                fields: all,
+            })
         };
         self.text.split("<form").skip(1).filter_map(form).collect()
     }
 
     /// The pieces of text between the tags.
     pub fn texts(&self) -> impl Iterator<Item = &str> {
-        self.text.split('<').filter_map(|piece| Some(piece.split_once('>')?.1.trim())).filter(|text| !text.is_empty())
+        self.text
+            .split('<')
+            .filter_map(|piece| Some(piece.split_once('>')?.1.trim()))
+            .filter(|text| !text.is_empty())
     }
 }
 
 fn fields(html: &str) -> Vec<HtmlField> {
-    static START: LazyLock<Regex> = LazyLock::new(|| Regex::new("<(input|select|textarea)( [^>]*)>").expect("a pattern"));
+    static START: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new("<(input|select|textarea)( [^>]*)>").expect("a pattern"));
     let field = |found: regex_lite::Captures<'_>| {
         let (element, tag) = (&found[1], &found[2]);
-        let content = || html[found.get(0).map_or(0, |all| all.end())..].split(&format!("</{element}>")).next();
+        let content =
+            || html[found.get(0).map_or(0, |all| all.end())..].split(&format!("</{element}>")).next();
         let kind = attribute(tag, "type").unwrap_or_else(|| element.to_owned());
-        let tags = if element == "select" { content()?.split("<option").skip(1).collect() } else { Vec::new() };
+        let tags =
+            if element == "select" { content()?.split("<option").skip(1).collect() } else { Vec::new() };
         let options: Vec<String> = tags.iter().filter_map(|tag| attribute(tag, "value")).collect();
         let value = match kind.as_str() {
-            "select" => options.get(tags.iter().position(|tag| tag.contains(" selected>")).unwrap_or(0)).cloned(),
+            "select" => {
+                options.get(tags.iter().position(|tag| tag.contains(" selected>")).unwrap_or(0)).cloned()
+            }
             "textarea" => Some(unescape(content()?.trim_start_matches('\n'))),
             "checkbox" | "radio" => attribute(tag, "value").filter(|_| tag.contains(" checked")),
             _ => Some(attribute(tag, "value").unwrap_or_default()),
         };
-        Some(HtmlField { name: attribute(tag, "name")?, kind, value, is_required: tag.contains(" required"), options })
+        Some(HtmlField {
+            name: attribute(tag, "name")?,
+            kind,
+            value,
+            is_required: tag.contains(" required"),
+            options,
+        })
     };
     START.captures_iter(html).filter_map(field).collect()
 }

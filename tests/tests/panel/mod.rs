@@ -12,6 +12,6 @@ mod crawler;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
-mod onboarding;
 mod http_client;
+mod onboarding;
 mod support;

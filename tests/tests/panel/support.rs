@@ -13,9 +13,11 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     let mut open = registry.session(2, "alpha");
     let renew = r#"<renew><domain:renew xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>example.test</domain:name><domain:curExpDate>2001-01-01</domain:curExpDate></domain:renew></renew>"#;
     let svtrid = open.command(renew).expect("a response").text("svTRID").expect("an id").to_owned();
-    for (handle, password, code) in
-        [("beta", WRONG_PASSWORD, 2200), ("nobody", WRONG_PASSWORD, 2200), ("gamma", "much-too-long-for-the-schema", 2001)]
-    {
+    for (handle, password, code) in [
+        ("beta", WRONG_PASSWORD, 2200),
+        ("nobody", WRONG_PASSWORD, 2200),
+        ("gamma", "much-too-long-for-the-schema", 2001),
+    ] {
         let response = Session::open(registry.at(3, 7000)).try_login(handle, password).expect("a response");
         assert_eq!(response.code, code, "{handle}");
     }
@@ -30,7 +32,8 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     wait_for("/epp?only=logins", "unknown client ID");
     wait_for("/epp?only=logins&registrar=gamma", "2001");
     let beta = wait_for("/registrars/beta", "The password was wrong.");
-    let details = beta.split('"').find(|href| href.contains("only=logins") && href.contains("id=")).expect("a link");
+    let details =
+        beta.split('"').find(|href| href.contains("only=logins") && href.contains("id=")).expect("a link");
     let details = wait_for(&details.replace("&#38;", "&"), "id=\"response\"");
     assert!(details.contains("127.0.0.1") && !details.contains(WRONG_PASSWORD), "{details}");
 
@@ -40,12 +43,17 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
         assert!(!wait_for(&format!("/epp?{filter}"), "example.test").contains("wrong password"), "{filter}");
     }
     let alpha = wait_for("/registrars/alpha", "id=\"sessions\"");
-    let sessions = alpha.split_once("id=\"sessions\"").expect("the card").1.split("</section>").next().expect("its end");
+    let sessions =
+        alpha.split_once("id=\"sessions\"").expect("the card").1.split("</section>").next().expect("its end");
     assert!(sessions.contains("127.0.0.1") && !alpha.contains("was refused"), "{sessions}");
 
     client.log_in("alpha");
     let own = client.get("/epp?only=all&registrar=beta").text;
     assert!(own.contains("example.test") && !own.contains("wrong password"), "{own}");
     let access = client.get("/access").text;
-    assert!(access.contains(&format!(">{}<", registry.at(1, 7000).port())) && access.contains("BEGIN CERTIFICATE"), "{access}");
+    assert!(
+        access.contains(&format!(">{}<", registry.at(1, 7000).port()))
+            && access.contains("BEGIN CERTIFICATE"),
+        "{access}"
+    );
 }

@@ -66,10 +66,10 @@ fn check_availability(
         }
         Err(stop) => return Err(stop.into()),
     }
-    let buyer = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
+    let client = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
     let one = |command| price::FeeQuery { command, period: None, phase: None };
     let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
-    let prices = price::check_fees(&ctx.view, &buyer, name, &asked)?;
+    let prices = price::check_fees(&ctx.view, &client, name, &asked)?;
     let sum = |at: usize, currency: Currency| {
         let lines = &prices.fees.get(at)?.lines;
         (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })

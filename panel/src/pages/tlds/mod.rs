@@ -25,7 +25,6 @@ use operations::DeleteTld;
 use registry::{
     DomainName,
     audit::history::{ObjectKind, history},
-    auth::Permission,
     tld,
     tld::{Policy, Tld},
     view::{self, DomainFilter},
