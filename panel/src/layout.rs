@@ -70,6 +70,7 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
             ("domains", "globe", "/domains"),
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
+            ("delegations", "pulse", "/delegations"),
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
@@ -86,7 +87,7 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
         ],
     ),
     ("money", &[("invoices", "file", "/invoices")]),
-    ("operations", &[("cluster", "nodes", "/cluster"), ("epp", "pulse", "/epp")]),
+    ("operations", &[("cluster", "nodes", "/cluster"), ("dns", "zone", "/dns"), ("epp", "pulse", "/epp")]),
     (
         "trust",
         &[
@@ -107,6 +108,7 @@ const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
             ("domains", "globe", "/domains"),
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
+            ("delegations", "pulse", "/delegations"),
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
@@ -142,6 +144,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
         let is_used = *key != "verification" || verification_cases::is_enabled(ctx);
         let is_used =
             is_used && (*key != "pending-creates" || crate::pages::pending_creates::is_enabled(ctx));
+        let is_used = is_used && (*key != "delegations" || crate::pages::delegations::is_enabled(ctx));
         (is_used && routes::can_open(ctx, href)).then(|| MenuItem {
             href,
             icon,

@@ -61,6 +61,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };
     let settings = RepositorySettings { retention, ..repository_settings::load(&seeder.view())?.settings };
     seeder.execute(Command::SettingsSet(Box::new(SettingsSet { settings })), Actor::System).await?;
+    report_delegations(seeder).await?;
     for (name, email, reason, domain) in REQUESTS {
         let (name, email, reason) = (name.into(), email.into(), reason.into());
         let application = DisclosureApplication { name, email, reason, language: "en".into() };
@@ -92,4 +93,20 @@ async fn request_disclosure(
         seeder.execute(Command::DisclosureConfirm(DisclosureConfirm { number }), Actor::System).await?;
     }
     Ok(())
+}
+
+/// Findings of the kind that a scan makes. `dev` has no resolver, and its name servers don't exist.
+async fn report_delegations(seeder: &Seeder<'_>) -> Result<(), JobError> {
+    use registry::zone::{self, CheckedDomain, DelegationReport, FindingKind};
+    let mut domains = Vec::new();
+    for (label, kind) in
+        (0..40).map(fake_names::label).zip([FindingKind::Lame, FindingKind::NoResponse].into_iter().cycle())
+    {
+        let Ok(name) = registry::DomainName::parse(&format!("{label}.demo")) else { continue };
+        let Some(target) = zone::scan_target(&seeder.view(), &name)? else { continue };
+        let findings = target.servers.last().map(|(server, _)| kind.about(server)).into_iter().collect();
+        domains.push(CheckedDomain { name, row: target.row, findings });
+    }
+    let report = DelegationReport { domains, progress: None };
+    seeder.execute(Command::DelegationReport(Box::new(report)), Actor::System).await.map(drop)
 }
