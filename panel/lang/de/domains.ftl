@@ -131,7 +131,6 @@ act-update-text = Nur bearbeitete Felder werden geändert.
 act-update-button = Änderungen speichern
 ds-records = DNSSEC (DS-Einträge)
 ds-unreadable = „{ $text }“ ist kein DS-Eintrag. Geben Sie Key-Tag, Algorithmus, Digest-Typ und Digest durch Leerzeichen getrennt ein.
-glue-unreadable = „{ $text }“ ist keine IP-Adresse. Geben Sie pro Zeile einen Nameserver und danach seine Adressen ein.
 ds-records-hint = Einer pro Zeile: Key-Tag, Algorithmus, Digest-Typ, Digest. Leer lassen, wenn die Domain nicht signiert ist.
 act-code = Neuer Auth-Code
 act-code-title = Neuer Auth-Code für { $name }
@@ -180,9 +179,6 @@ act-cancel-button = Transfer abbrechen
 ## Registration
 
 register-names = Domains registrieren
-register-lede = Vor der Registrierung können Sie alles prüfen.
-names-to-check = Zu prüfende Domains
-names-to-check-hint = Trennen Sie sie durch Leerzeichen, Kommas oder Zeilenumbrüche. Ohne TLD werden alle TLDs geprüft.
 answer = Ergebnis
 available = verfügbar
 taken = vergeben
@@ -197,12 +193,10 @@ register-many-title = { $n ->
     [one] { $n } Domain registrieren
    *[other] { $n } Domains registrieren
 }
-check-again = Erneut prüfen
 choose = Auswählen
 taken-by-you = bereits bei Ihnen
 first-year = Erstes Jahr
 renewal-costs = Verlängerung { $amount } pro Jahr
-same-for-all = gilt für alle ausgewählten Domains; später einzeln änderbar
 names-at-a-time = bis zu { $n } auf einmal
 names-free = { $n } verfügbar
 names-taken = { $n } nicht verfügbar
@@ -279,7 +273,6 @@ batch-names = { $n ->
     [one] { $n } Domain
    *[other] { $n } Domains
 }
-batch-funds = danach { $amount } verfügbar
 batch-hint = Domains, die sich vor Ihrer Bestätigung ändern, werden übersprungen.
 batch-changed = Übersprungen, weil sie sich nach Ihrer Prüfung geändert hat.
 batch-done = { $n } von { $all } Domains erledigt.

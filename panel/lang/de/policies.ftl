@@ -12,7 +12,6 @@ zone-since-text = in dieser Registry
 change-rules = Richtlinie bearbeiten
 rule = Einstellung
 value = Wert
-all-rules = Alle Einstellungen
 rules-in-short = Richtlinie im Überblick
 rules-title = Richtlinie von .{ $zone } bearbeiten
 rules-hint = Setzen Sie Textwerte in Anführungszeichen, etwa "renew".

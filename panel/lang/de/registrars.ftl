@@ -24,7 +24,6 @@ epp-syntax = Der Befehl entspricht nicht dem EPP-Schema und wurde nicht ausgefü
 name-and-reason = Objekt und Grund
 result-code = Ergebniscode
 what-to-do = So beheben Sie es
-what-you-sent = Anfrage
 sent-hint = Passwörter, Auth-Codes und personenbezogene Daten sind maskiert.
 sent-at = Gesendet
 client-trid = Transaktions-ID des Clients (clTRID)

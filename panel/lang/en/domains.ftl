@@ -131,7 +131,6 @@ act-update-text = Only the fields you edit are changed.
 act-update-button = Save changes
 ds-records = DNSSEC (DS records)
 ds-unreadable = “{ $text }” is not a DS record. Enter the key tag, algorithm, digest type and digest, separated by spaces.
-glue-unreadable = “{ $text }” is not an IP address. Enter one name server per line, followed by its addresses.
 ds-records-hint = One per line: key tag, algorithm, digest type, digest. Leave empty if the domain isn’t signed.
 act-code = New authorization code
 act-code-title = New authorization code for { $name }
@@ -180,9 +179,6 @@ act-cancel-button = Cancel transfer
 ## Registration
 
 register-names = Register domains
-register-lede = You can review everything before it’s registered.
-names-to-check = Domains to check
-names-to-check-hint = Separate them with spaces, commas or line breaks. Omit the TLD to check all TLDs.
 answer = Result
 available = available
 taken = taken
@@ -197,12 +193,10 @@ register-many-title = { $n ->
     [one] Register { $n } domain
    *[other] Register { $n } domains
 }
-check-again = Check again
 choose = Select
 taken-by-you = already yours
 first-year = First year
 renewal-costs = renews at { $amount } per year
-same-for-all = applies to all selected domains; you can edit each one later
 names-at-a-time = up to { $n } at a time
 names-free = { $n } available
 names-taken = { $n } not available
@@ -279,7 +273,6 @@ batch-names = { $n ->
     [one] { $n } domain
    *[other] { $n } domains
 }
-batch-funds = { $amount } available afterwards
 batch-hint = Domains that change before you confirm are skipped.
 batch-changed = Skipped because it changed after your review.
 batch-done = { $n } of { $all } domains completed.

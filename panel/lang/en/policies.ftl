@@ -12,7 +12,6 @@ zone-since-text = in this registry
 change-rules = Edit policy
 rule = Setting
 value = Value
-all-rules = All settings
 rules-in-short = Policy summary
 rules-title = Edit the .{ $zone } policy
 rules-hint = Put text values in quotes, such as "renew".

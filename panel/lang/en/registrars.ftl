@@ -24,7 +24,6 @@ epp-syntax = The command doesn’t match the EPP schema, so it wasn’t processe
 name-and-reason = Object and reason
 result-code = Result code
 what-to-do = How to fix it
-what-you-sent = Request
 sent-hint = Passwords, authorization codes and personal data are masked.
 sent-at = Sent
 client-trid = Client transaction ID (clTRID)

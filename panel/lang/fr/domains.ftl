@@ -131,7 +131,6 @@ act-update-text = Seuls les champs modifiés sont mis à jour.
 act-update-button = Enregistrer les modifications
 ds-records = DNSSEC (enregistrements DS)
 ds-unreadable = « { $text } » n’est pas un enregistrement DS. Saisissez l’identifiant de clé, l’algorithme, le type d’empreinte et l’empreinte, séparés par des espaces.
-glue-unreadable = « { $text } » n’est pas une adresse IP. Saisissez un serveur de noms par ligne, suivi de ses adresses.
 ds-records-hint = Un par ligne : identifiant de clé, algorithme, type d’empreinte, empreinte. Laissez vide si le domaine n’est pas signé.
 act-code = Nouveau code d’autorisation
 act-code-title = Nouveau code d’autorisation pour { $name }
@@ -180,9 +179,6 @@ act-cancel-button = Annuler le transfert
 ## Registration
 
 register-names = Enregistrer des domaines
-register-lede = Vous pourrez tout vérifier avant l’enregistrement.
-names-to-check = Domaines à vérifier
-names-to-check-hint = Séparez-les par des espaces, des virgules ou des retours à la ligne. Sans TLD, tous les TLD sont vérifiés.
 answer = Résultat
 available = disponible
 taken = déjà pris
@@ -197,12 +193,10 @@ register-many-title = { $n ->
     [one] Enregistrer { $n } domaine
    *[other] Enregistrer { $n } domaines
 }
-check-again = Vérifier à nouveau
 choose = Sélectionner
 taken-by-you = déjà chez vous
 first-year = Première année
 renewal-costs = renouvellement à { $amount } par an
-same-for-all = s’applique à tous les domaines sélectionnés ; modifiable ensuite
 names-at-a-time = jusqu’à { $n } à la fois
 names-free = { $n ->
     [one] { $n } disponible
@@ -285,7 +279,6 @@ batch-names = { $n ->
     [one] { $n } domaine
    *[other] { $n } domaines
 }
-batch-funds = { $amount } disponibles ensuite
 batch-hint = Les domaines modifiés avant votre confirmation sont ignorés.
 batch-changed = Ignoré car modifié après votre vérification.
 batch-done = Domaines traités : { $n } sur { $all }.

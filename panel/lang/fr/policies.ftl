@@ -12,7 +12,6 @@ zone-since-text = dans ce registre
 change-rules = Modifier la politique
 rule = Paramètre
 value = Valeur
-all-rules = Tous les paramètres
 rules-in-short = Résumé de la politique
 rules-title = Modifier la politique de .{ $zone }
 rules-hint = Mettez les textes entre guillemets, par exemple "renew".

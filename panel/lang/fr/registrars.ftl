@@ -24,7 +24,6 @@ epp-syntax = La commande ne respecte pas le schéma EPP et n’a pas été trait
 name-and-reason = Objet et motif
 result-code = Code de résultat
 what-to-do = Comment corriger
-what-you-sent = Requête
 sent-hint = Les mots de passe, codes d’autorisation et données personnelles sont masqués.
 sent-at = Envoyée
 client-trid = ID de transaction client (clTRID)

@@ -131,7 +131,6 @@ act-update-text = Alleen de velden die u bewerkt, worden gewijzigd.
 act-update-button = Wijzigingen opslaan
 ds-records = DNSSEC (DS-records)
 ds-unreadable = “{ $text }” is geen DS-record. Voer key tag, algoritme, digesttype en digest in, gescheiden door spaties.
-glue-unreadable = “{ $text }” is geen IP-adres. Voer één nameserver per regel in, gevolgd door de adressen.
 ds-records-hint = Eén per regel: key tag, algoritme, digesttype, digest. Laat leeg als het domein niet is ondertekend.
 act-code = Nieuwe verhuiscode
 act-code-title = Nieuwe verhuiscode voor { $name }
@@ -180,9 +179,6 @@ act-cancel-button = Verhuizing annuleren
 ## Registration
 
 register-names = Domeinen registreren
-register-lede = U kunt alles controleren voordat het wordt geregistreerd.
-names-to-check = Te controleren domeinen
-names-to-check-hint = Scheid ze met spaties, komma’s of regeleinden. Zonder TLD worden alle TLD’s gecontroleerd.
 answer = Resultaat
 available = beschikbaar
 taken = bezet
@@ -197,12 +193,10 @@ register-many-title = { $n ->
     [one] { $n } domein registreren
    *[other] { $n } domeinen registreren
 }
-check-again = Opnieuw controleren
 choose = Selecteren
 taken-by-you = al bij u
 first-year = Eerste jaar
 renewal-costs = verlenging { $amount } per jaar
-same-for-all = geldt voor alle geselecteerde domeinen; later per domein te wijzigen
 names-at-a-time = maximaal { $n } tegelijk
 names-free = { $n } beschikbaar
 names-taken = { $n } niet beschikbaar
@@ -279,7 +273,6 @@ batch-names = { $n ->
     [one] { $n } domein
    *[other] { $n } domeinen
 }
-batch-funds = daarna { $amount } beschikbaar
 batch-hint = Domeinen die vóór uw bevestiging wijzigen, worden overgeslagen.
 batch-changed = Overgeslagen omdat het na uw controle is gewijzigd.
 batch-done = { $n } van { $all } domeinen verwerkt.

@@ -12,7 +12,6 @@ zone-since-text = in deze registry
 change-rules = Beleid bewerken
 rule = Instelling
 value = Waarde
-all-rules = Alle instellingen
 rules-in-short = Samenvatting van het beleid
 rules-title = Beleid van .{ $zone } bewerken
 rules-hint = Zet tekstwaarden tussen aanhalingstekens, zoals "renew".

@@ -24,7 +24,6 @@ epp-syntax = Het commando voldoet niet aan het EPP-schema en is niet verwerkt.
 name-and-reason = Object en reden
 result-code = Resultaatcode
 what-to-do = Zo lost u het op
-what-you-sent = Verzoek
 sent-hint = Wachtwoorden, verhuiscodes en persoonsgegevens zijn gemaskeerd.
 sent-at = Verzonden
 client-trid = Transactie-ID van client (clTRID)

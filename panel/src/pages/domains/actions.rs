@@ -205,7 +205,11 @@ pub(super) fn find_syntax_error(ctx: &RequestContext) -> Option<String> {
     if let Some(line) = ctx.form.lines("ds").into_iter().find(|line| line.parse::<Ds>().is_err()) {
         return Some(ctx.t_args("ds-unreadable", &[("text", line.into())]));
     }
-    new_hosts::from_form(ctx).err()
+    new_hosts::from_form(ctx).err().map(|problem| problem.message(ctx))
+}
+
+fn entered_servers(ctx: &RequestContext) -> Result<Vec<NameServer>, PageError> {
+    new_hosts::from_form(ctx).map_err(|problem| PageError::Invalid(problem.message(ctx)))
 }
 
 fn without(all: &[String], others: &[String]) -> Vec<String> {
@@ -237,8 +241,7 @@ fn with_name_servers(
 ) -> Result<UpdateDomain, PageError> {
     let are_objects = uses_host_objects(ctx, name)?;
     let to_request = |server: &NameServer| server.to_request(are_objects);
-    let new: Vec<String> =
-        new_hosts::from_form(ctx).map_err(PageError::Invalid)?.iter().map(to_request).collect();
+    let new: Vec<String> = entered_servers(ctx)?.iter().map(to_request).collect();
     let old: Vec<String> = old.name_servers.iter().map(|line| line.replace(' ', ",")).collect();
     Ok(UpdateDomain {
         add_name_servers: without(&new, &old),
@@ -277,7 +280,7 @@ pub(super) async fn host_steps(
     if !uses_host_objects(ctx, name)? {
         return Ok(Vec::new());
     }
-    let missing = new_hosts::missing(ctx, &new_hosts::from_form(ctx).map_err(PageError::Invalid)?)?;
+    let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?;
     let sponsor =
         if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
     Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))

@@ -179,7 +179,7 @@ async fn details(
 ) -> Result<Result<Details, Line>, PageError> {
     let servers = match new_hosts::from_form(ctx) {
         Ok(servers) => servers,
-        Err(message) => return Ok(Err(message.into())),
+        Err(problem) => return Ok(Err(problem.message(ctx).into())),
     };
     if ctx.is_staff() && buyer(ctx)?.is_none() {
         return Ok(Err(ctx.t_args("register-field-missing", &[("field", ctx.t("registrar").into())]).into()));

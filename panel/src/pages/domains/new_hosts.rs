@@ -2,7 +2,7 @@
 
 use crate::{page_error::PageError, request_context::RequestContext};
 use operations::{CreateHost, Mutation};
-use registry::{Command, DomainName, host, view};
+use registry::{Command, DomainName, host, tld::HOSTS_MAX, view};
 use std::net::IpAddr;
 
 /// A line of the field `servers`: a name, and its addresses if it needs glue.
@@ -25,39 +25,44 @@ impl NameServer {
     }
 }
 
+/// What is wrong with the name servers of a form.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Problem {
+    /// This word is neither a host name nor the address of one.
+    Unreadable(String),
+    TooMany,
+}
+
+impl Problem {
+    pub fn message(&self, ctx: &RequestContext) -> String {
+        match self {
+            Self::Unreadable(word) => {
+                ctx.t_args("register-server-invalid", &[("text", word.as_str().into())])
+            }
+            Self::TooMany => ctx.t_args("register-servers-too-many", &[("n", HOSTS_MAX.into())]),
+        }
+    }
+}
+
 /// Reads names, each followed by its addresses. Spaces, commas and new lines separate them.
-///
-/// # Errors
-/// The first word that is neither a host name nor the address of one.
-pub fn parse(words: &[String]) -> Result<Vec<NameServer>, &str> {
+fn parse(words: &[String]) -> Result<Vec<NameServer>, Problem> {
     let mut servers: Vec<NameServer> = Vec::new();
     for word in words {
-        match (word.parse::<IpAddr>(), servers.last_mut()) {
-            (Ok(address), Some(server)) => server.addresses.push(address),
-            (Ok(_), None) => return Err(word),
-            (Err(_), _) => {
-                let name = view::parse_name(word.trim_end_matches('.')).map_err(|_| word.as_str())?;
+        let unreadable = || Problem::Unreadable(word.clone());
+        match word.parse::<IpAddr>() {
+            Ok(address) => servers.last_mut().ok_or_else(unreadable)?.addresses.push(address),
+            Err(_) => {
+                let name = view::parse_name(word.trim_end_matches('.')).map_err(|_| unreadable())?;
                 servers.push(NameServer { name: name.to_string(), addresses: Vec::new() });
             }
         }
     }
-    Ok(servers)
+    if servers.len() > usize::from(HOSTS_MAX) { Err(Problem::TooMany) } else { Ok(servers) }
 }
 
 /// The name servers in the form.
-///
-/// # Errors
-/// The message for the form.
-pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, String> {
-    let words = ctx.form.words("servers");
-    let servers =
-        parse(&words).map_err(|word| ctx.t_args("register-server-invalid", &[("text", word.into())]))?;
-    let max = usize::from(registry::tld::HOSTS_MAX);
-    if servers.len() > max {
-        Err(ctx.t_args("register-servers-too-many", &[("n", max.into())]))
-    } else {
-        Ok(servers)
-    }
+pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, Problem> {
+    parse(&ctx.form.words("servers"))
 }
 
 /// The name servers that are no host objects yet.
@@ -97,7 +102,7 @@ mod tests {
         assert_eq!(servers[0].to_request(false), "ns1.a.test,192.0.2.1,2001:db8::1");
         assert_eq!(servers[0].to_request(true), "ns1.a.test");
         assert!(servers[0].is_below("a.test") && !servers[1].is_below("a.test"));
-        assert_eq!(parse(&words("192.0.2.1 ns1.a.test")), Err("192.0.2.1"));
-        assert_eq!(parse(&words("ns1.a.test 192.0.2.300")), Err("192.0.2.300"));
+        assert_eq!(parse(&words("192.0.2.1 ns1.a.test")), Err(Problem::Unreadable("192.0.2.1".into())));
+        assert_eq!(parse(&words("ns1.a.test 192.0.2.300")), Err(Problem::Unreadable("192.0.2.300".into())));
     }
 }
