@@ -13,6 +13,7 @@ mod endpoints;
 mod etcd_cluster;
 mod failover;
 mod http_client;
+mod idn_checks;
 mod import;
 mod latency_percentiles;
 mod load;
@@ -117,9 +118,12 @@ enum Benchmark {
     /// How long the control panel takes for each page, with many names
     #[command(after_help = "Example:\n  bench panel --names 1000000")]
     Panel(panel::Settings),
-    /// The processor time of a create in a TLD with prices, compared with one without
+    /// The processor time of a create in a TLD with prices or IDN tables, compared with one without
     #[command(after_help = "Example:\n  bench prices --with fees")]
     Prices(pricing_overhead::Settings),
+    /// The time of a check of a label with very many variants, compared with one without
+    #[command(after_help = "Example:\n  bench variants --table de.xml")]
+    Variants(idn_checks::Settings),
 }
 
 fn main() -> ExitCode {
@@ -145,6 +149,7 @@ fn main() -> ExitCode {
         Benchmark::Import(settings) => on_one_thread(settings.run()),
         Benchmark::Panel(settings) => with_all_cores(settings.run()),
         Benchmark::Prices(settings) => on_one_thread(settings.run()),
+        Benchmark::Variants(settings) => settings.run(),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,

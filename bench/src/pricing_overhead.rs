@@ -1,4 +1,4 @@
-//! Compares the processor time of a create with prices with that of one without.
+//! Compares the processor time of a create with prices, or with IDN tables, with that of one without.
 //!
 //! A node does part of a create's work seconds later, when it writes its state file. So time slices of one registry would
 //! charge one side for the other's work. Instead, each side has its own registry, and both register the same names. All
@@ -10,6 +10,7 @@ use crate::{
     create_registrars::{self, admin},
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::EPP,
+    idn_checks::TableArgs,
     load_subcommands::BenchResult,
     name_generator::label,
     process_stats,
@@ -49,6 +50,8 @@ enum Feature {
     Prices,
     /// Also fee-1.0: each create states its fee, and each response has the fee and the balance
     Fees,
+    /// IDN tables and 500 reserved A-labels, without prices; the creates are in ASCII
+    Tables,
     /// Nothing; shows how exact the measurement is
     Nothing,
 }
@@ -58,7 +61,8 @@ impl Feature {
         match self {
             Feature::Prices => "with prices",
             Feature::Fees => "with prices and fee-1.0",
-            Feature::Nothing => "without prices",
+            Feature::Tables => "with IDN tables",
+            Feature::Nothing => "plain",
         }
     }
 }
@@ -79,6 +83,8 @@ pub struct Settings {
     connections: u16,
     #[command(flatten)]
     accounts: Accounts,
+    #[command(flatten)]
+    tables: TableArgs,
     /// Added to every port; the second registry adds 2000 more
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u16).range(..=50_000))]
     port_offset: u16,
@@ -144,13 +150,16 @@ impl Side {
             r#"[{{ currency = "EUR", create = "{PRICE}", renew = "9.50", transfer = "9.50", restore = "60.00" }}]"#
         );
         let mut keys = vec![("zone", &*zone), ("roid_suffix", r#""SHOP""#)];
-        if with != Feature::Nothing {
+        if matches!(with, Feature::Prices | Feature::Fees) {
             keys.extend([("currencies", r#"["EUR"]"#), ("price", &*price)]);
             for account in &accounts {
                 admin(&folder, &["money", "account", &account.registrar, "EUR", "--limit", LIMIT], "")?;
             }
         }
         tld_setup::change(&folder, epp::tld(false), &keys)?;
+        if with == Feature::Tables {
+            tld_setup::add_idn_tables(&folder, TLD, &settings.tables.read()?)?;
+        }
         let epp = Epp::new(dev.endpoints.addresses(EPP).await?, accounts, false, &EppWorkload::Create)?;
         let epp = epp.with_tld(TLD, (with == Feature::Fees).then_some(PRICE));
         let mut sessions = Vec::new();

@@ -2,7 +2,7 @@
 
 use crate::create_registrars::admin;
 use serde_json::Value;
-use std::{error::Error, net::SocketAddr, path::Path};
+use std::{error::Error, fs, net::SocketAddr, path::Path};
 
 /// The provider that takes the zones. Its key has the same name.
 pub const PROVIDER: &str = "bench";
@@ -13,12 +13,33 @@ pub const PROVIDER: &str = "bench";
 /// `namingo-admin` reports an error.
 pub fn change(data_dir: &Path, zone: &str, keys: &[(&str, &str)]) -> Result<(), Box<dyn Error>> {
     let file = edited(&admin(data_dir, &["tld", "export", zone], "")?, keys);
-    let planned: Value = serde_json::from_str(&admin(data_dir, &["tld", "plan", "-", "--json"], &file)?)?;
+    apply(data_dir, "-", &file)
+}
+
+/// Gives a TLD these IDN tables, each by its name and text. It also reserves A-labels, so that there are variants to look
+/// for.
+///
+/// # Errors
+/// `namingo-admin` reports an error.
+pub fn add_idn_tables(data_dir: &Path, zone: &str, tables: &[(String, String)]) -> Result<(), Box<dyn Error>> {
+    let folder = tempfile::tempdir()?;
+    tables.iter().try_for_each(|(name, text)| fs::write(folder.path().join(name), text))?;
+    let labels: String = (0..500).map(|n| format!("straße-{n},blocked\n")).collect();
+    fs::write(folder.path().join("reserved.csv"), format!("label,kind\n{labels}"))?;
+    let names = format!("{:?}", Vec::from_iter(tables.iter().map(|(name, _)| name)));
+    let (path, policy) = (folder.path().join("policy.toml"), admin(data_dir, &["tld", "export", zone], "")?);
+    fs::write(&path, edited(&policy, &[("idn", &names), ("reserved", "\"reserved.csv\"")]))?;
+    apply(data_dir, &path.to_string_lossy(), "")
+}
+
+/// Plans and applies the policy in a file, or in `input` if the path is `-`.
+fn apply(data_dir: &Path, path: &str, input: &str) -> Result<(), Box<dyn Error>> {
+    let planned: Value = serde_json::from_str(&admin(data_dir, &["tld", "plan", path, "--json"], input)?)?;
     let plan = &planned["plan"];
     let number = plan["number"].as_str().ok_or_else(|| format!("no plan: {planned}"))?;
     let holds_already = plan["is_new"] == false && plan["changes"].as_array().is_some_and(Vec::is_empty);
     if !holds_already {
-        admin(data_dir, &["tld", "apply", "-", "--plan", number], &file)?;
+        admin(data_dir, &["tld", "apply", path, "--plan", number], input)?;
     }
     Ok(())
 }

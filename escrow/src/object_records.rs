@@ -208,6 +208,12 @@ pub struct ContactRecord {
     pub disclose: Option<DiscloseRecord>,
     /// `natural`, `legal` or `sole`: the contact's legal form. Deposits have no field for it.
     pub kind: Option<String>,
+    /// `personal` or `business`. Deposits have no field for it either.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity_type: Option<String>,
+    /// The identity or company number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity_number: Option<String>,
     /// The transfer secret.
     pub authinfo: Option<String>,
 }

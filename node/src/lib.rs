@@ -14,6 +14,7 @@ mod dev;
 mod dev_mode;
 mod dns_notify;
 mod dnssec_metrics;
+mod pending_create_metrics;
 mod drills;
 mod epp_connections;
 mod fatal_error;

@@ -208,6 +208,13 @@ groups:
           summary: At least {{ $value }} mails wait for another try. `namingo-admin mail status` shows their errors.
           docs: Mail is stuck
 
+      - alert: PendingCreatesDue
+        expr: max by (job) (namingo_pending_creates{deadline="within_a_day"}) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} registrations are rejected within a day unless staff approve them. `namingo-admin domain pending` lists them."
+          docs: Registrations wait for approval
+
       - alert: InvoicesWait
         expr: max by (job) (namingo_invoices_waiting) > 0
         labels: { severity: ticket }

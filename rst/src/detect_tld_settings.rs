@@ -194,7 +194,7 @@ impl Harness<'_> {
             forms = self.find_accepted_form(client, &forms, &hosts, &types)?;
         }
         self.tld.settings = Some(forms);
-        if self.inputs.dnssec.is_none() && !self.accepts_ds()? {
+        if self.inputs.dnssec.is_none() && !self.is_idn_only() && !self.accepts_ds()? {
             let forms = self.tld.settings.as_mut();
             forms.expect("it was set").dnssec = RstDnssecInterface::Key;
         }
@@ -227,9 +227,7 @@ impl Harness<'_> {
         let mut last = String::new();
         for forms in tries {
             self.tld.settings = Some(forms.clone());
-            let name = self.name();
-            let create = self.domain(client, &name).create();
-            let response = self.send(client, &create)?;
+            let response = self.try_create(client)?;
             if response.is_success() {
                 return Ok(forms);
             }
@@ -237,6 +235,29 @@ impl Harness<'_> {
         }
         let what = format!("{} can register a name in .{}", self.clid(client), self.tld.name);
         Err(Failure::new("EPP_UNEXPECTED_COMMAND_FAILURE", what, last))
+    }
+
+    /// Whether the current TLD takes no ASCII names.
+    pub fn is_idn_only(&self) -> bool {
+        self.inputs.idn.only.contains(&self.tld.name)
+    }
+
+    /// Creates a random name. An IDN-only TLD gets one of the test labels instead, which is deleted again.
+    fn try_create(&mut self, client: TestRegistrar) -> Result<EppResponse, Failure> {
+        let inputs = self.inputs;
+        let idn = inputs.idn.tables.iter().find_map(|table| Some((&table.tag, table.any_a_label()?)));
+        let Some((tag, label)) = idn.filter(|_| self.is_idn_only()) else {
+            let name = self.name();
+            let create = self.domain(client, &name).create();
+            return self.send(client, &create);
+        };
+        let name = format!("{label}.{}", self.tld.name);
+        let create = self.domain(client, &name).create() + &crate::cases::idn::extension(self, tag);
+        let response = self.send(client, &create)?;
+        if response.is_success() {
+            self.send(client, &object("delete", "domain", &elements("name", [&*name])))?;
+        }
+        Ok(response)
     }
 
     fn accepts_ds(&mut self) -> Result<bool, Failure> {

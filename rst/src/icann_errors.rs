@@ -37,7 +37,7 @@ mod tests {
                 let path = entry.unwrap().path();
                 let Ok(text) = fs::read_to_string(&path) else { continue };
                 let is_error = |word: &&str| {
-                    (word.starts_with("EPP_") || word.starts_with("RDE_"))
+                    (word.starts_with("EPP_") || word.starts_with("RDE_") || word.starts_with("IDN_"))
                         && word.len() > 4
                         && !word.contains([' ', '{'])
                 };

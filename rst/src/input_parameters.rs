@@ -1,5 +1,6 @@
 //! ICANN's input parameters: what the operator declares about the server. The tests find out the rest.
 
+use crate::IdnLabels;
 use epp_client::{Login, Server};
 use rustls::ClientConfig;
 use std::{collections::BTreeSet, sync::Arc};
@@ -60,10 +61,24 @@ pub struct RstInputs {
     pub wide_glue: bool,
     /// Whether the server must offer launch phases. Not required when a TLD changes its provider.
     pub launch: bool,
+    pub idn: RstIdn,
     /// The cases to run. All if empty.
     pub cases: Vec<String>,
     /// The seed of the random values.
     pub seed: u64,
+}
+
+/// What the operator declares about internationalized names.
+#[derive(Clone, Debug, Default)]
+pub struct RstIdn {
+    /// The test labels of the tables that the TLDs have.
+    pub tables: Vec<IdnLabels>,
+    /// Whether the owner of a name may register its allocatable variants. Otherwise all are blocked.
+    pub allocates_variants: bool,
+    /// The TLDs that take no ASCII names.
+    pub only: Vec<String>,
+    /// An `<extension>` with `<!-- tag -->` in place of the table's tag. `None`: idn-1.0, if the server offers it.
+    pub extension: Option<String>,
 }
 
 pub const CONTACT_ELEMENTS: [&str; 8] = ["org", "street", "sp", "pc", "voice", "voice:ext", "fax", "fax:ext"];

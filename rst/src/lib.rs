@@ -1,4 +1,4 @@
-//! ICANN's Registry System Testing, version 2: every EPP and RDAP case, for any server.
+//! ICANN's Registry System Testing, version 2: every EPP, IDN and RDAP case, for any server.
 //!
 //! [`run`] takes the operator's [`RstInputs`] and returns a [`RstReport`]. It has one finding for each row of ICANN's sheets,
 //! and one for each further requirement in a case's text. The module `cases` has the cases, `harness` the sessions and
@@ -6,7 +6,7 @@
 //!
 //! [`run_escrow`] runs the escrow cases on a deposit file, and [`run_rdap`] the RDAP cases.
 //!
-//! Not here: the test suites for DNS and IDN.
+//! Not here: the test suite for DNS.
 
 mod cases;
 mod csv_test_data;
@@ -14,6 +14,7 @@ mod detect_tld_settings;
 mod escrow_cases;
 mod harness;
 mod icann_errors;
+mod idn_labels;
 mod input_parameters;
 mod rdap;
 mod report;
@@ -21,7 +22,9 @@ mod report;
 pub use cases::{all, run};
 pub use escrow_cases::{EscrowInputs, escrow_cases, run_escrow};
 pub use icann_errors::explain;
+pub use idn_labels::IdnLabels;
 pub use input_parameters::{
+    RstIdn,
     CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar,
 };
 pub use rdap::{RDAP_CASES, RdapInputs, run_rdap};

@@ -72,6 +72,7 @@ fn inputs(registry: &TestCluster, tlds: &[&str]) -> RstInputs {
         postal_types: Vec::new(),
         wide_glue: true,
         launch: false,
+        idn: rst::RstIdn::default(),
         cases: Vec::new(),
         seed: std::env::var("NAMINGO_SEED").map_or(1, |seed| seed.parse().unwrap()),
     }

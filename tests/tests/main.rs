@@ -24,6 +24,7 @@ mod foreign_registries;
 mod frozen_clock;
 mod full_disk;
 mod icann_rst;
+mod idn;
 mod import_export;
 mod import_files;
 mod imports;

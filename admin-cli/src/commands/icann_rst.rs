@@ -104,6 +104,8 @@ pub struct RstArgs {
     rdap_service: RdapArgs,
     #[command(flatten)]
     escrow: super::icann_rst_escrow::EscrowArgs,
+    #[command(flatten)]
+    idn: IdnArgs,
 }
 
 #[derive(Debug, Args)]
@@ -185,6 +187,45 @@ struct RegistryArgs {
     /// The registry only changes its provider, so it need not offer launch phases
     #[arg(long)]
     rsp_change: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum VariantsArg {
+    Blocked,
+    Registrant,
+}
+
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Internationalized names")]
+struct IdnArgs {
+    /// ICANN's test labels for an IDN table of the TLDs: a YAML file from its repository rst-idn-test-labels
+    #[arg(long, value_name = "FILE")]
+    idn_labels: Vec<PathBuf>,
+    /// Who may register the allocatable variants of a name
+    #[arg(long, value_enum, default_value = "blocked")]
+    variants: VariantsArg,
+    /// A TLD that takes no ASCII names; only the IDN cases run in it
+    #[arg(long, value_name = "TLD", requires = "idn_labels")]
+    idn_only: Vec<String>,
+    /// A file with the <extension> that names a table, with <!-- tag --> in it [default: idn-1.0]
+    #[arg(long, value_name = "FILE")]
+    idn_extension: Option<PathBuf>,
+}
+
+impl IdnArgs {
+    fn inputs(&self) -> Result<rst::RstIdn, CliError> {
+        let read = |path: &PathBuf| input::read_text(path, input::SMALL_FILE_MAX);
+        let labels = |path: &PathBuf| {
+            let message = format!("{}: this is no file of ICANN's test labels, with tag and allocatableLabels", path.display());
+            rst::IdnLabels::parse(&read(path)?).ok_or(CliError::Usage(message))
+        };
+        Ok(rst::RstIdn {
+            tables: self.idn_labels.iter().map(labels).collect::<Result<_, _>>()?,
+            allocates_variants: self.variants == VariantsArg::Registrant,
+            only: self.idn_only.iter().map(|tld| tld.trim_matches('.').to_lowercase()).collect(),
+            extension: self.idn_extension.as_ref().map(read).transpose()?,
+        })
+    }
 }
 
 impl RstCommand {
@@ -314,6 +355,7 @@ impl RstArgs {
             postal_types: registry.postal_info.iter().cloned().collect(),
             wide_glue: registry.glue_policy == GluePolicyArg::Wide,
             launch: !registry.rsp_change,
+            idn: self.idn.inputs()?,
             cases: self.cases.clone(),
             seed: self.seed.map_or_else(random_seed, Ok)?,
         })

@@ -155,6 +155,7 @@ impl<'t> ObjectRows<'_, 't> {
             email: row.get("csvContact:fEmail").unwrap_or_default(),
             disclose,
             kind: None,
+identity_type: None, identity_number: None,
             authinfo: None,
         })
     }

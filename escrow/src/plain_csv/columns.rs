@@ -88,6 +88,8 @@ const CONTACTS: &[Column] = &[
     ("hide", false),
     ("kind", false),
     ("auth_info", false),
+    ("identity_type", false),
+    ("identity_number", false),
 ];
 
 const HOSTS: &[Column] = &[("name", true), ("addresses", false)];
@@ -201,6 +203,8 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
         email: row.get("email").unwrap_or_default(),
         disclose,
         kind: row.get("kind").map(|kind| normalize_keywords::contact_kind(&kind)),
+        identity_type: row.get("identity_type").map(|kind| kind.to_ascii_lowercase()),
+        identity_number: row.get("identity_number"),
         authinfo: row.get("auth_info"),
     })
 }

@@ -174,6 +174,8 @@ fn contact_row(row: &mut Row, contact: &ContactRecord) {
         row.insert(if disclose.show { "show" } else { "hide" }, disclose.items.join(" "));
     }
     put(row, "kind", contact.kind.as_ref());
+    put(row, "identity_type", contact.identity_type.as_ref());
+    put(row, "identity_number", contact.identity_number.as_ref());
     put(row, "auth_info", contact.authinfo.as_ref());
 }
 

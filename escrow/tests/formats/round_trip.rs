@@ -121,6 +121,7 @@ fn contact() -> impl Strategy<Value = ObjectRecord> {
             voice,
             disclose,
             kind: None,
+identity_type: None, identity_number: None,
             authinfo: None,
         }))
     })

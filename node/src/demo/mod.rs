@@ -8,6 +8,7 @@ mod fake_names;
 mod minimal_data;
 mod pending_work;
 mod refused_logins;
+mod restricted_tlds;
 mod tlds_and_registrars;
 mod year_of_history;
 
@@ -95,6 +96,7 @@ async fn fill(
     minimal_data::create_base(&seeder).await?;
     if has_history {
         pending_work::fill(&seeder).await?;
+        restricted_tlds::fill(&seeder).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
     minimal_data::create_domain(&seeder).await

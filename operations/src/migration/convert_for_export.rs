@@ -411,6 +411,8 @@ fn export_contact(id: String, meta: RecordMeta, data: ContactData) -> ContactRec
         fax: data.fax.map(phone),
         email: data.email,
         disclose: data.disclose.map(disclose),
+        identity_type: data.identity.as_ref().map(|identity| identity.kind.to_string()),
+        identity_number: data.identity.map(|identity| identity.number),
         kind: Some(data.kind)
             .filter(|kind| *kind != RegistrantKind::Unstated)
             .map(|kind| kind.as_str().to_owned()),

@@ -70,6 +70,8 @@ pub(crate) enum ConvertError {
     PublicKey,
     #[error("{0}")]
     RegistrantKind(String),
+    #[error("an identity number needs the identity_type personal or business")]
+    IdentityType,
     #[error(transparent)]
     Seal(#[from] SealError),
     #[error("{}", .0.message)]
@@ -201,6 +203,10 @@ impl Importer {
         });
         let phone = |phone: PhoneRecord| contact::Phone { number: phone.number, extension: phone.extension };
         let kind = contact.kind.as_deref().map_or(Ok(RegistrantKind::Unstated), str::parse::<RegistrantKind>);
+        let identity = contact.identity_number.map(|number| {
+            let kind = contact.identity_type.as_deref().and_then(contact::IdentityKind::parse);
+            kind.map(|kind| contact::IdentityNumber { kind, number }).ok_or(ConvertError::IdentityType)
+        });
         let data = ContactData {
             postal: postal.collect(),
             voice: contact.voice.map(phone),
@@ -208,7 +214,7 @@ impl Importer {
             email: contact.email,
             disclose: contact.disclose.as_ref().map(disclose).transpose()?,
             kind: kind.map_err(|error| ConvertError::RegistrantKind(error.to_string()))?,
-            identity: None,
+            identity: identity.transpose()?,
         };
         let prepared = PreparedContact::new(&self.keys, &self.repository, &contact.id, self.nonce()?, &data);
         Ok(ImportedContact {

@@ -10,6 +10,7 @@ mod domain_update;
 mod greeting;
 mod host_rename_and_glue;
 mod hosts;
+pub(crate) mod idn;
 mod login;
 
 pub(crate) use domain_create::is_repository_id;
@@ -55,6 +56,9 @@ const PER_TLD: [Case; 23] = [
     ("epp-27", host_rename_and_glue::without_glue),
 ];
 
+/// They also run for every TLD, and are the only ones for a TLD without ASCII names.
+const IDN: [Case; 2] = [("idn-01", idn::labels), ("idn-02", idn::ascii)];
+
 static SUMMARIES: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
     let mut reader = csv::Reader::from_reader(include_str!("../../data/epp-cases.csv").as_bytes());
     let rows = reader.records().filter_map(Result::ok);
@@ -63,7 +67,7 @@ static SUMMARIES: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
 
 /// Every case with its summary.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let ids = SERVICE.iter().chain(&PER_TLD).map(|(id, _)| *id);
+    let ids = SERVICE.iter().chain(&PER_TLD).chain(&IDN).map(|(id, _)| *id);
     ids.map(|id| (id, SUMMARIES.get(id).map_or("", String::as_str)))
 }
 
@@ -79,8 +83,10 @@ pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstRepor
         harness.case(id, case);
     }
     for zone in &inputs.tlds {
-        if !PER_TLD.iter().any(|(id, _)| is_wanted(id)) {
-            break;
+        let ascii_cases = PER_TLD.into_iter().filter(|_| !inputs.idn.only.contains(zone));
+        let cases: Vec<_> = ascii_cases.chain(IDN).filter(|(id, _)| is_wanted(id)).collect();
+        if cases.is_empty() {
+            continue;
         }
         harness.case("forms", |harness| {
             let result = harness.discover_settings(zone);
@@ -90,7 +96,7 @@ pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstRepor
             result
         });
         if harness.tld.settings.is_some() {
-            for (id, case) in PER_TLD.into_iter().filter(|(id, _)| is_wanted(id)) {
+            for (id, case) in cases {
                 harness.case(id, case);
             }
         }

@@ -8,15 +8,17 @@ mod dashboard;
 mod disks;
 mod external_services;
 mod jobs;
+mod pending_creates;
 pub mod prometheus_harness;
 
 use std::collections::BTreeSet;
 
 /// The files with the tests that cause faults.
-const TESTS: [&str; 5] = [
+const TESTS: &[&str] = &[
     include_str!("corruption.rs"),
     include_str!("disks.rs"),
     include_str!("jobs.rs"),
+    include_str!("pending_creates.rs"),
     include_str!("consensus.rs"),
     include_str!("external_services.rs"),
 ];

@@ -61,7 +61,6 @@ fn assert_report_lists_losses(report: &str) {
     assert_eq!(
         subjects,
         [
-            "lost: contact.nin, 1",
             "lost: domain.idnlang, 1",
             "lost: domain_tld.idn_table, 1",
             "lost: poll, 1",
@@ -151,6 +150,7 @@ fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
         "Eve O'Probe,,2 Hill \\ Road Floor 3,",
         "Ēve Probe,Māja",
         "+371.5550003,12",
+        "personal,010190-12345",
         ",,name_int addr_int org_loc email,natural",
         "C1-RXX",
         "2019-02-03T04:05:06.789Z",

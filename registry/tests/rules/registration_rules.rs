@@ -1,0 +1,263 @@
+//! Rules for labels and registrants, and registration by approval.
+
+use crate::{
+    charges_and_refunds::{PRICES, open, sell},
+    fixture::*,
+    idn_variants::{availability, register, set_tables, stored, stored_tld},
+    refusals::{
+        Case,
+        domain_lifecycle::{delete, renew, transfer, update, valid_proof},
+    },
+};
+use registry::{
+    Command, Outcome, Refusal, Reply,
+    billing::{self, Currency, Reconciliation},
+    contact::{ContactData, IdentityCheck, IdentityKind, IdentityNumber},
+    domain::{self, DomainCreate, DomainDecide, DomainUpdate, TransferOp},
+    engine::feature_level,
+    poll::queue,
+    tld::Policy,
+    view::DasStatus,
+};
+use storage::codec;
+
+fn with_keys(policy: Policy, keys: &str) -> Policy {
+    crate::policy_from_toml::policy(policy, &keys.parse().unwrap(), &|_| None)
+}
+
+fn change_policy(fixture: &Fixture, zone: &str, keys: &str) -> Command {
+    set_policy(fixture, zone, with_keys(stored_tld(fixture, zone).policy, keys))
+}
+
+#[test]
+fn length_and_patterns_decide_about_labels() {
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, register("x.example"));
+    let keys = r#"label_length = [2, 8]
+        patterns = [{ match = "ok" }, { match = "..", status = "reserved" }, { match = ".*ss.*", status = "blocked" }]"#;
+    set_tables(&fixture, "example", &["de"], |policy| *policy = with_keys(policy.clone(), keys));
+    for (label, expected) in [
+        ("x", DasStatus::Registered),
+        ("y", DasStatus::Invalid),
+        ("ä", DasStatus::Invalid),
+        ("abcdefghi", DasStatus::Invalid),
+        ("äbcdefgh", DasStatus::Free),
+        ("ok", DasStatus::Free),
+        ("nl", DasStatus::Reserved),
+        ("öl", DasStatus::Reserved),
+        ("kasse", DasStatus::Blocked),
+        ("soße", DasStatus::Blocked),
+    ] {
+        assert_eq!(availability(&fixture, &format!("{label}.example")), expected, "{label}");
+    }
+    for name in ["y.example", "nl.example"] {
+        fixture.done(&operator(), create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
+    }
+}
+
+#[test]
+fn a_pattern_sets_the_price_class() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    open(&fixture, "alpha", "EUR");
+    fixture.done(&operator(), change_policy(&fixture, "example", r#"patterns = [{ match = ".*gold.*", class = "gold" }]"#));
+    let refusal = fixture.refused(&ALPHA, register("marigolds.example"));
+    assert!(matches!(&refusal, Refusal::FeeRequired { total, .. } if total.units == 50_000), "{refusal}");
+}
+
+#[test]
+fn bad_patterns_are_refused_and_none_backtracks() {
+    let errors = |row: &str| with_keys(Policy::default(), &format!("patterns = [{row}]")).errors().len();
+    for row in [r#"{ match = "(" }"#, r#"{ match = "a)|(b" }"#, r#"{ match = "(a{900}){900}" }"#, r#"{ match = "a", class = "none" }"#] {
+        assert_eq!(errors(row), 1, "{row}");
+    }
+    let policy = with_keys(Policy::default(), r#"patterns = [{ match = "(a+)+b", status = "blocked" }]"#);
+    assert!(policy.errors().is_empty() && policy.pattern_for(&"a".repeat(63), None).is_none());
+}
+
+fn person(country: &str, identity: Option<(IdentityKind, &str)>) -> ContactData {
+    let identity = identity.map(|(kind, number)| IdentityNumber { kind, number: number.into() });
+    let mut data = ContactData { identity, ..contact_data() };
+    data.postal[0].country = country.into();
+    data
+}
+
+/// The command as the accepting node sends it.
+fn checked(fixture: &Fixture, mut command: Command) -> Command {
+    IdentityCheck::attach(&fixture.view(), &keys(), &mut command).unwrap();
+    command
+}
+
+/// `test` takes registrants in NL and BE with a company number. `old.test` is from before these rules.
+fn with_registrant_rules() -> Fixture {
+    let fixture = Fixture::new().with_contacts();
+    fixture.done(&ALPHA, create(thick("old.test")));
+    let keys = "registrant_countries = ['BE', 'NL']\nregistrant_identity = { business = '[0-9]{8}' }";
+    fixture.done(&operator(), change_policy(&fixture, "test", keys));
+    for (handle, data) in [
+        ("good", person("NL", Some((IdentityKind::Business, "12345678")))),
+        ("abroad", person("US", Some((IdentityKind::Business, "12345678")))),
+        ("private", person("NL", Some((IdentityKind::Personal, "12345678")))),
+        ("longer", person("NL", Some((IdentityKind::Business, "123456789")))),
+    ] {
+        fixture.done(&ALPHA, create_contact(contact_of(handle, &data)));
+    }
+    fixture
+}
+
+fn register_for(registrant: &str) -> Command {
+    create(DomainCreate { registrant: Some(registrant.into()), ..thick("new.test") })
+}
+
+pub fn refusals() -> Vec<Case> {
+    let fixture = with_registrant_rules();
+    fixture.done(&operator(), change_policy(&fixture, "example", "label_length = [3, 63]"));
+    let no = |command| fixture.refused(&ALPHA, checked(&fixture, command));
+    let missing = |handle: &str| Refusal::IdentityMissing { handle: handle.into(), kinds: "business".into() };
+    let invalid = |handle: &str| Refusal::IdentityInvalid { handle: handle.into(), kind: IdentityKind::Business, pattern: "[0-9]{8}".into() };
+    let change = DomainUpdate { name: "old.test".into(), registrant: Some("longer".into()), ..DomainUpdate::default() };
+    vec![
+        (no(register("ab.example")), Refusal::LabelLength { name: "ab.example".into(), min: 3, max: 63 }),
+        (no(register_for("abroad")), Refusal::RegistrantCountry { handle: "abroad".into(), countries: "BE, NL".into() }),
+        (no(register_for("reg-1")), missing("reg-1")),
+        (no(register_for("private")), missing("private")),
+        (no(register_for("longer")), invalid("longer")),
+        (no(update(change)), invalid("longer")),
+        (fixture.refused(&operator(), decide("old.test", true)), Refusal::NotPendingCreate { name: "old.test".into() }),
+    ]
+}
+
+#[test]
+fn labels_and_registrants_are_refused() {
+    refusals().into_iter().for_each(|(actual, expected)| assert_eq!(actual, expected));
+}
+
+#[test]
+fn a_registrant_cannot_leave_the_rules_by_an_update() {
+    let fixture = with_registrant_rules();
+    fixture.done(&ALPHA, checked(&fixture, register_for("good")));
+    let change = |handle, data: ContactData| checked(&fixture, update_contact(&fixture, handle, &data));
+    for (data, reason) in [
+        (person("US", Some((IdentityKind::Business, "12345678"))), "registrant_country"),
+        (person("NL", Some((IdentityKind::Business, "1"))), "identity_invalid"),
+        (person("NL", None), "identity_missing"),
+    ] {
+        assert_eq!(fixture.refused(&ALPHA, change("good", data)).reason(), reason);
+    }
+    fixture.done(&ALPHA, change("good", person("BE", Some((IdentityKind::Business, "87654321")))));
+    // a registrant from before the rules can correct other data, and other contacts are not concerned
+    fixture.done(&ALPHA, change("reg-1", ContactData { voice: None, ..contact_data() }));
+    fixture.done(&ALPHA, change("adm-1", person("US", None)));
+}
+
+#[test]
+fn a_check_of_other_data_or_no_check_registers_nothing() {
+    let fixture = with_registrant_rules();
+    assert_eq!(fixture.run(&ALPHA, register_for("good")), Outcome::Superseded);
+    let stale = checked(&fixture, register_for("good"));
+    let bad = person("NL", Some((IdentityKind::Business, "1")));
+    fixture.done(&ALPHA, checked(&fixture, update_contact(&fixture, "good", &bad)));
+    assert_eq!(fixture.run(&ALPHA, stale), Outcome::Superseded);
+}
+
+#[test]
+fn the_number_is_sealed_and_needs_feature_level_3() {
+    let command = create_contact(contact_of("ada", &person("NL", Some((IdentityKind::Personal, "987654321")))));
+    assert!(!codec::encode(&command).windows(9).any(|bytes| bytes == b"987654321"));
+    let fixture = Fixture::at_second_level();
+    let refusal = feature_level::refusal_for(&fixture.view(), &fixture.request(&ALPHA, command)).unwrap();
+    assert_eq!(refusal, Some(Refusal::LevelNeeded { needed: 3, level: 2 }));
+}
+
+fn decide(name: &str, approve: bool) -> Command {
+    Command::DomainDecide(DomainDecide { name: name.into(), approve })
+}
+
+/// Alpha has asked for `tax.example` for two years at 12.00 EUR, and has 100.00 EUR.
+fn with_pending_create() -> Fixture {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    fixture.done(&operator(), change_policy(&fixture, "example", "pending_create_days = 10"));
+    open(&fixture, "alpha", "EUR");
+    open(&fixture, "beta", "EUR");
+    fixture.done(&ALPHA, create_host("ns.elsewhere.invalid", &[]));
+    let name_servers = name_servers(&["ns.elsewhere.invalid"]);
+    let request = DomainCreate { period: years(2), name_servers, authinfo: strong(), ..domain("tax.example") };
+    let (reply, _) = fixture.done(&ALPHA, create(request)).split_fees();
+    assert!(matches!(reply, Reply::DomainCreatePending { until, .. } if until == START.plus_days(10)), "{reply:?}");
+    assert_eq!(balance_and_held(&fixture), (10_000, 2400));
+    fixture
+}
+
+/// Alpha's account, which must agree with the journal.
+#[track_caller]
+fn balance_and_held(fixture: &Fixture) -> (i64, i64) {
+    assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), Vec::<String>::new());
+    let account = billing::account(&fixture.view(), ALPHA.registrar().unwrap(), Currency::parse("EUR").unwrap());
+    account.unwrap().map(|account| (account.balance, account.held)).unwrap()
+}
+
+fn messages(fixture: &Fixture) -> Vec<String> {
+    let all = queue::oldest(&fixture.view(), ALPHA.registrar().unwrap(), 10).unwrap();
+    all.iter().map(|(_, message)| message.to_string()).filter(|text| text.contains("registration")).collect()
+}
+
+#[test]
+fn a_pending_create_holds_the_name_and_nothing_else_works() {
+    let fixture = with_pending_create();
+    assert_eq!(availability(&fixture, "tax.example"), DasStatus::Registered);
+    assert!(stored(&fixture, "tax.example").unwrap().delegation().is_none());
+    let pending = Refusal::StatusProhibits { name: "tax.example".into(), status: "pendingCreate".into() };
+    let change = DomainUpdate { name: "tax.example".into(), authinfo: Some(strong()), ..DomainUpdate::default() };
+    for (by, command) in [
+        (ALPHA, renew("tax.example", "2028-01-01", 1)),
+        (ALPHA, update(change)),
+        (ALPHA, create_host("ns.tax.example", &["208.77.190.196"])),
+        (BETA, transfer("tax.example", TransferOp::Request, valid_proof(), None)),
+    ] {
+        assert_eq!(fixture.refused(&by, command), pending);
+    }
+    assert_eq!(fixture.refused(&ALPHA, decide("tax.example", true)), Refusal::NotOperator);
+    assert_eq!(fixture.refused(&operator(), decide("tax.example", false)), Refusal::ReasonMissing);
+    let too_dear = create(DomainCreate { period: years(7), ..domain("big.example") });
+    assert_eq!(fixture.refused(&ALPHA, too_dear).reason(), "no_funds");
+}
+
+#[test]
+fn an_approval_begins_the_term_at_the_reserved_price() {
+    let fixture = with_pending_create();
+    fixture.advance(8 * DAY);
+    fixture.done(&operator(), sell(&fixture, &PRICES.replace("12.00", "11.00")));
+    fixture.done(&operator(), decide("tax.example", true));
+    let approved = stored(&fixture, "tax.example").unwrap();
+    assert_eq!((approved.created, approved.expiry), (fixture.now(), fixture.now().plus_years(2)));
+    assert!(approved.delegation().is_some() && domain::pending_creates(&fixture.view()).next().is_none());
+    assert_eq!(balance_and_held(&fixture), (7600, 0));
+    assert_eq!(messages(&fixture), ["the registration of tax.example was approved"]);
+    // so does the add grace period
+    fixture.advance(4 * DAY);
+    fixture.done(&ALPHA, delete("tax.example"));
+    assert_eq!(balance_and_held(&fixture), (10_000, 0));
+}
+
+#[test]
+fn every_other_end_frees_the_name_and_the_money() {
+    let rejected = "the registration of tax.example was rejected; nothing was charged; reason: not a public body";
+    let timed_out = "the registration of tax.example was not approved before its deadline; nothing was charged";
+    let staff = operator().with_reason("not a public body");
+    for (days, by, command, expected) in [
+        (1, staff.clone(), decide("tax.example", false), vec![rejected]),
+        (1, staff.clone(), delete("tax.example"), vec![rejected]),
+        (1, staff, move_all("alpha", "beta"), vec![rejected]),
+        (1, ALPHA, delete("tax.example"), vec![]),
+        (10, registry::Actor::System, Command::Tick { limit: 10 }, vec![timed_out]),
+    ] {
+        let fixture = with_pending_create();
+        fixture.advance(days * DAY);
+        fixture.done(&by, command);
+        assert_eq!(availability(&fixture, "tax.example"), DasStatus::Free);
+        assert_eq!(balance_and_held(&fixture), (10_000, 0));
+        assert_eq!(messages(&fixture), expected);
+        assert!(domain::pending_creates(&fixture.view()).next().is_none());
+    }
+}

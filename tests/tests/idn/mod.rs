@@ -1,0 +1,82 @@
+//! Internationalized names and the rules for registration, with the real programs and ICANN's tables.
+
+mod reference_labels;
+mod registrants_and_approval;
+mod tables_and_variants;
+
+use epp_client::command_xml::object;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+use tests::{
+    epp_session::{Session, TestEppResponse},
+    epp_transcript::{Document, schema_validation},
+    test_cluster::{TestCluster, shared},
+};
+
+/// The output of a command that must succeed.
+#[track_caller]
+fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
+    let (has_succeeded, output) = registry.admin(1, arguments);
+    assert!(has_succeeded, "{arguments:?}\n{output}");
+    output
+}
+
+/// Copies ICANN's tables to where the policy files are; `None` if they are missing.
+fn copy_tables(registry: &TestCluster) -> Option<PathBuf> {
+    let data = shared("data/idn")?;
+    for file in fs::read_dir(data.join("lgr")).unwrap().map(|entry| entry.unwrap().path()) {
+        let to = registry.data_dir.join(file.file_name().unwrap());
+        fs::write(&to, fs::read(&file).unwrap()).unwrap();
+        if to.extension().is_some_and(|extension| extension == "gz") {
+            assert!(Command::new("gzip").arg("-d").arg(&to).status().unwrap().success());
+        }
+    }
+    Some(data)
+}
+
+/// Creates or changes a TLD with a policy file that has these keys. Returns the plan.
+#[track_caller]
+fn apply(registry: &TestCluster, tld: &str, keys: &str) -> String {
+    let file = registry.data_dir.join("policy.toml");
+    fs::write(&file, format!("zone = \"{tld}\"\nroid_suffix = \"IDN\"\n{keys}\n")).unwrap();
+    apply_file(registry, &file)
+}
+
+#[track_caller]
+fn apply_file(registry: &TestCluster, file: &Path) -> String {
+    let file = file.to_str().unwrap();
+    let plan = admin(registry, &["tld", "plan", file]);
+    let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
+    admin(registry, &["tld", "apply", file, "--plan", number.unwrap()]);
+    plan
+}
+
+fn ascii(name: &str) -> String {
+    registry::view::to_ascii(name).unwrap().into_owned()
+}
+
+/// A create of a name in any script. `content` follows the name.
+fn create(name: &str, content: &str, table: Option<&str>) -> String {
+    let data = table.map(|tag| format!("<extension><data xmlns=\"urn:ietf:params:xml:ns:idn-1.0\"><table>{tag}</table></data></extension>"));
+    let content = format!("<name>{}</name>{content}<authInfo><pw/></authInfo>", ascii(name));
+    object("create", "domain", &content) + &data.unwrap_or_default()
+}
+
+fn delete(name: &str) -> String {
+    object("delete", "domain", &format!("<name>{}</name>", ascii(name)))
+}
+
+#[track_caller]
+fn send(session: &mut Session, command: &str, code: u16) -> TestEppResponse {
+    let response = session.command(command).unwrap();
+    assert_eq!(response.code, code, "{command}: {}", response.xml);
+    response
+}
+
+fn assert_valid(responses: &[&TestEppResponse]) {
+    let document = |it: &&TestEppResponse| Document { origin: it.xml.clone(), bytes: it.xml.clone().into(), valid: true };
+    schema_validation::assert_as_expected(&Vec::from_iter(responses.iter().map(document)));
+}

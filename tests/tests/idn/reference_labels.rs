@@ -1,0 +1,78 @@
+//! ICANN's test labels over EPP: one by one, and as the cases idn-01 and idn-02.
+
+use super::{apply, copy_tables, create, delete, send};
+use std::{collections::BTreeSet, fs};
+use tests::test_cluster::TestCluster;
+
+#[test]
+fn every_label_has_the_disposition_of_icanns_engine() {
+    let registry = TestCluster::start(1, 0);
+    let Some(data) = copy_tables(&registry) else { return };
+    let rows: Vec<_> = csv::Reader::from_path(data.join("labels.csv")).unwrap().into_records().map(Result::unwrap).collect();
+    let tld = |tag: &str| tag.to_lowercase();
+    for tag in BTreeSet::from_iter(rows.iter().map(|row| &row[0])) {
+        apply(&registry, &tld(tag), &format!("idn = [\"{tag}.xml\"]\nvariants = \"registrant\""));
+    }
+    let (mut alpha, mut beta) = (registry.session(1, "alpha"), registry.session(1, "beta"));
+    let mut skipped = 0;
+    for row in &rows {
+        let (tag, name) = (Some(&row[0]), |label: &str| format!("{label}.{}", tld(&row[0])));
+        let command = create(&name(&row[2]), "", tag);
+        match (&row[1], &row[7]) {
+            ("allocatable", "valid") => {
+                send(&mut alpha, &command, 1000);
+                send(&mut alpha, &delete(&name(&row[2])), 1000);
+            }
+            ("unallocatable", "invalid") => {
+                let response = alpha.command(&command).unwrap();
+                assert!([2005, 2306].contains(&response.code), "{row:?}: {}", response.xml);
+            }
+            ("variant-allocatable", "allocatable") | ("variant-blocked", "blocked") => {
+                send(&mut alpha, &create(&name(&row[4]), "", tag), 1000);
+                assert!(!beta.is_free(&name(&row[2])).unwrap(), "{row:?}");
+                assert!([2005, 2306].contains(&beta.command(&command).unwrap().code), "{row:?}");
+                let response = alpha.command(&command).unwrap();
+                assert_eq!(response.code == 1000, &row[7] == "allocatable", "{row:?}: {}", response.xml);
+                alpha.command(&delete(&name(&row[2]))).unwrap();
+                send(&mut alpha, &delete(&name(&row[4])), 1000);
+            }
+            // written for later editions of the tables
+            _ => skipped += 1,
+        }
+    }
+    assert_eq!((rows.len(), skipped), (278, 3));
+}
+
+#[test]
+fn the_idn_cases_of_icann_pass_and_notice_a_wrong_server() {
+    let registry = TestCluster::start(1, 0);
+    let Some(data) = copy_tables(&registry) else { return };
+    let tags = ["de", "fr", "th", "und-Cyrl", "und-Grek", "und-Latn"];
+    let tables = format!("idn = {:?}", tags.map(|tag| format!("{tag}.xml")));
+    apply(&registry, "blocked", &tables);
+    apply(&registry, "only", &format!("{tables}\nidn_only = true"));
+    apply(&registry, "thin", &format!("{tables}\nvariants = \"registrant\""));
+    apply(&registry, "thick", &format!("{tables}\nvariants = \"registrant\"\ndata = \"maximum\""));
+    let path = |file: std::path::PathBuf| file.to_str().unwrap().to_owned();
+    let mut common = vec!["rst".to_owned(), "run".into(), "--case=idn-01".into(), "--case=idn-02".into()];
+    for (number, clid) in [("01", "alpha"), ("02", "beta")] {
+        let file = registry.data_dir.join(format!("{clid}.password"));
+        fs::write(&file, format!("{clid}-secret\n")).unwrap();
+        common.extend([format!("--clid{number}={clid}"), format!("--pwd{number}-file={}", path(file))]);
+    }
+    common.extend(tags.map(|tag| format!("--idn-labels={}", path(data.join(format!("labels/{tag}.yaml"))))));
+    for (options, error) in [
+        ("--tld blocked --tld only --idn-only only", None),
+        ("--tld thin --tld thick --variants registrant", None),
+        ("--tld blocked --idn-only blocked", Some("IDN_IDNONLY_TLD_ACCEPTS_ASCII_DOMAIN")),
+        ("--tld blocked --variants registrant", Some("IDN_VARIANT_SERVER_REJECTS_VARIANT_CREATE_FROM_SAME_REGISTRAR")),
+        ("--tld thin", Some("IDN_VARIANT_LABEL_NOT_BLOCKED")),
+    ] {
+        let arguments: Vec<_> = common.iter().map(String::as_str).chain(options.split(' ')).collect();
+        let (has_passed, output) = registry.admin(1, &arguments);
+        assert!(has_passed == error.is_none() && output.contains(error.unwrap_or("idn-01")), "{options}\n{output}");
+        if has_passed {
+            println!("{output}");
+        }
+    }
+}
