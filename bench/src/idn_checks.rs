@@ -39,7 +39,10 @@ impl TableArgs {
         let mut files = Vec::new();
         for path in &self.tables {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            files.push((name, fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?));
+            files.push((
+                name,
+                fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?,
+            ));
         }
         Ok(if files.is_empty() { vec![("de.xml".into(), DEMO_TABLE.into())] } else { files })
     }
@@ -75,7 +78,10 @@ impl Settings {
         }
         println!("{:<22} {:>9}  name", "", "us/check");
         for ((what, name), time) in labels.iter().zip(times) {
-            println!("{what:<22} {:>9.1}  {name}", time.as_secs_f64() * 1e6 / f64::from(self.checks / TURN * TURN));
+            println!(
+                "{what:<22} {:>9.1}  {name}",
+                time.as_secs_f64() * 1e6 / f64::from(self.checks / TURN * TURN)
+            );
         }
         println!("\nthe label with variants takes {:.2} times as long", times[1].div_duration_f64(times[0]));
         Ok(())
@@ -84,21 +90,28 @@ impl Settings {
 
 /// The longest name of a `b` and this letter.
 fn longest(letter: char) -> String {
-    let names = (1..63).rev().map(|count| view::parse_name(&format!("b{}.shop", letter.to_string().repeat(count))));
+    let names =
+        (1..63).rev().map(|count| view::parse_name(&format!("b{}.shop", letter.to_string().repeat(count))));
     names.flatten().next().map(|name| name.to_string()).unwrap_or_default()
 }
 
 fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> {
     let (name, roid_suffix) = ("main".into(), "BENCH".into());
-    let repository = RepositoryCreate { name, roid_suffix, documentation_addresses: false, still_clock: false };
-    let mut commands = vec![Command::RepositoryCreate(repository), Command::LevelRaise(LevelRaise { to: NEWEST })];
+    let repository =
+        RepositoryCreate { name, roid_suffix, documentation_addresses: false, still_clock: false };
+    let mut commands =
+        vec![Command::RepositoryCreate(repository), Command::LevelRaise(LevelRaise { to: NEWEST })];
     let mut policy = Policy::default();
     for (file, source) in tables {
         policy.idn.push(IdnTableRef::new(&file, &source));
         let table = lgr::compile(&file, &source)?;
         commands.push(Command::IdnTableAdd(Box::new(IdnTableAdd { file, source: IdnSource(source), table })));
     }
-    commands.push(Command::TldCreate(Box::new(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy })));
+    commands.push(Command::TldCreate(Box::new(TldCreate {
+        name: "shop".into(),
+        roid_suffix: "SHOP".into(),
+        policy,
+    })));
     let (at, svtrids) = (Timestamp(1), SvTridGenerator::new(1, 1));
     let backend = Standalone::new(Arc::new(Store::memory(tables::ALL)), Arc::new(move || at));
     for command in commands {

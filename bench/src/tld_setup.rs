@@ -21,7 +21,11 @@ pub fn change(data_dir: &Path, zone: &str, keys: &[(&str, &str)]) -> Result<(), 
 ///
 /// # Errors
 /// `namingo-admin` reports an error.
-pub fn add_idn_tables(data_dir: &Path, zone: &str, tables: &[(String, String)]) -> Result<(), Box<dyn Error>> {
+pub fn add_idn_tables(
+    data_dir: &Path,
+    zone: &str,
+    tables: &[(String, String)],
+) -> Result<(), Box<dyn Error>> {
     let folder = tempfile::tempdir()?;
     tables.iter().try_for_each(|(name, text)| fs::write(folder.path().join(name), text))?;
     let labels: String = (0..500).map(|n| format!("straße-{n},blocked\n")).collect();

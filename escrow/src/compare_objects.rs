@@ -6,7 +6,17 @@ use std::{collections::BTreeSet, net::IpAddr};
 /// What follows from everything else, and what no registry gives away.
 const IGNORED: [&str; 2] = ["computed_statuses", "auth_info"];
 /// What a registry fills in, or some formats have no field for. It is compared only if the file has it.
-const OPTIONAL: [&str; 9] = ["roid", "creator", "created", "updater", "updated", "price_class", "kind", "identity_type", "identity_number"];
+const OPTIONAL: [&str; 9] = [
+    "roid",
+    "creator",
+    "created",
+    "updater",
+    "updated",
+    "price_class",
+    "kind",
+    "identity_type",
+    "identity_number",
+];
 
 impl ObjectRecord {
     /// What differs between this object, from a file, and the same object in a registry. Values are compared, not their

@@ -6,7 +6,10 @@ use lgr::compile;
 #[track_caller]
 fn assert_refused(file: &str, text: &str, line: usize, message: &str) {
     let Err(error) = compile(file, text) else { panic!("no error says {message:?}") };
-    assert!(error.line == line && error.to_string().contains(message), "{error}; expected line {line}: {message}");
+    assert!(
+        error.line == line && error.to_string().contains(message),
+        "{error}; expected line {line}: {message}"
+    );
 }
 
 #[test]
@@ -49,7 +52,12 @@ fn other_documents_are_refused() {
     assert_refused("t.xml", "\n<html/>", 2, "the root must be <lgr");
     assert_refused("t.xml", "a\nb\n", 1, "not well-formed XML");
     assert_refused("t.xml", "\n<!DOCTYPE lgr [<!ENTITY a \"aaaa\">]><lgr/>", 2, "DOCTYPE");
-    assert_refused("t.xml", "<lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\">\n<data>\n<char cp=\"0061\"/>", 3, "XML");
+    assert_refused(
+        "t.xml",
+        "<lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\">\n<data>\n<char cp=\"0061\"/>",
+        3,
+        "XML",
+    );
     assert_refused("t.txt", "# nothing\n", 1, "lists no character");
     assert_refused("t.txt", "a-z\r\nä Ö\r\n", 2, "IDNA2008 does not allow U+00D6");
     assert_refused("t.txt", "a-z\näöü\n", 2, "\"äöü\" is not a character");
@@ -64,7 +72,8 @@ fn huge_and_explosive_tables_are_refused() {
     assert_refused("t.xml", &document(&format!("<char{attributes}/>"), ""), 3, "limit of 32 attributes");
     let nested = r#"<rule name="r"><rule count="0+"><rule count="0+"><any count="0+"/></rule></rule></rule>"#;
     assert_refused("t.xml", &document("", nested), 4, "too complex");
-    let doubled = (1..60).map(|n| format!(r#"<rule name="r{n}"><rule by-ref="r{0}"/><rule by-ref="r{0}"/></rule>"#, n - 1));
+    let doubled = (1..60)
+        .map(|n| format!(r#"<rule name="r{n}"><rule by-ref="r{0}"/><rule by-ref="r{0}"/></rule>"#, n - 1));
     let doubled = format!(r#"<rule name="r0"><any/></rule>{}"#, doubled.collect::<String>());
     assert_refused("t.xml", &document("", &doubled), 4, "too complex");
 }

@@ -6,7 +6,8 @@ use registry::idn::{IdnaError, TableError, VariantIndex};
 
 #[test]
 fn a_list_of_characters_has_several_notations() {
-    let table = compile("t.txt", "\u{FEFF}# comment\na-c, - ä\nU+00F6 # ö\r\n0430..0431;u+00FC-U+00FD\n").unwrap();
+    let table =
+        compile("t.txt", "\u{FEFF}# comment\na-c, - ä\nU+00F6 # ö\r\n0430..0431;u+00FC-U+00FD\n").unwrap();
     assert_eq!(String::from_iter(table.repertoire.keys().map(|it| &**it)), "-abcäöüýаб");
     assert_eq!(table.validate("bäd"), Err(TableError::NotListed('d')));
 }
@@ -22,7 +23,11 @@ fn each_match_operator_matches() {
         (r#"<start/><complement><class by-ref="v"/></complement>"#, "ba", "ab"),
         (r#"<difference><class from-tag="letter"/><class by-ref="v"/></difference>"#, "ab", "ae"),
         (r#"<intersection><class property="sc:Latn"/><class>0062</class></intersection>"#, "ab", "ac"),
-        (r#"<symmetric-difference><class>0061-0062</class><class>0062-0063</class></symmetric-difference>"#, "bc", "bd"),
+        (
+            r#"<symmetric-difference><class>0061-0062</class><class>0062-0063</class></symmetric-difference>"#,
+            "bc",
+            "bd",
+        ),
         (r#"<start/><rule count="0+"><any count="0:1"/></rule><char cp="007A"/>"#, "aaz", "aaa"),
     ] {
         let rules = format!(r#"{vowels}<rule name="r">{matcher}</rule><action disp="invalid" match="r"/>"#);
@@ -55,7 +60,14 @@ fn idna2008_is_enforced() {
     ] {
         assert_eq!(idna.validate(label), expected, "{label}");
     }
-    for (name, is_valid) in [("שלום.test", true), ("1שלום.test", false), ("שaם.test", false), ("a1.مصر", true), ("1a.مصر", false), ("1a.test", true)] {
+    for (name, is_valid) in [
+        ("שלום.test", true),
+        ("1שלום.test", false),
+        ("שaם.test", false),
+        ("a1.مصر", true),
+        ("1a.مصر", false),
+        ("1a.test", true),
+    ] {
         assert_eq!(idna.validate_bidi(&Vec::from_iter(name.split('.'))).is_ok(), is_valid, "{name}");
     }
 }
@@ -75,7 +87,9 @@ fn variants_are_never_enumerated() {
 
 #[test]
 fn variant_sets_of_several_tables_are_merged() {
-    let pair = |from: &str, to: &str| compile("t.xml", &document(&format!(r#"<char cp="{from}"><var cp="{to}"/></char>"#), ""));
+    let pair = |from: &str, to: &str| {
+        compile("t.xml", &document(&format!(r#"<char cp="{from}"><var cp="{to}"/></char>"#), ""))
+    };
     let [sequence, letter] = [pair("00E6", "00E4 00E9"), pair("00E4", "0061")].map(Result::unwrap);
     let variants = VariantIndex::merge([&sequence, &letter]).unwrap();
     assert_eq!(["æ", "äé", "aé"].map(|label| variants.index_label(label)), ["aé"; 3]);

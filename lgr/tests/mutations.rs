@@ -14,10 +14,25 @@ const RULES: &str = r#"<class name="v" property="gc:Ll"/><union name="u"><class 
 <rule name="a"><look-behind><class by-ref="u" count="1:3"/></look-behind><anchor/><look-ahead><end/></look-ahead></rule>
 <rule name="b"><choice count="2+"><rule by-ref="a"/><char cp="00E4"/><complement><class from-tag="letter"/></complement></choice></rule>
 <action disp="blocked" not-match="b" any-variant="x y"/><action disp="allocatable" only-variants="x"/>"#;
-const DATA: &str = r#"<char cp="00E4" when="a"><var cp="0061 00E8" type="x" not-when="b"/><var cp="00E4" type="y"/></char>"#;
+const DATA: &str =
+    r#"<char cp="00E4" when="a"><var cp="0061 00E8" type="x" not-when="b"/><var cp="00E4" type="y"/></char>"#;
 const WORDS: [&str; 16] = [
-    "<", ">", "\"", "/>", "\n", "&#x0;", " count=\"0+\"", " count=\"63\"", "<rule>", "</rule>", "<anchor/>", "10FFFF", "-", "ß",
-    "<!--", " 0301",
+    "<",
+    ">",
+    "\"",
+    "/>",
+    "\n",
+    "&#x0;",
+    " count=\"0+\"",
+    " count=\"63\"",
+    "<rule>",
+    "</rule>",
+    "<anchor/>",
+    "10FFFF",
+    "-",
+    "ß",
+    "<!--",
+    " 0301",
 ];
 
 struct Random(u64);
@@ -34,8 +49,10 @@ impl Random {
     /// Changes bytes, or whole tags and values, which more often leaves the XML well-formed.
     fn mutate(&mut self, text: &str, donor: &str) -> String {
         let separator = ['>', '"', ' '][self.below(3)];
-        let (mut parts, spare): (Vec<_>, Vec<_>) =
-            (text.split_inclusive(separator).map(str::to_owned).collect(), donor.split_inclusive(separator).collect());
+        let (mut parts, spare): (Vec<_>, Vec<_>) = (
+            text.split_inclusive(separator).map(str::to_owned).collect(),
+            donor.split_inclusive(separator).collect(),
+        );
         if parts.is_empty() {
             return donor.into();
         }
@@ -46,7 +63,13 @@ impl Random {
             2 => parts.insert(at, parts[other].repeat(1 + self.below(40))),
             3 => parts.insert(at, WORDS[self.below(WORDS.len())].into()),
             4 => parts[at] = spare[self.below(spare.len())].into(),
-            5 => parts[at] = parts[at].replacen(|c: char| c.is_ascii_digit(), &self.below(10).to_string(), 1 + self.below(4)),
+            5 => {
+                parts[at] = parts[at].replacen(
+                    |c: char| c.is_ascii_digit(),
+                    &self.below(10).to_string(),
+                    1 + self.below(4),
+                )
+            }
             _ => {
                 let mut bytes = std::mem::take(&mut parts[at]).into_bytes();
                 let position = self.below(bytes.len());
@@ -81,7 +104,11 @@ fn exercise(file: &str, text: &str, random: &mut Random) -> bool {
 fn mutated_tables_are_accepted_or_refused_with_a_line() {
     let number = |name: &str| env::var(name).ok().map(|value| value.parse::<u64>().unwrap());
     let end = number("NAMINGO_FUZZ_S").map(|seconds| Instant::now() + Duration::from_secs(seconds));
-    let mut seeds = vec![("t.xml", DEMO.to_owned()), ("t.xml", document(DATA, RULES)), ("t.txt", "# list\na-z 0-9 - ä U+00DF 0430..044F\n".into())];
+    let mut seeds = vec![
+        ("t.xml", DEMO.to_owned()),
+        ("t.xml", document(DATA, RULES)),
+        ("t.txt", "# list\na-z 0-9 - ä U+00DF 0430..044F\n".into()),
+    ];
     let real = ["de", "th", "und-Hebr", "und-Taml"].into_iter().filter(|_| end.is_some());
     seeds.extend(real.filter_map(reference_data::source).map(|text| ("t.xml", text)));
     let mut random = Random(number("NAMINGO_SEED").unwrap_or(1));

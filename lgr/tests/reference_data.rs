@@ -22,13 +22,19 @@ pub fn source(tag: &str) -> Option<String> {
 #[test]
 fn labels_have_the_dispositions_of_icanns_engine() {
     let Some(folder) = folder() else { return };
-    let rows: Vec<_> = csv::Reader::from_path(folder.join("labels.csv")).unwrap().into_records().map(Result::unwrap).collect();
+    let rows: Vec<_> = csv::Reader::from_path(folder.join("labels.csv"))
+        .unwrap()
+        .into_records()
+        .map(Result::unwrap)
+        .collect();
     let mut tables = BTreeMap::<&str, IdnTable>::new();
     for tag in rows.iter().map(|row| &row[0]).chain(["es", "sv"]) {
-        let compile = || lgr::compile("t.xml", &source(tag).unwrap()).unwrap_or_else(|error| panic!("{tag}: {error}"));
+        let compile =
+            || lgr::compile("t.xml", &source(tag).unwrap()).unwrap_or_else(|error| panic!("{tag}: {error}"));
         tables.entry(tag).or_insert_with(compile);
     }
-    let indexes: BTreeMap<_, _> = tables.iter().map(|(tag, table)| (*tag, VariantIndex::merge([table]).unwrap())).collect();
+    let indexes: BTreeMap<_, _> =
+        tables.iter().map(|(tag, table)| (*tag, VariantIndex::merge([table]).unwrap())).collect();
     let merged = VariantIndex::merge(tables.values()).unwrap();
     let unicode = |label: &str| u_label(label).unwrap_or_else(|| label.to_owned());
     let (mut wrong, mut variants) = (Vec::new(), 0);
@@ -37,7 +43,8 @@ fn labels_have_the_dispositions_of_icanns_engine() {
         let is_valid = table.idna.validate(&label).is_ok()
             && table.idna.validate_bidi(&[&label]).is_ok()
             && table.validate(&label).is_ok();
-        let collides = [&indexes[&row[0]], &merged].iter().all(|it| it.index_label(&label) == it.index_label(&original));
+        let collides =
+            [&indexes[&row[0]], &merged].iter().all(|it| it.index_label(&label) == it.index_label(&original));
         let is_right = match &row[7] {
             "valid" => is_valid,
             "invalid" => !is_valid,
@@ -55,7 +62,10 @@ fn labels_have_the_dispositions_of_icanns_engine() {
 #[test]
 fn permitted_code_points_are_those_of_unicode_16_and_later_ones() {
     let Some(folder) = folder() else { return };
-    let rows = csv::Reader::from_path(folder.join("idna2008-16.0.0.csv")).unwrap().into_records().map(Result::unwrap);
+    let rows = csv::Reader::from_path(folder.join("idna2008-16.0.0.csv"))
+        .unwrap()
+        .into_records()
+        .map(Result::unwrap);
     let code = |text: &str| u32::from_str_radix(text, 16).unwrap();
     let expected: CharSet = rows.map(|row| code(&row[0])..=code(&row[1])).collect();
     let permitted = lgr::compile("t.txt", "a").unwrap().idna.permitted;

@@ -14,7 +14,6 @@ mod dev;
 mod dev_mode;
 mod dns_notify;
 mod dnssec_metrics;
-mod pending_create_metrics;
 mod drills;
 mod epp_connections;
 mod fatal_error;
@@ -32,6 +31,7 @@ mod open_files_and_huge_pages;
 #[cfg(feature = "otlp")]
 mod otlp;
 mod peer_request_dispatch;
+mod pending_create_metrics;
 mod public_servers;
 mod quarantine_on_divergence;
 mod raft_startup;

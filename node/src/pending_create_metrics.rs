@@ -28,7 +28,8 @@ impl Collector for PendingCreateCollector {
             *(if deadline <= tomorrow { &mut soon } else { &mut later }) += 1;
         }
         let counts = [("within_a_day", soon), ("later", later)];
-        let counts = counts.map(|(deadline, count)| (vec![("deadline", deadline.to_owned())], f64::from(count)));
+        let counts =
+            counts.map(|(deadline, count)| (vec![("deadline", deadline.to_owned())], f64::from(count)));
         let help = "How many domains wait for the approval of staff, up to 10,000";
         encode_family(&mut encoder, ("namingo_pending_creates", help, None), counts.into())
     }

@@ -22,6 +22,7 @@ use crate::{
     metrics::NodeMetrics,
     node_control::NodeController,
     open_files_and_huge_pages, peer_request_dispatch,
+    pending_create_metrics::PendingCreateCollector,
     public_servers::{self, Servers},
     quarantine_on_divergence,
     raft_startup::{self, RaftNode},
@@ -297,6 +298,7 @@ fn register_collectors(
 ) {
     let store = jobs.cluster.store();
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
+    registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
     registry.register_collector(Box::new(DnssecCollector {
         store: store.clone(),
         checks: jobs.dns_checks.clone(),

@@ -28,9 +28,13 @@ impl IdnLabels {
             match key {
                 "tag" => labels.tag = unquoted(value).into(),
                 "allocatableLabels" | "unallocatableLabels" => is_unallocatable = key.starts_with("un"),
-                _ if is_unallocatable => labels.unallocatable.extend(key.strip_prefix("- ").map(|it| unquoted(it).into())),
+                _ if is_unallocatable => {
+                    labels.unallocatable.extend(key.strip_prefix("- ").map(|it| unquoted(it).into()))
+                }
                 "- label" if indent <= *outer_indent.get_or_insert(indent) => {
-                    labels.allocatable.push(AllocatableLabel { label: unquoted(value).into(), variants: Vec::new() });
+                    labels
+                        .allocatable
+                        .push(AllocatableLabel { label: unquoted(value).into(), variants: Vec::new() });
                 }
                 "- label" => labels.allocatable.last_mut()?.variants.push((unquoted(value).into(), false)),
                 "variantTLDAllocatability" => {

@@ -24,8 +24,7 @@ pub use escrow_cases::{EscrowInputs, escrow_cases, run_escrow};
 pub use icann_errors::explain;
 pub use idn_labels::IdnLabels;
 pub use input_parameters::{
-    RstIdn,
-    CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar,
+    CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstIdn, RstInputs, RstRegistrar,
 };
 pub use rdap::{RDAP_CASES, RdapInputs, run_rdap};
 pub use report::{Exchange, Finding, RstReport, Verdict};

@@ -216,7 +216,10 @@ impl IdnArgs {
     fn inputs(&self) -> Result<rst::RstIdn, CliError> {
         let read = |path: &PathBuf| input::read_text(path, input::SMALL_FILE_MAX);
         let labels = |path: &PathBuf| {
-            let message = format!("{}: this is no file of ICANN's test labels, with tag and allocatableLabels", path.display());
+            let message = format!(
+                "{}: this is no file of ICANN's test labels, with tag and allocatableLabels",
+                path.display()
+            );
             rst::IdnLabels::parse(&read(path)?).ok_or(CliError::Usage(message))
         };
         Ok(rst::RstIdn {

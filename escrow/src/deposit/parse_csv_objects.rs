@@ -155,7 +155,8 @@ impl<'t> ObjectRows<'_, 't> {
             email: row.get("csvContact:fEmail").unwrap_or_default(),
             disclose,
             kind: None,
-identity_type: None, identity_number: None,
+            identity_type: None,
+            identity_number: None,
             authinfo: None,
         })
     }

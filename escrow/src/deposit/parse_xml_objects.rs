@@ -175,7 +175,8 @@ fn contact(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ContactRecord
         email: element.get("email").unwrap_or_default(),
         disclose: element.child("disclose").map(disclose).transpose()?,
         kind: None,
-identity_type: None, identity_number: None,
+        identity_type: None,
+        identity_number: None,
         authinfo: None,
     })
 }

@@ -121,7 +121,8 @@ fn contact() -> impl Strategy<Value = ObjectRecord> {
             voice,
             disclose,
             kind: None,
-identity_type: None, identity_number: None,
+            identity_type: None,
+            identity_number: None,
             authinfo: None,
         }))
     })

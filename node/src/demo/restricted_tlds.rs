@@ -17,7 +17,8 @@ use registry::{
 };
 
 const TABLE: (&str, &str) = ("de.xml", include_str!("de.xml"));
-const POLICIES: [(&str, &str); 2] = [("stadt", include_str!("stadt.toml")), ("gov.stadt", include_str!("gov.toml"))];
+const POLICIES: [(&str, &str); 2] =
+    [("stadt", include_str!("stadt.toml")), ("gov.stadt", include_str!("gov.toml"))];
 /// The second is a variant of the first.
 const NAMES: [&str; 4] = ["straße.stadt", "strasse.stadt", "bäckerei.stadt", "fußball.stadt"];
 const PENDING: [&str; 2] = ["library.gov.stadt", "waterworks.gov.stadt"];
@@ -36,7 +37,8 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     seeder.execute_all(commands).await?;
     let Some((id, _)) = registrar::by_handle(&seeder.view(), MAIN_REGISTRAR)? else { return Ok(()) };
     seeder.execute(registrant(seeder)?, Actor::Registrar(id)).await?;
-    let names = NAMES.map(|name| (name, None)).into_iter().chain(PENDING.map(|name| (name, Some(REGISTRANT))));
+    let names =
+        NAMES.map(|name| (name, None)).into_iter().chain(PENDING.map(|name| (name, Some(REGISTRANT))));
     for (name, registrant) in names {
         let name = view::to_ascii(name).unwrap_or_default().into_owned();
         let mut create = minimal_data::domain(name, name_servers(MAIN_REGISTRAR), registrant, None);

@@ -11,7 +11,10 @@ use registry::{
     Actor, Command, DomainName, Refusal,
     domain::{self, CreateOptions, Domain, DomainCreate, DomainUpdate, TransferOp},
     engine::tables::{IDN_LABEL, VARIANT_SET},
-    idn::{self, Action, Entry, IdnChoice, IdnSource, IdnTable, IdnTableAdd, IdnTableRef, IdnaError, IdnaProperties, TableError, Variant, VariantTrigger},
+    idn::{
+        self, Action, Entry, IdnChoice, IdnSource, IdnTable, IdnTableAdd, IdnTableRef, IdnaError,
+        IdnaProperties, TableError, Variant, VariantTrigger,
+    },
     tld::{self, Policy, ReservationType, Tld, TransferContacts, VariantPolicy},
     types::authinfo::AuthProof,
     view::{self, DasLookup, DasStatus, ViewCache},
@@ -25,8 +28,15 @@ fn table(letters: &str, pairs: &[(&str, &str)]) -> IdnTable {
     let mut table = IdnTable {
         repertoire: chars.map(|c| (c.to_string().into(), Entry::default())).collect(),
         longest: 2,
-        actions: vec![Action { disposition: "blocked".into(), condition: None, trigger: Some((VariantTrigger::Any, 2)) }],
-        idna: IdnaProperties { permitted: [0x2D..=0x7A, 0xDF..=0xFF].into_iter().collect(), ..IdnaProperties::default() },
+        actions: vec![Action {
+            disposition: "blocked".into(),
+            condition: None,
+            trigger: Some((VariantTrigger::Any, 2)),
+        }],
+        idna: IdnaProperties {
+            permitted: [0x2D..=0x7A, 0xDF..=0xFF].into_iter().collect(),
+            ..IdnaProperties::default()
+        },
         ..IdnTable::default()
     };
     for (from, to, type_bit) in pairs.iter().flat_map(|(one, other)| [(*one, *other, 1), (*other, *one, 2)]) {
@@ -74,7 +84,10 @@ pub fn register(text: &str) -> Command {
 
 fn register_with(text: &str, table: &str, u_name: Option<&str>) -> Command {
     let idn = Some(IdnChoice { table: table.into(), u_name: u_name.map(Into::into) });
-    create(DomainCreate { options: CreateOptions { idn, ..CreateOptions::default() }, ..domain(&ascii(text)) })
+    create(DomainCreate {
+        options: CreateOptions { idn, ..CreateOptions::default() },
+        ..domain(&ascii(text))
+    })
 }
 
 /// What DAS says. Its fast path, EPP's check and a create by beta must agree.
@@ -82,9 +95,13 @@ fn register_with(text: &str, table: &str, u_name: Option<&str>) -> Command {
 pub fn availability(fixture: &Fixture, text: &str) -> DasStatus {
     let (text, state, cache) = (ascii(text), fixture.view(), ViewCache::default());
     let status = view::das(&state, &text).unwrap();
-    assert_eq!(DasLookup::new(&state, &cache).unwrap().status(text.as_bytes(), &mut Vec::new()).unwrap(), status);
+    assert_eq!(
+        DasLookup::new(&state, &cache).unwrap().status(text.as_bytes(), &mut Vec::new()).unwrap(),
+        status
+    );
     let checked = domain::check::availability(&state, &cache, &BETA, &text).unwrap();
-    let created = registry::engine::apply::early_refusal(&state, &BETA, &register(&text), fixture.now()).unwrap();
+    let created =
+        registry::engine::apply::early_refusal(&state, &BETA, &register(&text), fixture.now()).unwrap();
     assert_eq!((&checked, checked.is_none()), (&created, status == DasStatus::Free), "{text}");
     status
 }
@@ -104,14 +121,27 @@ pub fn refusals() -> Vec<Case> {
     fixture.done(&ALPHA, register("café.example"));
     let no = |command| fixture.refused(&ALPHA, command);
     let idna = |text: &str, fault| Refusal::IdnaInvalid { name: ascii(text), fault };
-    let not_listed = |text: &str, c| Refusal::NotInIdnTable { name: ascii(text), table: "de".into(), fault: TableError::NotListed(c) };
+    let not_listed = |text: &str, c| Refusal::NotInIdnTable {
+        name: ascii(text),
+        table: "de".into(),
+        fault: TableError::NotListed(c),
+    };
     vec![
         (no(register("xn--n3h.example")), idna("xn--n3h.example", IdnaError::Disallowed('☃'))),
-        (no(register("xn--zzzzzzzzzzz99999.example")), Refusal::FakeALabel { name: "xn--zzzzzzzzzzz99999.example".into() }),
-        (no(register_with("bär.example", "de", Some("bar.example"))), idna("bär.example", IdnaError::OtherULabel)),
+        (
+            no(register("xn--zzzzzzzzzzz99999.example")),
+            Refusal::FakeALabel { name: "xn--zzzzzzzzzzz99999.example".into() },
+        ),
+        (
+            no(register_with("bär.example", "de", Some("bar.example"))),
+            idna("bär.example", IdnaError::OtherULabel),
+        ),
         (no(register_with("ça.example", "de", None)), not_listed("ça.example", 'ç')),
         (no(register("çä.example")), not_listed("çä.example", 'ç')),
-        (no(register_with("bär.example", "sv", None)), Refusal::IdnTableUnknown { table: "sv".into(), tables: "de, fr".into() }),
+        (
+            no(register_with("bär.example", "sv", None)),
+            Refusal::IdnTableUnknown { table: "sv".into(), tables: "de, fr".into() },
+        ),
         (no(register("abc.example")), Refusal::IdnRequired { name: "abc.example".into() }),
         (no(register("cafè.example")), blocked_by("cafè.example", "café.example")),
     ]
@@ -166,7 +196,8 @@ fn lists_apply_to_variants_whether_they_came_before_or_after_the_table() {
     let gruss = name("gruß.example");
     fixture.done(&operator(), reserve_label(gruss.label(), ReservationType::Reserved));
     fixture.done(&operator(), reserve_label("strasse", ReservationType::Reserved));
-    let statuses = ["fuss.example", "gruss.example", "straße.example"].map(|text| availability(&fixture, text));
+    let statuses =
+        ["fuss.example", "gruss.example", "straße.example"].map(|text| availability(&fixture, text));
     assert_eq!(statuses, [DasStatus::Blocked, DasStatus::Reserved, DasStatus::Reserved]);
     fixture.done(&operator(), release_label(gruss.label(), ReservationType::Reserved));
     assert_eq!(availability(&fixture, "gruss.example"), DasStatus::Free);
@@ -195,17 +226,28 @@ fn only_the_registrant_gets_an_allocatable_variant() {
     fixture.done(&ALPHA, delete(&variant));
     let for_other = create(DomainCreate { registrant: Some("reg-2".into()), ..thick(&variant) });
     assert_eq!(fixture.refused(&ALPHA, for_other), blocked_by(&variant, &original));
-    let check = |by: &Actor| domain::check::availability(&fixture.view(), &ViewCache::default(), by, &variant).unwrap();
+    let check = |by: &Actor| {
+        domain::check::availability(&fixture.view(), &ViewCache::default(), by, &variant).unwrap()
+    };
     assert_eq!((check(&ALPHA), check(&BETA)), (None, Some(blocked_by(&variant, &original))));
     // allocatable has a direction
     fixture.done(&ALPHA, create(thick("masse.test")));
-    assert_eq!(fixture.refused(&ALPHA, create(thick(&ascii("maße.test")))), blocked_by("maße.test", "masse.test"));
+    assert_eq!(
+        fixture.refused(&ALPHA, create(thick(&ascii("maße.test")))),
+        blocked_by("maße.test", "masse.test")
+    );
 }
 
 #[test]
 fn variants_keep_one_registrant() {
     let (fixture, [original, variant]) = with_variant_set();
-    let change = || update(DomainUpdate { name: original.clone(), registrant: Some("reg-2".into()), ..DomainUpdate::default() });
+    let change = || {
+        update(DomainUpdate {
+            name: original.clone(),
+            registrant: Some("reg-2".into()),
+            ..DomainUpdate::default()
+        })
+    };
     let before = stored(&fixture, &variant).unwrap().registrant;
     fixture.done(&ALPHA, statuses(&variant, &["clientUpdateProhibited"], &[]));
     let locked = Refusal::StatusProhibits { name: variant.clone(), status: "clientUpdateProhibited".into() };
@@ -222,11 +264,15 @@ fn variants_are_transferred_together() {
         let (fixture, [original, variant]) = with_variant_set();
         let request = |name: &str| transfer(name, TransferOp::Request, valid_proof(), None);
         fixture.done(&ALPHA, statuses(&variant, &["clientTransferProhibited"], &[]));
-        let locked = Refusal::StatusProhibits { name: variant.clone(), status: "clientTransferProhibited".into() };
+        let locked =
+            Refusal::StatusProhibits { name: variant.clone(), status: "clientTransferProhibited".into() };
         assert_eq!(fixture.refused(&BETA, request(&original)), locked);
         fixture.done(&ALPHA, statuses(&variant, &[], &["clientTransferProhibited"]));
         fixture.done(&BETA, request(&original));
-        assert_eq!(fixture.refused(&GAMMA, request(&variant)), Refusal::PendingTransfer { name: original.clone() });
+        assert_eq!(
+            fixture.refused(&GAMMA, request(&variant)),
+            Refusal::PendingTransfer { name: original.clone() }
+        );
         let expiry = stored(&fixture, &variant).unwrap().expiry;
         if is_answered {
             fixture.done(&ALPHA, transfer(&original, TransferOp::Approve, AuthProof::Missing, None));
@@ -238,7 +284,10 @@ fn variants_are_transferred_together() {
         let [first, second] = [&original, &variant].map(|text| stored(&fixture, text).unwrap());
         assert_eq!((Some(second.sponsor), second.expiry), (BETA.registrar(), expiry));
         assert!(first.has_owner_of(&second));
-        assert_eq!(registry::contact::load_linked(&fixture.view(), first.registrant.unwrap()).unwrap().sponsor, first.sponsor);
+        assert_eq!(
+            registry::contact::load_linked(&fixture.view(), first.registrant.unwrap()).unwrap().sponsor,
+            first.sponsor
+        );
     }
 }
 
@@ -246,7 +295,9 @@ fn variants_are_transferred_together() {
 fn names_stay_when_tables_make_them_collide_or_go_away() {
     let fixture = Fixture::new();
     set_tables(&fixture, "example", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
-    for (by, text) in [(ALPHA, "müller.example"), (BETA, "muller.example"), (ALPHA, "grün.example"), (ALPHA, "maß.example")] {
+    for (by, text) in
+        [(ALPHA, "müller.example"), (BETA, "muller.example"), (ALPHA, "grün.example"), (ALPHA, "maß.example")]
+    {
         fixture.done(&by, register(text));
     }
     set_tables(&fixture, "example", &["de", "fr"], |_| ());
@@ -276,7 +327,8 @@ fn a_large_tld_keeps_its_old_tables_until_all_names_are_indexed() {
     set_tables(&fixture, "example", &["de", "fr"], |_| ());
     let is_reindexing = || idn::is_reindexing(&fixture.view(), stored_tld(&fixture, "example").id).unwrap();
     assert!(is_reindexing());
-    let statuses = || ["süss7.example", "suss7.example", "ça.example"].map(|text| availability(&fixture, text));
+    let statuses =
+        || ["süss7.example", "suss7.example", "ça.example"].map(|text| availability(&fixture, text));
     assert_eq!(statuses(), [DasStatus::Blocked, DasStatus::Free, DasStatus::Invalid]);
     // it sorts before the names that are indexed already
     fixture.done(&ALPHA, register("aü.example"));
@@ -284,7 +336,11 @@ fn a_large_tld_keeps_its_old_tables_until_all_names_are_indexed() {
     assert!(!is_reindexing());
     assert_eq!(statuses(), [DasStatus::Blocked, DasStatus::Blocked, DasStatus::Free]);
     assert_eq!(availability(&fixture, "au.example"), DasStatus::Blocked);
-    assert!(numbers.into_iter().all(|n| view::das(&fixture.view(), &format!("suss{n}.example")).unwrap() == DasStatus::Blocked));
+    assert!(
+        numbers
+            .into_iter()
+            .all(|n| view::das(&fixture.view(), &format!("suss{n}.example")).unwrap() == DasStatus::Blocked)
+    );
 }
 
 #[test]

@@ -60,7 +60,10 @@ fn a_pattern_sets_the_price_class() {
     let fixture = Fixture::new();
     fixture.done(&operator(), sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
-    fixture.done(&operator(), change_policy(&fixture, "example", r#"patterns = [{ match = ".*gold.*", class = "gold" }]"#));
+    fixture.done(
+        &operator(),
+        change_policy(&fixture, "example", r#"patterns = [{ match = ".*gold.*", class = "gold" }]"#),
+    );
     let refusal = fixture.refused(&ALPHA, register("marigolds.example"));
     assert!(matches!(&refusal, Refusal::FeeRequired { total, .. } if total.units == 50_000), "{refusal}");
 }
@@ -68,7 +71,12 @@ fn a_pattern_sets_the_price_class() {
 #[test]
 fn bad_patterns_are_refused_and_none_backtracks() {
     let errors = |row: &str| with_keys(Policy::default(), &format!("patterns = [{row}]")).errors().len();
-    for row in [r#"{ match = "(" }"#, r#"{ match = "a)|(b" }"#, r#"{ match = "(a{900}){900}" }"#, r#"{ match = "a", class = "none" }"#] {
+    for row in [
+        r#"{ match = "(" }"#,
+        r#"{ match = "a)|(b" }"#,
+        r#"{ match = "(a{900}){900}" }"#,
+        r#"{ match = "a", class = "none" }"#,
+    ] {
         assert_eq!(errors(row), 1, "{row}");
     }
     let policy = with_keys(Policy::default(), r#"patterns = [{ match = "(a+)+b", status = "blocked" }]"#);
@@ -114,16 +122,30 @@ pub fn refusals() -> Vec<Case> {
     fixture.done(&operator(), change_policy(&fixture, "example", "label_length = [3, 63]"));
     let no = |command| fixture.refused(&ALPHA, checked(&fixture, command));
     let missing = |handle: &str| Refusal::IdentityMissing { handle: handle.into(), kinds: "business".into() };
-    let invalid = |handle: &str| Refusal::IdentityInvalid { handle: handle.into(), kind: IdentityKind::Business, pattern: "[0-9]{8}".into() };
-    let change = DomainUpdate { name: "old.test".into(), registrant: Some("longer".into()), ..DomainUpdate::default() };
+    let invalid = |handle: &str| Refusal::IdentityInvalid {
+        handle: handle.into(),
+        kind: IdentityKind::Business,
+        pattern: "[0-9]{8}".into(),
+    };
+    let change = DomainUpdate {
+        name: "old.test".into(),
+        registrant: Some("longer".into()),
+        ..DomainUpdate::default()
+    };
     vec![
         (no(register("ab.example")), Refusal::LabelLength { name: "ab.example".into(), min: 3, max: 63 }),
-        (no(register_for("abroad")), Refusal::RegistrantCountry { handle: "abroad".into(), countries: "BE, NL".into() }),
+        (
+            no(register_for("abroad")),
+            Refusal::RegistrantCountry { handle: "abroad".into(), countries: "BE, NL".into() },
+        ),
         (no(register_for("reg-1")), missing("reg-1")),
         (no(register_for("private")), missing("private")),
         (no(register_for("longer")), invalid("longer")),
         (no(update(change)), invalid("longer")),
-        (fixture.refused(&operator(), decide("old.test", true)), Refusal::NotPendingCreate { name: "old.test".into() }),
+        (
+            fixture.refused(&operator(), decide("old.test", true)),
+            Refusal::NotPendingCreate { name: "old.test".into() },
+        ),
     ]
 }
 
@@ -162,7 +184,8 @@ fn a_check_of_other_data_or_no_check_registers_nothing() {
 
 #[test]
 fn the_number_is_sealed_and_needs_feature_level_3() {
-    let command = create_contact(contact_of("ada", &person("NL", Some((IdentityKind::Personal, "987654321")))));
+    let command =
+        create_contact(contact_of("ada", &person("NL", Some((IdentityKind::Personal, "987654321")))));
     assert!(!codec::encode(&command).windows(9).any(|bytes| bytes == b"987654321"));
     let fixture = Fixture::at_second_level();
     let refusal = feature_level::refusal_for(&fixture.view(), &fixture.request(&ALPHA, command)).unwrap();
@@ -182,9 +205,13 @@ fn with_pending_create() -> Fixture {
     open(&fixture, "beta", "EUR");
     fixture.done(&ALPHA, create_host("ns.elsewhere.invalid", &[]));
     let name_servers = name_servers(&["ns.elsewhere.invalid"]);
-    let request = DomainCreate { period: years(2), name_servers, authinfo: strong(), ..domain("tax.example") };
+    let request =
+        DomainCreate { period: years(2), name_servers, authinfo: strong(), ..domain("tax.example") };
     let (reply, _) = fixture.done(&ALPHA, create(request)).split_fees();
-    assert!(matches!(reply, Reply::DomainCreatePending { until, .. } if until == START.plus_days(10)), "{reply:?}");
+    assert!(
+        matches!(reply, Reply::DomainCreatePending { until, .. } if until == START.plus_days(10)),
+        "{reply:?}"
+    );
     assert_eq!(balance_and_held(&fixture), (10_000, 2400));
     fixture
 }
@@ -193,7 +220,8 @@ fn with_pending_create() -> Fixture {
 #[track_caller]
 fn balance_and_held(fixture: &Fixture) -> (i64, i64) {
     assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), Vec::<String>::new());
-    let account = billing::account(&fixture.view(), ALPHA.registrar().unwrap(), Currency::parse("EUR").unwrap());
+    let account =
+        billing::account(&fixture.view(), ALPHA.registrar().unwrap(), Currency::parse("EUR").unwrap());
     account.unwrap().map(|account| (account.balance, account.held)).unwrap()
 }
 
@@ -208,7 +236,8 @@ fn a_pending_create_holds_the_name_and_nothing_else_works() {
     assert_eq!(availability(&fixture, "tax.example"), DasStatus::Registered);
     assert!(stored(&fixture, "tax.example").unwrap().delegation().is_none());
     let pending = Refusal::StatusProhibits { name: "tax.example".into(), status: "pendingCreate".into() };
-    let change = DomainUpdate { name: "tax.example".into(), authinfo: Some(strong()), ..DomainUpdate::default() };
+    let change =
+        DomainUpdate { name: "tax.example".into(), authinfo: Some(strong()), ..DomainUpdate::default() };
     for (by, command) in [
         (ALPHA, renew("tax.example", "2028-01-01", 1)),
         (ALPHA, update(change)),
@@ -242,8 +271,10 @@ fn an_approval_begins_the_term_at_the_reserved_price() {
 
 #[test]
 fn every_other_end_frees_the_name_and_the_money() {
-    let rejected = "the registration of tax.example was rejected; nothing was charged; reason: not a public body";
-    let timed_out = "the registration of tax.example was not approved before its deadline; nothing was charged";
+    let rejected =
+        "the registration of tax.example was rejected; nothing was charged; reason: not a public body";
+    let timed_out =
+        "the registration of tax.example was not approved before its deadline; nothing was charged";
     let staff = operator().with_reason("not a public body");
     for (days, by, command, expected) in [
         (1, staff.clone(), decide("tax.example", false), vec![rejected]),

@@ -74,8 +74,13 @@ fn only_for_owner(harness: &mut Harness<'_>, tag: &str, variant: &str) -> TestRe
     if let Some(own) = harness.settings().contacts[0].clone() {
         let stranger = harness.contact(one)?;
         let contacts = contacts(&stranger, &harness.settings().contact_types, &own);
-        let create = TestDomain { contacts, ..domain(harness, one, variant) }.create() + &extension(harness, tag);
-        harness.refused(one, "IDN_VARIANT_SERVER_ACCEPTS_VARIANT_CREATE_WITH_INCORRECT_REGISTRANT", &create)?;
+        let create =
+            TestDomain { contacts, ..domain(harness, one, variant) }.create() + &extension(harness, tag);
+        harness.refused(
+            one,
+            "IDN_VARIANT_SERVER_ACCEPTS_VARIANT_CREATE_WITH_INCORRECT_REGISTRANT",
+            &create,
+        )?;
         error = "IDN_VARIANT_SERVER_REJECTS_VARIANT_CREATE_WITH_SAME_REGISTRANT";
     }
     let by_owner = create(harness, one, tag, variant);

@@ -77,6 +77,10 @@ fn send(session: &mut Session, command: &str, code: u16) -> TestEppResponse {
 }
 
 fn assert_valid(responses: &[&TestEppResponse]) {
-    let document = |it: &&TestEppResponse| Document { origin: it.xml.clone(), bytes: it.xml.clone().into(), valid: true };
+    let document = |it: &&TestEppResponse| Document {
+        origin: it.xml.clone(),
+        bytes: it.xml.clone().into(),
+        valid: true,
+    };
     schema_validation::assert_as_expected(&Vec::from_iter(responses.iter().map(document)));
 }

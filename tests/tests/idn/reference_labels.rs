@@ -8,7 +8,8 @@ use tests::test_cluster::TestCluster;
 fn every_label_has_the_disposition_of_icanns_engine() {
     let registry = TestCluster::start(1, 0);
     let Some(data) = copy_tables(&registry) else { return };
-    let rows: Vec<_> = csv::Reader::from_path(data.join("labels.csv")).unwrap().into_records().map(Result::unwrap).collect();
+    let rows: Vec<_> =
+        csv::Reader::from_path(data.join("labels.csv")).unwrap().into_records().map(Result::unwrap).collect();
     let tld = |tag: &str| tag.to_lowercase();
     for tag in BTreeSet::from_iter(rows.iter().map(|row| &row[0])) {
         apply(&registry, &tld(tag), &format!("idn = [\"{tag}.xml\"]\nvariants = \"registrant\""));
@@ -65,12 +66,18 @@ fn the_idn_cases_of_icann_pass_and_notice_a_wrong_server() {
         ("--tld blocked --tld only --idn-only only", None),
         ("--tld thin --tld thick --variants registrant", None),
         ("--tld blocked --idn-only blocked", Some("IDN_IDNONLY_TLD_ACCEPTS_ASCII_DOMAIN")),
-        ("--tld blocked --variants registrant", Some("IDN_VARIANT_SERVER_REJECTS_VARIANT_CREATE_FROM_SAME_REGISTRAR")),
+        (
+            "--tld blocked --variants registrant",
+            Some("IDN_VARIANT_SERVER_REJECTS_VARIANT_CREATE_FROM_SAME_REGISTRAR"),
+        ),
         ("--tld thin", Some("IDN_VARIANT_LABEL_NOT_BLOCKED")),
     ] {
         let arguments: Vec<_> = common.iter().map(String::as_str).chain(options.split(' ')).collect();
         let (has_passed, output) = registry.admin(1, &arguments);
-        assert!(has_passed == error.is_none() && output.contains(error.unwrap_or("idn-01")), "{options}\n{output}");
+        assert!(
+            has_passed == error.is_none() && output.contains(error.unwrap_or("idn-01")),
+            "{options}\n{output}"
+        );
         if has_passed {
             println!("{output}");
         }

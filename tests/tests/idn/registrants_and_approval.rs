@@ -35,7 +35,11 @@ fn next_message(session: &mut Session) -> TestEppResponse {
 #[test]
 fn a_registrant_needs_a_country_and_a_number() {
     let registry = TestCluster::start(1, 0);
-    apply(&registry, "shop", "data = 'maximum'\nregistrant_countries = ['NL']\nregistrant_identity = { business = '\\d{8}' }");
+    apply(
+        &registry,
+        "shop",
+        "data = 'maximum'\nregistrant_countries = ['NL']\nregistrant_identity = { business = '\\d{8}' }",
+    );
     let mut alpha = registry.session(1, "alpha");
     send(&mut alpha, &(contact("abroad", "US") + &identica("create", NUMBER, "")), 1000);
     send(&mut alpha, &(contact("no-digit", "NL") + &identica("create", "none", "")), 2005);
@@ -62,7 +66,10 @@ fn a_registrant_needs_a_country_and_a_number() {
     assert!(admin(&registry, &["contact", "show", "firm", "--reason", "test"]).contains(NUMBER));
 
     let files = registry.data_dir.join("files");
-    admin(&registry, &["export", files.to_str().unwrap(), "--format", "plain", "--tld", "shop", "--reason", "test"]);
+    admin(
+        &registry,
+        &["export", files.to_str().unwrap(), "--format", "plain", "--tld", "shop", "--reason", "test"],
+    );
     assert!(fs::read_to_string(files.join("contacts.csv")).unwrap().contains(&format!("business,{NUMBER}")));
     let new = TestCluster::start(1, 0);
     apply(&new, "shop", "data = 'maximum'");
@@ -75,7 +82,8 @@ fn staff_approve_or_reject_and_the_deadline_ends_the_rest() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     apply(&registry, "gov", "pending_create_days = 10");
     let mut alpha = registry.session(1, "alpha");
-    let created = ["tax.gov", "fake.gov", "late.gov"].map(|name| send(&mut alpha, &create(name, "", None), 1001));
+    let created =
+        ["tax.gov", "fake.gov", "late.gov"].map(|name| send(&mut alpha, &create(name, "", None), 1001));
     assert_eq!(created[0].text("exDate"), None);
     assert!(alpha.info("tax.gov").unwrap().xml.contains("s=\"pendingCreate\""));
     assert!(http(registry.at(1, 7080), "GET", "/domain/tax.gov").unwrap().1.contains("pending create"));
@@ -86,11 +94,22 @@ fn staff_approve_or_reject_and_the_deadline_ends_the_rest() {
     admin(&registry, &["clock", "advance", "8d"]);
     let mut alpha = registry.session(1, "alpha");
     assert!(alpha.is_free("fake.gov").unwrap() && alpha.is_free("late.gov").unwrap());
-    registry.wait_until("the deadline", || admin(&registry, &["history", "domain", "late.gov"]).contains("create_deadline"));
-    for (created, (result, text)) in created.iter().zip([(1, "was approved"), (0, "not a public body"), (0, "deadline")]) {
+    registry.wait_until("the deadline", || {
+        admin(&registry, &["history", "domain", "late.gov"]).contains("create_deadline")
+    });
+    for (created, (result, text)) in
+        created.iter().zip([(1, "was approved"), (0, "not a public body"), (0, "deadline")])
+    {
         let message = next_message(&mut alpha);
-        assert!(message.xml.contains(&format!("paResult=\"{result}\"")) && message.xml.contains(text), "{}", message.xml);
-        assert_eq!([message.text("clTRID"), message.text("svTRID")], [created.text("clTRID"), created.text("svTRID")]);
+        assert!(
+            message.xml.contains(&format!("paResult=\"{result}\"")) && message.xml.contains(text),
+            "{}",
+            message.xml
+        );
+        assert_eq!(
+            [message.text("clTRID"), message.text("svTRID")],
+            [created.text("clTRID"), created.text("svTRID")]
+        );
         assert_valid(&[created, &message]);
     }
     assert!(alpha.info("tax.gov").unwrap().text("exDate").unwrap().starts_with("2028-03-03"));

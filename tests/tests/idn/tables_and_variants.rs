@@ -57,7 +57,10 @@ fn tables_decide_about_labels_and_their_variants() {
         send(&mut alpha, &create(name, "", table), code);
     }
     assert!(!alpha.is_free("strasse.shop").unwrap());
-    assert_eq!(das(registry.at(1, DAS), &["strasse.shop".into(), "bär.shop".into()]).unwrap(), ["blocked", "free"]);
+    assert_eq!(
+        das(registry.at(1, DAS), &["strasse.shop".into(), "bär.shop".into()]).unwrap(),
+        ["blocked", "free"]
+    );
     let info = alpha.info(&ascii("пример.рф")).unwrap();
     assert_eq!([info.text("table"), info.text("uname")], [Some("und-Cyrl"), Some("пример.рф")]);
     assert_valid(&[&info, &send(&mut alpha, &create("bär.shop", "", Some("sv")), 2306)]);
@@ -74,7 +77,11 @@ fn tables_decide_about_labels_and_their_variants() {
     assert_eq!(alpha.info("xn--bxsutm-1ua.shop").unwrap().text("table"), Some("fr"));
     for name in ["müller.shop", "muller.shop"].map(ascii) {
         let expiry = alpha.info(&name).unwrap().text("exDate").unwrap()[..10].to_owned();
-        send(&mut alpha, &object("renew", "domain", &format!("<name>{name}</name><curExpDate>{expiry}</curExpDate>")), 1000);
+        send(
+            &mut alpha,
+            &object("renew", "domain", &format!("<name>{name}</name><curExpDate>{expiry}</curExpDate>")),
+            1000,
+        );
     }
     // the exported file works without the tables beside it
     fs::remove_file(registry.data_dir.join("de.xml")).unwrap();
@@ -98,7 +105,8 @@ fn bad_tables_are_refused_with_their_line() {
         ("../sv.txt", "policy.toml:2: idn: must name files beside this one"),
     ] {
         write("policy.toml", format!("zone = \"shop\"\nidn = [\"{file}\"]\n").as_bytes());
-        let (has_succeeded, output) = registry.admin(1, &["tld", "plan", registry.data_dir.join("policy.toml").to_str().unwrap()]);
+        let (has_succeeded, output) =
+            registry.admin(1, &["tld", "plan", registry.data_dir.join("policy.toml").to_str().unwrap()]);
         assert!(!has_succeeded && output.contains(expected), "{file}: {output}");
     }
     write("sv.txt", "a-z 0-9 -\nå ä ö\n".as_bytes());
