@@ -117,6 +117,12 @@ enum Command {
     /// Personal data: answer a data subject's request, or look up a former registrant.
     #[command(subcommand)]
     Privacy(crate::commands::privacy::PrivacyCommand),
+    /// Cases about abuse, court orders and disputes, and their measures.
+    #[command(subcommand)]
+    Case(crate::commands::case::CaseCommand),
+    /// Registry locks, which only the registrant's lock contacts can lift.
+    #[command(subcommand)]
+    RegistryLock(crate::commands::registry_lock::RegistryLockCommand),
     /// Verification of registrants: open cases, deadlines and decisions.
     #[command(subcommand)]
     Verification(crate::commands::verification::VerificationCommand),
@@ -217,6 +223,8 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Host(command) => command.run(target).await,
         Command::Contact(command) => command.run(target).await,
         Command::Privacy(command) => command.run(target).await,
+        Command::Case(command) => command.run(target).await,
+        Command::RegistryLock(command) => command.run(target).await,
         Command::Verification(command) => command.run(target).await,
         Command::Disclosure(command) => command.run(target).await,
         Command::History(command) => command.run(target).await,

@@ -164,6 +164,26 @@ catalog! {
     Mutation "duty/set-sftp" => SetSftpDestination -> Receipt, [RegistryMove];
     Mutation "duty/set-icann-api" => SetIcannAccount -> Receipt, [RegistryMove];
     Mutation "duty/remove" => RemoveDestination -> Receipt, [RegistryMove];
+    Query "case/list" => ListDomainCases -> Vec<DomainCaseView>, [DomainRead];
+    Query "case/show" => ShowDomainCase -> DomainCaseDetails, [DomainRead];
+    Query "case/statistics" => CountDomainCases -> CaseStatistics, [DomainRead];
+    Mutation "case/open" => OpenDomainCase -> DomainCaseOpened, [DomainHold];
+    Mutation "case/add" => AddCaseDomains -> Receipt, [DomainHold];
+    Mutation "case/measure" => TakeMeasure -> Receipt, [DomainHold];
+    Mutation "case/lift" => LiftMeasure -> Receipt, [DomainHold];
+    Mutation "case/note" => AddCaseNote -> Receipt, [DomainHold];
+    Mutation "case/deadline" => SetCaseDeadline -> Receipt, [DomainHold];
+    Mutation "case/close" => CloseDomainCase -> Receipt, [DomainHold];
+
+    Query "registry-lock/list" => ListRegistryLocks -> Vec<RegistryLockView>, [DomainRead];
+    Query "registry-lock/show" => ShowRegistryLock -> RegistryLockView, [DomainRead];
+    Mutation "registry-lock/request" => RequestRegistryLock -> Receipt, [DomainWrite];
+    Mutation "registry-lock/unlock" => RequestUnlock -> Receipt, [DomainWrite];
+    Mutation "registry-lock/relock" => RelockDomain -> Receipt, [DomainWrite];
+    Mutation "registry-lock/set-contacts" => ReplaceLockContacts -> Receipt, [DomainWrite];
+    Mutation "registry-lock/remove" => RemoveRegistryLock -> Receipt, [DomainWrite];
+    Mutation "registry-lock/cancel" => CancelLockRequest -> Receipt, [DomainWrite];
+    Mutation "registry-lock/override" => OverrideLockRequest -> Receipt, [DomainWrite];
 
     Query "disclosure/list" => ListDisclosures -> Vec<DisclosureView>, [DisclosureRead];
     Workflow "disclosure/show" => ShowDisclosure -> DisclosureDetails, [DisclosureRead];

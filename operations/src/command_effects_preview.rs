@@ -41,6 +41,7 @@ pub enum Effect {
         money: Money,
         kind: LedgerEntryKind,
     },
+    Case(crate::CaseEffect),
     WaiveFee,
     SetSeller(Box<Seller>),
     /// An allocation token. Without `registrars`, all can use it.
@@ -169,6 +170,9 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
             }
             None => return Ok(Vec::new()),
         },
+        Command::DomainCaseOpen(_) | Command::DomainCaseAct(_) | Command::RegistryLockAct(_) => {
+            return Ok(crate::case_effects(view, command)?.into_iter().map(Effect::Case).collect());
+        }
         Command::RegistrarMoveAll(all) => Effect::MoveAllObjects { from: all.from, to: all.to },
         Command::RevokeAttestations(revoke) => Effect::RevokeAttestations { since: revoke.since },
         Command::CaseOpen(open) => Effect::OpenCase { level: open.level },
@@ -247,6 +251,7 @@ impl Display for Effect {
             Effect::Post { registrar, money, kind } => {
                 write!(f, "post {money} for {registrar} ({})", kind.as_str())
             }
+            Effect::Case(effect) => effect.fmt(f),
             Effect::WaiveFee => f.write_str("charge nothing"),
             Effect::UserEmail { user, email: Some(email) } => write!(f, "mail a link for {user} to {email}"),
             Effect::UserEmail { user, email: None } => write!(f, "remove the e-mail address of {user}"),

@@ -6,6 +6,8 @@ pub(crate) mod background_jobs;
 pub(crate) mod backup;
 pub(crate) mod billing;
 pub(crate) mod branding;
+pub(crate) mod case;
+pub(crate) mod registry_lock;
 pub(crate) mod clock;
 pub(crate) mod cluster;
 pub(crate) mod contact;

@@ -4,6 +4,7 @@ use super::lifecycle_view::lifecycle_view;
 use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
 use clap::Args;
 use registry::{
+    restriction,
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
     idn, tld,
@@ -44,6 +45,9 @@ pub struct DomainView {
     pub variants: Vec<String>,
     pub roid: String,
     pub statuses: Vec<String>,
+    /// Why it has its server statuses. A status can have several causes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<StatusCause>,
     /// Whether the label is reserved or blocked for new registrations.
     pub mark: Option<ReservationKind>,
     pub sponsor: String,
@@ -62,6 +66,17 @@ pub struct DomainView {
     pub life: LifecycleView,
 }
 
+/// One cause of a server status.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct StatusCause {
+    pub status: String,
+    /// `staff`, `verification`, `expiry`, `transfer_policy`, `case` or `registry_lock`.
+    pub cause: String,
+    /// The number of the case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub case: Option<u64>,
+}
+
 /// A domain in its present state.
 pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainView, ApiError> {
     let (name, domain, visibility) = info::find(view, by, name)?;
@@ -71,6 +86,12 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     };
     let label_entry = tld::label_entry(view, &tld, &info.name)?;
     let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
+    let causes = restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
+    let causes = causes.into_iter().map(|(status, cause)| StatusCause {
+        status: status.as_str().into(),
+        cause: cause.as_str().into(),
+        case: if let restriction::Cause::Case(number) = cause { Some(number) } else { None },
+    });
     let domain = info.domain;
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
     let attribute = |host: &HostAttribute| {
@@ -85,6 +106,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         variants: names(idn::registered_variants(view, &tld, &info.name)?),
         roid: info.roid,
         statuses: info.statuses.into_iter().map(str::to_owned).collect(),
+        causes: causes.collect(),
         mark: label_entry.and_then(|label_entry| label_entry.kind).map(Into::into),
         sponsor: info.sponsor,
         created: DateTime(domain.created),

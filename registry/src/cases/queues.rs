@@ -23,13 +23,18 @@ pub enum CaseQueue {
 }
 
 impl DomainCase {
+    /// Who has to act; `None` if it is closed.
+    pub fn queue(&self) -> Option<CaseQueue> {
+        match self.state {
+            CaseState::Closed => None,
+            CaseState::Referred => Some(CaseQueue::Registrars),
+            CaseState::Actioned if self.due.is_none() => Some(CaseQueue::Actioned),
+            _ => Some(CaseQueue::Staff),
+        }
+    }
+
     pub(super) fn queue_keys(&self, number: u64) -> Vec<(u8, i64, u64)> {
-        let main = match self.state {
-            CaseState::Closed => return Vec::new(),
-            CaseState::Referred => CaseQueue::Registrars,
-            CaseState::Actioned if self.due.is_none() => CaseQueue::Actioned,
-            _ => CaseQueue::Staff,
-        };
+        let Some(main) = self.queue() else { return Vec::new() };
         let is_report = self.source == CaseSource::Public && self.state == CaseState::New;
         let is_order = self.category == super::Category::Urs && main == CaseQueue::Staff;
         let all =

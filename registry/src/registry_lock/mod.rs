@@ -28,6 +28,7 @@ use crate::{
     tld,
 };
 use serde::{Deserialize, Serialize};
+use std::ops::Bound;
 use storage::{Read, Record, StorageError};
 
 /// How many contacts a lock can have.
@@ -123,9 +124,9 @@ pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>
     db.get(&REGISTRY_LOCK, name)
 }
 
-/// All locks and requests for locks, by name.
-pub fn all(db: &impl Read) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
-    db.range(&REGISTRY_LOCK, ..)
+/// The locks and requests for locks after a name, in the order of their names.
+pub fn all(db: &impl Read, after: Option<DomainName>) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
+    db.range(&REGISTRY_LOCK, (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded))
 }
 
 /// The value that the link of a contact signs. It ties the link to one request.

@@ -9,7 +9,7 @@ use admin::Client;
 use clap::Args;
 use operations::{DomainChanged, UpdateDomain};
 
-/// The three statuses of a registry lock.
+/// The three statuses of a lock.
 pub fn lock_statuses() -> Vec<String> {
     ["serverUpdateProhibited", "serverDeleteProhibited", "serverTransferProhibited"].map(str::to_owned).into()
 }
@@ -62,7 +62,15 @@ impl DomainArgs {
     ) -> Result<CommandOutput, CliError> {
         let request =
             UpdateDomain { name: self.name, remove, reason: self.reason, ..UpdateDomain::default() };
-        render_change(&request.name, what, &client.call(&request).await?)
+        let changed = client.call(&request).await?;
+        let remaining = changed.domain.iter().flat_map(|domain| &domain.causes);
+        let remaining = remaining.filter(|it| request.remove.contains(&it.status) && it.cause != "transfer_policy");
+        let remaining: std::collections::BTreeSet<String> = remaining.map(super::render_cause).collect();
+        if remaining.is_empty() {
+            return render_change(&request.name, what, &changed);
+        }
+        let causes = Vec::from_iter(remaining).join(", ");
+        render_change(&request.name, &format!("released by staff, but still restricted by: {causes}"), &changed)
     }
 }
 

@@ -49,7 +49,7 @@ pub enum DomainCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain hold bad.example --reason \"phishing, case 1207\"")]
     Hold(DomainArgs),
-    /// Put a domain back into the zone.
+    /// Lift the hold that staff set. A hold of a case, of verification or of expiry stays.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain unhold bad.example --reason \"case 1207 is closed\"")]
     Unhold(DomainArgs),
@@ -60,7 +60,7 @@ pub enum DomainCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain lock bank.example --reason \"requested by its registrant\"")]
     Lock(DomainArgs),
-    /// Remove the lock of a domain.
+    /// Remove the lock that staff set. The lock of a case and a registry lock stay.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain unlock bank.example --reason \"new name servers, ticket 912\"")]
     Unlock(DomainArgs),
@@ -266,6 +266,7 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
         .with("registrar", &d.sponsor)
         .with("expires", &d.expiry)
         .with_each("status", &d.statuses)
+        .with_each("cause", d.causes.iter().map(|it| format!("{}: {}", it.status, render_cause(it))))
         .with_each(
             "period",
             lifecycle.periods.iter().map(|period| format!("{} until {}", period.status, period.until)),
@@ -274,6 +275,10 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
         .with_optional("unverified", lifecycle.verification.as_ref())
         .with_optional("next", lifecycle.next.as_ref().map(|next| format!("{}: {}", next.at, next.what)))
         .with_optional("if deleted", (!is_deleted).then(|| render_delete_preview(&lifecycle.delete_now)))
+}
+
+fn render_cause(cause: &operations::StatusCause) -> String {
+    cause.case.map_or_else(|| cause.cause.replace('_', " "), |number| format!("case {number}"))
 }
 
 fn render_delete_preview(delete: &DeletePreview) -> String {

@@ -1,0 +1,210 @@
+//! `namingo-admin case …`: abuse cases, court orders and disputes.
+
+use crate::{
+    input,
+    output::{
+        columns::{KeyValues, columns},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use clap::{Args, Subcommand};
+use operations::{
+    AddCaseDomains, AddCaseNote, CASES_LISTED_MAX, CaseEntryView, CaseStatistics, CaseStatisticsRow, CloseDomainCase,
+    CountDomainCases, DomainCaseDetails, DomainCaseView, LiftMeasure, ListDomainCases, OpenDomainCase,
+    SetCaseDeadline, ShowDomainCase, TakeMeasure, label_list_columns,
+};
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub enum CaseCommand {
+    /// List the cases that wait for staff, the most urgent first.
+    #[command(after_long_help = "Examples:\n  namingo-admin case list\n  namingo-admin case list --domain bad.example")]
+    List(ListDomainCases),
+    /// Show a case with its domains, its evidence and its history. URLs are defanged.
+    #[command(after_long_help = "Example:\n  namingo-admin case show 12")]
+    Show(ShowDomainCase),
+    /// Open a case, and take a first measure if you name one.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin case open https://bad.example/login --category phishing --measure refer\n  \
+        namingo-admin case open --file domains.csv --category botnet --measure hold --shrink approve\n  \
+        namingo-admin case open brand.example --category urs --reference FA2703001 --measure lock")]
+    Open {
+        #[command(flatten)]
+        request: Box<OpenDomainCase>,
+        #[command(flatten)]
+        list: NameFile,
+    },
+    /// Add domains to a case. Its earlier measures don't apply to them.
+    #[command(after_long_help = "Example:\n  namingo-admin case add 12 bad2.example bad3.example")]
+    Add {
+        #[command(flatten)]
+        request: AddCaseDomains,
+        #[command(flatten)]
+        list: NameFile,
+    },
+    /// Take a measure: refer, hold, lock, redirect, transfer or delete.
+    ///
+    /// Transfer and delete can't be undone, and need a second user.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin case measure 12 hold\n  \
+        namingo-admin case measure 13 redirect --ns urs1.provider.example --ns urs2.provider.example\n  \
+        namingo-admin case measure 14 transfer --to beta --registrant winner-1")]
+    Measure(Box<TakeMeasure>),
+    /// Undo one measure. The case stays open.
+    #[command(after_long_help = "Example:\n  namingo-admin case lift 12 hold cleaned.example")]
+    Lift(LiftMeasure),
+    /// Add a note or further evidence.
+    #[command(after_long_help = "Example:\n  namingo-admin case note 12 --text \"The site is still up.\"")]
+    Note(AddCaseNote),
+    /// Set the deadline: that of the registrars if the case is referred, otherwise that of staff.
+    #[command(after_long_help = "Example:\n  namingo-admin case deadline 13 2027-03-09T14:00:00Z")]
+    Deadline(SetCaseDeadline),
+    /// Close a case, and undo its holds, locks and redirects.
+    #[command(after_long_help = "Example:\n  namingo-admin case close 12 --outcome resolved")]
+    Close(CloseDomainCase),
+    /// Count cases by month, category and registrar, with the time to the first measure.
+    #[command(after_long_help = "Example:\n  namingo-admin case statistics --from 2027-01 --to 2027-12 --csv")]
+    Statistics {
+        #[command(flatten)]
+        request: CountDomainCases,
+        /// Print CSV, with a column for each measure and each outcome
+        #[arg(long)]
+        csv: bool,
+    },
+}
+
+#[derive(Debug, Args)]
+pub struct NameFile {
+    /// A list, a CSV file or a workbook with domains or URLs; - is standard input
+    #[arg(long, value_name = "FILE")]
+    file: Option<PathBuf>,
+}
+
+impl NameFile {
+    fn read(&self) -> Result<Vec<String>, CliError> {
+        let Some(file) = &self.file else { return Ok(Vec::new()) };
+        let invalid = |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
+        let layout = label_list_columns::layout([label_list_columns::LABEL]);
+        let bytes = input::read_bytes(file, input::SMALL_FILE_MAX)?;
+        let (text, _) = table::to_text(&bytes, &layout).map_err(|error| invalid(&error))?;
+        Some(operations::listed_names(&text)).filter(|names| !names.is_empty()).ok_or_else(|| invalid(&"it has no names"))
+    }
+}
+
+impl CaseCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        let (receipt, number, what) = match self {
+            CaseCommand::List(request) => {
+                let reply = client.call(&request).await?;
+                return CommandOutput::new(&reply, render_list(&reply, request.skip.unwrap_or_default()));
+            }
+            CaseCommand::Show(request) => {
+                let reply = client.call(&request).await?;
+                return CommandOutput::new(&reply, render_case(&reply));
+            }
+            CaseCommand::Statistics { request, csv } => {
+                let reply = client.call(&request).await?;
+                return match csv {
+                    true => CommandOutput::data(&reply, reply.to_csv()),
+                    false => CommandOutput::new(&reply, render_statistics(&reply)),
+                };
+            }
+            CaseCommand::Open { mut request, list } => {
+                request.names.extend(list.read()?);
+                let reply = client.call(&*request).await?;
+                let measure = request.measure.map(|word| format!(", measure: {word}")).unwrap_or_default();
+                let text = format!("case {} is open, domains: {}{measure} (svTRID {})", reply.number, reply.domains, reply.svtrid);
+                return CommandOutput::new(&reply, text);
+            }
+            CaseCommand::Add { mut request, list } => {
+                request.names.extend(list.read()?);
+                (client.call(&request).await?, request.number, "the domains are added")
+            }
+            CaseCommand::Measure(it) => (client.call(&*it).await?, it.number, "the measure is taken"),
+            CaseCommand::Lift(it) => (client.call(&it).await?, it.number, "the measure is lifted"),
+            CaseCommand::Note(it) => (client.call(&it).await?, it.number, "the note is added"),
+            CaseCommand::Deadline(it) => (client.call(&it).await?, it.number, "the deadline is set"),
+            CaseCommand::Close(it) => (client.call(&it).await?, it.number, "closed"),
+        };
+        CommandOutput::receipt(&receipt, &format!("case {number}: {what}"))
+    }
+}
+
+fn state(case: &DomainCaseView) -> String {
+    case.outcome.as_ref().map_or_else(|| case.state.clone(), |outcome| format!("closed: {outcome}"))
+}
+
+fn source(case: &DomainCaseView) -> String {
+    case.feed.as_ref().map_or_else(|| case.source.clone(), |feed| format!("feed {feed}"))
+}
+
+fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
+    if cases.is_empty() {
+        return "there are no such cases; `--queue all` lists every case".into();
+    }
+    let row = |case: &DomainCaseView| {
+        let more = if case.domains > 1 { format!(" +{}", case.domains - 1) } else { String::new() };
+        let due = case.due.map_or_else(|| "-".into(), |at| at.to_string());
+        [case.number.to_string(), case.category.clone(), format!("{}{more}", case.domain), source(case), state(case), due]
+    };
+    let table = columns(["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"], &cases.iter().map(row).collect::<Vec<_>>());
+    match cases.len() {
+        CASES_LISTED_MAX => format!("{table}There may be more: add `--skip {}`.", skipped + CASES_LISTED_MAX),
+        _ => table,
+    }
+}
+
+fn render_entry(entry: &CaseEntryView) -> String {
+    let parts = [
+        Some(format!("{} {}", entry.at, entry.step)),
+        entry.detail.clone(),
+        entry.domains.map(|count| format!("(domains: {count})")),
+        entry.by.as_ref().map(|by| format!("by {by}")),
+        Some(entry.text.split_whitespace().collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty()).map(|it| format!("\"{it}\"")),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+fn render_case(details: &DomainCaseDetails) -> String {
+    let case = &details.case;
+    let domains = details.domains.iter().map(|it| {
+        let measures = if it.is_registered { it.measures.join(", ") } else { "purged".into() };
+        format!("{} ({}) {measures}", it.name, it.registrar).trim_end().to_owned()
+    });
+    KeyValues::default()
+        .with("case", &case.number)
+        .with("category", &case.category)
+        .with_optional("reference", Some(&case.reference).filter(|it| !it.is_empty()))
+        .with("source", &source(case))
+        .with_optional("reporter", details.reporter.as_ref())
+        .with("received", &case.received)
+        .with("state", &state(case))
+        .with_optional("due", case.due)
+        .with_each("no answer from", &details.awaited)
+        .with_each("domain", domains)
+        .with_each("URL", &details.urls)
+        .with_each("history", details.history.iter().map(render_entry))
+        .text()
+}
+
+fn render_statistics(statistics: &CaseStatistics) -> String {
+    if statistics.rows.is_empty() {
+        return format!("no case was received from {} to {}", statistics.from, statistics.to);
+    }
+    let row = |row: &CaseStatisticsRow| {
+        let taken = row.measures.iter().filter(|(_, count)| **count > 0).map(|(word, count)| format!("{word} {count}"));
+        [
+            row.month.clone(),
+            row.category.clone(),
+            row.registrar.clone(),
+            row.cases.to_string(),
+            row.domains.to_string(),
+            row.median_action_minutes.map_or_else(|| "-".into(), |minutes| format!("{minutes} min")),
+            taken.collect::<Vec<_>>().join(", "),
+        ]
+    };
+    let heading = ["MONTH", "CATEGORY", "REGISTRAR", "CASES", "DOMAINS", "MEDIAN TO ACTION", "MEASURES"];
+    columns(heading, &statistics.rows.iter().map(row).collect::<Vec<_>>())
+}

@@ -1,0 +1,109 @@
+//! `namingo-admin registry-lock …`: locks that the registrant's lock contacts control.
+
+use crate::{
+    output::{
+        columns::{KeyValues, columns},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use clap::Subcommand;
+use operations::{
+    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView, OverrideLockRequest, RegistryLockView,
+    RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock, RequestUnlock, ShowRegistryLock,
+};
+
+#[derive(Debug, Subcommand)]
+pub enum RegistryLockCommand {
+    /// List the registry locks and the requests for them.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock list")]
+    List(ListRegistryLocks),
+    /// Show the lock of a domain, with its contacts.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock show bank.example")]
+    Show(ShowRegistryLock),
+    /// Request a lock for the domain's registrar. It begins when every lock contact has confirmed it.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin registry-lock request bank.example --contact \"Ada Lovelace <ada@bank.example>\"")]
+    Request(RequestRegistryLock),
+    /// Request that a domain is unlocked for a while. A lock contact must confirm it.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock unlock bank.example --minutes 30")]
+    Unlock(RequestUnlock),
+    /// Lock a domain again before its time is over.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock relock bank.example")]
+    Relock(RelockDomain),
+    /// Request new lock contacts. One of the present ones must confirm it.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin registry-lock set-contacts bank.example --contact \"Grace Hopper <grace@bank.example>\"")]
+    SetContacts(ReplaceLockContacts),
+    /// Request the end of a lock. A lock contact must confirm it.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock remove bank.example")]
+    Remove(RemoveRegistryLock),
+    /// Withdraw the request that waits.
+    #[command(after_long_help = "Example:\n  namingo-admin registry-lock cancel bank.example")]
+    Cancel(CancelLockRequest),
+    /// Confirm another user's request in place of lock contacts who can't. It needs four-eyes approval.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin registry-lock override bank.example --reason \"signed letter of the board, ticket 931\"")]
+    Override(OverrideLockRequest),
+}
+
+impl RegistryLockCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        const WAITS: &str = "the request waits for the lock contacts, who get a mail";
+        let client = target.client()?;
+        let (receipt, name, what) = match self {
+            RegistryLockCommand::List(request) => {
+                let reply = client.call(&request).await?;
+                return CommandOutput::new(&reply, render_list(&reply));
+            }
+            RegistryLockCommand::Show(request) => {
+                let reply = client.call(&request).await?;
+                return CommandOutput::new(&reply, render_lock(&reply));
+            }
+            RegistryLockCommand::Request(it) => (client.call(&it).await?, it.name, WAITS),
+            RegistryLockCommand::Unlock(it) => (client.call(&it).await?, it.name, WAITS),
+            RegistryLockCommand::SetContacts(it) => (client.call(&it).await?, it.name, WAITS),
+            RegistryLockCommand::Remove(it) => (client.call(&it).await?, it.name, WAITS),
+            RegistryLockCommand::Relock(it) => (client.call(&it).await?, it.name, "locked again"),
+            RegistryLockCommand::Cancel(it) => (client.call(&it).await?, it.name, "the request is withdrawn"),
+            RegistryLockCommand::Override(it) => (client.call(&it).await?, it.name, "the request is confirmed"),
+        };
+        CommandOutput::receipt(&receipt, &format!("{name}: {what}"))
+    }
+}
+
+fn state(lock: &RegistryLockView) -> String {
+    lock.unlocked_until.map_or_else(|| lock.state.clone(), |until| format!("unlocked until {until}"))
+}
+
+fn render_request(request: &LockRequestView) -> String {
+    let minutes = request.minutes.map(|minutes| format!(" for {minutes} minutes")).unwrap_or_default();
+    format!("{}{minutes}, until {}; confirmations missing: {}", request.change, request.until, request.missing)
+}
+
+fn render_list(locks: &[RegistryLockView]) -> String {
+    let Some(last) = locks.last() else { return "there are no registry locks".into() };
+    let row = |lock: &RegistryLockView| {
+        let request = lock.request.as_ref().map_or_else(|| "-".into(), render_request);
+        [lock.name.clone(), lock.registrar.clone(), state(lock), request]
+    };
+    let table = columns(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks.iter().map(row).collect::<Vec<_>>());
+    match locks.len() {
+        LOCKS_LISTED_MAX => format!("{table}There may be more: add `--after {}`.", last.name),
+        _ => table,
+    }
+}
+
+fn render_lock(lock: &RegistryLockView) -> String {
+    KeyValues::default()
+        .with("domain", &lock.name)
+        .with("registrar", &lock.registrar)
+        .with("state", &state(lock))
+        .with_optional("since", lock.since)
+        .with_optional("renews", lock.renews)
+        .with_each("contact", &lock.contacts)
+        .with_optional("request", lock.request.as_ref().map(render_request))
+        .with_optional("requested by", lock.request.as_ref().and_then(|request| request.by.as_ref()))
+        .with_each("new contact", lock.request.iter().flat_map(|request| &request.contacts))
+        .text()
+}

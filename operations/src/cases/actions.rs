@@ -1,0 +1,174 @@
+//! What staff and registrars do in an open case.
+
+use super::{MeasureOptions, ReportedDomains, choices, defang, host_of, parse_word};
+use crate::{ApiError, Context, DateTime, Mutation, Prepared};
+use clap::Args;
+use registry::{
+    Command,
+    cases::{CaseAction, CaseOutcome, DomainCaseAct, MeasureKind},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+const REVERSIBLE: &[MeasureKind] = &[MeasureKind::Hold, MeasureKind::Lock, MeasureKind::Redirect];
+
+fn act(context: &Context, number: u64, action: CaseAction, text: Option<String>, urls: Vec<String>) -> Result<Prepared, ApiError> {
+    let note = context.services().seal_evidence(&text.unwrap_or_default(), urls)?;
+    Ok(Prepared::new(Command::DomainCaseAct(Box::new(DomainCaseAct { number, action, note }))))
+}
+
+/// The names as the case has them. They may be defanged, or in any script.
+fn stored_names(names: &[String]) -> Result<Vec<String>, ApiError> {
+    let invalid = |word: &str| ApiError::bad_request("names", format!("{} is not a domain name", defang(word)));
+    names.iter().map(|word| host_of(word).map(|name| name.to_string()).ok_or_else(|| invalid(word))).collect()
+}
+
+/// Takes a measure for some or all domains of a case. Transfer and delete need a second user.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct TakeMeasure {
+    /// The number of the case
+    pub number: u64,
+    /// The measure. redirect locks the domains and replaces their name servers and DS records
+    #[arg(value_parser = choices(MeasureKind::ALL, MeasureKind::as_str))]
+    pub measure: String,
+    /// The domains [default: all of the case]
+    #[arg(value_name = "DOMAIN")]
+    pub names: Vec<String>,
+    /// A message, which the registrars of these domains see
+    #[arg(long, value_name = "TEXT")]
+    pub text: Option<String>,
+    /// The details of the measure
+    #[command(flatten)]
+    pub options: MeasureOptions,
+}
+
+impl Mutation for TakeMeasure {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let action = CaseAction::Measure(self.options.order(&self.measure, stored_names(&self.names)?)?);
+        let mut prepared = act(context, self.number, action, self.text, Vec::new())?;
+        let view = context.view().await?;
+        self.options.check_shrink(&view, &mut prepared.command, context.services().backend.now())?;
+        Ok(prepared)
+    }
+}
+
+/// Undoes one measure of a case, which stays open.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct LiftMeasure {
+    /// The number of the case
+    pub number: u64,
+    /// The measure
+    #[arg(value_parser = choices(REVERSIBLE, MeasureKind::as_str))]
+    pub measure: String,
+    /// The domains [default: all that have the measure]
+    #[arg(value_name = "DOMAIN")]
+    pub names: Vec<String>,
+    /// A message, which the registrars of these domains see
+    #[arg(long, value_name = "TEXT")]
+    pub text: Option<String>,
+}
+
+impl Mutation for LiftMeasure {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let kind = parse_word("measure", &self.measure, REVERSIBLE)?;
+        act(context, self.number, CaseAction::Lift { kind, names: stored_names(&self.names)? }, self.text, Vec::new())
+    }
+}
+
+/// Adds domains to a case. Its earlier measures don't apply to them.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct AddCaseDomains {
+    /// The number of the case
+    pub number: u64,
+    /// The domains, or URLs and hosts below them
+    #[arg(value_name = "DOMAIN")]
+    pub names: Vec<String>,
+    /// Leave out names that are not registered here, instead of refusing
+    #[arg(long)]
+    pub skip_unknown: bool,
+}
+
+impl Mutation for AddCaseDomains {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let found = ReportedDomains::resolve(&context.view().await?, &self.names)?.ensure_known(self.skip_unknown)?;
+        act(context, self.number, CaseAction::AddDomains { names: found.names }, None, found.urls)
+    }
+}
+
+/// Adds a note or further evidence to a case.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct AddCaseNote {
+    /// The number of the case
+    pub number: u64,
+    /// The note. Only staff see it
+    #[arg(long, value_name = "TEXT")]
+    pub text: Option<String>,
+    /// URLs as evidence. The registrar of a URL's domain sees it once it takes part in the case
+    #[arg(long = "url", value_name = "URL")]
+    pub urls: Vec<String>,
+}
+
+impl Mutation for AddCaseNote {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        act(context, self.number, CaseAction::Note, self.text, self.urls)
+    }
+}
+
+/// Sets the deadline of a case: that of the registrars if it is referred, otherwise that of staff.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetCaseDeadline {
+    /// The number of the case
+    pub number: u64,
+    /// The deadline. For a further URS order, 24 hours after it arrived
+    #[arg(value_name = "TIME")]
+    pub due: DateTime,
+    /// Why. Registrars see it if the deadline is theirs
+    #[serde(default)]
+    #[arg(long, value_name = "TEXT")]
+    pub text: Option<String>,
+}
+
+impl Mutation for SetCaseDeadline {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        act(context, self.number, CaseAction::Deadline { due: self.due.0 }, self.text, Vec::new())
+    }
+}
+
+/// Closes a case, and undoes its holds, locks and redirects. For a URS case this is the rollback.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct CloseDomainCase {
+    /// The number of the case
+    pub number: u64,
+    /// How it ended
+    #[arg(long, value_name = "OUTCOME", value_parser = choices(CaseOutcome::ALL, CaseOutcome::as_str))]
+    pub outcome: String,
+    /// A message, which the registrars of the case see
+    #[arg(long, value_name = "TEXT")]
+    pub text: Option<String>,
+}
+
+impl Mutation for CloseDomainCase {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let outcome = parse_word("outcome", &self.outcome, CaseOutcome::ALL)?;
+        act(context, self.number, CaseAction::Close { outcome }, self.text, Vec::new())
+    }
+}
+
+/// A registrar's answer. Only the panel has it, because only staff use the API.
+#[derive(Clone, Debug)]
+pub struct AnswerCase {
+    pub number: u64,
+    pub text: String,
+}
+
+impl Mutation for AnswerCase {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        act(context, self.number, CaseAction::Answer, Some(self.text), Vec::new())
+    }
+}

@@ -1,0 +1,125 @@
+//! Reads a feed as it arrives: lines with a URL or a host name each, also as CSV or as a hosts file.
+//!
+//! It keeps one line and the new matches, so its memory doesn't depend on the size of the feed.
+
+use super::reported_names::{as_evidence, domain_above, host_of, is_comment, words};
+use registry::{DomainName, cases};
+use std::collections::BTreeMap;
+use storage::{Read, StorageError};
+
+/// The rest of a longer line is ignored.
+const LINE_BYTES_MAX: usize = 4096;
+/// How many new domains one reading finds. The next one finds the rest.
+pub const FEED_MATCHES_MAX: usize = 1000;
+const URLS_PER_DOMAIN_MAX: usize = 5;
+
+/// Why nothing of a feed is used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum FeedContentError {
+    #[error("the answer is HTML, XML or JSON; a feed has a URL or a host name on each line")]
+    Markup,
+    #[error("the answer is not text; a feed must not be an archive")]
+    Binary,
+    #[error("only {usable} of its {lines} lines have a URL, a host name or an address")]
+    Unreadable { usable: u64, lines: u64 },
+}
+
+/// What a feed lists.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct FeedMatches {
+    /// Without comments and empty ones.
+    pub lines: u64,
+    /// The registered domains that the feed has not reported before, with some of their URLs.
+    pub domains: BTreeMap<DomainName, Vec<String>>,
+    /// Whether there are more than [`FEED_MATCHES_MAX`].
+    pub has_more: bool,
+}
+
+#[derive(Debug, Default)]
+pub struct FeedScanner {
+    feed: String,
+    line: Vec<u8>,
+    usable: u64,
+    error: Option<FeedContentError>,
+    matches: FeedMatches,
+}
+
+impl FeedScanner {
+    pub fn new(feed: &str) -> FeedScanner {
+        FeedScanner { feed: feed.to_owned(), ..FeedScanner::default() }
+    }
+
+    /// Reads the next bytes. They may end anywhere.
+    pub fn push(&mut self, db: &impl Read, bytes: &[u8]) -> Result<(), StorageError> {
+        for part in bytes.split_inclusive(|byte| matches!(byte, b'\n' | b'\r')) {
+            self.line.extend(part.iter().take(LINE_BYTES_MAX - self.line.len()));
+            if matches!(part.last(), Some(b'\n' | b'\r')) {
+                self.end_line(db)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The inner error: the feed is broken.
+    pub fn finish(mut self, db: &impl Read) -> Result<Result<FeedMatches, FeedContentError>, StorageError> {
+        self.end_line(db)?;
+        let (usable, lines) = (self.usable, self.matches.lines);
+        Ok(match self.error {
+            Some(error) => Err(error),
+            None if usable * 2 < lines => Err(FeedContentError::Unreadable { usable, lines }),
+            None => Ok(self.matches),
+        })
+    }
+
+    fn end_line(&mut self, db: &impl Read) -> Result<(), StorageError> {
+        let bytes = std::mem::take(&mut self.line);
+        let text = String::from_utf8_lossy(&bytes);
+        let mut line = text.trim_start_matches('\u{feff}').trim();
+        if bytes.len() == LINE_BYTES_MAX {
+            // a host name that was cut may be that of another domain
+            line = line.trim_end_matches(|c: char| c.is_alphanumeric() || matches!(c, '.' | '-'));
+        }
+        if is_comment(line) || self.error.is_some() {
+            return Ok(());
+        }
+        self.matches.lines += 1;
+        if self.matches.lines == 1 && line.starts_with(['<', '{', '[']) && !line.starts_with("[Adblock") {
+            self.error = Some(FeedContentError::Markup);
+        } else if self.matches.lines == 1 && line.contains('\0') {
+            self.error = Some(FeedContentError::Binary);
+        }
+        // only the first: later columns name the feed's own pages, or the victim
+        for word in words(line) {
+            if let Some(host) = host_of(word) {
+                self.usable += 1;
+                return self.add(db, &host, word);
+            }
+            if word.contains("://") {
+                self.usable += 1;
+                return Ok(());
+            }
+        }
+        self.usable += u64::from(words(line).any(|word| word.parse::<std::net::IpAddr>().is_ok()));
+        Ok(())
+    }
+
+    fn add(&mut self, db: &impl Read, host: &DomainName, word: &str) -> Result<(), StorageError> {
+        let Some(name) = domain_above(db, host)? else { return Ok(()) };
+        let FeedMatches { domains, has_more, .. } = &mut self.matches;
+        if !domains.contains_key(&name) {
+            if *has_more || !cases::is_new_in_feed(db, &self.feed, &name)? {
+                return Ok(());
+            }
+            *has_more = domains.len() == FEED_MATCHES_MAX;
+            if *has_more {
+                return Ok(());
+            }
+        }
+        let evidence = as_evidence(word, &name);
+        let urls = domains.entry(name).or_default();
+        if let Some(url) = evidence.filter(|url| urls.len() < URLS_PER_DOMAIN_MAX && !urls.contains(url)) {
+            urls.push(url);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,269 @@
+//! Lists and shows cases. Only this file decides what a registrar sees of one.
+
+use super::{choices, defang, defang_text, domain_above, host_of, parse_word};
+use crate::{ApiError, Context, DateTime, Query, context::scan};
+use clap::Args;
+use registry::{
+    Actor, RegistrarId,
+    auth::Permission,
+    cases,
+    cases::{CaseDomain, CaseEntry, CaseQueue, CaseSource, CaseState, CaseStep, Category, DomainCase, Evidence},
+    crypto::document::{self, Person},
+    domain, registrar,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use storage::{StorageError, View};
+
+/// How many cases a list has at most, and how many are examined for it.
+pub const CASES_LISTED_MAX: usize = 200;
+const SCANNED_MAX: usize = 100_000;
+/// The values of [`ListDomainCases::queue`].
+pub const CASE_QUEUES: [&str; 5] = ["staff", "registrars", "actioned", "closed", "all"];
+
+/// Lists at most 200 cases: those of a queue by deadline, others newest first.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct ListDomainCases {
+    /// Who has to act: staff, registrars, or nobody (actioned) [default: staff; with a domain, all]
+    #[arg(long, value_name = "QUEUE", value_parser = CASE_QUEUES)]
+    pub queue: Option<String>,
+    /// Only this category
+    #[arg(long, value_name = "CATEGORY", value_parser = choices(Category::ALL, Category::as_str))]
+    pub category: Option<String>,
+    /// Only cases about this domain
+    #[arg(long, value_name = "DOMAIN")]
+    pub domain: Option<String>,
+    /// Leave out this many cases, for the next page
+    #[arg(long, value_name = "N")]
+    pub skip: Option<usize>,
+}
+
+/// A case in a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DomainCaseView {
+    pub number: u64,
+    pub category: String,
+    /// `staff`, `public` or `feed`.
+    pub source: String,
+    /// The name of the feed that opened it.
+    pub feed: Option<String>,
+    pub reference: String,
+    /// `new`, `referred`, `answered`, `unanswered`, `actioned` or `closed`.
+    pub state: String,
+    /// `resolved`, `unfounded` or `duplicate`, once it is closed.
+    pub outcome: Option<String>,
+    pub received: DateTime,
+    /// The deadline: of the registrars if it is referred, otherwise of staff.
+    pub due: Option<DateTime>,
+    /// Its first domain, and how many it has.
+    pub domain: String,
+    pub domains: usize,
+}
+
+impl Query for ListDomainCases {
+    async fn run(self, context: &Context) -> Result<Vec<DomainCaseView>, ApiError> {
+        let own = context.actor().registrar();
+        scan(context.view().await?, move |view| self.list(view, own)).await
+    }
+}
+
+impl ListDomainCases {
+    fn list(&self, view: &View, own: Option<RegistrarId>) -> Result<Vec<DomainCaseView>, ApiError> {
+        let category = self.category.as_deref().map(|word| parse_word("category", word, Category::ALL)).transpose()?;
+        let not_a_name = || ApiError::bad_request("domain", "this is not a domain name");
+        let host = self.domain.as_deref().map(|text| host_of(text).ok_or_else(not_a_name)).transpose()?;
+        let name = host.map(|host| domain_above(view, &host).map(|name| name.unwrap_or(host))).transpose()?;
+        let usual = if name.is_some() || own.is_some() { "all" } else { "staff" };
+        let word = parse_word("queue", self.queue.as_deref().unwrap_or(usual), &CASE_QUEUES)?;
+        let queues = [("staff", CaseQueue::Staff), ("registrars", CaseQueue::Registrars), ("actioned", CaseQueue::Actioned)];
+        let queue = queues.into_iter().find(|(known, _)| *known == word).map(|(_, queue)| queue);
+        let numbers: Box<dyn Iterator<Item = Result<u64, StorageError>> + '_> = match (&name, own, queue) {
+            (Some(name), ..) => Box::new(cases::of_domain(view, name)),
+            (None, Some(id), None) => Box::new(cases::of_registrar(view, id)),
+            (None, _, Some(queue)) => Box::new(cases::queued(view, queue).map(|row| row.map(|(_, number)| number))),
+            (None, None, None) => Box::new((1..=cases::newest(view)?).rev().map(Ok)),
+        };
+        let (mut found, mut skip) = (Vec::new(), self.skip.unwrap_or_default());
+        for number in numbers.take(SCANNED_MAX) {
+            let number = number?;
+            let Some(case) = cases::by_number(view, number)?.and_then(|case| visible(case, own)) else { continue };
+            let matches = category.is_none_or(|category| category == case.category)
+                && (word == "all" || case.queue() == queue)
+                && name.as_ref().is_none_or(|name| case.domains.iter().any(|it| it.name == *name));
+            match (matches, skip) {
+                (false, _) => {}
+                (true, 0) => found.push(summary(number, &case)),
+                (true, _) => skip -= 1,
+            }
+            if found.len() == CASES_LISTED_MAX {
+                break;
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// A case as a registrar sees it: its own domains that have got a measure, and its own part in the referral.
+fn visible(mut case: DomainCase, own: Option<RegistrarId>) -> Option<DomainCase> {
+    let Some(own) = own else { return Some(case) };
+    if !case.registrars().contains(&own) {
+        return None;
+    }
+    case.domains.retain(|it| it.sponsor == own && !it.taken.is_empty());
+    case.awaited.retain(|id| *id == own);
+    let has_answered = case.history.iter().any(|it| it.step == CaseStep::Answer && it.by.registrar() == Some(own));
+    case.state = match case.state {
+        CaseState::Referred | CaseState::Unanswered if !case.awaited.is_empty() => case.state,
+        CaseState::Closed => CaseState::Closed,
+        CaseState::Referred | CaseState::Unanswered | CaseState::Answered if has_answered => CaseState::Answered,
+        _ => CaseState::Actioned,
+    };
+    case.due = case.due.filter(|_| case.state == CaseState::Referred);
+    Some(case)
+}
+
+fn summary(number: u64, case: &DomainCase) -> DomainCaseView {
+    DomainCaseView {
+        number,
+        category: case.category.to_string(),
+        source: case.source.as_str().into(),
+        feed: if let CaseSource::Feed(name) = &case.source { Some(name.to_string()) } else { None },
+        reference: case.reference.to_string(),
+        state: case.state.to_string(),
+        outcome: case.closed().map(|(_, outcome)| outcome.to_string()),
+        received: DateTime(case.received),
+        due: case.due.map(DateTime),
+        domain: case.domains.first().map(|it| it.name.to_string()).unwrap_or_default(),
+        domains: case.domains.len(),
+    }
+}
+
+/// Shows a case with its domains, its evidence and its history. URLs are defanged.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowDomainCase {
+    /// The number of the case
+    pub number: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DomainCaseDetails {
+    pub case: DomainCaseView,
+    /// Name and email address, for users with `contact.reveal`.
+    pub reporter: Option<String>,
+    /// The registrars whose answer is missing.
+    pub awaited: Vec<String>,
+    pub domains: Vec<CaseDomainView>,
+    /// The reported URLs, defanged.
+    pub urls: Vec<String>,
+    /// Oldest first.
+    pub history: Vec<CaseEntryView>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CaseDomainView {
+    pub name: String,
+    /// Its sponsor at the last measure.
+    pub registrar: String,
+    /// False once it is purged.
+    pub is_registered: bool,
+    /// The measures that are in force or can't be undone.
+    pub measures: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CaseEntryView {
+    pub at: DateTime,
+    /// A user or a registrar; `None`: the registry itself, the public or a feed.
+    pub by: Option<String>,
+    /// `opened`, `note`, `added`, `measure`, `lifted`, `deadline`, `answer`, `unanswered` or `closed`.
+    pub step: String,
+    /// The measure, the outcome or the deadline.
+    pub detail: Option<String>,
+    /// How many domains it was about.
+    pub domains: Option<u32>,
+    /// With defanged URLs.
+    pub text: String,
+}
+
+impl Query for ShowDomainCase {
+    async fn run(self, context: &Context) -> Result<DomainCaseDetails, ApiError> {
+        let (view, own) = (context.view().await?, context.actor().registrar());
+        let case = cases::by_number(&view, self.number)?.and_then(|case| visible(case, own));
+        let case = case.ok_or_else(|| cases::not_found(self.number))?;
+        let (mut urls, mut history) = (Vec::new(), Vec::new());
+        for entry in &case.history {
+            let evidence: Evidence = open_document(context, &view, entry.document)?.unwrap_or_default();
+            for url in evidence.urls {
+                let name = host_of(&url).map(|host| domain_above(&view, &host)).transpose()?.flatten();
+                if own.is_none() || case.domains.iter().any(|it| Some(&it.name) == name.as_ref()) {
+                    urls.push(defang(&url));
+                }
+            }
+            if own.is_none_or(|own| entry.shared_with.contains(&own)) {
+                history.push(entry_view(&view, entry, &evidence.text, own.is_none())?);
+            }
+        }
+        urls.sort_unstable();
+        urls.dedup();
+        let sees_reporter = own.is_none() && context.ensure_permission(&view, Permission::ContactReveal).is_ok();
+        let reporter: Option<Person> = open_document(context, &view, case.reporter.filter(|_| sees_reporter))?;
+        Ok(DomainCaseDetails {
+            case: summary(self.number, &case),
+            reporter: reporter.map(|it| format!("{} <{}>", it.name, it.email).trim_start().to_owned()),
+            awaited: case.awaited.iter().map(|id| registrar::handle_of(&view, *id)).collect::<Result<_, _>>()?,
+            domains: case.domains.iter().map(|it| domain_view(&view, it)).collect::<Result<_, _>>()?,
+            urls,
+            history,
+        })
+    }
+}
+
+/// Opens a document, if there is one.
+pub(crate) fn open_document<T: DeserializeOwned>(context: &Context, view: &View, id: Option<u64>) -> Result<Option<T>, ApiError> {
+    let (services, found) = (context.services(), id.map(|id| document::by_id(view, id)).transpose()?.flatten());
+    Ok(found.map(|found| found.open((&services.keys, &services.repository))).transpose()?)
+}
+
+fn domain_view(view: &View, it: &CaseDomain) -> Result<CaseDomainView, StorageError> {
+    Ok(CaseDomainView {
+        name: it.name.to_string(),
+        registrar: registrar::handle_of(view, it.sponsor)?,
+        is_registered: domain::by_name(view, &it.name)?.is_some_and(|found| found.id == it.id),
+        measures: it.measures.iter().map(ToString::to_string).collect(),
+    })
+}
+
+/// Who did something. Registrars don't learn the names of staff.
+pub(crate) fn author(view: &View, by: &Actor, is_staff: bool) -> Result<Option<String>, StorageError> {
+    Ok(match by {
+        Actor::Operator { who, .. } => is_staff.then(|| who.name().to_owned()),
+        Actor::User { registrar, name } => Some(format!("{name} ({})", registrar::handle_of(view, *registrar)?)),
+        Actor::Registrar(id) => Some(registrar::handle_of(view, *id)?),
+        Actor::System => None,
+    })
+}
+
+fn entry_view(view: &View, entry: &CaseEntry, text: &str, is_staff: bool) -> Result<CaseEntryView, StorageError> {
+    let (step, detail, domains) = match entry.step {
+        CaseStep::Opened => ("opened", None, None),
+        CaseStep::Note => ("note", None, None),
+        CaseStep::DomainsAdded { domains } => ("added", None, Some(domains)),
+        CaseStep::Measure { kind, domains } => ("measure", Some(kind.to_string()), Some(domains)),
+        CaseStep::Lifted { kind, domains } => ("lifted", Some(kind.to_string()), Some(domains)),
+        CaseStep::Deadline { due } => ("deadline", Some(due.to_string()), None),
+        CaseStep::Answer => ("answer", None, None),
+        CaseStep::Unanswered => ("unanswered", None, None),
+        CaseStep::Closed { outcome } => ("closed", Some(outcome.to_string()), None),
+    };
+    Ok(CaseEntryView {
+        at: DateTime(entry.at),
+        by: author(view, &entry.by, is_staff)?,
+        step: step.into(),
+        detail,
+        // the number includes the domains of other registrars
+        domains: domains.filter(|_| is_staff),
+        text: defang_text(text),
+    })
+}
