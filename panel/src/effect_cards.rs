@@ -22,6 +22,8 @@ use storage::View;
 
 /// How many removed, changed and added names of a list are shown, each.
 const LISTED_MAX: usize = 500;
+/// How many of the objects that a case changes are shown field by field.
+const CASE_OBJECTS_MAX: usize = 5;
 
 /// The id of each label, with its value.
 type Rows = Vec<(&'static str, String)>;
@@ -37,7 +39,9 @@ pub async fn blocks(
     let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
     let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
-    for (at, object) in preview.objects.iter().enumerate() {
+    // a case lists its domains, and all of them change alike
+    let is_case = matches!(command, Command::DomainCaseOpen(_) | Command::DomainCaseAct(_));
+    for (at, object) in preview.objects.iter().take(if is_case { CASE_OBJECTS_MAX } else { usize::MAX }).enumerate() {
         let object = contacts::with_personal_data(ctx, command, object)?;
         blocks.extend(object_card(ctx, &object, format!("change-{at}"), &details.policy).map(Block::Card));
     }
@@ -138,6 +142,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             let (amount, kind) = (group_digits(&money.to_string()), account_statement::kind_label(ctx, kind));
             vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
         }
+        Effect::Case(effect) => crate::pages::cases::review::effect_rows(ctx, effect),
         Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
         Effect::SetSeller(seller) => seller_rows(ctx, *seller),
         Effect::CreateToken { tld, terms, registrars, uses } => {

@@ -74,6 +74,8 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
+            ("cases", "flag", "/cases"),
+            ("locks", "lock", "/locks"),
             ("registrars", "users", "/registrars"),
         ],
     ),
@@ -112,6 +114,8 @@ const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
             ("verification", "checks", "/verification"),
+            ("cases", "flag", "/cases"),
+            ("locks", "lock", "/locks"),
         ],
     ),
     (
@@ -137,6 +141,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
         }
         "pending-creates" => crate::pages::pending_creates::count(ctx),
         "approvals" => approval::pending(&ctx.view, ctx.state_time()).ok().map(|all| all.len() as u64),
+        "cases" => crate::pages::cases::waiting(ctx),
         "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),
         _ => None,
     };

@@ -33,6 +33,8 @@ pub struct PanelMemory {
     pub(crate) link_throttle: LinkThrottle,
     /// Disclosure requests from the public form, by the hour.
     pub(crate) disclosure_throttle: LinkThrottle<3600>,
+    /// Abuse reports in an hour.
+    pub(crate) abuse_throttle: LinkThrottle<3600>,
     /// Messages to registrants, by the hour.
     pub(crate) message_throttle: LinkThrottle<3600>,
     /// Requests for a password reset, by the hour.

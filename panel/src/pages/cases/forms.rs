@@ -1,0 +1,176 @@
+//! The forms with which staff open a case and act in it.
+
+use super::{category_field, label, number, options, path, review, title};
+use crate::{
+    components::{Button, Field, FieldKind, Form, Line, Page},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    preview::{self, Dialog},
+    request_context::RequestContext,
+};
+use operations::{
+    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, MeasureOptions, Mutation, OpenDomainCase,
+    REFERRAL_HOURS, SetCaseDeadline, TakeMeasure, listed_names,
+};
+use registry::{
+    Timestamp,
+    cases::{self, CaseOutcome, MeasureKind},
+};
+
+/// What staff can do besides the measures.
+const OTHER_ACTIONS: [&str; 4] = ["lift", "add", "deadline", "close"];
+
+/// A field with what was sent, or else with the query's value.
+fn field(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
+    Field::new(name, ctx.t(id), if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) })
+}
+
+fn names_fields(ctx: &RequestContext) -> [Field; 2] {
+    let names = field(ctx, "names", "abuse-names").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-names-hint"));
+    let file = Field::new("names-file", ctx.t("abuse-file"), "").kind(FieldKind::Input("file"));
+    [names.required(), file.hint(ctx.t("abuse-file-hint"))]
+}
+
+fn time_field(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
+    field(ctx, name, id).kind(FieldKind::Input("datetime-local"))
+}
+
+/// A time of the form, in UTC. `None`: the field is empty.
+fn time(ctx: &RequestContext, name: &str) -> Result<Option<DateTime>, Line> {
+    // browsers leave out the seconds
+    let parse = |text: String| Timestamp::parse(&format!("{text}:00Z")).or_else(|| Timestamp::parse(&format!("{text}Z")));
+    let parsed = ctx.form.non_empty(name).map(|text| parse(text).ok_or_else(|| Line::from(ctx.t("abuse-time-invalid"))));
+    Ok(parsed.transpose()?.map(DateTime))
+}
+
+fn form_page(ctx: &RequestContext, page: Page, (action, back): (String, String), fields: Vec<Field>) -> Page {
+    let back = Some(Button::new(back, ctx.t("abuse-back")));
+    page.block(preview::form_card(Form { action, fields, button: ctx.t("abuse-review"), back, ..Form::default() }))
+}
+
+fn new_page(ctx: &RequestContext) -> Page {
+    let mut measures = vec![(String::new(), ctx.t("abuse-no-measure"))];
+    measures.extend(options(ctx, "do", ["refer", "hold", "lock"]));
+    let [names, file] = names_fields(ctx);
+    let fields = vec![
+        names,
+        file,
+        category_field(ctx, |_| true),
+        field(ctx, "reference", "abuse-reference").hint(ctx.t("abuse-reference-hint")),
+        time_field(ctx, "received", "abuse-received-utc").hint(ctx.t("abuse-received-hint")),
+        field(ctx, "text", "abuse-evidence").kind(FieldKind::TextArea(4)).hint(ctx.t("abuse-note-hint")),
+        field(ctx, "measure", "abuse-first-measure").kind(FieldKind::Select(measures)),
+    ];
+    let page = Page::new("cases", ctx.t("abuse-new")).breadcrumb("/cases", ctx.t("menu-cases"));
+    form_page(ctx, page, ("/cases/new".into(), "/cases".into()), fields)
+}
+
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(new_page(&ctx).into())
+}
+
+pub async fn open(ctx: RequestContext) -> PageResult {
+    let received = match time(&ctx, "received") {
+        Ok(received) => received,
+        Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
+    };
+    let (names, measure) = (listed_names(ctx.form.get("names")), ctx.form.non_empty("measure"));
+    let request = OpenDomainCase {
+        names: names.clone(),
+        skip_unknown: true,
+        category: ctx.form.get("category").into(),
+        reference: ctx.form.non_empty("reference"),
+        received,
+        text: ctx.form.non_empty("text"),
+        measure: measure.clone(),
+        options: MeasureOptions { shrink: Some(review::shrink_choice(&ctx)), ..MeasureOptions::default() },
+        ..OpenDomainCase::default()
+    };
+    let dialog = Dialog::new(ctx.t("abuse-new"), ctx.t("abuse-open"), "/cases").back("/cases/new");
+    let prepared = request.prepare(&ctx.operation_context()?).await;
+    review::show(&ctx, prepared, dialog.destructive(measure.as_deref() == Some("hold")), new_page(&ctx), &names).await
+}
+
+/// The case and the action that a request names.
+fn chosen(ctx: &RequestContext) -> Result<(u64, &'static str), PageError> {
+    let number = number(ctx)?;
+    cases::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?;
+    let word = ctx.form.non_empty("do").or_else(|| ctx.query.non_empty("do")).unwrap_or_else(|| "refer".into());
+    let mut known = MeasureKind::ALL.iter().map(|kind| kind.as_str()).chain(OTHER_ACTIONS);
+    Ok((number, known.find(|known| *known == word).ok_or(PageError::NotFound)?))
+}
+
+fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
+    let mut fields = vec![Field::hidden("do", word)];
+    let area = |name, id: &str, rows| field(ctx, name, id).kind(FieldKind::TextArea(rows));
+    match word {
+        "refer" => {
+            let hours = ctx.form.non_empty("hours").unwrap_or_else(|| REFERRAL_HOURS.to_string());
+            fields.push(Field::new("hours", ctx.t("abuse-hours"), hours).required());
+        }
+        "redirect" => fields.extend([area("ns", "abuse-name-servers", 2).required(), area("ds", "abuse-ds", 2).hint(ctx.t("abuse-ds-hint"))]),
+        "transfer" => fields.extend([field(ctx, "to", "abuse-to"), field(ctx, "registrant", "abuse-registrant").hint(ctx.t("abuse-registrant-hint"))]),
+        "lift" => fields.push(field(ctx, "measure", "abuse-measure").kind(FieldKind::Select(options(ctx, "measure", ["hold", "lock", "redirect"])))),
+        "add" => fields.extend(names_fields(ctx)),
+        "deadline" => fields.push(time_field(ctx, "due", "abuse-due-utc").required()),
+        "close" => {
+            let outcomes = options(ctx, "outcome", CaseOutcome::ALL.iter().map(|it| it.as_str()));
+            fields.push(field(ctx, "outcome", "abuse-outcome").kind(FieldKind::Select(outcomes)));
+        }
+        _ => {}
+    }
+    let picked = ctx.form.non_empty("names").unwrap_or_else(|| ctx.form.all("pick").collect::<Vec<_>>().join("\n"));
+    if !matches!(word, "add" | "deadline" | "close") {
+        let names = Field::new("names", ctx.t("abuse-domains"), picked).kind(FieldKind::TextArea(3));
+        fields.push(names.hint(ctx.t("abuse-subset-hint")));
+    }
+    if word != "add" {
+        fields.push(area("text", "abuse-message", 4).hint(ctx.t("abuse-message-hint")));
+    }
+    let page = Page::new("cases", label(ctx, "do", word))
+        .breadcrumb("/cases", ctx.t("menu-cases"))
+        .breadcrumb(path(number), title(ctx, number))
+        .subtitle(label(ctx, "about", word));
+    form_page(ctx, page, (format!("{}/act", path(number)), path(number)), fields)
+}
+
+/// The form of an action. A selection of domains is posted, because it may be too long for a URL.
+pub async fn choose(ctx: RequestContext) -> PageResult {
+    let (number, word) = chosen(&ctx)?;
+    Ok(action_page(&ctx, number, word).into())
+}
+
+fn measure_options(ctx: &RequestContext) -> Result<MeasureOptions, Line> {
+    let ds = ctx.form.lines("ds").iter().map(|line| line.parse::<DsRecord>()).collect::<Result<_, _>>();
+    Ok(MeasureOptions {
+        hours: ctx.number("hours", "abuse-hours")?,
+        name_servers: ctx.form.words("ns"),
+        ds: ds.map_err(|_| Line::from(ctx.t("abuse-ds-hint")))?,
+        to: ctx.form.non_empty("to"),
+        registrant: ctx.form.non_empty("registrant"),
+        shrink: Some(review::shrink_choice(ctx)),
+    })
+}
+
+pub async fn act(ctx: RequestContext) -> PageResult {
+    let (number, word) = chosen(&ctx)?;
+    let (form, context) = (action_page(&ctx, number, word), ctx.operation_context()?);
+    let (options, due) = match measure_options(&ctx).and_then(|options| Ok((options, time(&ctx, "due")?))) {
+        Ok(parsed) => parsed,
+        Err(message) => return Ok(PageResponse::form_error(form, message)),
+    };
+    let (names, text) = (listed_names(ctx.form.get("names")), ctx.form.non_empty("text"));
+    let added = if word == "add" { names.clone() } else { Vec::new() };
+    let prepared = match (word, due) {
+        ("add", _) => AddCaseDomains { number, names, skip_unknown: true }.prepare(&context).await,
+        ("lift", _) => LiftMeasure { number, measure: ctx.form.get("measure").into(), names, text }.prepare(&context).await,
+        ("close", _) => CloseDomainCase { number, outcome: ctx.form.get("outcome").into(), text }.prepare(&context).await,
+        ("deadline", None) => return Ok(PageResponse::form_error(form, ctx.t("abuse-time-invalid"))),
+        ("deadline", Some(due)) => return preview::execute(&ctx, SetCaseDeadline { number, due, text }, &path(number), form).await,
+        _ => TakeMeasure { number, measure: word.into(), names, text, options }.prepare(&context).await,
+    };
+    let button = label(&ctx, "do", word);
+    let dialog = Dialog::new(format!("{}: {button}", title(&ctx, number)), button, path(number));
+    let dialog = dialog.destructive(matches!(word, "hold" | "redirect" | "transfer" | "delete"));
+    review::show(&ctx, prepared, dialog, form, &added).await
+}

@@ -1,0 +1,80 @@
+//! Cases about abuse, court orders and disputes: the queue of staff, and what registrars and the public see of them.
+
+pub mod domain_card;
+pub mod forms;
+pub mod list;
+pub mod report_form;
+pub mod review;
+pub mod show;
+pub mod statistics;
+
+use crate::{
+    components::{Field, FieldKind, Inline, Severity, Shape},
+    page_error::PageError,
+    request_context::RequestContext,
+};
+use operations::DomainCaseView;
+use registry::{
+    auth::Permission,
+    cases::{self, CaseQueue, Category},
+};
+
+/// The most cases that the menu counts.
+const COUNTED_MAX: usize = 1000;
+
+pub fn path(number: u64) -> String {
+    format!("/cases/{number}")
+}
+
+fn number(ctx: &RequestContext) -> Result<u64, PageError> {
+    ctx.path.get("id").parse().map_err(|_| PageError::NotFound)
+}
+
+fn title(ctx: &RequestContext, number: u64) -> String {
+    ctx.t_args("abuse-case", &[("number", number.to_string().into())])
+}
+
+/// The label of a stable word, such as a category or a measure.
+fn label(ctx: &RequestContext, kind: &str, word: &str) -> String {
+    ctx.t(&format!("abuse-{kind}-{word}"))
+}
+
+fn options<'w>(ctx: &RequestContext, kind: &str, words: impl IntoIterator<Item = &'w str>) -> Vec<(String, String)> {
+    words.into_iter().map(|word| (word.to_owned(), label(ctx, kind, word))).collect()
+}
+
+fn category_field(ctx: &RequestContext, is_offered: fn(Category) -> bool) -> Field {
+    let words = Category::ALL.iter().copied().filter(|it| is_offered(*it)).map(Category::as_str);
+    Field::new("category", ctx.t("abuse-category"), ctx.form.get("category")).kind(FieldKind::Select(options(ctx, "category", words)))
+}
+
+fn may_act(ctx: &RequestContext) -> bool {
+    ctx.is_staff() && ctx.has_permission(Permission::DomainHold)
+}
+
+fn status(ctx: &RequestContext, case: &DomainCaseView) -> Inline {
+    let text = label(ctx, "state", &case.state);
+    let is_late = case.due.is_some_and(|due| due.0 <= ctx.state_time());
+    match case.state.as_str() {
+        "closed" => Inline::Status(Severity::Idle, Shape::Ring, text),
+        _ if is_late => Inline::Status(Severity::Error, Shape::Square, ctx.t("abuse-overdue")),
+        "referred" if ctx.is_staff() => Inline::Status(Severity::Neutral, Shape::Half, text),
+        "referred" => Inline::warning(ctx.t("abuse-answer-needed")),
+        "actioned" => Inline::ok(text),
+        "answered" if !ctx.is_staff() => Inline::ok(text),
+        _ => Inline::warning(text),
+    }
+}
+
+/// How many cases wait for this user's side.
+pub fn waiting(ctx: &RequestContext) -> Option<u64> {
+    let count = match ctx.registrar() {
+        None => cases::queued(&ctx.view, CaseQueue::Staff).take(COUNTED_MAX).count(),
+        Some(id) => {
+            let newest = cases::of_registrar(&ctx.view, id).take(COUNTED_MAX / 10).map_while(Result::ok);
+            let open = newest.filter_map(|number| cases::by_number(&ctx.view, number).ok().flatten());
+            open.filter(|case| case.awaited.contains(&id)).count()
+        }
+    };
+    u64::try_from(count).ok()
+}

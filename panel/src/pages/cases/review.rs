@@ -1,0 +1,102 @@
+//! The review of a command about a case: what it does, which names are left out, and what the shrink check would say.
+
+use super::label;
+use crate::{
+    components::{Alert, Card, Field, Form, Inline, Line, Page, Severity},
+    page_response::{PageResponse, PageResult},
+    preview::{self, Dialog},
+    request_context::RequestContext,
+};
+use operations::{ApiError, CaseEffect, Prepared, ReportedDomains, ShrinkStop, defang, measure_details, shrink_stops};
+use registry::{auth::Permission, registry_lock::LockChange};
+
+/// How many unknown names are shown.
+const UNKNOWN_MAX: usize = 20;
+
+/// Users who operate zones approve the removals with the measure. Others can ask a colleague for that.
+pub(super) fn shrink_choice(ctx: &RequestContext) -> String {
+    let approves = ctx.has_permission(Permission::ClusterOperate) || ctx.form.has("approve-shrink");
+    (if approves { "approve" } else { "wait" }).into()
+}
+
+/// `listed` has the names that were to be added to the case.
+pub(super) async fn show(
+    ctx: &RequestContext,
+    prepared: Result<Prepared, ApiError>,
+    mut dialog: Dialog,
+    form: Page,
+    listed: &[String],
+) -> PageResult {
+    let stops = match &prepared {
+        Ok(prepared) => shrink_stops(&ctx.view, &prepared.command, ctx.state_time())?,
+        Err(_) => Vec::new(),
+    };
+    let approves = shrink_choice(ctx) == "approve";
+    if approves && !stops.is_empty() {
+        dialog = dialog.acknowledge(ctx.t("abuse-shrink-approve"));
+    }
+    let mut page = match preview::build(ctx, prepared, dialog).await? {
+        Ok(page) => page,
+        Err(alert) => return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert)))),
+    };
+    if !approves && !stops.is_empty() {
+        page.blocks.insert(0, approval_card(ctx).into());
+    }
+    for stop in &stops {
+        page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, stop)));
+    }
+    let unknown = ReportedDomains::resolve(&ctx.view, listed)?.unknown;
+    if !unknown.is_empty() {
+        let text = ctx.t_args("abuse-unknown", &[("n", (unknown.len() as u64).into())]);
+        let first = unknown.iter().take(UNKNOWN_MAX).map(|word| defang(word)).collect();
+        page = page.alert(Alert::new(Severity::Warn, Line::from(text).and(Inline::Codes(first))));
+    }
+    Ok(page.into())
+}
+
+/// Sends the same form again, with the approval of the removals.
+fn approval_card(ctx: &RequestContext) -> Card {
+    let sent = ["do", "names", "category", "reference", "received", "text", "measure"];
+    let mut fields: Vec<Field> = sent.into_iter().map(|name| Field::hidden(name, ctx.form.get(name))).collect();
+    fields.push(Field::hidden("approve-shrink", "yes"));
+    let (button, hint) = (ctx.t("abuse-shrink-request"), ctx.t("abuse-shrink-request-hint"));
+    Card::untitled().section(Form { id: "shrink", action: ctx.url.clone(), fields, button, hint, ..Form::default() })
+}
+
+fn shrink_text(ctx: &RequestContext, ShrinkStop { zone, removed, allowed }: &ShrinkStop) -> String {
+    let args = [("zone", zone.to_string().into()), ("removed", (*removed).into()), ("allowed", (*allowed).into())];
+    ctx.t_args("abuse-shrink", &args)
+}
+
+/// The id of each label, with its value.
+pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static str, String)> {
+    let rows = match effect {
+        CaseEffect::Open { category, reference, names } => vec![
+            ("abuse-category", label(ctx, "category", category.as_str())),
+            ("abuse-reference", reference),
+            ("abuse-domains", name_list(ctx, &names)),
+        ],
+        CaseEffect::Measure { measure, names } => vec![
+            ("abuse-measure", label(ctx, "measure", measure.kind().as_str())),
+            ("abuse-details", measure_details(&measure).join(", ")),
+            ("abuse-domains", name_list(ctx, &names)),
+        ],
+        CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
+            let args = [("zone", zone.to_string().into()), ("removed", removed.into()), ("allowed", allowed.into())];
+            vec![("abuse-shrink-check", ctx.t_args(if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" }, &args))]
+        }
+        CaseEffect::Close { outcome } => vec![("abuse-outcome", label(ctx, "outcome", outcome.as_str()))],
+        CaseEffect::OverrideLock { change } => {
+            let minutes = if let LockChange::Unlock { minutes } = change { Some(minutes) } else { None };
+            vec![("registry-lock-do-override", crate::pages::registry_lock::change_text(ctx, change.as_str(), minutes))]
+        }
+    };
+    rows.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+}
+
+fn name_list(ctx: &RequestContext, names: &[String]) -> String {
+    match names {
+        [] | [_] => names.concat(),
+        _ => format!("{}: {}", ctx.t_args("abuse-domain-count", &[("n", (names.len() as u64).into())]), names.join(", ")),
+    }
+}

@@ -1,0 +1,172 @@
+//! Registry locks: their list, and the page on which a registrar requests one and its changes.
+
+use super::domains;
+use crate::{
+    components::{Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table},
+    i18n::group_digits,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    preview::{self, Dialog},
+    request_context::RequestContext,
+};
+use operations::{
+    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation, OverrideLockRequest, Query, RegistryLockView,
+    RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock, RequestUnlock, ShowRegistryLock,
+};
+use registry::{Actor, DomainName, auth::Permission, domain, registry_lock, tld, tld::NameLocation, view};
+
+fn path(name: &str) -> String {
+    format!("{}/registry-lock", domains::path(name))
+}
+
+/// What a request asks for.
+pub fn change_text(ctx: &RequestContext, change: &str, minutes: Option<u16>) -> String {
+    ctx.t_args(&format!("registry-lock-change-{change}"), &[("n", u64::from(minutes.unwrap_or_default()).into())])
+}
+
+fn status(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Inline {
+    match lock.map(|lock| (lock.since, lock.unlocked_until)) {
+        None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("registry-lock-off")),
+        Some((None, _)) => Inline::Status(Severity::Neutral, Shape::Half, ctx.t("registry-lock-requested")),
+        Some((_, None)) => Inline::ok(ctx.t("registry-lock-locked")),
+        Some((_, Some(until))) => {
+            Inline::warning(ctx.t_args("registry-lock-unlocked", &[("time", ctx.texts.date_time(until.0).into())]))
+        }
+    }
+}
+
+async fn find(ctx: &RequestContext, name: &DomainName) -> Result<Option<RegistryLockView>, PageError> {
+    if registry_lock::by_name(&ctx.view, name)?.is_none() {
+        return Ok(None);
+    }
+    Ok(Some(ShowRegistryLock { name: name.to_string() }.run(&ctx.operation_context()?).await?))
+}
+
+/// One line for the page of a domain.
+pub async fn summary(ctx: &RequestContext, name: &DomainName) -> Result<Line, PageError> {
+    let lock = find(ctx, name).await?;
+    Ok(Line::from(Inline::link(path(name.as_str()), ctx.t("registry-lock"))).and(status(ctx, lock.as_ref())))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let all = ListRegistryLocks { after: ctx.query.non_empty("after") }.run(&ctx.operation_context()?).await?;
+    let columns = vec![
+        Column::key(ctx.t("abuse-domain")),
+        Column::new(ctx.t("abuse-registrar")).tertiary(),
+        Column::new(ctx.t("abuse-state")),
+        Column::new(ctx.t("registry-lock-request")).secondary(),
+    ];
+    let row = |lock: &RegistryLockView| {
+        vec![
+            Cell::from(Inline::object_link(path(&lock.name), view::unicode_name(&lock.name))),
+            lock.registrar.as_str().into(),
+            status(&ctx, Some(lock)).into(),
+            lock.request.as_ref().map(|request| change_text(&ctx, &request.change, request.minutes)).into(),
+        ]
+    };
+    let mut card = match all.is_empty() {
+        true => Card::untitled().section(Line::from(ctx.t("registry-lock-none"))),
+        false => Card::untitled().section(Table::new(ctx.t("menu-locks"), columns).with_rows(all.iter().map(row))),
+    };
+    if let Some(last) = all.get(LOCKS_LISTED_MAX - 1) {
+        card = card.footer(Inline::link(format!("/locks?after={}", last.name), ctx.t("abuse-more")));
+    }
+    Ok(Page::new("locks", ctx.t("menu-locks")).subtitle(ctx.t("registry-lock-lede")).block(card).into())
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    Ok(page(&ctx).await?.1.into())
+}
+
+async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
+    let name = view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?;
+    let (name, found, _) = domain::info::find(&ctx.view, &Actor::System, name.as_str())?;
+    let NameLocation::Registrable { tld, .. } = tld::locate(&ctx.view, &name)? else { return Err(PageError::NotFound) };
+    if !ctx.tenant()?.covers(found.sponsor) {
+        return Err(PageError::NotFound);
+    }
+    let lock = find(ctx, &name).await?;
+    let fee = registry_lock::yearly_fee(&ctx.view, &tld.policy, found.sponsor)?;
+    let fee = fee.map_or_else(|| ctx.t("registry-lock-free"), |fee| group_digits(&fee.to_string()));
+    let mut properties = vec![Property::new(ctx.t("abuse-state"), status(ctx, lock.as_ref())), Property::new(ctx.t("registry-lock-fee"), fee)];
+    if let Some(lock) = &lock {
+        properties.extend(lock.since.map(|at| Property::new(ctx.t("registry-lock-since"), ctx.texts.date(at.0))));
+        properties.extend(lock.contacts.iter().map(|it| Property::new(ctx.t("registry-lock-contact"), it.as_str())));
+    }
+    let facts = Card::new("lock", ctx.t("abuse-details")).section(Section::Properties(properties));
+    let mut page = Page::new("locks", ctx.t("registry-lock"))
+        .breadcrumb("/domains", ctx.t("menu-domains"))
+        .breadcrumb(domains::path(name.as_str()), domains::unicode(&name))
+        .subtitle(ctx.t("registry-lock-lede"));
+    if let Some(request) = lock.as_ref().and_then(|lock| lock.request.as_ref()) {
+        let args = [
+            ("change", change_text(ctx, &request.change, request.minutes).into()),
+            ("n", (request.missing as u64).into()),
+            ("time", ctx.texts.date_time(request.until.0).into()),
+        ];
+        page = page.block(Alert::new(Severity::Info, ctx.t_args("registry-lock-waits", &args)));
+    }
+    let offered = offered(ctx, lock.as_ref());
+    if offered.is_empty() {
+        return Ok((name, page.block(facts)));
+    }
+    let forms = offered.into_iter().map(|word| action_card(ctx, &name, word).into()).collect();
+    Ok((name, page.block(Block::Columns("aside", forms, vec![facts.into()]))))
+}
+
+/// What the user can do now.
+fn offered(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Vec<&'static str> {
+    let waits = lock.is_some_and(|lock| lock.request.is_some());
+    let is_settled = lock.is_some() && !waits;
+    let all = [
+        ("request", lock.is_none()),
+        ("relock", lock.is_some_and(|lock| lock.unlocked_until.is_some())),
+        ("cancel", waits),
+        ("override", waits && ctx.is_staff()),
+        ("unlock", is_settled),
+        ("contacts", is_settled),
+        ("remove", is_settled),
+    ];
+    let may = ctx.has_permission(Permission::DomainWrite);
+    all.into_iter().filter(|(_, is_offered)| may && *is_offered).map(|(word, _)| word).collect()
+}
+
+fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> Card {
+    let field = |name: &'static str, value: &str| Field::new(name, ctx.t(&format!("registry-lock-{name}")), value).required();
+    let mut fields = vec![Field::hidden("do", word)];
+    fields.extend(match word {
+        "request" | "contacts" => {
+            Some(field("people", ctx.form.get("people")).kind(FieldKind::TextArea(3)).hint(ctx.t("registry-lock-people-hint")))
+        }
+        "unlock" => Some(field("minutes", &ctx.form.non_empty("minutes").unwrap_or_else(|| "60".into()))),
+        "override" => Some(field("reason", ctx.form.get("reason"))),
+        _ => None,
+    });
+    let (button, hint) = (ctx.t(&format!("registry-lock-do-{word}")), ctx.t(&format!("registry-lock-about-{word}")));
+    let is_primary = matches!(word, "request" | "unlock");
+    let form = Form { action: path(name.as_str()), fields, button: button.clone(), hint, is_primary, ..Form::default() };
+    Card::new(format!("lock-{word}"), button).section(form)
+}
+
+pub async fn act(ctx: RequestContext) -> PageResult {
+    let (name, form) = page(&ctx).await?;
+    let (to, name, context) = (path(name.as_str()), name.to_string(), ctx.operation_context()?);
+    let (contacts, language) = (ctx.form.lines("people"), Some(ctx.texts.tag().to_owned()));
+    let (word, shown) = (ctx.form.get("do"), view::unicode_name(&name).into_owned());
+    let prepared = match word {
+        "cancel" => return preview::execute(&ctx, CancelLockRequest { name }, &to, form).await,
+        "relock" => return preview::execute(&ctx, RelockDomain { name }, &to, form).await,
+        "request" => RequestRegistryLock { name, contacts, language }.prepare(&context).await,
+        "contacts" => ReplaceLockContacts { name, contacts, language }.prepare(&context).await,
+        "remove" => RemoveRegistryLock { name }.prepare(&context).await,
+        "override" => OverrideLockRequest { name, reason: ctx.form.get("reason").into() }.prepare(&context).await,
+        "unlock" => match ctx.number("minutes", "registry-lock-minutes") {
+            Ok(minutes) => RequestUnlock { name, minutes }.prepare(&context).await,
+            Err(message) => return Ok(PageResponse::form_error(form, message)),
+        },
+        _ => return Err(PageError::NotFound),
+    };
+    let button = ctx.t(&format!("registry-lock-do-{word}"));
+    let dialog = Dialog::new(format!("{button}: {shown}"), button, to);
+    preview::show(&ctx, prepared, dialog.explain(ctx.t(&format!("registry-lock-about-{word}"))), Some(form)).await
+}
