@@ -142,6 +142,16 @@ fn a_written_file_reads_back() {
             staff: None,
             pages: "https://registry.example/".into(),
         }),
+        feeds: [(
+            "phish".to_owned(),
+            cluster::FeedConfig {
+                url: "https://feeds.example/a".into(),
+                category: "phishing".into(),
+                every_minutes: 5,
+                header_file: Some("key".into()),
+            },
+        )]
+        .into(),
         service: Some(ServiceConfig { url: "https://verify.example/a".into(), secret_file: "secret".into() }),
         nodes: BTreeMap::from([(1, own), (12, edge)]),
     };

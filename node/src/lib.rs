@@ -5,6 +5,7 @@
 
 mod admin_listeners;
 mod backups;
+mod case_metrics;
 mod certificates;
 mod command_log_search;
 mod data_dir;

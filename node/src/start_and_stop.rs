@@ -303,6 +303,7 @@ fn register_collectors(
         store: store.clone(),
         checks: jobs.dns_checks.clone(),
     }));
+    registry.register_collector(Box::new(crate::case_metrics::CaseCollector(store.clone())));
     registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
     registry.register_collector(Box::new(crate::deliveries::DutyCollector(store.clone())));
     registry.register_collector(Box::new(jobs.job_registry.clone()));

@@ -29,18 +29,27 @@ fn request(name: &str, change: NewLockChange) -> Prepared {
 }
 
 /// Reads and seals contacts that are written as `Ada Lovelace <ada@example.com>`.
-fn seal_contacts(context: &Context, texts: &[String], language: Option<&str>) -> Result<Vec<Document>, ApiError> {
+fn seal_contacts(
+    context: &Context,
+    texts: &[String],
+    language: Option<&str>,
+) -> Result<Vec<Document>, ApiError> {
     let mut people: Vec<Person> = Vec::new();
     for (n, text) in (1..).zip(texts) {
         let invalid = |what: &str| ApiError::bad_request("contacts", format!("lock contact {n} {what}"));
         let parts = text.trim().strip_suffix('>').and_then(|text| text.rsplit_once('<'));
         let parts = parts.filter(|(name, _)| !name.trim().is_empty());
-        let (name, email) = parts.ok_or_else(|| invalid("must be written as: Ada Lovelace <ada@example.com>"))?;
+        let (name, email) =
+            parts.ok_or_else(|| invalid("must be written as: Ada Lovelace <ada@example.com>"))?;
         if people.iter().any(|other| other.email.eq_ignore_ascii_case(email.trim())) {
             return Err(invalid("has the address of another one"));
         }
         let language = language.unwrap_or_default().chars().take(16).collect();
-        people.push(Person { name: name.trim().trim_matches('"').into(), email: email.trim().into(), language });
+        people.push(Person {
+            name: name.trim().trim_matches('"').into(),
+            email: email.trim().into(),
+            language,
+        });
     }
     people.iter().map(|person| context.services().seal_person(person)).collect()
 }
@@ -61,7 +70,10 @@ pub struct RequestRegistryLock {
 
 impl Mutation for RequestRegistryLock {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        Ok(request(&self.name, NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref())?)))
+        Ok(request(
+            &self.name,
+            NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref())?),
+        ))
     }
 }
 
@@ -220,7 +232,8 @@ impl Query for ShowRegistryLock {
 impl Query for ListRegistryLocks {
     async fn run(self, context: &Context) -> Result<Vec<RegistryLockView>, ApiError> {
         let (view, own) = (context.view().await?, context.actor().registrar());
-        let after = self.after.as_deref().map(|text| registry::CommandField::Object.parse_name(text)).transpose()?;
+        let after =
+            self.after.as_deref().map(|text| registry::CommandField::Object.parse_name(text)).transpose()?;
         let mut all = Vec::new();
         for row in registry_lock::all(&view, after) {
             let (name, lock) = row?;
@@ -242,7 +255,10 @@ fn lock_view(
     sees_contacts: bool,
 ) -> Result<RegistryLockView, ApiError> {
     let people = |ids: &[u64]| -> Result<Vec<String>, ApiError> {
-        let opened = ids.iter().filter(|_| sees_contacts).filter_map(|id| open_document::<Person>(context, view, Some(*id)).transpose());
+        let opened = ids
+            .iter()
+            .filter(|_| sees_contacts)
+            .filter_map(|id| open_document::<Person>(context, view, Some(*id)).transpose());
         opened.map(|person| person.map(|it| format!("{} <{}>", it.name, it.email))).collect()
     };
     let request = match &lock.request {
@@ -256,7 +272,8 @@ fn lock_view(
             missing: if lock.since.is_none() { lock.contacts.len() - request.confirmed.len() } else { 1 },
         }),
     };
-    let sponsor = domain::by_name(view, name)?.map(|found| registrar::handle_of(view, found.sponsor)).transpose()?;
+    let sponsor =
+        domain::by_name(view, name)?.map(|found| registrar::handle_of(view, found.sponsor)).transpose()?;
     let state = match (lock.since, lock.unlocked_until) {
         (None, _) => "requested",
         (Some(_), None) => "locked",

@@ -214,6 +214,19 @@ groups:
         annotations:
           summary: "{{ $value }} registrations are rejected within a day unless staff approve them. `namingo-admin domain pending` lists them."
           docs: Registrations wait for approval
+      - alert: UrsOrderWaits
+        expr: max by (job) (namingo_urs_orders_urgent) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} URS orders are due in 12 hours or less. `namingo-admin case list --category urs` shows them."
+          docs: A case is due
+
+      - alert: CasesOverdue
+        expr: max by (job) (namingo_cases_overdue) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} cases have passed the deadline of staff. `namingo-admin case list` shows them first."
+          docs: A case is due
 
       - alert: InvoicesWait
         expr: max by (job) (namingo_invoices_waiting) > 0

@@ -41,7 +41,9 @@ pub async fn blocks(
     let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
     // a case lists its domains, and all of them change alike
     let is_case = matches!(command, Command::DomainCaseOpen(_) | Command::DomainCaseAct(_));
-    for (at, object) in preview.objects.iter().take(if is_case { CASE_OBJECTS_MAX } else { usize::MAX }).enumerate() {
+    for (at, object) in
+        preview.objects.iter().take(if is_case { CASE_OBJECTS_MAX } else { usize::MAX }).enumerate()
+    {
         let object = contacts::with_personal_data(ctx, command, object)?;
         blocks.extend(object_card(ctx, &object, format!("change-{at}"), &details.policy).map(Block::Card));
     }

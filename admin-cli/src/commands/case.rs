@@ -10,16 +10,18 @@ use crate::{
 };
 use clap::{Args, Subcommand};
 use operations::{
-    AddCaseDomains, AddCaseNote, CASES_LISTED_MAX, CaseEntryView, CaseStatistics, CaseStatisticsRow, CloseDomainCase,
-    CountDomainCases, DomainCaseDetails, DomainCaseView, LiftMeasure, ListDomainCases, OpenDomainCase,
-    SetCaseDeadline, ShowDomainCase, TakeMeasure, label_list_columns,
+    AddCaseDomains, AddCaseNote, CASES_LISTED_MAX, CaseEntryView, CaseStatistics, CaseStatisticsRow,
+    CloseDomainCase, CountDomainCases, DomainCaseDetails, DomainCaseView, LiftMeasure, ListDomainCases,
+    OpenDomainCase, SetCaseDeadline, ShowDomainCase, TakeMeasure, label_list_columns,
 };
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub enum CaseCommand {
     /// List the cases that wait for staff, the most urgent first.
-    #[command(after_long_help = "Examples:\n  namingo-admin case list\n  namingo-admin case list --domain bad.example")]
+    #[command(
+        after_long_help = "Examples:\n  namingo-admin case list\n  namingo-admin case list --domain bad.example"
+    )]
     List(ListDomainCases),
     /// Show a case with its domains, its evidence and its history. URLs are defanged.
     #[command(after_long_help = "Example:\n  namingo-admin case show 12")]
@@ -64,7 +66,9 @@ pub enum CaseCommand {
     #[command(after_long_help = "Example:\n  namingo-admin case close 12 --outcome resolved")]
     Close(CloseDomainCase),
     /// Count cases by month, category and registrar, with the time to the first measure.
-    #[command(after_long_help = "Example:\n  namingo-admin case statistics --from 2027-01 --to 2027-12 --csv")]
+    #[command(
+        after_long_help = "Example:\n  namingo-admin case statistics --from 2027-01 --to 2027-12 --csv"
+    )]
     Statistics {
         #[command(flatten)]
         request: CountDomainCases,
@@ -84,11 +88,14 @@ pub struct NameFile {
 impl NameFile {
     fn read(&self) -> Result<Vec<String>, CliError> {
         let Some(file) = &self.file else { return Ok(Vec::new()) };
-        let invalid = |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
+        let invalid =
+            |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
         let layout = label_list_columns::layout([label_list_columns::LABEL]);
         let bytes = input::read_bytes(file, input::SMALL_FILE_MAX)?;
         let (text, _) = table::to_text(&bytes, &layout).map_err(|error| invalid(&error))?;
-        Some(operations::listed_names(&text)).filter(|names| !names.is_empty()).ok_or_else(|| invalid(&"it has no names"))
+        Some(operations::listed_names(&text))
+            .filter(|names| !names.is_empty())
+            .ok_or_else(|| invalid(&"it has no names"))
     }
 }
 
@@ -115,7 +122,10 @@ impl CaseCommand {
                 request.names.extend(list.read()?);
                 let reply = client.call(&*request).await?;
                 let measure = request.measure.map(|word| format!(", measure: {word}")).unwrap_or_default();
-                let text = format!("case {} is open, domains: {}{measure} (svTRID {})", reply.number, reply.domains, reply.svtrid);
+                let text = format!(
+                    "case {} is open, domains: {}{measure} (svTRID {})",
+                    reply.number, reply.domains, reply.svtrid
+                );
                 return CommandOutput::new(&reply, text);
             }
             CaseCommand::Add { mut request, list } => {
@@ -147,9 +157,19 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
     let row = |case: &DomainCaseView| {
         let more = if case.domains > 1 { format!(" +{}", case.domains - 1) } else { String::new() };
         let due = case.due.map_or_else(|| "-".into(), |at| at.to_string());
-        [case.number.to_string(), case.category.clone(), format!("{}{more}", case.domain), source(case), state(case), due]
+        [
+            case.number.to_string(),
+            case.category.clone(),
+            format!("{}{more}", case.domain),
+            source(case),
+            state(case),
+            due,
+        ]
     };
-    let table = columns(["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"], &cases.iter().map(row).collect::<Vec<_>>());
+    let table = columns(
+        ["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"],
+        &cases.iter().map(row).collect::<Vec<_>>(),
+    );
     match cases.len() {
         CASES_LISTED_MAX => format!("{table}There may be more: add `--skip {}`.", skipped + CASES_LISTED_MAX),
         _ => table,
@@ -162,7 +182,9 @@ fn render_entry(entry: &CaseEntryView) -> String {
         entry.detail.clone(),
         entry.domains.map(|count| format!("(domains: {count})")),
         entry.by.as_ref().map(|by| format!("by {by}")),
-        Some(entry.text.split_whitespace().collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty()).map(|it| format!("\"{it}\"")),
+        Some(entry.text.split_whitespace().collect::<Vec<_>>().join(" "))
+            .filter(|it| !it.is_empty())
+            .map(|it| format!("\"{it}\"")),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
@@ -194,7 +216,11 @@ fn render_statistics(statistics: &CaseStatistics) -> String {
         return format!("no case was received from {} to {}", statistics.from, statistics.to);
     }
     let row = |row: &CaseStatisticsRow| {
-        let taken = row.measures.iter().filter(|(_, count)| **count > 0).map(|(word, count)| format!("{word} {count}"));
+        let taken = row
+            .measures
+            .iter()
+            .filter(|(_, count)| **count > 0)
+            .map(|(word, count)| format!("{word} {count}"));
         [
             row.month.clone(),
             row.category.clone(),

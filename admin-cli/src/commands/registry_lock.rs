@@ -9,8 +9,9 @@ use crate::{
 };
 use clap::Subcommand;
 use operations::{
-    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView, OverrideLockRequest, RegistryLockView,
-    RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock, RequestUnlock, ShowRegistryLock,
+    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView, OverrideLockRequest,
+    RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
+    RequestUnlock, ShowRegistryLock,
 };
 
 #[derive(Debug, Subcommand)]
@@ -66,7 +67,9 @@ impl RegistryLockCommand {
             RegistryLockCommand::Remove(it) => (client.call(&it).await?, it.name, WAITS),
             RegistryLockCommand::Relock(it) => (client.call(&it).await?, it.name, "locked again"),
             RegistryLockCommand::Cancel(it) => (client.call(&it).await?, it.name, "the request is withdrawn"),
-            RegistryLockCommand::Override(it) => (client.call(&it).await?, it.name, "the request is confirmed"),
+            RegistryLockCommand::Override(it) => {
+                (client.call(&it).await?, it.name, "the request is confirmed")
+            }
         };
         CommandOutput::receipt(&receipt, &format!("{name}: {what}"))
     }
@@ -78,7 +81,10 @@ fn state(lock: &RegistryLockView) -> String {
 
 fn render_request(request: &LockRequestView) -> String {
     let minutes = request.minutes.map(|minutes| format!(" for {minutes} minutes")).unwrap_or_default();
-    format!("{}{minutes}, until {}; confirmations missing: {}", request.change, request.until, request.missing)
+    format!(
+        "{}{minutes}, until {}; confirmations missing: {}",
+        request.change, request.until, request.missing
+    )
 }
 
 fn render_list(locks: &[RegistryLockView]) -> String {
@@ -87,7 +93,8 @@ fn render_list(locks: &[RegistryLockView]) -> String {
         let request = lock.request.as_ref().map_or_else(|| "-".into(), render_request);
         [lock.name.clone(), lock.registrar.clone(), state(lock), request]
     };
-    let table = columns(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks.iter().map(row).collect::<Vec<_>>());
+    let table =
+        columns(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks.iter().map(row).collect::<Vec<_>>());
     match locks.len() {
         LOCKS_LISTED_MAX => format!("{table}There may be more: add `--after {}`.", last.name),
         _ => table,

@@ -4,6 +4,7 @@
 //! its own `tlds_and_registrars`, and then `pending_work` for staff. `example.test` is registered last, so all nodes know
 //! by it that the data is complete.
 
+mod cases_and_locks;
 mod fake_names;
 mod minimal_data;
 mod pending_work;
@@ -97,6 +98,7 @@ async fn fill(
     if has_history {
         pending_work::fill(&seeder).await?;
         restricted_tlds::fill(&seeder).await?;
+        cases_and_locks::fill(&seeder).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
     minimal_data::create_domain(&seeder).await

@@ -177,6 +177,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         backup: (!options.is_minimal).then(|| cluster::BackupConfig::to("backups")),
         mail: None,
         service: None,
+        feeds: std::collections::BTreeMap::new(),
         acme: None,
         panel_url: nodes.values().find_map(|node| node.addresses.panel).map(|at| format!("https://{at}/")),
         nodes,

@@ -2,6 +2,7 @@
 //! repository, completing changes of the membership, closing months, and encrypting data again after a key rotation.
 //! Every node runs all jobs, so that any of them can lead. The crate `job` gives each its deadline and back-off.
 
+mod abuse_feeds;
 mod contact_copy;
 mod das_index;
 
@@ -100,6 +101,7 @@ impl Jobs {
         self.start_deliveries(tasks, bundle.dir.join(cluster::paths::DEPOSITS));
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().apply_retention());
+        self.start_feeds(tasks, file);
         tasks.spawn(self.clone().count_usage(command_log));
         tasks.spawn(self.clone().send_mail(mail, file.name == CLUSTER_NAME));
     }

@@ -12,14 +12,21 @@ use serde::{Deserialize, Serialize};
 
 const REVERSIBLE: &[MeasureKind] = &[MeasureKind::Hold, MeasureKind::Lock, MeasureKind::Redirect];
 
-fn act(context: &Context, number: u64, action: CaseAction, text: Option<String>, urls: Vec<String>) -> Result<Prepared, ApiError> {
+fn act(
+    context: &Context,
+    number: u64,
+    action: CaseAction,
+    text: Option<String>,
+    urls: Vec<String>,
+) -> Result<Prepared, ApiError> {
     let note = context.services().seal_evidence(&text.unwrap_or_default(), urls)?;
     Ok(Prepared::new(Command::DomainCaseAct(Box::new(DomainCaseAct { number, action, note }))))
 }
 
 /// The names as the case has them. They may be defanged, or in any script.
 fn stored_names(names: &[String]) -> Result<Vec<String>, ApiError> {
-    let invalid = |word: &str| ApiError::bad_request("names", format!("{} is not a domain name", defang(word)));
+    let invalid =
+        |word: &str| ApiError::bad_request("names", format!("{} is not a domain name", defang(word)));
     names.iter().map(|word| host_of(word).map(|name| name.to_string()).ok_or_else(|| invalid(word))).collect()
 }
 
@@ -73,7 +80,13 @@ pub struct LiftMeasure {
 impl Mutation for LiftMeasure {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let kind = parse_word("measure", &self.measure, REVERSIBLE)?;
-        act(context, self.number, CaseAction::Lift { kind, names: stored_names(&self.names)? }, self.text, Vec::new())
+        act(
+            context,
+            self.number,
+            CaseAction::Lift { kind, names: stored_names(&self.names)? },
+            self.text,
+            Vec::new(),
+        )
     }
 }
 
@@ -93,7 +106,8 @@ pub struct AddCaseDomains {
 
 impl Mutation for AddCaseDomains {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let found = ReportedDomains::resolve(&context.view().await?, &self.names)?.ensure_known(self.skip_unknown)?;
+        let found =
+            ReportedDomains::resolve(&context.view().await?, &self.names)?.ensure_known(self.skip_unknown)?;
         act(context, self.number, CaseAction::AddDomains { names: found.names }, None, found.urls)
     }
 }

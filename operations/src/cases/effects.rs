@@ -13,13 +13,27 @@ use storage::{Read, View};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CaseEffect {
-    Open { category: Category, reference: String, names: Vec<String> },
+    Open {
+        category: Category,
+        reference: String,
+        names: Vec<String>,
+    },
     /// No names: those of the new case.
-    Measure { measure: Measure, names: Vec<String> },
-    Shrink { stop: ShrinkStop, is_approved: bool },
-    Close { outcome: CaseOutcome },
+    Measure {
+        measure: Measure,
+        names: Vec<String>,
+    },
+    Shrink {
+        stop: ShrinkStop,
+        is_approved: bool,
+    },
+    Close {
+        outcome: CaseOutcome,
+    },
     /// Staff confirm a request in place of the lock contacts.
-    OverrideLock { change: LockChange },
+    OverrideLock {
+        change: LockChange,
+    },
 }
 
 pub(crate) fn case_effects(view: &View, command: &Command) -> Result<Vec<CaseEffect>, ApiError> {
@@ -55,7 +69,9 @@ pub(crate) fn case_effects(view: &View, command: &Command) -> Result<Vec<CaseEff
 pub fn measure_details(measure: &Measure) -> Vec<String> {
     match measure {
         Measure::Refer { hours } => vec![format!("{hours} h")],
-        Measure::Redirect { servers, ds } => servers.iter().cloned().chain(ds.iter().map(|ds| format!("DS {ds}"))).collect(),
+        Measure::Redirect { servers, ds } => {
+            servers.iter().cloned().chain(ds.iter().map(|ds| format!("DS {ds}"))).collect()
+        }
         Measure::Transfer { registrar, registrant } => registrar.iter().chain(registrant).cloned().collect(),
         Measure::Hold | Measure::Lock | Measure::Delete => Vec::new(),
     }
@@ -66,7 +82,12 @@ impl Display for CaseEffect {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             CaseEffect::Open { category, reference, names } => {
-                write!(f, "open a case ({}) about {}", format!("{category} {reference}").trim_end(), names.join(", "))
+                write!(
+                    f,
+                    "open a case ({}) about {}",
+                    format!("{category} {reference}").trim_end(),
+                    names.join(", ")
+                )
             }
             CaseEffect::Measure { measure, names } => {
                 let details = measure_details(measure).join(", ");
@@ -76,12 +97,19 @@ impl Display for CaseEffect {
             }
             CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
                 let then = if *is_approved { "approve that" } else { "stop its publication" };
-                write!(f, "take {removed} domains out of {zone}, whose shrink check allows {allowed}, and {then}")
+                write!(
+                    f,
+                    "take {removed} domains out of {zone}, whose shrink check allows {allowed}, and {then}"
+                )
             }
             CaseEffect::Close { outcome } => write!(f, "close the case as {outcome}, and undo its measures"),
             CaseEffect::OverrideLock { change } => {
                 write!(f, "confirm the request \"{}\" in place of the lock contacts", change.as_str())?;
-                if let LockChange::Unlock { minutes } = change { write!(f, ", for {minutes} minutes") } else { Ok(()) }
+                if let LockChange::Unlock { minutes } = change {
+                    write!(f, ", for {minutes} minutes")
+                } else {
+                    Ok(())
+                }
             }
         }
     }

@@ -62,16 +62,27 @@ impl MeasureOptions {
             MeasureKind::Redirect => {
                 Measure::Redirect { servers: self.name_servers.clone(), ds: parse_ds_records(&self.ds)?.ds }
             }
-            MeasureKind::Transfer => Measure::Transfer { registrar: self.to.clone(), registrant: self.registrant.clone() },
+            MeasureKind::Transfer => {
+                Measure::Transfer { registrar: self.to.clone(), registrant: self.registrant.clone() }
+            }
             MeasureKind::Delete => Measure::Delete,
         };
-        let choice = self.shrink.as_deref().map(|word| parse_word("shrink", word, &["approve", "wait"])).transpose()?;
+        let choice = self
+            .shrink
+            .as_deref()
+            .map(|word| parse_word("shrink", word, &["approve", "wait"]))
+            .transpose()?;
         Ok(MeasureOrder { measure, names, approves_shrink: choice == Some("approve") })
     }
 
     /// Refuses a command that would stop the publication of a zone, unless the user has chosen what to do. An approval
     /// that no zone needs is dropped.
-    pub(super) fn check_shrink(&self, view: &View, command: &mut Command, at: Timestamp) -> Result<(), ApiError> {
+    pub(super) fn check_shrink(
+        &self,
+        view: &View,
+        command: &mut Command,
+        at: Timestamp,
+    ) -> Result<(), ApiError> {
         let stops = shrink_stops(view, command, at)?;
         let order = match command {
             Command::DomainCaseOpen(open) => open.measure.as_mut(),
@@ -84,7 +95,8 @@ impl MeasureOptions {
         if let Some(order) = order {
             order.approves_shrink &= !stops.is_empty();
         }
-        let Some(ShrinkStop { zone, removed, allowed }) = stops.first().filter(|_| self.shrink.is_none()) else {
+        let Some(ShrinkStop { zone, removed, allowed }) = stops.first().filter(|_| self.shrink.is_none())
+        else {
             return Ok(());
         };
         let message = format!(
@@ -104,7 +116,10 @@ pub struct ShrinkStop {
 }
 
 /// The measure of a command, with the domains that it is for.
-pub fn measure_of(view: &View, command: &Command) -> Result<Option<(MeasureOrder, BTreeSet<DomainName>)>, StorageError> {
+pub fn measure_of(
+    view: &View,
+    command: &Command,
+) -> Result<Option<(MeasureOrder, BTreeSet<DomainName>)>, StorageError> {
     let parse = |names: &[String]| names.iter().filter_map(|name| view::parse_name(name).ok()).collect();
     Ok(match command {
         Command::DomainCaseOpen(open) => open.measure.clone().map(|order| (order, parse(&open.names))),
@@ -123,7 +138,9 @@ pub fn measure_of(view: &View, command: &Command) -> Result<Option<(MeasureOrder
 /// The zones whose shrink check would stop what a command does.
 pub fn shrink_stops(view: &View, command: &Command, at: Timestamp) -> Result<Vec<ShrinkStop>, StorageError> {
     let removes = |order: &MeasureOrder| matches!(order.measure, Measure::Hold | Measure::Delete);
-    let Some((_, names)) = measure_of(view, command)?.filter(|(order, _)| removes(order)) else { return Ok(Vec::new()) };
+    let Some((_, names)) = measure_of(view, command)?.filter(|(order, _)| removes(order)) else {
+        return Ok(Vec::new());
+    };
     let mut removals: BTreeMap<DomainName, u64> = BTreeMap::new();
     for name in names {
         let is_delegated = domain::by_name(view, &name)?.is_some_and(|found| found.delegation().is_some());

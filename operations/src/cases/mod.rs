@@ -45,10 +45,14 @@ impl Services {
     pub fn seal_evidence(&self, text: &str, urls: Vec<String>) -> Result<Option<Document>, ApiError> {
         let text = text.trim().replace("\r\n", "\n");
         if text.chars().count() > CASE_TEXT_MAX {
-            return Err(ApiError::bad_request("text", format!("a text has at most {CASE_TEXT_MAX} characters")));
+            return Err(ApiError::bad_request(
+                "text",
+                format!("a text has at most {CASE_TEXT_MAX} characters"),
+            ));
         }
         if urls.iter().map(|url| url.len() + 1).sum::<usize>() > CASE_URL_BYTES_MAX {
-            let message = format!("the URLs take more than {} KiB: add the rest in a note", CASE_URL_BYTES_MAX >> 10);
+            let message =
+                format!("the URLs take more than {} KiB: add the rest in a note", CASE_URL_BYTES_MAX >> 10);
             return Err(ApiError::bad_request("urls", message));
         }
         let evidence = Evidence { text, urls };

@@ -1,7 +1,10 @@
 //! Opens a case.
 
 use super::{CASE_URL_BYTES_MAX, MeasureOptions, as_evidence, choices, domain_above, host_of, parse_word};
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand, operation_traits::MutationReply};
+use crate::{
+    ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand,
+    operation_traits::MutationReply,
+};
 use clap::Args;
 use registry::{
     Command, Reply,
@@ -32,12 +35,16 @@ pub struct ReportedDomains {
 impl ReportedDomains {
     pub fn resolve(view: &View, words: &[String]) -> Result<ReportedDomains, ApiError> {
         if words.len() > LINES_MAX {
-            return Err(ApiError::bad_request("names", format!("a list has at most {LINES_MAX} lines: split it")));
+            return Err(ApiError::bad_request(
+                "names",
+                format!("a list has at most {LINES_MAX} lines: split it"),
+            ));
         }
         let (mut found, mut seen, mut bytes) = (ReportedDomains::default(), BTreeSet::new(), 0);
         for word in words {
             let name = host_of(word).map(|host| domain_above(view, &host)).transpose()?.flatten();
-            let registered = name.as_ref().map(|name| domain::find_effective(view, name)).transpose()?.flatten();
+            let registered =
+                name.as_ref().map(|name| domain::find_effective(view, name)).transpose()?.flatten();
             let Some(name) = registered.and(name) else {
                 found.unknown.push(word.clone());
                 continue;
@@ -61,9 +68,16 @@ impl ReportedDomains {
         }
         let short = |word: &String| super::defang(&word.chars().take(80).collect::<String>());
         let first: Vec<String> = self.unknown.iter().take(5).map(short).collect();
-        let more = if self.unknown.len() > first.len() { format!(" and {} more", self.unknown.len() - first.len()) } else { String::new() };
+        let more = if self.unknown.len() > first.len() {
+            format!(" and {} more", self.unknown.len() - first.len())
+        } else {
+            String::new()
+        };
         let advice = if self.names.is_empty() { "" } else { "; correct that, or add `--skip-unknown`" };
-        Err(ApiError::bad_request("names", format!("not registered here: {}{more}{advice}", first.join(", "))))
+        Err(ApiError::bad_request(
+            "names",
+            format!("not registered here: {}{more}{advice}", first.join(", ")),
+        ))
     }
 }
 
@@ -109,7 +123,10 @@ pub struct OpenDomainCase {
 impl Services {
     /// Seals a reporter, with the hashes for the quota of their receipts.
     pub fn seal_reporter(&self, person: &Person) -> Result<Reporter, ApiError> {
-        Ok(Reporter { person: self.seal_person(person)?, hashes: ValueHash::of_address(&self.keys, &person.email)? })
+        Ok(Reporter {
+            person: self.seal_person(person)?,
+            hashes: ValueHash::of_address(&self.keys, &person.email)?,
+        })
     }
 }
 
@@ -118,7 +135,10 @@ impl Mutation for OpenDomainCase {
         let (view, services) = (context.view().await?, context.services());
         let found = ReportedDomains::resolve(&view, &self.names)?.ensure_known(self.skip_unknown)?;
         let person = |email| services.seal_reporter(&Person { email, ..Person::default() });
-        if self.measure.is_none() && self.options != (MeasureOptions { shrink: self.options.shrink.clone(), ..MeasureOptions::default() }) {
+        if self.measure.is_none()
+            && self.options
+                != (MeasureOptions { shrink: self.options.shrink.clone(), ..MeasureOptions::default() })
+        {
             return Err(ApiError::bad_request("measure", "name the measure that these options are for"));
         }
         let open = DomainCaseOpen {
@@ -127,7 +147,8 @@ impl Mutation for OpenDomainCase {
             reference: self.reference.unwrap_or_default().trim().into(),
             received: self.received.map(|at| at.0),
             due: self.due.map(|at| at.0),
-            evidence: services.seal_evidence(&self.text.unwrap_or_default(), [found.urls, self.urls].concat())?,
+            evidence: services
+                .seal_evidence(&self.text.unwrap_or_default(), [found.urls, self.urls].concat())?,
             reporter: self.reporter.map(person).transpose()?,
             measure: self.measure.map(|word| self.options.order(&word, Vec::new())).transpose()?,
         };
@@ -148,9 +169,15 @@ pub struct DomainCaseOpened {
 
 impl MutationReply for DomainCaseOpened {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DomainCaseOpened, ApiError> {
-        let (Reply::CaseOpened { number }, Command::DomainCaseOpen(open)) = (&submitted.reply, &submitted.command) else {
+        let (Reply::CaseOpened { number }, Command::DomainCaseOpen(open)) =
+            (&submitted.reply, &submitted.command)
+        else {
             return Err(submitted.unexpected());
         };
-        Ok(DomainCaseOpened { svtrid: submitted.svtrid.to_string(), number: *number, domains: open.names.len() })
+        Ok(DomainCaseOpened {
+            svtrid: submitted.svtrid.to_string(),
+            number: *number,
+            domains: open.names.len(),
+        })
     }
 }

@@ -6,7 +6,8 @@ use storage::{Read, StorageError};
 /// The longest URL that is kept as evidence, in characters. Longer ones are cut.
 const URL_MAX: usize = 1000;
 /// The titles of the column with the names, the best first.
-const NAME_COLUMNS: [&str; 8] = ["domain", "domains", "domain name", "domain_name", "url", "host", "hostname", "name"];
+const NAME_COLUMNS: [&str; 8] =
+    ["domain", "domains", "domain name", "domain_name", "url", "host", "hostname", "name"];
 
 /// A URL that no browser, terminal or mail program turns into a link: `hxxps://bad[.]example/login`.
 pub fn defang(url: &str) -> String {
@@ -79,7 +80,8 @@ pub(super) fn is_comment(line: &str) -> bool {
 }
 
 pub(super) fn words(line: &str) -> impl Iterator<Item = &str> {
-    let is_separator = |c: char| c.is_whitespace() || matches!(c, ',' | ';' | '|' | '"' | '\u{feff}' | '\u{200b}');
+    let is_separator =
+        |c: char| c.is_whitespace() || matches!(c, ',' | ';' | '|' | '"' | '\u{feff}' | '\u{200b}');
     line.split(is_separator).filter(|word| !word.is_empty())
 }
 
@@ -148,7 +150,10 @@ mod tests {
         let harmless = "hxxps://bad[.]example/?to=hxxp://b[.]example";
         assert_eq!(defang("https://bad.example/?to=HTTP://b.example"), harmless);
         assert_eq!(defang(harmless), harmless);
-        assert_eq!(defang_text("See www.bad.example, v1.2.\nThanks."), "See www[.]bad[.]example, v1.2.\nThanks.");
+        assert_eq!(
+            defang_text("See www.bad.example, v1.2.\nThanks."),
+            "See www[.]bad[.]example, v1.2.\nThanks."
+        );
     }
 
     #[test]

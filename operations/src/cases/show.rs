@@ -7,7 +7,9 @@ use registry::{
     Actor, RegistrarId,
     auth::Permission,
     cases,
-    cases::{CaseDomain, CaseEntry, CaseQueue, CaseSource, CaseState, CaseStep, Category, DomainCase, Evidence},
+    cases::{
+        CaseDomain, CaseEntry, CaseQueue, CaseSource, CaseState, CaseStep, Category, DomainCase, Evidence,
+    },
     crypto::document::{self, Person},
     domain, registrar,
 };
@@ -70,24 +72,33 @@ impl Query for ListDomainCases {
 
 impl ListDomainCases {
     fn list(&self, view: &View, own: Option<RegistrarId>) -> Result<Vec<DomainCaseView>, ApiError> {
-        let category = self.category.as_deref().map(|word| parse_word("category", word, Category::ALL)).transpose()?;
+        let category =
+            self.category.as_deref().map(|word| parse_word("category", word, Category::ALL)).transpose()?;
         let not_a_name = || ApiError::bad_request("domain", "this is not a domain name");
         let host = self.domain.as_deref().map(|text| host_of(text).ok_or_else(not_a_name)).transpose()?;
         let name = host.map(|host| domain_above(view, &host).map(|name| name.unwrap_or(host))).transpose()?;
         let usual = if name.is_some() || own.is_some() { "all" } else { "staff" };
         let word = parse_word("queue", self.queue.as_deref().unwrap_or(usual), &CASE_QUEUES)?;
-        let queues = [("staff", CaseQueue::Staff), ("registrars", CaseQueue::Registrars), ("actioned", CaseQueue::Actioned)];
+        let queues = [
+            ("staff", CaseQueue::Staff),
+            ("registrars", CaseQueue::Registrars),
+            ("actioned", CaseQueue::Actioned),
+        ];
         let queue = queues.into_iter().find(|(known, _)| *known == word).map(|(_, queue)| queue);
         let numbers: Box<dyn Iterator<Item = Result<u64, StorageError>> + '_> = match (&name, own, queue) {
             (Some(name), ..) => Box::new(cases::of_domain(view, name)),
             (None, Some(id), None) => Box::new(cases::of_registrar(view, id)),
-            (None, _, Some(queue)) => Box::new(cases::queued(view, queue).map(|row| row.map(|(_, number)| number))),
+            (None, _, Some(queue)) => {
+                Box::new(cases::queued(view, queue).map(|row| row.map(|(_, number)| number)))
+            }
             (None, None, None) => Box::new((1..=cases::newest(view)?).rev().map(Ok)),
         };
         let (mut found, mut skip) = (Vec::new(), self.skip.unwrap_or_default());
         for number in numbers.take(SCANNED_MAX) {
             let number = number?;
-            let Some(case) = cases::by_number(view, number)?.and_then(|case| visible(case, own)) else { continue };
+            let Some(case) = cases::by_number(view, number)?.and_then(|case| visible(case, own)) else {
+                continue;
+            };
             let matches = category.is_none_or(|category| category == case.category)
                 && (word == "all" || case.queue() == queue)
                 && name.as_ref().is_none_or(|name| case.domains.iter().any(|it| it.name == *name));
@@ -112,11 +123,14 @@ fn visible(mut case: DomainCase, own: Option<RegistrarId>) -> Option<DomainCase>
     }
     case.domains.retain(|it| it.sponsor == own && !it.taken.is_empty());
     case.awaited.retain(|id| *id == own);
-    let has_answered = case.history.iter().any(|it| it.step == CaseStep::Answer && it.by.registrar() == Some(own));
+    let has_answered =
+        case.history.iter().any(|it| it.step == CaseStep::Answer && it.by.registrar() == Some(own));
     case.state = match case.state {
         CaseState::Referred | CaseState::Unanswered if !case.awaited.is_empty() => case.state,
         CaseState::Closed => CaseState::Closed,
-        CaseState::Referred | CaseState::Unanswered | CaseState::Answered if has_answered => CaseState::Answered,
+        CaseState::Referred | CaseState::Unanswered | CaseState::Answered if has_answered => {
+            CaseState::Answered
+        }
         _ => CaseState::Actioned,
     };
     case.due = case.due.filter(|_| case.state == CaseState::Referred);
@@ -207,12 +221,18 @@ impl Query for ShowDomainCase {
         }
         urls.sort_unstable();
         urls.dedup();
-        let sees_reporter = own.is_none() && context.ensure_permission(&view, Permission::ContactReveal).is_ok();
-        let reporter: Option<Person> = open_document(context, &view, case.reporter.filter(|_| sees_reporter))?;
+        let sees_reporter =
+            own.is_none() && context.ensure_permission(&view, Permission::ContactReveal).is_ok();
+        let reporter: Option<Person> =
+            open_document(context, &view, case.reporter.filter(|_| sees_reporter))?;
         Ok(DomainCaseDetails {
             case: summary(self.number, &case),
             reporter: reporter.map(|it| format!("{} <{}>", it.name, it.email).trim_start().to_owned()),
-            awaited: case.awaited.iter().map(|id| registrar::handle_of(&view, *id)).collect::<Result<_, _>>()?,
+            awaited: case
+                .awaited
+                .iter()
+                .map(|id| registrar::handle_of(&view, *id))
+                .collect::<Result<_, _>>()?,
             domains: case.domains.iter().map(|it| domain_view(&view, it)).collect::<Result<_, _>>()?,
             urls,
             history,
@@ -221,8 +241,13 @@ impl Query for ShowDomainCase {
 }
 
 /// Opens a document, if there is one.
-pub(crate) fn open_document<T: DeserializeOwned>(context: &Context, view: &View, id: Option<u64>) -> Result<Option<T>, ApiError> {
-    let (services, found) = (context.services(), id.map(|id| document::by_id(view, id)).transpose()?.flatten());
+pub(crate) fn open_document<T: DeserializeOwned>(
+    context: &Context,
+    view: &View,
+    id: Option<u64>,
+) -> Result<Option<T>, ApiError> {
+    let (services, found) =
+        (context.services(), id.map(|id| document::by_id(view, id)).transpose()?.flatten());
     Ok(found.map(|found| found.open((&services.keys, &services.repository))).transpose()?)
 }
 
@@ -239,13 +264,20 @@ fn domain_view(view: &View, it: &CaseDomain) -> Result<CaseDomainView, StorageEr
 pub(crate) fn author(view: &View, by: &Actor, is_staff: bool) -> Result<Option<String>, StorageError> {
     Ok(match by {
         Actor::Operator { who, .. } => is_staff.then(|| who.name().to_owned()),
-        Actor::User { registrar, name } => Some(format!("{name} ({})", registrar::handle_of(view, *registrar)?)),
+        Actor::User { registrar, name } => {
+            Some(format!("{name} ({})", registrar::handle_of(view, *registrar)?))
+        }
         Actor::Registrar(id) => Some(registrar::handle_of(view, *id)?),
         Actor::System => None,
     })
 }
 
-fn entry_view(view: &View, entry: &CaseEntry, text: &str, is_staff: bool) -> Result<CaseEntryView, StorageError> {
+fn entry_view(
+    view: &View,
+    entry: &CaseEntry,
+    text: &str,
+    is_staff: bool,
+) -> Result<CaseEntryView, StorageError> {
     let (step, detail, domains) = match entry.step {
         CaseStep::Opened => ("opened", None, None),
         CaseStep::Note => ("note", None, None),

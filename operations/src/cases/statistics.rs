@@ -71,7 +71,10 @@ impl Query for CountDomainCases {
         let year_before: Timestamp = to.next().start().minus_years(1);
         let from = parse("from", self.from.as_deref())?.unwrap_or(Month::of(year_before));
         if from > to {
-            return Err(ApiError::bad_request("from", format!("the first month, {from}, is after the last, {to}")));
+            return Err(ApiError::bad_request(
+                "from",
+                format!("the first month, {from}, is after the last, {to}"),
+            ));
         }
         let only = self.tld.as_deref().map(|text| CommandField::Object.parse_name(text)).transpose()?;
         scan(context.view().await?, move |view| {
@@ -82,11 +85,21 @@ impl Query for CountDomainCases {
             }
             let mut all: Vec<(Group, CaseCounts)> = Vec::new();
             for ((month, category, id), counts) in statistics::by_month(view, &(from..=to), only.as_ref())? {
-                all.push(([month.to_string(), category.to_string(), registrar::handle_of(view, id)?], counts));
+                all.push((
+                    [month.to_string(), category.to_string(), registrar::handle_of(view, id)?],
+                    counts,
+                ));
             }
             let (rows, months) = (sums(&all, &[0, 1, 2]), sums(&all, &[0]));
             let (categories, registrars) = (sums(&all, &[1]), sums(&all, &[2]));
-            Ok(CaseStatistics { from: from.to_string(), to: to.to_string(), rows, months, categories, registrars })
+            Ok(CaseStatistics {
+                from: from.to_string(),
+                to: to.to_string(),
+                rows,
+                months,
+                categories,
+                registrars,
+            })
         })
         .await
     }
@@ -96,18 +109,24 @@ impl Query for CountDomainCases {
 fn sums(all: &[(Group, CaseCounts)], places: &[usize]) -> Vec<CaseStatisticsRow> {
     let mut groups: BTreeMap<Group, Vec<&CaseCounts>> = BTreeMap::new();
     for (group, counts) in all {
-        let key = std::array::from_fn(|at| if places.contains(&at) { group[at].clone() } else { String::new() });
+        let key =
+            std::array::from_fn(|at| if places.contains(&at) { group[at].clone() } else { String::new() });
         groups.entry(key).or_default().push(counts);
     }
     groups.into_iter().map(|(group, parts)| row(group, &parts)).collect()
 }
 
 fn row([month, category, registrar]: Group, parts: &[&CaseCounts]) -> CaseStatisticsRow {
-    let mut times: Vec<u64> = parts.iter().flat_map(|it| &it.action_ms).map(|ms| ms.unsigned_abs() / 60_000).collect();
+    let mut times: Vec<u64> =
+        parts.iter().flat_map(|it| &it.action_ms).map(|ms| ms.unsigned_abs() / 60_000).collect();
     times.sort_unstable();
     let cases: std::collections::BTreeSet<&u64> = parts.iter().flat_map(|it| &it.cases).collect();
-    let measure = |kind: &MeasureKind| (kind.to_string(), parts.iter().filter_map(|it| it.measures.get(kind)).sum::<u64>());
-    let outcome = |kind: &CaseOutcome| (kind.to_string(), parts.iter().filter_map(|it| it.outcomes.get(kind)).sum::<u64>());
+    let measure = |kind: &MeasureKind| {
+        (kind.to_string(), parts.iter().filter_map(|it| it.measures.get(kind)).sum::<u64>())
+    };
+    let outcome = |kind: &CaseOutcome| {
+        (kind.to_string(), parts.iter().filter_map(|it| it.outcomes.get(kind)).sum::<u64>())
+    };
     let middle = times.get(times.len() / 2).zip(times.get(times.len().saturating_sub(1) / 2));
     CaseStatisticsRow {
         month,
@@ -131,7 +150,8 @@ impl CaseStatistics {
         let header = header.chain(outcomes()).chain(["median_action_minutes", "longest_action_minutes"]);
         let mut lines = vec![header.collect::<Vec<_>>().join(",")];
         for row in &self.rows {
-            let texts = [&row.month, &row.category, &row.registrar].map(|it| CsvCell::number_or_text(it).to_csv().into_owned());
+            let texts = [&row.month, &row.category, &row.registrar]
+                .map(|it| CsvCell::number_or_text(it).to_csv().into_owned());
             let numbers = [Some(row.cases), Some(row.domains)].into_iter();
             let numbers = numbers.chain(measures().map(|word| row.measures.get(word).copied()));
             let numbers = numbers.chain(outcomes().map(|word| row.outcomes.get(word).copied()));

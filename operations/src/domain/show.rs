@@ -4,10 +4,9 @@ use super::lifecycle_view::lifecycle_view;
 use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
 use clap::Args;
 use registry::{
-    restriction,
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
-    idn, tld,
+    idn, restriction, tld,
     types::ds_and_dnskey,
     view::ViewCache,
 };
@@ -86,7 +85,8 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     };
     let label_entry = tld::label_entry(view, &tld, &info.name)?;
     let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
-    let causes = restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
+    let causes =
+        restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
     let causes = causes.into_iter().map(|(status, cause)| StatusCause {
         status: status.as_str().into(),
         cause: cause.as_str().into(),

@@ -25,7 +25,8 @@ fn find(ctx: &RequestContext, view: &View) -> Result<(DomainName, LockRequest, u
     }
     let link = SignedLink::parse(ctx.path.get("link")).filter(|link| link.purpose == LinkPurpose::Lock);
     if let (Some(link), Ok(name)) = (link, DomainName::parse(ctx.path.get("name")))
-        && let Some(lock) = registry_lock::by_name(view, &name)?.filter(|lock| lock.contacts.contains(&link.number))
+        && let Some(lock) =
+            registry_lock::by_name(view, &name)?.filter(|lock| lock.contacts.contains(&link.number))
         && let Some(request) = lock.request
         && link.is_valid_for(&ctx.panel.services.keys, &registry_lock::link_value(&name, request.number))
     {
@@ -44,17 +45,27 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let view = services.backend.view(Freshness::Linearizable).await?;
     let (name, request, _) = find(&ctx, &view)?;
     let minutes = if let LockChange::Unlock { minutes } = request.change { Some(minutes) } else { None };
-    let sponsor = domain::by_name(&view, &name)?.map(|found| registrar::by_id(&view, found.sponsor)).transpose()?.flatten();
-    let by = sponsor.filter(|_| !request.by.is_operator()).map_or_else(|| ctx.t("registry-lock-by-registry"), |it| it.profile.name);
+    let sponsor = domain::by_name(&view, &name)?
+        .map(|found| registrar::by_id(&view, found.sponsor))
+        .transpose()?
+        .flatten();
+    let by = sponsor
+        .filter(|_| !request.by.is_operator())
+        .map_or_else(|| ctx.t("registry-lock-by-registry"), |it| it.profile.name);
     let mut properties = vec![
         Property::new(ctx.t("registry-lock-by"), by),
         Property::new(ctx.t("abuse-answer-due"), ctx.texts.date_time(request.until)),
     ];
     let proposed = if let LockChange::Contacts(ids) = &request.change { ids.as_slice() } else { &[] };
     for id in proposed {
-        let opened = document::by_id(&view, *id)?.map(|it| it.open::<Person>((&services.keys, &services.repository)));
-        let person = opened.transpose().map_err(|error| PageError::Internal(error.to_string()))?.unwrap_or_default();
-        properties.push(Property::new(ctx.t("registry-lock-new-contact"), format!("{} <{}>", person.name, person.email)));
+        let opened =
+            document::by_id(&view, *id)?.map(|it| it.open::<Person>((&services.keys, &services.repository)));
+        let person =
+            opened.transpose().map_err(|error| PageError::Internal(error.to_string()))?.unwrap_or_default();
+        properties.push(Property::new(
+            ctx.t("registry-lock-new-contact"),
+            format!("{} <{}>", person.name, person.email),
+        ));
     }
     let form = |word: &'static str| Form {
         id: word,
@@ -72,7 +83,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
-    let (name, request, contact) = find(&ctx, &ctx.panel.services.backend.view(Freshness::Linearizable).await?)?;
+    let (name, request, contact) =
+        find(&ctx, &ctx.panel.services.backend.view(Freshness::Linearizable).await?)?;
     let confirms = match ctx.form.get("answer") {
         "confirm" => true,
         "decline" => false,
@@ -81,7 +93,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let action = LockAction::Respond { request: request.number, contact, confirms };
     let command = Command::RegistryLockAct(Box::new(RegistryLockAct { name: name.to_string(), action }));
     ctx.submit(command, Actor::System).await?.map_err(|_| PageError::InvalidLink)?;
-    let waits = registry_lock::by_name(&ctx.latest_view().await, &name)?.is_some_and(|lock| lock.request.is_some());
+    let waits =
+        registry_lock::by_name(&ctx.latest_view().await, &name)?.is_some_and(|lock| lock.request.is_some());
     let id = match (confirms, waits) {
         (false, _) => "registry-lock-declined",
         (true, true) => "registry-lock-others-missing",

@@ -2,7 +2,10 @@
 
 use super::domains;
 use crate::{
-    components::{Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table},
+    components::{
+        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
+        Severity, Shape, Table,
+    },
     i18n::group_digits,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -10,8 +13,9 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{
-    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation, OverrideLockRequest, Query, RegistryLockView,
-    RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock, RequestUnlock, ShowRegistryLock,
+    CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation, OverrideLockRequest, Query,
+    RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
+    RequestUnlock, ShowRegistryLock,
 };
 use registry::{Actor, DomainName, auth::Permission, domain, registry_lock, tld, tld::NameLocation, view};
 
@@ -21,7 +25,10 @@ fn path(name: &str) -> String {
 
 /// What a request asks for.
 pub fn change_text(ctx: &RequestContext, change: &str, minutes: Option<u16>) -> String {
-    ctx.t_args(&format!("registry-lock-change-{change}"), &[("n", u64::from(minutes.unwrap_or_default()).into())])
+    ctx.t_args(
+        &format!("registry-lock-change-{change}"),
+        &[("n", u64::from(minutes.unwrap_or_default()).into())],
+    )
 }
 
 fn status(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Inline {
@@ -29,9 +36,9 @@ fn status(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Inline {
         None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("registry-lock-off")),
         Some((None, _)) => Inline::Status(Severity::Neutral, Shape::Half, ctx.t("registry-lock-requested")),
         Some((_, None)) => Inline::ok(ctx.t("registry-lock-locked")),
-        Some((_, Some(until))) => {
-            Inline::warning(ctx.t_args("registry-lock-unlocked", &[("time", ctx.texts.date_time(until.0).into())]))
-        }
+        Some((_, Some(until))) => Inline::warning(
+            ctx.t_args("registry-lock-unlocked", &[("time", ctx.texts.date_time(until.0).into())]),
+        ),
     }
 }
 
@@ -49,7 +56,8 @@ pub async fn summary(ctx: &RequestContext, name: &DomainName) -> Result<Line, Pa
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let all = ListRegistryLocks { after: ctx.query.non_empty("after") }.run(&ctx.operation_context()?).await?;
+    let all =
+        ListRegistryLocks { after: ctx.query.non_empty("after") }.run(&ctx.operation_context()?).await?;
     let columns = vec![
         Column::key(ctx.t("abuse-domain")),
         Column::new(ctx.t("abuse-registrar")).tertiary(),
@@ -66,7 +74,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
     let mut card = match all.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("registry-lock-none"))),
-        false => Card::untitled().section(Table::new(ctx.t("menu-locks"), columns).with_rows(all.iter().map(row))),
+        false => {
+            Card::untitled().section(Table::new(ctx.t("menu-locks"), columns).with_rows(all.iter().map(row)))
+        }
     };
     if let Some(last) = all.get(LOCKS_LISTED_MAX - 1) {
         card = card.footer(Inline::link(format!("/locks?after={}", last.name), ctx.t("abuse-more")));
@@ -81,17 +91,25 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
     let name = view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?;
     let (name, found, _) = domain::info::find(&ctx.view, &Actor::System, name.as_str())?;
-    let NameLocation::Registrable { tld, .. } = tld::locate(&ctx.view, &name)? else { return Err(PageError::NotFound) };
+    let NameLocation::Registrable { tld, .. } = tld::locate(&ctx.view, &name)? else {
+        return Err(PageError::NotFound);
+    };
     if !ctx.tenant()?.covers(found.sponsor) {
         return Err(PageError::NotFound);
     }
     let lock = find(ctx, &name).await?;
     let fee = registry_lock::yearly_fee(&ctx.view, &tld.policy, found.sponsor)?;
     let fee = fee.map_or_else(|| ctx.t("registry-lock-free"), |fee| group_digits(&fee.to_string()));
-    let mut properties = vec![Property::new(ctx.t("abuse-state"), status(ctx, lock.as_ref())), Property::new(ctx.t("registry-lock-fee"), fee)];
+    let mut properties = vec![
+        Property::new(ctx.t("abuse-state"), status(ctx, lock.as_ref())),
+        Property::new(ctx.t("registry-lock-fee"), fee),
+    ];
     if let Some(lock) = &lock {
-        properties.extend(lock.since.map(|at| Property::new(ctx.t("registry-lock-since"), ctx.texts.date(at.0))));
-        properties.extend(lock.contacts.iter().map(|it| Property::new(ctx.t("registry-lock-contact"), it.as_str())));
+        properties
+            .extend(lock.since.map(|at| Property::new(ctx.t("registry-lock-since"), ctx.texts.date(at.0))));
+        properties.extend(
+            lock.contacts.iter().map(|it| Property::new(ctx.t("registry-lock-contact"), it.as_str())),
+        );
     }
     let facts = Card::new("lock", ctx.t("abuse-details")).section(Section::Properties(properties));
     let mut page = Page::new("locks", ctx.t("registry-lock"))
@@ -132,19 +150,31 @@ fn offered(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Vec<&'stati
 }
 
 fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> Card {
-    let field = |name: &'static str, value: &str| Field::new(name, ctx.t(&format!("registry-lock-{name}")), value).required();
+    let field = |name: &'static str, value: &str| {
+        Field::new(name, ctx.t(&format!("registry-lock-{name}")), value).required()
+    };
     let mut fields = vec![Field::hidden("do", word)];
     fields.extend(match word {
-        "request" | "contacts" => {
-            Some(field("people", ctx.form.get("people")).kind(FieldKind::TextArea(3)).hint(ctx.t("registry-lock-people-hint")))
-        }
+        "request" | "contacts" => Some(
+            field("people", ctx.form.get("people"))
+                .kind(FieldKind::TextArea(3))
+                .hint(ctx.t("registry-lock-people-hint")),
+        ),
         "unlock" => Some(field("minutes", &ctx.form.non_empty("minutes").unwrap_or_else(|| "60".into()))),
         "override" => Some(field("reason", ctx.form.get("reason"))),
         _ => None,
     });
-    let (button, hint) = (ctx.t(&format!("registry-lock-do-{word}")), ctx.t(&format!("registry-lock-about-{word}")));
+    let (button, hint) =
+        (ctx.t(&format!("registry-lock-do-{word}")), ctx.t(&format!("registry-lock-about-{word}")));
     let is_primary = matches!(word, "request" | "unlock");
-    let form = Form { action: path(name.as_str()), fields, button: button.clone(), hint, is_primary, ..Form::default() };
+    let form = Form {
+        action: path(name.as_str()),
+        fields,
+        button: button.clone(),
+        hint,
+        is_primary,
+        ..Form::default()
+    };
     Card::new(format!("lock-{word}"), button).section(form)
 }
 
@@ -159,7 +189,9 @@ pub async fn act(ctx: RequestContext) -> PageResult {
         "request" => RequestRegistryLock { name, contacts, language }.prepare(&context).await,
         "contacts" => ReplaceLockContacts { name, contacts, language }.prepare(&context).await,
         "remove" => RemoveRegistryLock { name }.prepare(&context).await,
-        "override" => OverrideLockRequest { name, reason: ctx.form.get("reason").into() }.prepare(&context).await,
+        "override" => {
+            OverrideLockRequest { name, reason: ctx.form.get("reason").into() }.prepare(&context).await
+        }
         "unlock" => match ctx.number("minutes", "registry-lock-minutes") {
             Ok(minutes) => RequestUnlock { name, minutes }.prepare(&context).await,
             Err(message) => return Ok(PageResponse::form_error(form, message)),
@@ -168,5 +200,6 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     };
     let button = ctx.t(&format!("registry-lock-do-{word}"));
     let dialog = Dialog::new(format!("{button}: {shown}"), button, to);
-    preview::show(&ctx, prepared, dialog.explain(ctx.t(&format!("registry-lock-about-{word}"))), Some(form)).await
+    preview::show(&ctx, prepared, dialog.explain(ctx.t(&format!("registry-lock-about-{word}"))), Some(form))
+        .await
 }

@@ -125,7 +125,10 @@ pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<RegistryLock>
 }
 
 /// The locks and requests for locks after a name, in the order of their names.
-pub fn all(db: &impl Read, after: Option<DomainName>) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
+pub fn all(
+    db: &impl Read,
+    after: Option<DomainName>,
+) -> impl Iterator<Item = Result<(DomainName, RegistryLock), StorageError>> {
     db.range(&REGISTRY_LOCK, (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded))
 }
 

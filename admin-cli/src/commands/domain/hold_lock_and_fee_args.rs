@@ -64,13 +64,18 @@ impl DomainArgs {
             UpdateDomain { name: self.name, remove, reason: self.reason, ..UpdateDomain::default() };
         let changed = client.call(&request).await?;
         let remaining = changed.domain.iter().flat_map(|domain| &domain.causes);
-        let remaining = remaining.filter(|it| request.remove.contains(&it.status) && it.cause != "transfer_policy");
+        let remaining =
+            remaining.filter(|it| request.remove.contains(&it.status) && it.cause != "transfer_policy");
         let remaining: std::collections::BTreeSet<String> = remaining.map(super::render_cause).collect();
         if remaining.is_empty() {
             return render_change(&request.name, what, &changed);
         }
         let causes = Vec::from_iter(remaining).join(", ");
-        render_change(&request.name, &format!("released by staff, but still restricted by: {causes}"), &changed)
+        render_change(
+            &request.name,
+            &format!("released by staff, but still restricted by: {causes}"),
+            &changed,
+        )
     }
 }
 

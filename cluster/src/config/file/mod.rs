@@ -9,6 +9,7 @@ mod changed_keys;
 mod dns_checks_section;
 pub(crate) mod edit_node_sections;
 mod error;
+mod feed_sections;
 mod https_keys;
 mod limits_section;
 mod mail_and_service_sections;
@@ -17,6 +18,8 @@ mod validate;
 mod write;
 
 pub use error::ConfigError;
+
+pub use feed_sections::FeedConfig;
 
 use crate::{
     AccessConfig, AcmeConfig, BackupConfig, ConfiguredRole, ElectionProfile, HttpsConfig, LimitsConfig,
@@ -69,6 +72,8 @@ pub struct ClusterFile {
     pub mail: Option<MailConfig>,
     /// `None` if no outside service verifies registrants.
     pub service: Option<ServiceConfig>,
+    /// Abuse feeds, by name.
+    pub feeds: BTreeMap<String, FeedConfig>,
     /// `None` if no certificate comes from an ACME server.
     pub acme: Option<AcmeConfig>,
     /// As written in the file; see [`ClusterFile::panel_url`].

@@ -18,8 +18,19 @@ use toml::{
     de::{DeTable, DeValue},
 };
 
-const SECTIONS: &[&str] =
-    &["cluster", "repository", "access", "limits", "dns_checks", "backup", "mail", "service", "acme", "node"];
+const SECTIONS: &[&str] = &[
+    "cluster",
+    "repository",
+    "access",
+    "limits",
+    "dns_checks",
+    "backup",
+    "mail",
+    "service",
+    "feed",
+    "acme",
+    "node",
+];
 /// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
 const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
 
@@ -144,6 +155,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
         backup: backup_section::read(root)?,
         mail: mail_and_service_sections::read(root)?,
         service: mail_and_service_sections::read_service(root)?,
+        feeds: super::feed_sections::read(root)?,
         acme: https_keys::read_acme(root)?,
         panel_url: cluster.optional_text("panel_url")?.map(str::to_owned),
         nodes: nodes(root)?,
@@ -228,7 +240,7 @@ impl<'a> Section<'a> {
         self.lines.error(&self.key(key), format!("expected {expected}, found {}", found.type_str()))
     }
 
-    fn table(&self, key: &str) -> Result<Option<&'a DeTable<'a>>, ConfigError> {
+    pub(super) fn table(&self, key: &str) -> Result<Option<&'a DeTable<'a>>, ConfigError> {
         match self.value(key) {
             None => Ok(None),
             Some(DeValue::Table(table)) => Ok(Some(table)),
@@ -236,7 +248,7 @@ impl<'a> Section<'a> {
         }
     }
 
-    fn section(&self, key: &str, known: &[&str]) -> Result<Section<'a>, ConfigError> {
+    pub(super) fn section(&self, key: &str, known: &[&str]) -> Result<Section<'a>, ConfigError> {
         let missing = || self.error(key, format!("the section [{key}] is missing"));
         self.optional_section(key, known)?.ok_or_else(missing)
     }

@@ -79,6 +79,7 @@ impl Display for ClusterFile {
         if let Some(config) = &self.acme {
             https_keys::write_acme(f, config)?;
         }
+        super::feed_sections::write(f, &self.feeds)?;
         self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
     }
 }

@@ -18,13 +18,20 @@ use registry::{
 /// How many cases the card lists.
 const CASES_MAX: usize = 5;
 
-pub async fn card(ctx: &RequestContext, name: &DomainName, domain: &Domain, policy: &Policy) -> Result<Card, PageError> {
+pub async fn card(
+    ctx: &RequestContext,
+    name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
+) -> Result<Card, PageError> {
     let request = ListDomainCases { domain: Some(name.to_string()), ..ListDomainCases::default() };
     let mut cases = request.run(&ctx.operation_context()?).await?;
     let causes = restriction::causes(&ctx.view, name, domain, policy, ctx.state_time())?;
     let cause = |cause: Cause| match cause {
         // after a transfer, the new sponsor may not see the case
-        Cause::Case(number) if cases.iter().any(|case| case.number == number) => Inline::link(path(number), title(ctx, number)),
+        Cause::Case(number) if cases.iter().any(|case| case.number == number) => {
+            Inline::link(path(number), title(ctx, number))
+        }
         Cause::Case(number) => Inline::Text(title(ctx, number)),
         other => Inline::Text(label(ctx, "cause", &other.as_str().replace('_', "-"))),
     };

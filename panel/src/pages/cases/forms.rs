@@ -9,8 +9,8 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{
-    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, MeasureOptions, Mutation, OpenDomainCase,
-    REFERRAL_HOURS, SetCaseDeadline, TakeMeasure, listed_names,
+    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, MeasureOptions, Mutation,
+    OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure, listed_names,
 };
 use registry::{
     Timestamp,
@@ -26,7 +26,8 @@ fn field(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
 }
 
 fn names_fields(ctx: &RequestContext) -> [Field; 2] {
-    let names = field(ctx, "names", "abuse-names").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-names-hint"));
+    let names =
+        field(ctx, "names", "abuse-names").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-names-hint"));
     let file = Field::new("names-file", ctx.t("abuse-file"), "").kind(FieldKind::Input("file"));
     [names.required(), file.hint(ctx.t("abuse-file-hint"))]
 }
@@ -38,14 +39,25 @@ fn time_field(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
 /// A time of the form, in UTC. `None`: the field is empty.
 fn time(ctx: &RequestContext, name: &str) -> Result<Option<DateTime>, Line> {
     // browsers leave out the seconds
-    let parse = |text: String| Timestamp::parse(&format!("{text}:00Z")).or_else(|| Timestamp::parse(&format!("{text}Z")));
-    let parsed = ctx.form.non_empty(name).map(|text| parse(text).ok_or_else(|| Line::from(ctx.t("abuse-time-invalid"))));
+    let parse = |text: String| {
+        Timestamp::parse(&format!("{text}:00Z")).or_else(|| Timestamp::parse(&format!("{text}Z")))
+    };
+    let parsed = ctx
+        .form
+        .non_empty(name)
+        .map(|text| parse(text).ok_or_else(|| Line::from(ctx.t("abuse-time-invalid"))));
     Ok(parsed.transpose()?.map(DateTime))
 }
 
 fn form_page(ctx: &RequestContext, page: Page, (action, back): (String, String), fields: Vec<Field>) -> Page {
     let back = Some(Button::new(back, ctx.t("abuse-back")));
-    page.block(preview::form_card(Form { action, fields, button: ctx.t("abuse-review"), back, ..Form::default() }))
+    page.block(preview::form_card(Form {
+        action,
+        fields,
+        button: ctx.t("abuse-review"),
+        back,
+        ..Form::default()
+    }))
 }
 
 fn new_page(ctx: &RequestContext) -> Page {
@@ -88,14 +100,22 @@ pub async fn open(ctx: RequestContext) -> PageResult {
     };
     let dialog = Dialog::new(ctx.t("abuse-new"), ctx.t("abuse-open"), "/cases").back("/cases/new");
     let prepared = request.prepare(&ctx.operation_context()?).await;
-    review::show(&ctx, prepared, dialog.destructive(measure.as_deref() == Some("hold")), new_page(&ctx), &names).await
+    review::show(
+        &ctx,
+        prepared,
+        dialog.destructive(measure.as_deref() == Some("hold")),
+        new_page(&ctx),
+        &names,
+    )
+    .await
 }
 
 /// The case and the action that a request names.
 fn chosen(ctx: &RequestContext) -> Result<(u64, &'static str), PageError> {
     let number = number(ctx)?;
     cases::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?;
-    let word = ctx.form.non_empty("do").or_else(|| ctx.query.non_empty("do")).unwrap_or_else(|| "refer".into());
+    let word =
+        ctx.form.non_empty("do").or_else(|| ctx.query.non_empty("do")).unwrap_or_else(|| "refer".into());
     let mut known = MeasureKind::ALL.iter().map(|kind| kind.as_str()).chain(OTHER_ACTIONS);
     Ok((number, known.find(|known| *known == word).ok_or(PageError::NotFound)?))
 }
@@ -108,9 +128,19 @@ fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
             let hours = ctx.form.non_empty("hours").unwrap_or_else(|| REFERRAL_HOURS.to_string());
             fields.push(Field::new("hours", ctx.t("abuse-hours"), hours).required());
         }
-        "redirect" => fields.extend([area("ns", "abuse-name-servers", 2).required(), area("ds", "abuse-ds", 2).hint(ctx.t("abuse-ds-hint"))]),
-        "transfer" => fields.extend([field(ctx, "to", "abuse-to"), field(ctx, "registrant", "abuse-registrant").hint(ctx.t("abuse-registrant-hint"))]),
-        "lift" => fields.push(field(ctx, "measure", "abuse-measure").kind(FieldKind::Select(options(ctx, "measure", ["hold", "lock", "redirect"])))),
+        "redirect" => fields.extend([
+            area("ns", "abuse-name-servers", 2).required(),
+            area("ds", "abuse-ds", 2).hint(ctx.t("abuse-ds-hint")),
+        ]),
+        "transfer" => fields.extend([
+            field(ctx, "to", "abuse-to"),
+            field(ctx, "registrant", "abuse-registrant").hint(ctx.t("abuse-registrant-hint")),
+        ]),
+        "lift" => fields.push(field(ctx, "measure", "abuse-measure").kind(FieldKind::Select(options(
+            ctx,
+            "measure",
+            ["hold", "lock", "redirect"],
+        )))),
         "add" => fields.extend(names_fields(ctx)),
         "deadline" => fields.push(time_field(ctx, "due", "abuse-due-utc").required()),
         "close" => {
@@ -119,7 +149,8 @@ fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
         }
         _ => {}
     }
-    let picked = ctx.form.non_empty("names").unwrap_or_else(|| ctx.form.all("pick").collect::<Vec<_>>().join("\n"));
+    let picked =
+        ctx.form.non_empty("names").unwrap_or_else(|| ctx.form.all("pick").collect::<Vec<_>>().join("\n"));
     if !matches!(word, "add" | "deadline" | "close") {
         let names = Field::new("names", ctx.t("abuse-domains"), picked).kind(FieldKind::TextArea(3));
         fields.push(names.hint(ctx.t("abuse-subset-hint")));
@@ -163,10 +194,18 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     let added = if word == "add" { names.clone() } else { Vec::new() };
     let prepared = match (word, due) {
         ("add", _) => AddCaseDomains { number, names, skip_unknown: true }.prepare(&context).await,
-        ("lift", _) => LiftMeasure { number, measure: ctx.form.get("measure").into(), names, text }.prepare(&context).await,
-        ("close", _) => CloseDomainCase { number, outcome: ctx.form.get("outcome").into(), text }.prepare(&context).await,
+        ("lift", _) => {
+            LiftMeasure { number, measure: ctx.form.get("measure").into(), names, text }
+                .prepare(&context)
+                .await
+        }
+        ("close", _) => {
+            CloseDomainCase { number, outcome: ctx.form.get("outcome").into(), text }.prepare(&context).await
+        }
         ("deadline", None) => return Ok(PageResponse::form_error(form, ctx.t("abuse-time-invalid"))),
-        ("deadline", Some(due)) => return preview::execute(&ctx, SetCaseDeadline { number, due, text }, &path(number), form).await,
+        ("deadline", Some(due)) => {
+            return preview::execute(&ctx, SetCaseDeadline { number, due, text }, &path(number), form).await;
+        }
         _ => TakeMeasure { number, measure: word.into(), names, text, options }.prepare(&context).await,
     };
     let button = label(&ctx, "do", word);

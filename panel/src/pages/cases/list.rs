@@ -2,7 +2,9 @@
 
 use super::{label, may_act, options, path, status, title};
 use crate::{
-    components::{Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Tab, Table},
+    components::{
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Tab, Table,
+    },
     page_response::PageResult,
     request_context::RequestContext,
     server::percent_encode,
@@ -13,14 +15,19 @@ use registry::{cases::Category, view};
 pub async fn list(ctx: RequestContext) -> PageResult {
     let (domain, category) = (ctx.query.non_empty("domain"), ctx.query.non_empty("category"));
     let usual = if ctx.is_staff() && domain.is_none() { "staff" } else { "all" };
-    let queue = CASE_QUEUES.into_iter().find(|word| ctx.is_staff() && *word == ctx.query.get("queue")).unwrap_or(usual);
+    let queue = CASE_QUEUES
+        .into_iter()
+        .find(|word| ctx.is_staff() && *word == ctx.query.get("queue"))
+        .unwrap_or(usual);
     let skip: usize = ctx.query.get("skip").parse().unwrap_or_default();
     let request = ListDomainCases { queue: Some(queue.into()), category, domain, skip: Some(skip) };
     let all = request.run(&ctx.operation_context()?).await?;
 
     let mut card = Card::untitled().section(filter(&ctx, queue));
     card = match all.is_empty() {
-        true => card.section(Line::from(ctx.t(if queue == "staff" { "abuse-queue-empty" } else { "abuse-none" }))),
+        true => {
+            card.section(Line::from(ctx.t(if queue == "staff" { "abuse-queue-empty" } else { "abuse-none" })))
+        }
         false => card.section(table(&ctx, &all)),
     };
     if all.len() == CASES_LISTED_MAX {
@@ -33,7 +40,11 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if !ctx.is_staff() {
         return Ok(page.subtitle(ctx.t("abuse-registrar-lede")).into());
     }
-    let tab = |word: &str| Tab { href: format!("/cases?queue={word}"), text: label(&ctx, "queue", word), is_current: word == queue };
+    let tab = |word: &str| Tab {
+        href: format!("/cases?queue={word}"),
+        text: label(&ctx, "queue", word),
+        is_current: word == queue,
+    };
     page.tabs = (ctx.t("abuse-queues"), CASE_QUEUES.map(tab).into());
     Ok(page
         .subtitle(Line::from(ctx.t("abuse-lede")).and(Inline::link("/abuse", ctx.t("abuse-public-form"))))
@@ -48,9 +59,11 @@ fn filter(ctx: &RequestContext, queue: &str) -> Section {
     let fields = vec![
         Field::hidden("queue", queue),
         Field::new("domain", ctx.t("abuse-domain"), ctx.query.get("domain")),
-        Field::new("category", ctx.t("abuse-category"), ctx.query.get("category")).kind(FieldKind::Select(categories)),
+        Field::new("category", ctx.t("abuse-category"), ctx.query.get("category"))
+            .kind(FieldKind::Select(categories)),
     ];
-    Form { action: "/cases".into(), uses_get: true, fields, button: ctx.t("abuse-filter"), ..Form::default() }.into()
+    Form { action: "/cases".into(), uses_get: true, fields, button: ctx.t("abuse-filter"), ..Form::default() }
+        .into()
 }
 
 fn table(ctx: &RequestContext, all: &[DomainCaseView]) -> Table {
@@ -67,7 +80,8 @@ fn table(ctx: &RequestContext, all: &[DomainCaseView]) -> Table {
         let more = (others > 0).then(|| Inline::Muted(ctx.t_args("abuse-and-more", &[("n", others.into())])));
         let category = label(ctx, "category", &case.category);
         vec![
-            Cell::from(Inline::object_link(path(case.number), title(ctx, case.number))).sub(category.as_str()),
+            Cell::from(Inline::object_link(path(case.number), title(ctx, case.number)))
+                .sub(category.as_str()),
             Line::from(view::unicode_name(&case.domain).into_owned()).and(more).into(),
             category.into(),
             status(ctx, case).into(),

@@ -39,13 +39,18 @@ fn label(ctx: &RequestContext, kind: &str, word: &str) -> String {
     ctx.t(&format!("abuse-{kind}-{word}"))
 }
 
-fn options<'w>(ctx: &RequestContext, kind: &str, words: impl IntoIterator<Item = &'w str>) -> Vec<(String, String)> {
+fn options<'w>(
+    ctx: &RequestContext,
+    kind: &str,
+    words: impl IntoIterator<Item = &'w str>,
+) -> Vec<(String, String)> {
     words.into_iter().map(|word| (word.to_owned(), label(ctx, kind, word))).collect()
 }
 
 fn category_field(ctx: &RequestContext, is_offered: fn(Category) -> bool) -> Field {
     let words = Category::ALL.iter().copied().filter(|it| is_offered(*it)).map(Category::as_str);
-    Field::new("category", ctx.t("abuse-category"), ctx.form.get("category")).kind(FieldKind::Select(options(ctx, "category", words)))
+    Field::new("category", ctx.t("abuse-category"), ctx.form.get("category"))
+        .kind(FieldKind::Select(options(ctx, "category", words)))
 }
 
 fn may_act(ctx: &RequestContext) -> bool {

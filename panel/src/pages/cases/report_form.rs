@@ -20,7 +20,8 @@ use registry::{
 const LINES_MAX: usize = 20;
 
 fn page(ctx: &RequestContext, (invalid, error): (&str, &str)) -> Page {
-    let field = |name: &'static str| Field::new(name, ctx.t(&format!("abuse-report-{name}")), ctx.form.get(name));
+    let field =
+        |name: &'static str| Field::new(name, ctx.t(&format!("abuse-report-{name}")), ctx.form.get(name));
     let urls = ctx.form.non_empty("urls").unwrap_or_else(|| ctx.query.get("domain").to_owned());
     let urls = Field::new("urls", ctx.t("abuse-report-urls"), urls).kind(FieldKind::TextArea(3));
     let fields = [
@@ -28,7 +29,10 @@ fn page(ctx: &RequestContext, (invalid, error): (&str, &str)) -> Page {
         category_field(ctx, Category::is_abuse),
         field("text").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-report-text-hint")).required(),
         field("name").autocomplete("name"),
-        field("email").kind(FieldKind::Input("email")).autocomplete("email").hint(ctx.t("abuse-report-email-hint")),
+        field("email")
+            .kind(FieldKind::Input("email"))
+            .autocomplete("email")
+            .hint(ctx.t("abuse-report-email-hint")),
     ];
     let form = Form {
         action: "/abuse".into(),
@@ -37,7 +41,10 @@ fn page(ctx: &RequestContext, (invalid, error): (&str, &str)) -> Page {
         hint: ctx.t("abuse-report-privacy"),
         ..Form::default()
     };
-    Page::new("", ctx.t("abuse-report-title")).wide().subtitle(ctx.t("abuse-report-lede")).block(preview::form_card(form))
+    Page::new("", ctx.t("abuse-report-title"))
+        .wide()
+        .subtitle(ctx.t("abuse-report-lede"))
+        .block(preview::form_card(form))
 }
 
 pub async fn new(ctx: RequestContext) -> PageResult {
@@ -75,7 +82,16 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     };
     let (names, evidence) = (found.names, services.seal_evidence(text, found.urls)?);
     let reference = String::new();
-    Ok(Ok(DomainCaseOpen { category, names, reference, received: None, due: None, evidence, reporter, measure: None }))
+    Ok(Ok(DomainCaseOpen {
+        category,
+        names,
+        reference,
+        received: None,
+        due: None,
+        evidence,
+        reporter,
+        measure: None,
+    }))
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {

@@ -7,7 +7,9 @@ use crate::{
     preview::{self, Dialog},
     request_context::RequestContext,
 };
-use operations::{ApiError, CaseEffect, Prepared, ReportedDomains, ShrinkStop, defang, measure_details, shrink_stops};
+use operations::{
+    ApiError, CaseEffect, Prepared, ReportedDomains, ShrinkStop, defang, measure_details, shrink_stops,
+};
 use registry::{auth::Permission, registry_lock::LockChange};
 
 /// How many unknown names are shown.
@@ -57,14 +59,23 @@ pub(super) async fn show(
 /// Sends the same form again, with the approval of the removals.
 fn approval_card(ctx: &RequestContext) -> Card {
     let sent = ["do", "names", "category", "reference", "received", "text", "measure"];
-    let mut fields: Vec<Field> = sent.into_iter().map(|name| Field::hidden(name, ctx.form.get(name))).collect();
+    let mut fields: Vec<Field> =
+        sent.into_iter().map(|name| Field::hidden(name, ctx.form.get(name))).collect();
     fields.push(Field::hidden("approve-shrink", "yes"));
     let (button, hint) = (ctx.t("abuse-shrink-request"), ctx.t("abuse-shrink-request-hint"));
-    Card::untitled().section(Form { id: "shrink", action: ctx.url.clone(), fields, button, hint, ..Form::default() })
+    Card::untitled().section(Form {
+        id: "shrink",
+        action: ctx.url.clone(),
+        fields,
+        button,
+        hint,
+        ..Form::default()
+    })
 }
 
 fn shrink_text(ctx: &RequestContext, ShrinkStop { zone, removed, allowed }: &ShrinkStop) -> String {
-    let args = [("zone", zone.to_string().into()), ("removed", (*removed).into()), ("allowed", (*allowed).into())];
+    let args =
+        [("zone", zone.to_string().into()), ("removed", (*removed).into()), ("allowed", (*allowed).into())];
     ctx.t_args("abuse-shrink", &args)
 }
 
@@ -82,13 +93,20 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
             ("abuse-domains", name_list(ctx, &names)),
         ],
         CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
-            let args = [("zone", zone.to_string().into()), ("removed", removed.into()), ("allowed", allowed.into())];
-            vec![("abuse-shrink-check", ctx.t_args(if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" }, &args))]
+            let args =
+                [("zone", zone.to_string().into()), ("removed", removed.into()), ("allowed", allowed.into())];
+            vec![(
+                "abuse-shrink-check",
+                ctx.t_args(if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" }, &args),
+            )]
         }
         CaseEffect::Close { outcome } => vec![("abuse-outcome", label(ctx, "outcome", outcome.as_str()))],
         CaseEffect::OverrideLock { change } => {
             let minutes = if let LockChange::Unlock { minutes } = change { Some(minutes) } else { None };
-            vec![("registry-lock-do-override", crate::pages::registry_lock::change_text(ctx, change.as_str(), minutes))]
+            vec![(
+                "registry-lock-do-override",
+                crate::pages::registry_lock::change_text(ctx, change.as_str(), minutes),
+            )]
         }
     };
     rows.into_iter().filter(|(_, value)| !value.is_empty()).collect()
@@ -97,6 +115,10 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
 fn name_list(ctx: &RequestContext, names: &[String]) -> String {
     match names {
         [] | [_] => names.concat(),
-        _ => format!("{}: {}", ctx.t_args("abuse-domain-count", &[("n", (names.len() as u64).into())]), names.join(", ")),
+        _ => format!(
+            "{}: {}",
+            ctx.t_args("abuse-domain-count", &[("n", (names.len() as u64).into())]),
+            names.join(", ")
+        ),
     }
 }

@@ -2,14 +2,19 @@
 
 use super::{label, list, may_act, number, options, path, status, title};
 use crate::{
-    components::{Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Table},
+    components::{
+        Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
+        Table,
+    },
     page_error::PageError,
     page_response::PageResult,
     pages::domains,
     preview,
     request_context::RequestContext,
 };
-use operations::{AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, DomainCaseDetails, Query, ShowDomainCase};
+use operations::{
+    AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, DomainCaseDetails, Query, ShowDomainCase,
+};
 use registry::{Timestamp, auth::Permission, view};
 
 /// What the form below the domains offers.
@@ -47,7 +52,12 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let mut left: Vec<Block> = vec![domains_card(ctx, &details, acts).into()];
     if !details.urls.is_empty() {
         let urls = details.urls.iter().map(|url| Line::from(Inline::Code(url.clone()))).collect();
-        left.push(Card::new("urls", ctx.t("abuse-urls")).hint(ctx.t("abuse-urls-hint")).section(Section::Paragraphs(urls)).into());
+        left.push(
+            Card::new("urls", ctx.t("abuse-urls"))
+                .hint(ctx.t("abuse-urls-hint"))
+                .section(Section::Paragraphs(urls))
+                .into(),
+        );
     }
     left.push(history_card(ctx, &details.history).into());
     let mut facts = Card::new("details", ctx.t("abuse-details")).section(properties(ctx, &details));
@@ -69,11 +79,16 @@ fn properties(ctx: &RequestContext, details: &DomainCaseDetails) -> Section {
         ("abuse-reference", text(case.reference.clone())),
         ("abuse-reporter", details.reporter.clone().map(Line::from)),
         ("abuse-received", Some(time(case.received.0))),
-        (if case.state == "referred" { "abuse-answer-due" } else { "abuse-due" }, case.due.map(|due| time(due.0))),
+        (
+            if case.state == "referred" { "abuse-answer-due" } else { "abuse-due" },
+            case.due.map(|due| time(due.0)),
+        ),
         ("abuse-awaited", text(details.awaited.join(", ")).filter(|_| ctx.is_staff())),
         ("abuse-outcome", case.outcome.as_ref().map(|word| Line::from(label(ctx, "outcome", word)))),
     ];
-    Section::Properties(all.into_iter().filter_map(|(id, line)| Some(Property::new(ctx.t(id), line?))).collect())
+    Section::Properties(
+        all.into_iter().filter_map(|(id, line)| Some(Property::new(ctx.t(id), line?))).collect(),
+    )
 }
 
 fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -> Card {
@@ -86,12 +101,20 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
     columns.extend(picks.then(|| Column::new(ctx.t("abuse-select")).narrow()));
     let row = |it: &CaseDomainView| {
         let name = view::unicode_name(&it.name).into_owned();
-        let measures = it.measures.iter().map(|word| label(ctx, "measure", word)).collect::<Vec<_>>().join(", ");
+        let measures =
+            it.measures.iter().map(|word| label(ctx, "measure", word)).collect::<Vec<_>>().join(", ");
         let mut cells: Vec<Cell> = match it.is_registered {
-            true => vec![Inline::object_link(domains::path(&it.name), name).into(), it.registrar.as_str().into(), measures.into()],
-            false => vec![name.into(), it.registrar.as_str().into(), Inline::Muted(ctx.t("abuse-purged")).into()],
+            true => vec![
+                Inline::object_link(domains::path(&it.name), name).into(),
+                it.registrar.as_str().into(),
+                measures.into(),
+            ],
+            false => {
+                vec![name.into(), it.registrar.as_str().into(), Inline::Muted(ctx.t("abuse-purged")).into()]
+            }
         };
-        let pick = Inline::Checkbox { form: "measure", name: "pick", value: it.name.clone(), is_checked: false };
+        let pick =
+            Inline::Checkbox { form: "measure", name: "pick", value: it.name.clone(), is_checked: false };
         cells.extend(picks.then(|| pick.into()));
         cells
     };
@@ -103,7 +126,11 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
     card.section(Form {
         id: "measure",
         action: format!("{}/choose", path(details.case.number)),
-        fields: vec![Field::new("do", ctx.t("abuse-measure"), "").kind(FieldKind::Select(options(ctx, "do", DOMAIN_ACTIONS)))],
+        fields: vec![Field::new("do", ctx.t("abuse-measure"), "").kind(FieldKind::Select(options(
+            ctx,
+            "do",
+            DOMAIN_ACTIONS,
+        )))],
         button: ctx.t("abuse-continue"),
         hint: if picks { ctx.t("abuse-select-hint") } else { String::new() },
         ..Form::default()
@@ -115,13 +142,16 @@ fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
     for entry in history {
         let detail = match (entry.step.as_str(), entry.detail.as_deref()) {
             (_, None) => String::new(),
-            ("deadline", Some(due)) => Timestamp::parse(due).map(|at| ctx.texts.date_time(at)).unwrap_or_default(),
+            ("deadline", Some(due)) => {
+                Timestamp::parse(due).map(|at| ctx.texts.date_time(at)).unwrap_or_default()
+            }
             ("closed", Some(word)) => label(ctx, "outcome", word),
             (_, Some(word)) => label(ctx, "measure", word),
         };
         let what = ctx.t_args(&format!("abuse-step-{}", entry.step), &[("detail", detail.into())]);
         let count = entry.domains.map(|n| ctx.t_args("abuse-domain-count", &[("n", u64::from(n).into())]));
-        let about: Vec<String> = count.into_iter().chain(entry.by.clone()).chain([ctx.texts.date_time(entry.at.0)]).collect();
+        let about: Vec<String> =
+            count.into_iter().chain(entry.by.clone()).chain([ctx.texts.date_time(entry.at.0)]).collect();
         let head = Line::from(Inline::Strong(what)).and(Inline::Muted(about.join(" · ")));
         let text = entry.text.lines().filter(|line| !line.trim().is_empty()).map(Line::from);
         lines.push(Section::Paragraphs([head].into_iter().chain(text).collect()));
@@ -131,13 +161,15 @@ fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
 
 fn comment_card(ctx: &RequestContext, number: u64) -> Card {
     let kind = if ctx.is_staff() { "note" } else { "answer" };
-    let text = Field::new("text", label(ctx, kind, "text"), ctx.form.get("text")).kind(FieldKind::TextArea(4));
+    let text =
+        Field::new("text", label(ctx, kind, "text"), ctx.form.get("text")).kind(FieldKind::TextArea(4));
     let mut fields = vec![text.hint(label(ctx, kind, "hint")).required()];
     if ctx.is_staff() {
         let urls = Field::new("urls", ctx.t("abuse-urls"), ctx.form.get("urls")).kind(FieldKind::TextArea(2));
         fields.push(urls.hint(ctx.t("abuse-note-urls-hint")));
     }
     let (action, button) = (format!("{}/comment", path(number)), label(ctx, kind, "button"));
-    let form = Form { id: "comment-form", action, fields, button, is_primary: !ctx.is_staff(), ..Form::default() };
+    let form =
+        Form { id: "comment-form", action, fields, button, is_primary: !ctx.is_staff(), ..Form::default() };
     Card::new("comment", label(ctx, kind, "title")).section(form)
 }

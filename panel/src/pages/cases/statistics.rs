@@ -2,7 +2,9 @@
 
 use super::label;
 use crate::{
-    components::{Block, Button, Card, Cell, Chart, Column, Field, FieldKind, Form, Line, Page, Table, chart::Series},
+    components::{
+        Block, Button, Card, Cell, Chart, Column, Field, FieldKind, Form, Line, Page, Table, chart::Series,
+    },
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -22,27 +24,45 @@ async fn load(ctx: &RequestContext) -> Result<CaseStatistics, PageError> {
 
 pub async fn csv(ctx: RequestContext) -> PageResult {
     let statistics = load(&ctx).await?;
-    Ok(PageResponse::Csv { name: format!("cases-{}-{}", statistics.from, statistics.to), text: statistics.to_csv() })
+    Ok(PageResponse::Csv {
+        name: format!("cases-{}-{}", statistics.from, statistics.to),
+        text: statistics.to_csv(),
+    })
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let all = load(&ctx).await?;
-    let month = |name, id: &str, value: &str| Field::new(name, ctx.t(id), value).kind(FieldKind::Input("month"));
+    let month =
+        |name, id: &str, value: &str| Field::new(name, ctx.t(id), value).kind(FieldKind::Input("month"));
     let fields = vec![
         month("from", "abuse-from", &all.from),
         month("to", "abuse-until", &all.to),
         Field::new("tld", ctx.t("abuse-tld"), ctx.query.get("tld")),
     ];
-    let filter = Form { action: "/cases/statistics".into(), uses_get: true, fields, button: ctx.t("abuse-filter"), ..Form::default() };
-    let download = format!("/cases/statistics.csv?from={}&to={}&tld={}", all.from, all.to, percent_encode(ctx.query.get("tld")));
+    let filter = Form {
+        action: "/cases/statistics".into(),
+        uses_get: true,
+        fields,
+        button: ctx.t("abuse-filter"),
+        ..Form::default()
+    };
+    let download = format!(
+        "/cases/statistics.csv?from={}&to={}&tld={}",
+        all.from,
+        all.to,
+        percent_encode(ctx.query.get("tld"))
+    );
     let page = Page::new("cases", ctx.t("abuse-statistics"))
         .breadcrumb("/cases", ctx.t("menu-cases"))
         .subtitle(ctx.t("abuse-statistics-lede"))
         .button(Button::new(download, ctx.t("abuse-csv")).icon("down"));
     if all.rows.is_empty() {
-        return Ok(page.block(Card::untitled().section(filter).section(Line::from(ctx.t("abuse-none")))).into());
+        return Ok(page
+            .block(Card::untitled().section(filter).section(Line::from(ctx.t("abuse-none"))))
+            .into());
     }
-    let categories = table(&ctx, "abuse-category", &all.categories, |row| label(&ctx, "category", &row.category));
+    let categories =
+        table(&ctx, "abuse-category", &all.categories, |row| label(&ctx, "category", &row.category));
     let registrars = table(&ctx, "abuse-registrar", &all.registrars, |row| row.registrar.clone());
     let categories = Card::new("categories", ctx.t("abuse-by-category")).section(categories);
     let registrars = Card::new("registrars", ctx.t("abuse-by-registrar")).section(registrars);
@@ -56,11 +76,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
     let months = std::iter::successors(Month::parse(&all.from), |month| Some(month.next()));
     let last = Month::parse(&all.to);
-    let mut months: Vec<String> = months.take_while(|month| Some(*month) <= last).map(|month| month.to_string()).collect();
+    let mut months: Vec<String> =
+        months.take_while(|month| Some(*month) <= last).map(|month| month.to_string()).collect();
     months.drain(..months.len().saturating_sub(BARS_MAX));
     let series = |class, name: String, counts: fn(&str) -> bool| {
         let sum = |month: &String| {
-            all.rows.iter().filter(|row| row.month == *month && counts(&row.category)).map(|row| row.domains).sum::<u64>()
+            all.rows
+                .iter()
+                .filter(|row| row.month == *month && counts(&row.category))
+                .map(|row| row.domains)
+                .sum::<u64>()
         };
         Series { class, name, values: months.iter().map(sum).collect(), below: false }
     };
@@ -71,14 +96,24 @@ fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
     ];
     let total: u64 = all.months.iter().map(|row| row.domains).sum();
     let numbers = table(ctx, "abuse-month", &all.months, |row| row.month.clone()).compact();
-    Chart::bars(ctx.t_args("abuse-chart", &[("n", total.into())]), &months, &series, (ctx.t("abuse-numbers"), numbers))
+    Chart::bars(
+        ctx.t_args("abuse-chart", &[("n", total.into())]),
+        &months,
+        &series,
+        (ctx.t("abuse-numbers"), numbers),
+    )
 }
 
 fn is_abuse(word: &str) -> bool {
     registry::cases::Category::parse(word).is_some_and(registry::cases::Category::is_abuse)
 }
 
-fn table(ctx: &RequestContext, id: &str, rows: &[CaseStatisticsRow], key: impl Fn(&CaseStatisticsRow) -> String) -> Table {
+fn table(
+    ctx: &RequestContext,
+    id: &str,
+    rows: &[CaseStatisticsRow],
+    key: impl Fn(&CaseStatisticsRow) -> String,
+) -> Table {
     let columns = vec![
         Column::key(ctx.t(id)),
         Column::number(ctx.t("menu-cases")),
@@ -88,8 +123,12 @@ fn table(ctx: &RequestContext, id: &str, rows: &[CaseStatisticsRow], key: impl F
     ];
     let row = |row: &CaseStatisticsRow| {
         let median = row.median_action_minutes.and_then(|minutes| i64::try_from(minutes * 60_000).ok());
-        let counts = [row.cases, row.domains, row.measures.get("hold").copied().unwrap_or_default()].map(format_count);
-        let texts = [key(row)].into_iter().chain(counts).chain([median.map(|ms| ctx.texts.duration(ms)).unwrap_or_default()]);
+        let counts =
+            [row.cases, row.domains, row.measures.get("hold").copied().unwrap_or_default()].map(format_count);
+        let texts = [key(row)]
+            .into_iter()
+            .chain(counts)
+            .chain([median.map(|ms| ctx.texts.duration(ms)).unwrap_or_default()]);
         texts.map(Cell::from).collect::<Vec<_>>()
     };
     Table::new(ctx.t(id), columns).with_rows(rows.iter().map(row))

@@ -1,0 +1,169 @@
+//! Reads the abuse feeds of `cluster.toml`, and opens cases for the domains that they list. Each feed is a job of its
+//! own, so a broken or silent one raises only its alert. Nothing of a feed is used unless it was read to its end.
+
+use super::{JobError, Jobs};
+use crate::random::random;
+use cluster::{ClusterFile, FeedConfig};
+use job::{JobProgress, JobSpec};
+use operations::{FeedContentError, FeedMatches, FeedScanner};
+use registry::{
+    Actor, Command, Outcome,
+    cases::{Category, Evidence, FEED_BATCH_MAX, FeedReport},
+    crypto::document::Document,
+    engine::feature_level,
+    tld::repository_settings,
+};
+use rustls::{ClientConfig, RootCertStore};
+use std::{error::Error, path::PathBuf, sync::Arc, time::Duration};
+use storage::StorageError;
+use tokio::task::JoinSet;
+
+/// The limits of one download. The job's deadline ends one that stalls.
+const BYTES_MAX: usize = 1 << 30;
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_mins(30);
+const RETRY: Duration = Duration::from_mins(1);
+
+#[derive(Debug, thiserror::Error)]
+enum FeedError {
+    #[error("the feed can't be read: {0}")]
+    Http(String),
+    #[error("the feed answered with the HTTP status {0}; redirects are not followed")]
+    Status(u16),
+    #[error("the feed is larger than 1 GiB")]
+    TooLarge,
+    #[error("{}: it must be readable, and have one line such as `Auth-Key: secret`", .0.display())]
+    HeaderFile(PathBuf),
+    #[error("feeds need feature level 3: run `cluster upgrade`")]
+    Level,
+    #[error(transparent)]
+    Content(#[from] FeedContentError),
+    #[error(transparent)]
+    Storage(#[from] StorageError),
+    #[error(transparent)]
+    Job(#[from] JobError),
+}
+
+impl From<reqwest::Error> for FeedError {
+    fn from(error: reqwest::Error) -> FeedError {
+        // the URL may have a key in it
+        let error = error.without_url();
+        let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
+        FeedError::Http(causes.map(ToString::to_string).collect::<Vec<_>>().join(": "))
+    }
+}
+
+impl Jobs {
+    pub(super) fn start_feeds(&self, tasks: &mut JoinSet<()>, file: &ClusterFile) {
+        for (name, config) in &file.feeds {
+            let header_file = config.header_file.as_ref().map(|path| file.resolve(path));
+            tasks.spawn(self.clone().follow_feed(name.clone(), FeedConfig { header_file, ..config.clone() }));
+        }
+    }
+
+    /// Runs until the task is dropped.
+    async fn follow_feed(self, name: String, config: FeedConfig) {
+        let every = Duration::from_mins(config.every_minutes.into());
+        let spec = JobSpec {
+            every,
+            retry: RETRY,
+            retry_max: every,
+            grace: every.max(RETRY * 10),
+            ..JobSpec::DEFAULT
+        };
+        let mut job = self.outgoing_job(&format!("feed-{name}"), spec);
+        let progress = job.progress();
+        // a leader that changes more often than the feed is read would otherwise never read it
+        while !crate::raft_startup::may_act_externally(&self.cluster) {
+            tokio::time::sleep(super::POLL_INTERVAL).await;
+        }
+        job.next_in(Duration::ZERO);
+        loop {
+            job.wait().await;
+            if job.run(self.read_feed(&name, &config, &progress)).await == Some(true) {
+                job.next_in(RETRY);
+            }
+        }
+    }
+
+    /// Returns whether the feed has more new domains.
+    async fn read_feed(
+        &self,
+        name: &str,
+        config: &FeedConfig,
+        progress: &JobProgress,
+    ) -> Result<bool, FeedError> {
+        if feature_level::current(&self.cluster.store().view())? < 3 {
+            return Err(FeedError::Level);
+        }
+        let mut response = request(config)?.send().await?;
+        if response.status() != reqwest::StatusCode::OK {
+            return Err(FeedError::Status(response.status().as_u16()));
+        }
+        let (mut scanner, mut bytes) = (FeedScanner::new(name), 0);
+        while let Some(chunk) = response.chunk().await? {
+            bytes += chunk.len();
+            if bytes > BYTES_MAX {
+                return Err(FeedError::TooLarge);
+            }
+            let view = self.cluster.store().view();
+            let scan = tokio::task::spawn_blocking(move || scanner.push(&view, &chunk).map(|()| scanner));
+            scanner = scan.await.map_err(JobError::from)??;
+            progress.report();
+        }
+        let matches = scanner.finish(&self.cluster.store().view())??;
+        tracing::info!(
+            feed = name,
+            lines = matches.lines,
+            new = matches.domains.len(),
+            "an abuse feed was read"
+        );
+        let category = Category::parse(&config.category).unwrap_or(Category::Other);
+        self.report_matches((name, category), &matches, progress).await?;
+        Ok(matches.has_more)
+    }
+
+    async fn report_matches(
+        &self,
+        (feed, category): (&str, Category),
+        matches: &FeedMatches,
+        progress: &JobProgress,
+    ) -> Result<(), JobError> {
+        let domains: Vec<_> = matches.domains.iter().collect();
+        for batch in domains.chunks(FEED_BATCH_MAX) {
+            let repository = repository_settings::load(&self.cluster.store().view())?.name;
+            let mut listed = Vec::new();
+            for (name, urls) in batch {
+                let evidence = Evidence { text: format!("{feed}: {category}"), urls: (*urls).clone() };
+                let ids = (u64::from_be_bytes(random()), random());
+                listed.push((
+                    (*name).clone(),
+                    Document::seal((self.key_ring.keys(), &repository), ids, &evidence)?,
+                ));
+            }
+            let report = FeedReport { feed: feed.to_owned(), category, listed };
+            match self.submit(Command::FeedReport(Box::new(report)), Actor::System).await? {
+                Outcome::Done(_) => progress.report(),
+                other => return Err(other.into()),
+            }
+        }
+        Ok(())
+    }
+}
+
+fn request(config: &FeedConfig) -> Result<reqwest::RequestBuilder, FeedError> {
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    let tls = ClientConfig::builder_with_provider(Arc::new(tls_provider::default_provider()))
+        .with_safe_default_protocol_versions()
+        .map_err(|error| FeedError::Http(error.to_string()))?
+        .with_root_certificates(roots)
+        .with_no_client_auth();
+    let builder = reqwest::Client::builder().tls_backend_preconfigured(tls).timeout(DOWNLOAD_TIMEOUT);
+    let client =
+        builder.user_agent("namingo").no_proxy().redirect(reqwest::redirect::Policy::none()).build()?;
+    let request = client.get(&config.url);
+    let Some(file) = &config.header_file else { return Ok(request) };
+    let line = mail::smtp::read_password(file).map_err(|_| FeedError::HeaderFile(file.clone()))?;
+    let (name, value) = line.split_once(':').ok_or_else(|| FeedError::HeaderFile(file.clone()))?;
+    Ok(request.header(name.trim(), value.trim()))
+}
