@@ -17,6 +17,7 @@ mod login;
 mod long_reserved_lists;
 mod own_account;
 mod preview_and_confirm;
+mod registration_rules;
 mod review_amounts;
 mod translations;
 mod working_day;

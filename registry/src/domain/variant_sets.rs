@@ -1,7 +1,7 @@
 //! Registered variants of a name. Each is a domain of its own. With `variants = "registrant"`, those that have one
 //! owner keep one: they follow each other's transfers and changes of registrant.
 
-use super::{Domain, DomainAction, find, prohibited_actions::status_prohibits, write};
+use super::{Domain, DomainAction, find, lifecycle::purge, prohibited_actions::status_prohibits, write};
 use crate::{
     DomainName, Refusal, RuleError,
     audit::history::ObjectKind,
@@ -96,7 +96,7 @@ pub(super) fn ensure_transferable(
 }
 
 /// Gives the variants of a domain its new sponsor. This adds no year and costs nothing. A variant that the registry has
-/// locked since the request stays.
+/// locked since the request stays. One that waits for approval is rejected: its price is reserved in another account.
 pub(super) fn follow_transfer(
     ctx: &mut RuleContext<'_>,
     tld: &Tld,
@@ -107,7 +107,11 @@ pub(super) fn follow_transfer(
         return Ok(());
     }
     for (variant, was) in companions(ctx, tld, name, old)? {
-        if was.statuses.has(Status::ServerTransferProhibited) || was.pending_create().is_some() {
+        if was.pending_create().is_some() {
+            purge(ctx, &variant, &was)?;
+            continue;
+        }
+        if was.statuses.has(Status::ServerTransferProhibited) {
             continue;
         }
         let mut moved = was.clone();

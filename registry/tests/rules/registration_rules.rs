@@ -3,20 +3,20 @@
 use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
-    idn_variants::{availability, register, set_tables, stored, stored_tld},
+    idn_variants::{ascii, availability, register, set_tables, stored, stored_tld},
     refusals::{
         Case,
         domain_lifecycle::{delete, renew, transfer, update, valid_proof},
     },
 };
 use registry::{
-    Command, Outcome, Refusal, Reply,
+    Actor, Command, Outcome, Refusal, Reply,
     billing::{self, Currency, Reconciliation},
     contact::{ContactData, IdentityCheck, IdentityKind, IdentityNumber},
-    domain::{self, DomainCreate, DomainDecide, DomainUpdate, TransferOp},
+    domain::{self, DomainCreate, DomainDecide, DomainMove, DomainUpdate, TransferOp},
     engine::feature_level,
     poll::queue,
-    tld::Policy,
+    tld::{Policy, VariantPolicy},
     view::DasStatus,
 };
 use storage::codec;
@@ -281,7 +281,7 @@ fn every_other_end_frees_the_name_and_the_money() {
         (1, staff.clone(), delete("tax.example"), vec![rejected]),
         (1, staff, move_all("alpha", "beta"), vec![rejected]),
         (1, ALPHA, delete("tax.example"), vec![]),
-        (10, registry::Actor::System, Command::Tick { limit: 10 }, vec![timed_out]),
+        (10, Actor::System, Command::Tick { limit: 10 }, vec![timed_out]),
     ] {
         let fixture = with_pending_create();
         fixture.advance(days * DAY);
@@ -291,4 +291,50 @@ fn every_other_end_frees_the_name_and_the_money() {
         assert_eq!(messages(&fixture), expected);
         assert!(domain::pending_creates(&fixture.view()).next().is_none());
     }
+}
+
+/// Variants, approvals, transfers and changes of tables in any order: no command meets a defect, the reserved money adds
+/// up, and all variants of a name have one owner.
+#[test]
+fn random_histories_keep_variants_with_one_owner() {
+    let names =
+        ["maße", "masse", "maßß", "massß", "maßss", "massss"].map(|label| ascii(&format!("{label}.example")));
+    let (mut random, mut pairs) = (0x2545_F491_4F6C_DD1D_u64, 0);
+    let mut below = |end: usize| {
+        random ^= random << 13;
+        random ^= random >> 7;
+        random ^= random << 17;
+        (random % end as u64) as usize
+    };
+    for _ in 0..20 {
+        let fixture = with_pending_create();
+        set_tables(&fixture, "example", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
+        for _ in 0..80 {
+            let (name, by) = (&names[below(names.len())], [ALPHA, BETA][below(2)].clone());
+            let sponsor = stored(&fixture, name).map_or(ALPHA, |domain| Actor::Registrar(domain.sponsor));
+            let (by, command) = match below(12) {
+                0..4 => (by, register(name)),
+                4..7 => (operator().with_reason("test"), decide(name, below(5) > 0)),
+                7 => (by, transfer(name, TransferOp::Request, valid_proof(), None)),
+                8 => (sponsor, delete(name)),
+                9 => (operator(), Command::DomainMove(DomainMove { name: name.clone(), to: "beta".into() })),
+                10 => (
+                    operator(),
+                    change_policy(&fixture, "example", &format!("pending_create_days = {}", below(2) * 9)),
+                ),
+                _ => {
+                    fixture.advance(DAY * below(8) as i64);
+                    (Actor::System, Command::Tick { limit: 50 })
+                }
+            };
+            assert_ne!(fixture.run(&by, command), Outcome::Internal);
+            for set in [&names[..2], &names[2..]] {
+                let domains: Vec<_> = set.iter().filter_map(|name| stored(&fixture, name)).collect();
+                assert!(domains.windows(2).all(|pair| pair[0].has_owner_of(&pair[1])), "{domains:#?}");
+                pairs += usize::from(domains.len() > 1);
+            }
+        }
+        balance_and_held(&fixture);
+    }
+    assert!(pairs > 20, "only {pairs} states had registered variants");
 }

@@ -1,0 +1,84 @@
+//! A registration in a TLD that has IDN tables, needs an identity number, and approves each name.
+
+use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
+use registry::{
+    Actor, Command, DomainName, domain,
+    idn::{IdnSource, IdnTableAdd, IdnTableRef},
+    tld::{self, IdentityPolicy, Policy, PolicySet},
+};
+
+const USER: &str = "alpha-engineer";
+const NAME: &str = "xn--bckerei-5wa.test";
+
+fn restrict(harness: &Harness) {
+    let (operator, file, source) = (Actor::operator("test"), "de.txt", "a-z ä");
+    let add = IdnTableAdd {
+        file: file.into(),
+        source: IdnSource(source.into()),
+        table: lgr::compile(file, source).unwrap(),
+    };
+    harness.run_ok(&operator, Command::IdnTableAdd(Box::new(add)));
+    let old =
+        tld::by_name(&harness.backend.store().view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
+    let policy = Policy {
+        idn: vec![IdnTableRef::new(file, source)],
+        registrant_identity: IdentityPolicy { personal: None, business: Some("[0-9]{8}".to_owned().into()) },
+        pending_create_days: 10,
+        ..old.policy
+    };
+    let set = PolicySet { tld: "test".into(), revision: old.row, policy, checked_at: None };
+    harness.run_ok(&operator, Command::PolicySet(Box::new(set)));
+}
+
+fn form(number: &str) -> [(&str, &str); 8] {
+    [
+        ("names", "Bäckerei.test"),
+        ("checked", ""),
+        ("name", "Some One"),
+        ("email", "info@bäckerei.example"),
+        ("city", "Some City"),
+        ("country", "DE"),
+        ("identity_kind", "business"),
+        ("identity_number", number),
+    ]
+}
+
+#[tokio::test]
+async fn a_registrar_applies_and_staff_approve() {
+    let harness = Harness::new();
+    assert!(!harness.get("administrator", "/").await.text.contains("href=\"/pending-creates\""));
+    restrict(&harness);
+    let refused = harness.post(USER, "/domains/new", &form("123")).await;
+    assert!(
+        refused.text.contains("[0-9]{8}") && !refused.text.contains("name=\"ticket\""),
+        "{}",
+        refused.text
+    );
+    let review = harness.post(USER, "/domains/new", &form("12345678")).await;
+    confirm(&harness, USER, &review).await;
+    let is_pending = || {
+        let found =
+            domain::by_name(&harness.backend.store().view(), &DomainName::parse(NAME).unwrap()).unwrap();
+        found.unwrap().pending_create().is_some()
+    };
+    assert!(is_pending());
+
+    let approve = format!("/pending-creates/{NAME}/approve");
+    for (user, is_listed, may_decide) in
+        [("administrator", true, true), (USER, true, false), ("beta-owner", false, false)]
+    {
+        let list = harness.get(user, "/pending-creates").await.text;
+        assert_eq!(
+            (list.contains("<bdi>bäckerei.test</bdi>"), list.contains(&approve)),
+            (is_listed, may_decide),
+            "{user}"
+        );
+    }
+    assert_eq!(harness.post(USER, &approve, &[]).await.status, 403);
+    let page = harness.get("administrator", &format!("/domains/{NAME}")).await.text;
+    assert!(page.contains(&approve) && page.contains("id=\"idn"), "{page}");
+    let unexplained = harness.post("administrator", &format!("/pending-creates/{NAME}/reject"), &[]).await;
+    assert_eq!(unexplained.status, 422, "{}", unexplained.text);
+    confirm(&harness, "administrator", &harness.post("administrator", &approve, &[]).await).await;
+    assert!(!is_pending());
+}
