@@ -43,6 +43,7 @@ mod overload;
 mod panel;
 mod peer_connections;
 mod production_tutorial;
+mod rdap_service;
 mod readme_commands;
 mod reference;
 mod registrar_access;

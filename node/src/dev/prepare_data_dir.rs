@@ -72,11 +72,13 @@ pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> 
         ));
     }
     migrate_all(&found, &options.data_dir)?;
-    if found.nodes != requested.nodes {
+    if found.nodes.iter().any(|(id, node)| requested.nodes.get(id).is_some_and(|new| new.addresses != node.addresses)) {
         // another --port-offset: the nodes tell each other
         for (id, node) in &mut found.nodes {
             node.addresses.clone_from(&requested.nodes[id].addresses);
+            node.https.clone_from(&requested.nodes[id].https);
         }
+        found.panel_url.clone_from(&requested.panel_url);
         found.write().map_err(|e| FatalError::with_context(found.path.display(), e))?;
     }
     Ok((found, false))
@@ -114,7 +116,7 @@ fn write_passwords(data_dir: &Path, further: Option<&str>) -> Result<(), FatalEr
 /// Checks every port before anything is written. So after a failure, the user can try again with other ports.
 fn ensure_ports_free(requested: &ClusterFile) -> Result<(), FatalError> {
     for (id, node) in &requested.nodes {
-        for (service, address) in node.addresses.named() {
+        for (service, address) in node.listeners() {
             std::net::TcpListener::bind(address.listen_address()).map_err(|e| {
                 FatalError::with_context(
                     format!("{service} of node {id} can't listen on {address}"),

@@ -23,7 +23,7 @@ const REPLICATION_TIMEOUT: Duration = Duration::from_secs(30);
 /// The first registrar registers a domain, the second receives it. Each with its password.
 const REGISTRARS: [&str; 4] = ["alpha", "alpha-secret", "beta", "beta-secret"];
 
-fn beside(path: &str) -> PathBuf {
+pub fn beside(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
@@ -41,7 +41,7 @@ fn tool(name: &str) -> Option<PathBuf> {
 }
 
 /// Finds the Python with the EPP libraries that `tests/run` installs.
-fn python(module: &str) -> Option<PathBuf> {
+pub fn python(module: &str) -> Option<PathBuf> {
     tool("python3")?;
     let python = beside(".venv/bin/python");
     let has = Command::new(&python).args(["-c", &format!("import {module}")]).stderr(Stdio::null()).status();
@@ -53,7 +53,7 @@ fn python(module: &str) -> Option<PathBuf> {
 }
 
 /// Returns the output of a program, which must succeed.
-fn output(command: &mut Command) -> String {
+pub fn output(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap_or_else(|e| panic!("{command:?}: {e}"));
     let printed = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{command:?}: {}\n{printed}", output.status);

@@ -57,6 +57,7 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/people/staff",
             "/disclosure",
             "/disclosure/new",
+            "/message",
             "/requesters",
             "/requesters/new",
             "/policy/test",
@@ -148,14 +149,14 @@ pub async fn check_page(browser: &Browser, name: &str) {
 }
 
 /// Saves a picture of the whole page, including what needs scrolling.
-async fn save_screenshot(browser: &Browser, path: &Path) {
+pub async fn save_screenshot(browser: &Browser, path: &Path) {
     let metrics = browser.devtools("Page.getLayoutMetrics", &json!({})).await;
     let size = &metrics["cssContentSize"];
     let clip = json!({ "x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1 });
     browser.save_screenshot(path, &json!({ "captureBeyondViewport": true, "clip": clip })).await;
 }
 
-async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {
+pub async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {
     browser.devtools("Runtime.evaluate", &json!({ "expression": axe })).await;
     let run =
         "axe.run(document).then(r => JSON.stringify(r.violations.map(v => v.id + ': ' + v.nodes[0].html)))";

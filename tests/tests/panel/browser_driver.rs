@@ -24,7 +24,8 @@ pub struct Browser {
     port: u16,
     client: Client,
     session: String,
-    base: String,
+    /// What paths are opened at: the control panel of node 1.
+    pub base: String,
     /// Clicks and submitted texts since the current job began.
     steps: Cell<u32>,
     /// The number of the last one-time code, because each can be used only once.
