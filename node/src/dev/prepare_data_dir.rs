@@ -72,7 +72,11 @@ pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> 
         ));
     }
     migrate_all(&found, &options.data_dir)?;
-    if found.nodes.iter().any(|(id, node)| requested.nodes.get(id).is_some_and(|new| new.addresses != node.addresses)) {
+    if found
+        .nodes
+        .iter()
+        .any(|(id, node)| requested.nodes.get(id).is_some_and(|new| new.addresses != node.addresses))
+    {
         // another --port-offset: the nodes tell each other
         for (id, node) in &mut found.nodes {
             node.addresses.clone_from(&requested.nodes[id].addresses);

@@ -41,6 +41,8 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
             lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
         }
     }
+    let https = file.nodes.values().next().and_then(|node| node.https.rdap_https.first());
+    lines.extend(https.map(|address| format!("The public looks up domains at https://{address}/")));
     lines.push("\nTry in another terminal:".into());
     let (domain, create) = match has_history {
         true => {

@@ -29,7 +29,8 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     let logo = registry.data_dir.join("logo.svg");
     fs::write(&logo, LOGO).unwrap();
     registry.set_policy("test", &[("contact_form", "true")]);
-    let branding = ["branding", "set", "--name", "Example NIC", "--color", "0b6b4f", "--logo", logo.to_str().unwrap()];
+    let branding =
+        ["branding", "set", "--name", "Example NIC", "--color", "0b6b4f", "--logo", logo.to_str().unwrap()];
     for arguments in [&["tld", "reserve", "test", "palace"][..], &branding] {
         let (done, output) = registry.admin(1, arguments);
         assert!(done, "{output}");
@@ -45,7 +46,8 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     }
     let mut findings = Vec::new();
     for (size, width, scheme) in [("desktop", 1280, "light"), ("phone", 360, "dark")] {
-        let metrics = json!({ "width": width, "height": 760, "deviceScaleFactor": 1, "mobile": size == "phone" });
+        let metrics =
+            json!({ "width": width, "height": 760, "deviceScaleFactor": 1, "mobile": size == "phone" });
         browser.devtools("Emulation.setDeviceMetricsOverride", &metrics).await;
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         browser.devtools("Emulation.setEmulatedMedia", &media).await;
@@ -54,9 +56,15 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
             assert!(browser.contains(text).await, "{path}: {}", browser.text().await);
             save_screenshot(&browser, &target.join(format!("pictures/lookup-{name}-{size}.png"))).await;
             let fits = format!("document.documentElement.scrollWidth <= {width} && !document.scripts.length");
-            assert_eq!(browser.devtools("Runtime.evaluate", &json!({ "expression": fits })).await["result"]["value"], true, "{path}");
+            assert_eq!(
+                browser.devtools("Runtime.evaluate", &json!({ "expression": fits })).await["result"]["value"],
+                true,
+                "{path}"
+            );
             if let Ok(axe) = &axe {
-                findings.extend(axe_violations(&browser, axe).await.into_iter().map(|it| format!("{path} {size}: {it}")));
+                findings.extend(
+                    axe_violations(&browser, axe).await.into_iter().map(|it| format!("{path} {size}: {it}")),
+                );
             }
         }
     }
@@ -68,6 +76,7 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     browser.fill("q", "example.test\u{e007}").await;
     browser.wait_for_text("Der Name des Inhabers ist nicht öffentlich").await;
     assert!(!browser.contains("Robin").await);
-    let forms = ["abuse", "message", "disclosure/new"].map(|form| format!("https://{}/{form}?domain=example.test", registry.at(1, 7070)));
+    let forms = ["abuse", "message", "disclosure/new"]
+        .map(|form| format!("https://{}/{form}?domain=example.test", registry.at(1, 7070)));
     assert_eq!(browser.hrefs(".actions a").await, forms);
 }

@@ -12,7 +12,7 @@ mod crawler;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
-mod lookup_page;
 mod http_client;
+mod lookup_page;
 mod onboarding;
 mod support;

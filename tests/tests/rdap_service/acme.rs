@@ -28,7 +28,10 @@ struct Pebble([Child; 2]);
 impl Pebble {
     /// Its resolver answers 127.0.0.1 for every name. It borrows the cluster's test certificate for its own HTTPS.
     fn start(registry: &TestCluster) -> Option<Pebble> {
-        if ["pebble", "pebble-challtestsrv"].iter().any(|program| Command::new(program).arg("-h").output().is_err()) {
+        if ["pebble", "pebble-challtestsrv"]
+            .iter()
+            .any(|program| Command::new(program).arg("-h").output().is_err())
+        {
             println!("SKIPPED: pebble is not installed; run tests/run");
             return None;
         }
@@ -47,7 +50,9 @@ impl Pebble {
         server.env_clear().envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
         server.envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_AUTHZREUSE", "0")]);
         server.args(["-dnsserver", &at(DNS), "-config"]).arg(dir.join("pebble.json"));
-        let pebble = Pebble([resolver, server].map(|mut it| it.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()));
+        let pebble = Pebble(
+            [resolver, server].map(|mut it| it.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()),
+        );
         for port in [DNS_MANAGEMENT, ACME, MANAGEMENT] {
             registry.wait_until("pebble listens", || connect(registry.at(1, port)).is_ok());
         }
@@ -69,7 +74,8 @@ struct Connection(StreamOwned<ClientConnection, TcpStream>);
 
 impl Connection {
     fn open(tls: &Arc<ClientConfig>, name: &'static str, at: SocketAddr) -> io::Result<Connection> {
-        let (mut client, mut tcp) = (ClientConnection::new(tls.clone(), name.try_into().unwrap()).unwrap(), connect(at)?);
+        let (mut client, mut tcp) =
+            (ClientConnection::new(tls.clone(), name.try_into().unwrap()).unwrap(), connect(at)?);
         client.complete_io(&mut tcp)?;
         Ok(Connection(StreamOwned::new(client, tcp)))
     }
@@ -92,12 +98,22 @@ impl Connection {
 fn configure(registry: &TestCluster) {
     let (path, directory) = (registry.data_dir.join("cluster.toml"), registry.at(1, ACME));
     let text = fs::read_to_string(&path).unwrap();
-    let lines = text.lines().filter(|line| !line.starts_with("rdap_certificate") && !line.starts_with("rdap_key"));
-    let acme = format!("[acme]\ndirectory = \"https://{directory}/dir\"\nagree_to_terms = true\nca_file = \"node-1/ca.crt\"\n");
+    let lines =
+        text.lines().filter(|line| !line.starts_with("rdap_certificate") && !line.starts_with("rdap_key"));
+    let acme = format!(
+        "[acme]\ndirectory = \"https://{directory}/dir\"\nagree_to_terms = true\nca_file = \"node-1/ca.crt\"\n"
+    );
     fs::write(&path, lines.map(|line| format!("{line}\n")).collect::<String>() + &acme).unwrap();
     let responder = format!("acme_http = \"{}\"", registry.at(1, CHALLENGES));
-    for (node, more) in [(1, "epp_acme = \"epp.nic.test\"\npanel_acme = \"panel.nic.test\""), (2, ""), (3, responder.as_str())] {
-        registry.configure(&format!("[node.{node}]"), &format!("[node.{node}]\nrdap_acme = \"rdap.nic.test\"\n{more}"));
+    for (node, more) in [
+        (1, "epp_acme = \"epp.nic.test\"\npanel_acme = \"panel.nic.test\""),
+        (2, ""),
+        (3, responder.as_str()),
+    ] {
+        registry.configure(
+            &format!("[node.{node}]"),
+            &format!("[node.{node}]\nrdap_acme = \"rdap.nic.test\"\n{more}"),
+        );
     }
 }
 
@@ -110,16 +126,23 @@ fn three_nodes_get_and_renew_certificates_for_one_name() {
     registry.speedup = "acme=40";
     registry.restart(1, 2);
     let root = registry.data_dir.join("pebble-root.pem");
-    fs::write(&root, curl(&registry, &format!("https://{}/roots/0", registry.at(1, MANAGEMENT)), &[]).body).unwrap();
-    let mut tls = ClientConfig::clone(&epp_client::tls(&Trust::File(root), None, rustls::ALL_VERSIONS).unwrap());
+    fs::write(&root, curl(&registry, &format!("https://{}/roots/0", registry.at(1, MANAGEMENT)), &[]).body)
+        .unwrap();
+    let mut tls =
+        ClientConfig::clone(&epp_client::tls(&Trust::File(root), None, rustls::ALL_VERSIONS).unwrap());
     tls.resumption = rustls::client::Resumption::disabled();
     let tls = Arc::new(tls);
     let rdap = [1, 2, 3].map(|node| ("rdap.nic.test", registry.at(node, HTTPS)));
-    let services = [&rdap[..], &[("epp.nic.test", registry.at(1, 7700)), ("panel.nic.test", registry.at(1, 7070))]].concat();
-    let open_all = || services.iter().map(|(name, at)| Connection::open(&tls, name, *at).ok()).collect::<Option<Vec<_>>>();
+    let services =
+        [&rdap[..], &[("epp.nic.test", registry.at(1, 7700)), ("panel.nic.test", registry.at(1, 7070))]]
+            .concat();
+    let open_all = || {
+        services.iter().map(|(name, at)| Connection::open(&tls, name, *at).ok()).collect::<Option<Vec<_>>>()
+    };
 
     let first = std::cell::RefCell::new(Vec::new());
-    registry.wait_until("a certificate for every service", || open_all().map(|all| first.replace(all)).is_some());
+    registry
+        .wait_until("a certificate for every service", || open_all().map(|all| first.replace(all)).is_some());
     let before: Vec<_> = first.borrow().iter().map(Connection::certificate).collect();
     let mut session = registry.session(1, "alpha");
     registry.wait_until("renewed certificates", || {
@@ -131,10 +154,16 @@ fn three_nodes_get_and_renew_certificates_for_one_name() {
     assert_eq!(session.create("still-here.example").unwrap().code, 1000);
 
     let key = |node: u64| {
-        let file = fs::read_to_string(registry.data_dir.join(format!("node-{node}/acme_certificates/rdap.pem"))).unwrap();
+        let file =
+            fs::read_to_string(registry.data_dir.join(format!("node-{node}/acme_certificates/rdap.pem")))
+                .unwrap();
         file.split("-----END PRIVATE KEY-----").next().unwrap().to_owned()
     };
     assert_eq!(BTreeSet::from([1, 2, 3].map(key)).len(), 3, "each node has its own key");
-    let redirect = curl(&registry, &format!("http://{}/?q=a", registry.at(1, CHALLENGES)), &["-H", "Host: rdap.nic.test"]);
+    let redirect = curl(
+        &registry,
+        &format!("http://{}/?q=a", registry.at(1, CHALLENGES)),
+        &["-H", "Host: rdap.nic.test"],
+    );
     assert!(redirect.head.contains("location: https://rdap.nic.test/?q=a"), "{}", redirect.head);
 }

@@ -34,10 +34,18 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     registry.set_policy("thin", &[("icann", "true")]);
     registry.set_policy("thick", &[("icann", "true"), ("contact_form", "true")]);
     register_with_public_name(&registry, "open");
-    let create = ["epp", "--as", "alpha", "create", "--ns", "ns1.demo-dns.example", "--ns", "ns2.demo-dns.example"];
+    let create =
+        ["epp", "--as", "alpha", "create", "--ns", "ns1.demo-dns.example", "--ns", "ns2.demo-dns.example"];
     admin(&registry, &[&create[..], &["shop.thin"]].concat());
     for (name, registrant) in [("open.thick", "h-open"), ("hidden.thick", "demo-holder")] {
-        admin(&registry, &[&create[..], &[name, "--registrant", registrant, "--admin", "demo-admin", "--tech", "demo-tech"]].concat());
+        admin(
+            &registry,
+            &[
+                &create[..],
+                &[name, "--registrant", registrant, "--admin", "demo-admin", "--tech", "demo-tech"],
+            ]
+            .concat(),
+        );
     }
     let base = base_url(&registry, 2);
     let last = format!("{base}domain/hidden.thick");
@@ -47,16 +55,27 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     let (v4, ca) = (registry.at(2, HTTPS), registry.data_dir.join("node-2/ca.crt"));
     let (v4, v6) = (v4.to_string(), format!("[::1]:{}", v4.port()));
     let run = |more: &[&str]| {
-        let service = ["rst", "run", "--json", "--rdap", &base, "--ca", ca.to_str().unwrap(), "--rdap-address", &v4];
+        let service =
+            ["rst", "run", "--json", "--rdap", &base, "--ca", ca.to_str().unwrap(), "--rdap-address", &v4];
         let (is_passed, output) = registry.admin(2, &[&service[..], more].concat());
         let report: Value = serde_json::from_str(&output).unwrap_or_else(|_| panic!("{output}"));
         let cases = |is_wanted: fn(&Value) -> bool| -> BTreeSet<String> {
-            let findings = report["findings"].as_array().unwrap().iter().filter(|finding| is_wanted(&finding["verdict"]));
+            let findings = report["findings"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .filter(|finding| is_wanted(&finding["verdict"]));
             findings.map(|finding| finding["case"].as_str().unwrap().to_owned()).collect()
         };
-        (is_passed, cases(|verdict| verdict == "passed").len(), Vec::from_iter(cases(|verdict| verdict != "passed")), output)
+        (
+            is_passed,
+            cases(|verdict| verdict == "passed").len(),
+            Vec::from_iter(cases(|verdict| verdict != "passed")),
+            output,
+        )
     };
-    let domains = ["--test-domain", "shop.thin", "--test-domain", "open.thick", "--test-domain", "hidden.thick"];
+    let domains =
+        ["--test-domain", "shop.thin", "--test-domain", "open.thick", "--test-domain", "hidden.thick"];
     let (is_passed, passed, others, output) = run(&[&["--rdap-address", &v6][..], &domains].concat());
     assert!(is_passed && passed == 12 && others.is_empty(), "{output}");
     println!("{} findings passed", output.matches("\"passed\"").count());
@@ -65,8 +84,20 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     assert!(!is_passed && failed == ["rdap-01", "rdap-92"], "{output}");
 
     let (get, head) = (curl(&registry, &last, &["--http2"]), curl(&registry, &last, &["--http2", "--head"]));
-    assert!(get.head.starts_with("http/2 200") && get.body.contains("message?domain=hidden.thick"), "{}", get.head);
-    assert!(head.status() == 200 && head.head.contains(&format!("content-length: {}", get.body.len())), "{}", head.head);
+    assert!(
+        get.head.starts_with("http/2 200") && get.body.contains("message?domain=hidden.thick"),
+        "{}",
+        get.head
+    );
+    assert!(
+        head.status() == 200 && head.head.contains(&format!("content-length: {}", get.body.len())),
+        "{}",
+        head.head
+    );
     let page = curl(&registry, &format!("{base}?q=https://www.shop.thin/cart"), &["-H", "Accept: text/html"]);
-    assert!(page.body.contains("Registrar Alpha") && page.body.contains("ns2.demo-dns.example"), "{}", page.body);
+    assert!(
+        page.body.contains("Registrar Alpha") && page.body.contains("ns2.demo-dns.example"),
+        "{}",
+        page.body
+    );
 }

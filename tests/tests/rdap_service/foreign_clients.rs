@@ -9,12 +9,17 @@ use tests::test_cluster::TestCluster;
 /// A registry that offers everything, the ROID of a contact with a public name, and a token's header.
 fn registry() -> (TestCluster, String, String) {
     let registry = TestCluster::start(1, 0);
-    let disclosure = r#"[{ who = "authority", ground = "crime", fields = ["name"], people = 0, tell = "after" }]"#;
-    registry.set_policy("test", &[("rdap_search", "\"everybody\""), ("contact_form", "true"), ("disclosure", disclosure)]);
+    let disclosure =
+        r#"[{ who = "authority", ground = "crime", fields = ["name"], people = 0, tell = "after" }]"#;
+    registry.set_policy(
+        "test",
+        &[("rdap_search", "\"everybody\""), ("contact_form", "true"), ("disclosure", disclosure)],
+    );
     registry.set_policy("example", &[("rdap_search", "\"everybody\"")]);
     register_with_public_name(&registry, "open");
     let domain = curl(&registry, &format!("{}domain/open.test", base_url(&registry, 1)), &[]).json();
-    let (roid, token) = (domain["entities"][1]["handle"].as_str().unwrap().to_owned(), open_account(&registry));
+    let (roid, token) =
+        (domain["entities"][1]["handle"].as_str().unwrap().to_owned(), open_account(&registry));
     (registry, roid, token)
 }
 
@@ -23,7 +28,10 @@ fn whoisit_reads_every_kind_of_answer() {
     let Some(python) = python("whoisit") else { return };
     let (registry, roid, token) = registry();
     let mut command = Command::new(python);
-    command.arg(beside("clients/with_whoisit.py")).arg(base_url(&registry, 1)).arg(registry.data_dir.join("node-1/ca.crt"));
+    command
+        .arg(beside("clients/with_whoisit.py"))
+        .arg(base_url(&registry, 1))
+        .arg(registry.data_dir.join("node-1/ca.crt"));
     let printed = output(command.args([roid, token]));
     assert_eq!(printed.lines().last(), Some("passed"), "{printed}");
 }
@@ -38,13 +46,29 @@ fn icann_rdap_cli_reads_every_kind_of_answer() {
         command
     };
     if !client().arg("--version").output().is_ok_and(|it| it.stdout.starts_with(b"icann-rdap")) {
-        return println!("SKIPPED: icann-rdap-cli is not installed; put `rdap` on the PATH, or set NAMINGO_RDAP_CLIENT");
+        return println!(
+            "SKIPPED: icann-rdap-cli is not installed; put `rdap` on the PATH, or set NAMINGO_RDAP_CLIENT"
+        );
     }
     let (registry, roid, _) = registry();
     let base = base_url(&registry, 1);
     let ask = |arguments: &[&str]| {
-        let options = ["--base-url", &base, "--link-target", "_none", "--tld-lookup", "none", "--inr-backup-bootstrap", "none"];
-        let output = client().args(options).args(["-N", "-I", "-P", "none", "-O", "json"]).args(arguments).output().unwrap();
+        let options = [
+            "--base-url",
+            &base,
+            "--link-target",
+            "_none",
+            "--tld-lookup",
+            "none",
+            "--inr-backup-bootstrap",
+            "none",
+        ];
+        let output = client()
+            .args(options)
+            .args(["-N", "-I", "-P", "none", "-O", "json"])
+            .args(arguments)
+            .output()
+            .unwrap();
         (String::from_utf8(output.stdout).unwrap(), String::from_utf8(output.stderr).unwrap())
     };
     // The client prints what it has parsed into its own types.
@@ -66,8 +90,13 @@ fn icann_rdap_cli_reads_every_kind_of_answer() {
         ("autnum", "64496", "/title", "Not Implemented"),
     ] {
         let (printed, log) = ask(&["-t", kind, value]);
-        let answer: Value = serde_json::from_str(&printed).unwrap_or_else(|_| panic!("{kind} {value}: {printed}{log}"));
-        assert_eq!(answer.pointer(pointer).and_then(Value::as_str), Some(expected), "{kind} {value}: {printed}");
+        let answer: Value =
+            serde_json::from_str(&printed).unwrap_or_else(|_| panic!("{kind} {value}: {printed}{log}"));
+        assert_eq!(
+            answer.pointer(pointer).and_then(Value::as_str),
+            Some(expected),
+            "{kind} {value}: {printed}"
+        );
     }
     assert!(ask(&["--server-help"]).0.contains("entities?fn=PATTERN"));
 }

@@ -31,14 +31,17 @@ impl Answer {
     }
 
     fn json(&self) -> Value {
-        serde_json::from_str(&self.body).unwrap_or_else(|error| panic!("{error}: {}\n{}", self.head, self.body))
+        serde_json::from_str(&self.body)
+            .unwrap_or_else(|error| panic!("{error}: {}\n{}", self.head, self.body))
     }
 }
 
 /// Asks with curl, which trusts the cluster's authority.
 fn curl(registry: &TestCluster, url: &str, options: &[&str]) -> Answer {
     let mut command = Command::new("curl");
-    command.args(["-sSig", "--noproxy", "*", "--max-time", "60", "--cacert"]).arg(registry.data_dir.join("node-1/ca.crt"));
+    command
+        .args(["-sSig", "--noproxy", "*", "--max-time", "60", "--cacert"])
+        .arg(registry.data_dir.join("node-1/ca.crt"));
     let output = command.args(options).arg(url).output().expect("curl is installed");
     assert!(output.status.success(), "{url}: {}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout).unwrap();
@@ -52,8 +55,20 @@ fn base_url(registry: &TestCluster, node: u64) -> String {
 
 /// Opens an account for an authority, and returns the header with its token.
 fn open_account(registry: &TestCluster) -> String {
-    let owner = ["--organisation", "Police", "--person", "Desk", "--email", "desk@police.example", "--reason", "called back"];
-    let output = admin(registry, &[&["disclosure", "account", "open", "police", "--kind", "authority"][..], &owner].concat());
+    let owner = [
+        "--organisation",
+        "Police",
+        "--person",
+        "Desk",
+        "--email",
+        "desk@police.example",
+        "--reason",
+        "called back",
+    ];
+    let output = admin(
+        registry,
+        &[&["disclosure", "account", "open", "police", "--kind", "authority"][..], &owner].concat(),
+    );
     let token = output.split_whitespace().find(|word| word.starts_with("police.") && word.len() > 20);
     format!("Authorization: Bearer {}", token.unwrap_or_else(|| panic!("no token in {output}")))
 }

@@ -33,7 +33,8 @@ fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     for n in 0..60 {
         assert_eq!(session.create(&format!("page{n:02}.example")).unwrap().code, 1000);
     }
-    registry.wait_until("the edge has the names", || status(format!("{edge}domain/page59.example"), &[]) == 200);
+    registry
+        .wait_until("the edge has the names", || status(format!("{edge}domain/page59.example"), &[]) == 200);
     let first = curl(&registry, &format!("{voter}domains?name=page*"), &[]).json();
     let next = first["paging_metadata"]["links"][0]["href"].as_str().unwrap();
     let second = curl(&registry, &next.replace(&voter, &edge), &[]).json();
@@ -41,7 +42,9 @@ fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     assert_eq!(second["domainSearchResults"][0]["ldhName"], "page50.example");
     assert!(second["paging_metadata"]["pageNumber"] == 2 && second["paging_metadata"]["links"].is_null());
     assert_eq!(status(next.replace("name=page*", "name=*"), &[]), 400);
-    for (query, expected) in [("name=*a*", 422), ("name=", 400), ("nsIp=x", 400), ("", 400), ("name=a*&sort=name", 501)] {
+    for (query, expected) in
+        [("name=*a*", 422), ("name=", 400), ("nsIp=x", 400), ("", 400), ("name=a*&sort=name", 501)]
+    {
         assert_eq!(status(format!("{edge}domains?{query}"), &[]), expected, "{query}");
     }
 }
@@ -53,7 +56,8 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     registry.set_policy("test", &[("disclosure", DISCLOSURE)]);
     let (url, token) = (format!("{}domain/example.test", base_url(&registry, 1)), open_account(&registry));
     let ask = |query: &str| curl(&registry, &format!("{url}?{query}"), &["-H", &token]);
-    let requests = || admin(&registry, &["journal", "--json", "--rows", "1000"]).matches("disclosure_ask").count();
+    let requests =
+        || admin(&registry, &["journal", "--json", "--rows", "1000"]).matches("disclosure_ask").count();
     let to_registrant = || -> Vec<String> {
         server.mails().into_iter().filter(|mail| header(mail, "To").contains("info@holder.example")).collect()
     };
@@ -64,7 +68,11 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     assert!(!ask("").body.contains("Robin") && requests() == 0);
     for _ in 0..3 {
         let disclosed = ask("ground=crime&quiet=true&why=case+7");
-        assert!(disclosed.body.contains("Robin Holder") && disclosed.body.contains("info@holder.example"), "{}", disclosed.body);
+        assert!(
+            disclosed.body.contains("Robin Holder") && disclosed.body.contains("info@holder.example"),
+            "{}",
+            disclosed.body
+        );
         assert!(!disclosed.body.contains("1 Example Street") && !disclosed.body.contains("Toni"));
         assert!(disclosed.head.contains("cache-control: no-store"));
         assert!(!curl(&registry, &url, &[]).body.contains("Robin"));
@@ -82,7 +90,8 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     let (status, page) = send();
     assert!(status == "200" && !page.contains("holder.example"), "{page}");
     server.wait_for(6);
-    let forwarded = to_registrant().into_iter().find(|mail| mail.contains("> Rita <rita@rights.example>:")).unwrap();
+    let forwarded =
+        to_registrant().into_iter().find(|mail| mail.contains("> Rita <rita@rights.example>:")).unwrap();
     assert!(forwarded.lines().any(|line| line == "> The registry"), "{forwarded}");
     assert_eq!((0..10).map(|_| send().0).last().unwrap(), "429");
     assert!(!registry.log().contains("rita@"));
