@@ -8,7 +8,7 @@ use std::{
 };
 use translations::Catalog;
 
-static CATALOGS: &[&Catalog] = &[&panel::i18n::CATALOG, &mail::CATALOG, &rdap::CATALOG];
+static CATALOGS: &[&Catalog] = &[&panel::i18n::CATALOG, &mail::CATALOG, &finance::CATALOG, &rdap::CATALOG];
 
 /// Loads the files of `translations_dir`, and returns the warnings about them.
 pub fn load(dir: &Path) -> Result<Vec<String>, FatalError> {
@@ -21,7 +21,7 @@ pub fn load(dir: &Path) -> Result<Vec<String>, FatalError> {
 
 #[derive(Args)]
 pub struct TranslationsArgs {
-    /// The texts to print: panel, mail or lookup
+    /// The texts to print: panel, mail, invoice or lookup
     #[arg(value_name = "CATALOG", required_unless_present = "check", conflicts_with = "check")]
     catalog: Option<String>,
     /// The language to print

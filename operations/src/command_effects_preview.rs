@@ -397,11 +397,7 @@ pub fn format_address(address: &PostalAddress) -> String {
     join(street.iter().chain(postal_code).chain([city]).chain(state).chain([country]))
 }
 
-/// `21 %`, `9.5 %`. Rates are in hundredths of a percent.
-pub fn format_rate(rate: u16) -> String {
-    let text = format!("{}.{:02}", rate / 100, rate % 100);
-    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
-}
+pub use finance::format_rate;
 
 fn join(items: impl Iterator<Item = impl Display>) -> String {
     items.map(|item| item.to_string()).collect::<Vec<_>>().join(", ")

@@ -1,4 +1,4 @@
-//! Payment references: creditor references of ISO 11649, such as `RF65 2027 0001 23`. Their check digits catch typing
+//! Payment references: creditor references of ISO 11649, such as `RF93 2027 0001 23`. Their check digits catch typing
 //! errors. They are derived from the number of an invoice or a registrar, so nothing is stored.
 
 use super::bank_account::in_groups;

@@ -1,7 +1,7 @@
 //! Writes invoices and credit notes as EN 16931 in UBL 2.1.
 
 use registry::{
-    billing::{Invoice, InvoiceItem, LedgerEntryKind, Money, STANDARD, TaxTreatment},
+    billing::{Invoice, InvoiceItem, LedgerEntryKind, Money, PaymentReference, STANDARD, TaxTreatment},
     registrar::PostalAddress,
     types::unsafe_chars::is_xml_char,
 };
@@ -59,7 +59,7 @@ fn item_name(item: &InvoiceItem) -> String {
         1 => ", 1 year".into(),
         years => format!(", {years} years"),
     };
-    let tld = if item.tld.is_empty() { String::new() } else { format!(" in .{}", item.tld) };
+    let tld = if item.tld.is_empty() { String::new() } else { format!(" in .{}", registry::view::both_forms(&item.tld)) };
     let class = if is_standard { String::new() } else { format!(", class {}", item.class) };
     format!("{}{tld}{years}{class}", item.kind.description())
 }
@@ -116,6 +116,7 @@ impl Document<'_> {
             earlier.map(refer).collect(),
             group("AccountingSupplierParty", &group("Party", &self.seller())),
             group("AccountingCustomerParty", &group("Party", &self.buyer())),
+            self.payment_means(),
             self.tax(),
             self.totals(),
         ];
@@ -126,6 +127,21 @@ impl Document<'_> {
         // Writing into a String can't fail.
         let _ = writeln!(out, "</{root}>");
         out
+    }
+
+    /// Where to pay what the balance did not cover. 58 is a SEPA credit transfer, 30 any other (UNTDID 4461).
+    fn payment_means(&self) -> String {
+        let Invoice { seller, currency, payable, number, .. } = self.invoice;
+        let Some(account) = seller.bank_account(*currency).filter(|_| *payable > 0) else { return String::new() };
+        let code = if account.is_iban() && currency.as_str() == "EUR" { "58" } else { "30" };
+        let bank = account.bic.as_ref().map(|bic| group("FinancialInstitutionBranch", &leaf("ID", bic)));
+        let payee = [leaf("ID", &account.number), leaf("Name", &seller.name), bank.unwrap_or_default()];
+        let means = [
+            leaf("PaymentMeansCode", code),
+            leaf("PaymentID", &PaymentReference::Invoice(*number).electronic()),
+            group("PayeeFinancialAccount", &payee.concat()),
+        ];
+        group("PaymentMeans", &means.concat())
     }
 
     /// A seller needs an identifier (BR-CO-26). If the document has no number of it, its name serves as one.
@@ -229,64 +245,10 @@ impl Document<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use registry::{
-        Timestamp,
-        billing::{BilledTo, Currency, InvoiceItems, InvoiceNumber, Seller, VatAt},
-        tld::Amounts,
-        types::time::Month,
-    };
+    use crate::test_invoices::{all, invoice};
+    use registry::billing::Currency;
     use roxmltree::Document as Tree;
     use std::{fs, path::Path, process::Command};
-
-    fn address(country: &str) -> PostalAddress {
-        let street = vec!["1 Quay & Co".into()];
-        PostalAddress { street, city: "City".into(), state: None, postal_code: None, country: country.into() }
-    }
-
-    fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
-        let rate = if tax == TaxTreatment::Standard { 2100 } else { 0 };
-        let item = |price, years| InvoiceItem {
-            tld: "example".into(),
-            kind: LedgerEntryKind::Create,
-            class: "standard".into(),
-            years,
-            price,
-            rate,
-        };
-        let back = if is_credit { 500 } else { -500 };
-        let number = InvoiceNumber { is_credit, year: 2027, nth: 7 };
-        Invoice {
-            number,
-            corrects: is_credit.then_some(InvoiceNumber { is_credit: false, ..number }),
-            issued: Timestamp::parse("2027-04-02").unwrap(),
-            month: Month::parse("2027-03").unwrap(),
-            currency: Currency::parse("EUR").unwrap(),
-            registrar: registry::RegistrarId(3),
-            seller: Seller {
-                name: "Registry".into(),
-                address: address("NL"),
-                vat_id: Some("NL001234567B01".into()),
-                company_id: None,
-                rates: Vec::new(),
-                approval_threshold: Amounts::default(),
-                invoice_day: 2,
-                vat_at: VatAt::Invoice,
-                payment_days: 14,
-                bank_accounts: Vec::new(),
-                currency: None,
-            },
-            buyer: BilledTo {
-                handle: "alpha".into(),
-                name: "Alpha <Ltd>".into(),
-                address: address("DE"),
-                vat_id: Some("DE123456789".into()),
-            },
-            tax,
-            items: InvoiceItems::from([(item(999, 1), 3), (item(2150, 2), 1), (item(back, 1), 1)]),
-            payable: 0,
-            rate: None,
-        }
-    }
 
     #[test]
     fn replaces_characters_that_xml_forbids() {
@@ -297,6 +259,16 @@ mod tests {
         let tree = Tree::parse(&text).unwrap();
         for expected in ["12\u{fffd}34", "a\u{fffd}\u{fffd}b"] {
             assert!(tree.descendants().any(|node| node.text() == Some(expected)), "{text}");
+        }
+    }
+
+    #[test]
+    fn what_is_payable_has_payment_means() {
+        let paid = invoice(TaxTreatment::Standard, false);
+        assert!(!invoice_xml(&paid).contains("PaymentMeans"));
+        let text = invoice_xml(&Invoice { payable: 1000, ..paid });
+        for expected in ["Code>58<", "PaymentID>RF", ">NL91ABNA0417164300<", ">ABNANL2A<"] {
+            assert!(text.contains(expected), "{expected}: {text}");
         }
     }
 
@@ -343,45 +315,6 @@ mod tests {
                 if is_credit { "CreditNote" } else { "Invoice" }
             );
         }
-    }
-
-    /// Every kind of document that the registry issues.
-    fn all() -> Vec<(&'static str, Invoice)> {
-        let [euro, dollar] = ["EUR", "USD"].map(|code| Currency::parse(code).unwrap());
-        let standard = invoice(TaxTreatment::Standard, false);
-        let paid = |class: &str, price| InvoiceItem {
-            tld: String::new(),
-            kind: LedgerEntryKind::Payment,
-            class: class.into(),
-            years: 0,
-            price,
-            rate: 2100,
-        };
-        let advance =
-            Invoice { items: InvoiceItems::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
-        let mut deducts = standard.clone();
-        deducts.items.insert(paid("2027-000003", -3000), 1);
-        let mut foreign = Invoice { currency: dollar, rate: Some(921_700), ..standard.clone() };
-        foreign.seller.currency = Some(euro);
-        let mut registered = invoice(TaxTreatment::Outside, false);
-        registered.seller.company_id = Some("12345678".into());
-        let mut begins = standard.clone();
-        begins.seller.rates = vec![(Timestamp(0), 0), (Timestamp::parse("2027-03-15").unwrap(), 2100)];
-        begins.items.insert(InvoiceItem { kind: LedgerEntryKind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
-        vec![
-            ("tax-begins", begins),
-            ("registered", registered),
-            ("standard", standard.clone()),
-            ("reverse", invoice(TaxTreatment::ReverseCharge, false)),
-            ("outside", invoice(TaxTreatment::Outside, false)),
-            ("credit-standard", invoice(TaxTreatment::Standard, true)),
-            ("credit-reverse", invoice(TaxTreatment::ReverseCharge, true)),
-            ("credit-outside", invoice(TaxTreatment::Outside, true)),
-            ("payable", Invoice { payable: 1000, ..standard }),
-            ("advance", advance),
-            ("deducts", deducts),
-            ("foreign", foreign),
-        ]
     }
 
     /// Runs the schemas of UBL 2.1 and the rules of EN 16931 as their authors publish them.

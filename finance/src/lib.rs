@@ -1,0 +1,23 @@
+//! The documents that money comes with: invoices as PDF and UBL, their QR codes, and bank statements.
+//!
+//! Everything here is a function of its input. The rules about money are in `registry::billing`.
+
+mod epc_qr;
+mod pdf;
+mod statement;
+#[cfg(test)]
+mod test_invoices;
+mod ubl;
+
+pub use epc_qr::epc_payload;
+pub use pdf::{CATALOG, PdfError, invoice_pdf};
+pub use statement::{
+    BankStatement, STATEMENT_BYTES_MAX, StatementError, StatementLine, parse_statement, statement_text,
+};
+pub use ubl::invoice_xml;
+
+/// `21 %`, `9.5 %`. Rates are in hundredths of a percent.
+pub fn format_rate(rate: u16) -> String {
+    let text = format!("{}.{:02}", rate / 100, rate % 100);
+    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+}

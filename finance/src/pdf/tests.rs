@@ -1,0 +1,93 @@
+//! Reads the PDF with programs that we didn't write: poppler, qpdf and zbar.
+
+use super::*;
+use crate::test_invoices::{all, invoice};
+use std::{path::Path, process::Command};
+
+fn run(dir: &Path, line: &str) -> String {
+    let mut words = line.split(' ');
+    let output = Command::new(words.next().unwrap()).args(words).current_dir(dir).output().unwrap();
+    assert!(output.status.success(), "{line}: {output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// The checked PDF as `a.pdf`, and its text with single spaces. `None`: a program is missing.
+fn read(invoice: &Invoice) -> Option<(tempfile::TempDir, String)> {
+    if ["pdftotext", "qpdf", "zbarimg"].iter().any(|name| Command::new(name).arg("--version").output().is_err()) {
+        println!("SKIPPED: pdftotext, qpdf or zbarimg is not installed");
+        return None;
+    }
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("a.pdf"), invoice_pdf(invoice).unwrap()).unwrap();
+    run(dir.path(), "qpdf --check a.pdf");
+    let text = run(dir.path(), "pdftotext -layout a.pdf -").split_whitespace().collect::<Vec<_>>().join(" ");
+    Some((dir, text))
+}
+
+#[test]
+fn an_invoice_says_how_to_pay_in_words_and_in_its_code() {
+    let mut invoice = Invoice { payable: 1000, ..invoice(TaxTreatment::Standard, false) };
+    invoice.buyer.name = "Ελληνικά Ονόματα, Українські домени, Łódź".into();
+    invoice.buyer.address.country = "GR".into();
+    let item = invoice.items.keys().next().unwrap().clone();
+    invoice.items.insert(InvoiceItem { tld: "xn--qxam".into(), price: 0, ..item }, 1);
+    let Some((dir, text)) = read(&invoice) else { return };
+    for expected in [
+        "Invoice 2027-000007",
+        "Ελληνικά Ονόματα, Українські домени,",
+        "Łódź",
+        "Registration .ελ (xn--qxam), 1 year",
+        "Registration .example, 1 year 3 9.99 21 % 29.97",
+        "VAT 21 % on 46.47 9.76 EUR",
+        "Total 56.23 EUR",
+        "Please pay 10.00 EUR by 2027-04-16",
+        "IBAN NL91 ABNA 0417 1643 00",
+        "Payment reference RF24 2027 0000 07",
+    ] {
+        assert!(text.contains(expected), "{expected}: {text}");
+    }
+    let fonts = run(dir.path(), "pdffonts a.pdf");
+    assert_eq!(fonts.matches("yes yes yes").count(), 2, "embedded, subset, with Unicode: {fonts}");
+    run(dir.path(), "pdftoppm -r 110 -gray -singlefile a.pdf page");
+    let payload = run(dir.path(), "zbarimg --quiet --raw page.pgm");
+    assert_eq!(payload, "BCD\n002\n1\nSCT\nABNANL2A\nRegistry\nNL91ABNA0417164300\nEUR10.00\n\nRF242027000007\n");
+    assert_eq!(invoice_pdf(&invoice).unwrap(), std::fs::read(dir.path().join("a.pdf")).unwrap());
+}
+
+#[test]
+fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
+    for (name, invoice) in all() {
+        let Some((_, text)) = read(&invoice) else { return };
+        let total = Money { units: invoice.net() + invoice.tax_amount(), currency: invoice.currency };
+        assert!(text.contains(&format!("Gesamtbetrag {}", total.to_string().replace('.', ","))), "{name}: {text}");
+        assert_eq!(text.contains("RF24"), invoice.payable > 0, "{name}: {text}");
+        assert_eq!(text.contains("Steuerschuldnerschaft"), invoice.tax == TaxTreatment::ReverseCharge, "{name}");
+    }
+}
+
+#[test]
+fn long_invoices_continue_on_further_pages() {
+    let mut invoice = Invoice { payable: 1000, ..invoice(TaxTreatment::Standard, false) };
+    invoice.buyer.name = "W".repeat(250) + "\u{1}株式";
+    let item = invoice.items.keys().next().unwrap().clone();
+    invoice.items.extend((0..80).map(|n| (InvoiceItem { class: format!("c{n}x"), ..item.clone() }, 1)));
+    let Some((_, text)) = read(&invoice) else { return };
+    assert!((0..80).all(|n| text.contains(&format!("c{n}x"))), "{text}");
+    assert_eq!(text.matches('W').count(), 250, "{text}");
+    assert!(text.contains("Seite 3 von") && text.contains("IBAN"), "{text}");
+}
+
+#[test]
+fn only_euro_to_an_iban_has_a_code() {
+    let Invoice { mut seller, currency, number, .. } = invoice(TaxTreatment::Standard, false);
+    let reference = PaymentReference::Invoice(number);
+    assert!(epc_payload(&seller, currency, None, reference).unwrap().contains("0417164300\n\n\nRF24"));
+    assert_eq!(epc_payload(&seller, currency, Some(100_000_000_000), reference), None);
+    seller.bank_accounts[0].number = "0417164300".into();
+    assert_eq!(epc_payload(&seller, currency, Some(1), reference), None);
+}
+
+#[test]
+fn all_languages_have_the_same_texts() {
+    assert_eq!(CATALOG.inconsistencies(), [""; 0]);
+}
