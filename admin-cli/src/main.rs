@@ -89,6 +89,9 @@ enum Command {
     #[command(subcommand)]
     #[command(alias = "money")]
     Billing(crate::commands::billing::BillingCommand),
+    /// Monthly figures by TLD and registrar, and ICANN's monthly reports.
+    #[command(subcommand)]
+    Report(commands::monthly_reports::ReportCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
     Token(crate::commands::allocation_token::TokenCommand),
@@ -214,6 +217,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,
         Command::Billing(command) => command.run(target).await,
+        Command::Report(command) => command.run(target).await,
         Command::Token(command) => command.run(target).await,
         Command::Registrar(command) => command.run(target).await,
         Command::User(command) => command.run(target).await,

@@ -30,6 +30,8 @@ pub struct NodeMetrics {
     differing: Gauge,
     internal: Counter,
     invoices_waiting: Gauge,
+    invoices_overdue: Gauge,
+    payments_unassigned: Gauge,
     certificates: Family<Label, Gauge>,
     domains: Family<Label, Gauge>,
     backups: Family<Label, Gauge>,
@@ -53,6 +55,8 @@ impl NodeMetrics {
             differing: Gauge::default(),
             internal: Counter::default(),
             invoices_waiting: Gauge::default(),
+            invoices_overdue: Gauge::default(),
+            payments_unassigned: Gauge::default(),
             certificates: Family::default(),
             domains: Family::default(),
             backups: Family::default(),
@@ -115,6 +119,10 @@ impl NodeMetrics {
             "Accounts whose invoice day has come, but whose invoice needs attention; only the leader reports it",
             self.invoices_waiting.clone(),
         );
+        let help = "Invoices that are not paid after their due date; only the leader reports it";
+        registry.register("namingo_invoices_overdue", help, self.invoices_overdue.clone());
+        let help = "Transactions from bank statements that wait for staff; only the leader reports it";
+        registry.register("namingo_payments_unassigned", help, self.payments_unassigned.clone());
     }
 
     /// `ends` is in seconds of Unix time. `None` is ignored.
@@ -146,6 +154,11 @@ impl NodeMetrics {
         self.differing.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 
+    pub fn set_receivables(&self, overdue: usize, unassigned: usize) {
+        self.invoices_overdue.set(i64::try_from(overdue).unwrap_or(i64::MAX));
+        self.payments_unassigned.set(i64::try_from(unassigned).unwrap_or(i64::MAX));
+    }
+
     /// Returns the number before.
     pub fn set_invoices_waiting(&self, count: usize) -> usize {
         let before = self.invoices_waiting.set(i64::try_from(count).unwrap_or(i64::MAX));
@@ -157,6 +170,7 @@ impl NodeMetrics {
         if !is_leader {
             self.differing.set(0);
             self.invoices_waiting.set(0);
+            self.set_receivables(0, 0);
             self.backups_failing.clear();
         }
     }

@@ -8,10 +8,12 @@ use crate::{
     jobs::{
         Jobs,
         cluster_job_status::{JOB_STATUS_REQUEST, job_status},
+        monthly_figures::{COUNTERS_REQUEST, counters_page},
     },
 };
 use command_log::CommandLog;
 use raft::RequestHandler;
+use registry::Backend;
 use std::sync::Arc;
 use zeroize::Zeroizing;
 
@@ -24,7 +26,13 @@ pub fn register_handler(
 ) {
     let (key_ring, drills, job_registry) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
     let (epp_sessions, node) = (jobs.epp_sessions.clone(), jobs.cluster.id());
+    let (counters, svtrids) = (jobs.cluster.counters().cloned().unwrap_or_default(), jobs.svtrids.clone());
+    let store = jobs.cluster.store().clone();
     let handler: RequestHandler = Arc::new(move |from, role, request| {
+        if request.first() == Some(&COUNTERS_REQUEST) {
+            let page = counters_page(&counters, &store.view(), &svtrids, &request);
+            return Box::pin(std::future::ready(Ok(page)));
+        }
         let (key_ring, drills, command_log) = (key_ring.clone(), drills.clone(), command_log.clone());
         let challenges = challenges.clone();
         let (job_registry, epp_sessions) = (job_registry.clone(), epp_sessions.clone());

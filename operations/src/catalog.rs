@@ -114,9 +114,21 @@ catalog! {
     Workflow "money/close" => CloseMonth -> MonthClosed, [AccountCredit];
     Query "money/invoices" => ListInvoices -> Vec<InvoiceView>, [AccountRead];
     Query "money/invoice" => ShowInvoice -> InvoiceDocument, [AccountRead];
+    Query "money/invoice-pdf" => ShowInvoicePdf -> InvoicePdf, [AccountRead];
+    Query "money/summary" => ShowBillingSummary -> Vec<BillingSummaryView>, [AccountRead];
+    Workflow "money/import" => ImportStatement -> StatementImported, [AccountCredit];
+    Query "money/transactions" => ListBankTransactions -> Vec<BankTransactionView>, [AccountRead];
+    Mutation "money/assign" => AssignTransaction -> Receipt, [AccountCredit];
+    Mutation "money/ignore" => IgnoreTransaction -> Receipt, [AccountCredit];
     Query "money/check" => ReconcileLedger -> Vec<String>, [AccountRead];
     Query "money/check-month" => ReconcileMonth -> MonthReconciled, [AccountRead];
     Query "money/report" => ShowReport -> BillingReport, [AccountRead];
+    Query "report/figures" => ShowFigures -> Vec<FiguresView>, [AccountRead];
+    Query "report/show" => ShowMonthlyReports -> MonthlyReportsView, [AccountRead];
+    Mutation "report/dns" => SetDnsFigures -> Receipt, [AccountCredit];
+    Mutation "report/disputes" => SetDisputes -> Receipt, [AccountCredit];
+    Mutation "report/exemption" => DecideExemption -> Receipt, [AccountCredit];
+    Workflow "report/send" => SendMonthlyReports -> MonthlyReportsView, [AccountCredit];
 
     Workflow "token/create" => CreateToken -> TokenCreated, [RulesDraft];
     Query "token/list" => ListTokens -> Vec<TokenView>, [RulesRead];

@@ -43,6 +43,7 @@ pub enum Effect {
     },
     Case(crate::CaseEffect),
     WaiveFee,
+    Billing(crate::BillingEffect),
     SetSeller(Box<Seller>),
     /// An allocation token. Without `registrars`, all can use it.
     CreateToken {
@@ -150,6 +151,10 @@ impl CommandDetails {
 }
 
 fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effect>, ApiError> {
+    let billing = crate::billing_effects(view, command)?;
+    if !billing.is_empty() {
+        return Ok(billing.into_iter().map(Effect::Billing).collect());
+    }
     let effect = match command.clone() {
         Command::CommandWithTerms(order) if order.terms.waives_fee => Effect::WaiveFee,
         Command::SellerSet(set) => Effect::SetSeller(Box::new(set.seller)),
@@ -252,6 +257,10 @@ impl Display for Effect {
                 write!(f, "post {money} for {registrar} ({})", kind.as_str())
             }
             Effect::Case(effect) => effect.fmt(f),
+            Effect::Billing(crate::BillingEffect { label, old, value }) => {
+                write!(f, "record {label}: {}", if value.is_empty() { "none" } else { value })?;
+                old.iter().filter(|old| !old.is_empty()).try_for_each(|old| write!(f, " (was {old})"))
+            }
             Effect::WaiveFee => f.write_str("charge nothing"),
             Effect::UserEmail { user, email: Some(email) } => write!(f, "mail a link for {user} to {email}"),
             Effect::UserEmail { user, email: None } => write!(f, "remove the e-mail address of {user}"),
@@ -349,7 +358,7 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
         writeln!(f, "state VAT in {currency}")?;
     }
     for account in bank_accounts {
-        writeln!(f, "ask for payments in {} to {}", account.currency, account.printed_number())?;
+        writeln!(f, "ask for payments to {account}")?;
     }
     write!(f, "invoice on day {invoice_day} of the month, payable within {payment_days} days")
 }

@@ -92,6 +92,11 @@ impl Context {
         }
     }
 
+    /// A view that includes this operation's own commands, also in the panel.
+    pub(crate) async fn latest_view(&self) -> Result<View, ApiError> {
+        Ok(self.services.backend.view(Freshness::Linearizable).await?)
+    }
+
     /// Checks that the user has one of an operation's permissions, now and on every later view.
     pub(crate) async fn authorize(mut self, required: &'static [Permission]) -> Result<Context, ApiError> {
         ensure_any(&self.services.backend.view(Freshness::Local).await?, self.user.as_deref(), required)?;

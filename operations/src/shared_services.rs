@@ -6,7 +6,9 @@ use crate::{
 };
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    RegistrarId,
     crypto::seal::Keys,
+    reports::Counter,
 };
 use std::{future::Future, pin::Pin, sync::Arc};
 use storage::View;
@@ -15,6 +17,8 @@ pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// [`Backend`] without type parameters, so that operations and pages are compiled only once.
 pub trait DynBackend: Send + Sync {
+    /// See [`Backend::count`]. Submitted commands are counted by themselves.
+    fn count(&self, _view: &View, _counter: Counter, _by: RegistrarId, _names: &[&str]) {}
     fn now(&self) -> Timestamp;
 
     fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>>;
@@ -36,6 +40,10 @@ pub trait DynBackend: Send + Sync {
 }
 
 impl<B: Backend> DynBackend for B {
+    fn count(&self, view: &View, counter: Counter, by: RegistrarId, names: &[&str]) {
+        Backend::count(self, view, counter, by, names);
+    }
+
     fn now(&self) -> Timestamp {
         Backend::now(self)
     }
@@ -50,7 +58,9 @@ impl<B: Backend> DynBackend for B {
         by: Actor,
         svtrid: SvTrid,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
-        Box::pin(Backend::submit(self, command, by, svtrid))
+        Box::pin(async move {
+ count_command(self, &command, &by).await;
+ Backend::submit(self, command, by, svtrid).await })
     }
 
     fn execute(
@@ -59,7 +69,18 @@ impl<B: Backend> DynBackend for B {
         by: Actor,
         svtrid: SvTrid,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
-        Box::pin(registry::execute(self, command, by, svtrid))
+        Box::pin(async move {
+ count_command(self, &command, &by).await;
+ registry::execute(self, command, by, svtrid).await })
+    }
+}
+
+/// The monthly reports count commands over every interface.
+async fn count_command(backend: &impl Backend, command: &Command, by: &Actor) {
+    if let Some(counter) = Counter::of(command)
+        && let Ok(view) = Backend::view(backend, Freshness::Local).await
+    {
+        Backend::count(backend, &view, counter, by.registrar().unwrap_or_default(), &[&command.object()]);
     }
 }
 

@@ -145,6 +145,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
         }
         Effect::Case(effect) => crate::pages::cases::review::effect_rows(ctx, effect),
+        Effect::Billing(effect) => vec![account_statement::effect_row(ctx, &effect)],
         Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
         Effect::SetSeller(seller) => seller_rows(ctx, *seller),
         Effect::CreateToken { tld, terms, registrars, uses } => {
@@ -246,7 +247,7 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
     });
     let banks =
-        bank_accounts.iter().map(|account| format!("{} {}", account.currency, account.printed_number()));
+        bank_accounts.iter().map(ToString::to_string);
     let due = match vat_at {
         VatAt::Invoice => "seller-tax-invoice",
         VatAt::Payment => "seller-tax-payment",

@@ -54,6 +54,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) digests: DigestChecker<C, N>,
     pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
     pub(crate) handler: Handler,
+    pub(crate) counters: registry::reports::QueryCounters,
 }
 
 impl<C: TypeConfig, N: Network> Cluster<C, N> {
@@ -114,6 +115,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             digests: DigestChecker::new(node.clone(), config.work),
             inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
             handler: Handler::default(),
+            counters: Default::default(),
             node,
         });
         // no election before the clock agrees with a majority of the voters

@@ -35,3 +35,4 @@ pub(crate) mod verification;
 mod zone_delegations;
 pub(crate) mod zone_publishing;
 mod zone_signing;
+pub(crate) mod monthly_reports;

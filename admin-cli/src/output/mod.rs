@@ -44,6 +44,16 @@ pub fn data(bytes: &[u8]) -> io::Result<()> {
     write(escape(&String::from_utf8_lossy(bytes).replace("\r\n", "\n"), &['\n', '\t']).as_bytes())
 }
 
+/// Prints a file that is not text. With `--json`, the response is printed instead.
+pub fn binary(bytes: &[u8]) -> Result<(), output_and_error::CliError> {
+    use output_and_error::CliError;
+    match (IS_JSON.load(Ordering::Relaxed), io::stdout().is_terminal()) {
+        (true, _) => Ok(()),
+        (false, true) => Err(CliError::Usage("this is a binary file: redirect the output, as in > FILE".into())),
+        (false, false) => write(bytes).map_err(|error| CliError::Failed(format!("standard output: {error}"))),
+    }
+}
+
 fn write(bytes: &[u8]) -> io::Result<()> {
     let mut out = io::stdout().lock();
     out.write_all(bytes).and_then(|()| out.flush())

@@ -92,7 +92,8 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
         let count: &mut u32 = seen.entry((line.day, line.money.currency, line.reference.clone())).or_default();
         *count += 1;
         if *count > 1 {
-            (line.reference, line.is_repeated) = (format!("{} #{count}", line.reference), has_reference);
+            // no reference of a bank has two spaces in a row any more
+            (line.reference, line.is_repeated) = (format!("{}  #{count}", line.reference), has_reference);
         }
     }
     Ok(statement)

@@ -14,6 +14,7 @@ mod error;
 mod log_leader_and_peer_changes;
 mod log_purge;
 mod month_end;
+pub mod monthly_figures;
 mod readiness_check;
 mod reencrypt;
 mod reseal_migrated_contacts;
@@ -99,6 +100,7 @@ impl Jobs {
         tasks.spawn(self.clone().scan_delegations());
         tasks.spawn(self.clone().close_months());
         self.start_deliveries(tasks, bundle.dir.join(cluster::paths::DEPOSITS));
+        tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().apply_retention());
         self.start_feeds(tasks, file);

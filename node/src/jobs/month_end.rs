@@ -30,7 +30,14 @@ impl Jobs {
 
     async fn close_due(&self, progress: &JobProgress) -> Result<(), JobError> {
         let view = self.cluster.view(Freshness::Linearizable).await?;
-        let found = tokio::task::spawn_blocking(move || due_closings(&view)).await?;
+        let metrics = self.metrics.clone();
+        let found = tokio::task::spawn_blocking(move || {
+            let (unpaid, now) = (billing::unpaid_invoices(&view)?, registry::view::state_time(&view));
+            let overdue = unpaid.iter().filter(|(one, open)| one.status(*open, now) == billing::InvoiceStatus::Overdue);
+            metrics.set_receivables(overdue.count(), billing::unassigned_count(&view)?);
+            due_closings(&view)
+        });
+        let found = found.await?;
         let (closings, waiting) = found?;
         if self.metrics.set_invoices_waiting(waiting) < waiting {
             tracing::warn!(waiting, "invoices need attention; `billing reconcile` with their month says why");

@@ -1,10 +1,12 @@
 //! Runs the monthly invoicing, and returns invoices as documents.
 
-use crate::{ApiError, Context, Query, Workflow, context::scan, invoice_xml};
+use crate::{ApiError, ApiErrorKind, Context, Query, Workflow, context::scan, invoice_xml};
+use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
+use storage::View;
 use registry::{
     Command, CommandField, Refusal, Reply,
-    billing::{self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, Money},
+    billing::{self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, Money, PaymentReference},
     registrar,
     types::time::Month,
 };
@@ -38,20 +40,21 @@ impl Workflow for CloseMonth {
         let all =
             scan(context.view().await?, move |view| Ok(billing::prepare_month_end(view, month, &known)?))
                 .await?;
-        let invoices = if self.dry_run {
+        let is_draft = self.dry_run;
+        let invoices = if is_draft {
             let now = context.services().backend.now();
             scan(context.view().await?, move |view| Ok(billing::draft_invoices(view, all, now)?)).await?
         } else {
             issue(context, all).await?
         };
-        scan(context.view().await?, move |view| {
+        scan(context.latest_view().await?, move |view| {
             let blocked = billing::blocked_invoices(view, month, &rates)?.into_iter();
             let blocked = blocked.map(|account| {
                 let handle = registrar::handle_of(view, account.registrar)?;
                 Ok::<_, ApiError>(format!("{handle}: {}", account.missing))
             });
             Ok(MonthClosed {
-                invoices: invoices.iter().map(to_view).collect(),
+                invoices: invoices.iter().map(|one| if is_draft { Ok(with_open(view, one, one.payable)) } else { to_view(view, one) }).collect::<Result<_, _>>()?,
                 held: blocked.collect::<Result<_, _>>()?,
             })
         })
@@ -78,15 +81,24 @@ pub struct ListInvoices {
     #[serde(default)]
     #[arg(long, value_name = "NUMBER")]
     pub before: Option<String>,
+    /// Only invoices that are open or overdue
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with = "credit_notes")]
+    pub unpaid: bool,
 }
 
 impl Query for ListInvoices {
     async fn run(self, context: &Context) -> Result<Vec<InvoiceView>, ApiError> {
         let before = self.before.as_deref().map(parse_number).transpose()?;
         scan(context.view().await?, move |view| {
+            if self.unpaid {
+                let unpaid = billing::unpaid_invoices(view)?.into_iter();
+                let page = unpaid.filter(|(one, _)| before.is_none_or(|before| one.number < before)).take(PAGE);
+                return Ok(page.map(|(one, open)| with_open(view, &one, open)).collect());
+            }
             billing::invoices(view, self.credit_notes, before)
                 .take(PAGE)
-                .map(|found| Ok(to_view(&found?)))
+                .map(|found| to_view(view, &found?))
                 .collect()
         })
         .await
@@ -105,6 +117,17 @@ pub struct InvoiceView {
     pub category: String,
     pub tax: String,
     pub total: String,
+    /// `open`, `overdue` or `paid`. A credit note has none.
+    #[serde(default)]
+    pub status: Option<String>,
+    /// What is still to pay.
+    #[serde(default)]
+    pub open: Option<String>,
+    /// The due date and the payment reference, if the invoice asks for a payment.
+    #[serde(default)]
+    pub due: Option<String>,
+    #[serde(default)]
+    pub reference: Option<String>,
 }
 
 /// Shows one invoice or credit note, with its XML (EN 16931 in UBL 2.1).
@@ -117,10 +140,46 @@ pub struct ShowInvoice {
 
 impl Query for ShowInvoice {
     async fn run(self, context: &Context) -> Result<InvoiceDocument, ApiError> {
-        let missing = || Refusal::NotFound { about: CommandField::Object, object: self.number.clone() };
-        let found =
-            billing::invoice(&context.view().await?, parse_number(&self.number)?)?.ok_or_else(missing)?;
-        Ok(InvoiceDocument { invoice: to_view(&found), xml: invoice_xml(&found) })
+        let view = context.view().await?;
+        let found = load_invoice(&view, &self.number)?;
+        Ok(InvoiceDocument { invoice: to_view(&view, &found)?, xml: invoice_xml(&found) })
+    }
+}
+
+fn load_invoice(view: &View, number: &str) -> Result<Invoice, ApiError> {
+    let missing = || Refusal::NotFound { about: CommandField::Object, object: number.into() };
+    Ok(billing::invoice(view, parse_number(number)?)?.ok_or_else(missing)?)
+}
+
+/// Returns one invoice or credit note as PDF.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowInvoicePdf {
+    /// The number of the invoice or credit note.
+    pub number: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct InvoicePdf {
+    /// The file in base64.
+    pub pdf: String,
+}
+
+impl InvoicePdf {
+    /// `None`: it is not base64.
+    pub fn bytes(&self) -> Option<Vec<u8>> {
+        STANDARD.decode(&self.pdf).ok()
+    }
+}
+
+impl Query for ShowInvoicePdf {
+    async fn run(self, context: &Context) -> Result<InvoicePdf, ApiError> {
+        scan(context.view().await?, move |view| {
+            let pdf = finance::invoice_pdf(&load_invoice(view, &self.number)?);
+            let pdf = pdf.map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
+            Ok(InvoicePdf { pdf: STANDARD.encode(pdf) })
+        })
+        .await
     }
 }
 
@@ -139,7 +198,7 @@ async fn issue(context: &Context, closings: Vec<billing::MonthClose>) -> Result<
             numbers.extend(new);
         }
     }
-    scan(context.view().await?, move |view| {
+    scan(context.latest_view().await?, move |view| {
         let found = numbers.iter().filter_map(|number| billing::invoice(view, *number).transpose());
         Ok(found.collect::<Result<Vec<_>, _>>()?)
     })
@@ -166,7 +225,12 @@ fn parse_rates(texts: &BTreeMap<String, String>) -> Result<ExchangeRates, ApiErr
     texts.iter().map(rate).collect()
 }
 
-fn to_view(invoice: &Invoice) -> InvoiceView {
+fn to_view(view: &View, invoice: &Invoice) -> Result<InvoiceView, ApiError> {
+    Ok(with_open(view, invoice, billing::open_amount(view, invoice)?))
+}
+
+fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
+    let (is_invoice, is_payable) = (!invoice.number.is_credit, invoice.payable > 0);
     let sign = if invoice.number.is_credit { -1 } else { 1 };
     let money = |units: i64| Money { units: sign * units, currency: invoice.currency }.to_string();
     let (net, tax) = (invoice.net(), invoice.tax_amount());
@@ -179,10 +243,14 @@ fn to_view(invoice: &Invoice) -> InvoiceView {
         category: invoice.tax.code().into(),
         tax: money(tax),
         total: money(net + tax),
+        status: is_invoice.then(|| invoice.status(open, registry::view::state_time(view)).as_str().into()),
+        open: is_invoice.then(|| money(open)),
+        due: is_payable.then(|| invoice.due().date()),
+        reference: is_payable.then(|| PaymentReference::Invoice(invoice.number).electronic()),
     }
 }
 
-fn parse_number(text: &str) -> Result<InvoiceNumber, ApiError> {
+pub(super) fn parse_number(text: &str) -> Result<InvoiceNumber, ApiError> {
     let form = || ApiError::bad_request("number", format!("{text:?} is not an invoice number"));
     InvoiceNumber::parse(text).ok_or_else(form)
 }

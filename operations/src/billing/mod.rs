@@ -2,6 +2,9 @@
 
 mod account_statement;
 mod allocation_tokens;
+mod bank_statements;
+mod effects;
+mod summary;
 mod billing_profile;
 mod close_month_and_invoices;
 mod monthly_pricing_reports;
@@ -15,6 +18,9 @@ mod seller_details;
 
 pub use account_statement::*;
 pub use allocation_tokens::*;
+pub use bank_statements::*;
+pub use effects::*;
+pub use summary::*;
 pub use billing_profile::*;
 pub use close_month_and_invoices::*;
 pub use finance::invoice_xml;

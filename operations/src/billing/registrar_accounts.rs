@@ -6,12 +6,11 @@ use clap::Args;
 use registry::{
     Command, CommandField, Refusal, RegistrarId,
     billing::{self, Money},
-    engine::tables::ACCOUNT,
     registrar,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::{Read, View};
+use storage::View;
 
 /// Lists all accounts, or those of one registrar.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -27,10 +26,9 @@ impl Query for ListAccounts {
         scan(context.view().await?, move |view| {
             let selected = self.registrar.as_deref().map(|handle| registrar_id(view, handle)).transpose()?;
             let mut all = Vec::new();
-            for item in view.range(&ACCOUNT, ..) {
-                let ((kind, id, currency), account) = item?;
-                let id = RegistrarId(id);
-                if kind != 0 || selected.is_some_and(|selected| selected != id) {
+            for one in billing::receivables(view)? {
+                let (id, currency, account) = (one.registrar, one.currency, &one.account);
+                if selected.is_some_and(|selected| selected != id) {
                     continue;
                 }
                 let format_units = |units| Money { units, currency }.to_string();
@@ -42,6 +40,9 @@ impl Query for ListAccounts {
                     available: format_units(account.available()),
                     warn: account.warn.map(format_units),
                     entries: account.entries,
+                    open: Some(format_units(one.open())),
+                    overdue: Some(format_units(one.overdue(registry::view::state_time(view)))),
+                    reference: Some(billing::PaymentReference::Account(id).electronic()),
                 });
             }
             Ok(all)
@@ -60,6 +61,14 @@ pub struct AccountView {
     /// The registrar is warned when no more than this is available.
     pub warn: Option<String>,
     pub entries: u64,
+    /// What is still to pay of its invoices, and how much of that is overdue.
+    #[serde(default)]
+    pub open: Option<String>,
+    #[serde(default)]
+    pub overdue: Option<String>,
+    /// The payment reference for payments in advance.
+    #[serde(default)]
+    pub reference: Option<String>,
 }
 
 /// Opens an account, or changes its limits.

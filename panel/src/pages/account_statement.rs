@@ -13,7 +13,7 @@ use crate::{
     preview::{self, Dialog, with_reason},
     request_context::RequestContext,
 };
-use operations::{PostPayment, SetAccount};
+use operations::{BillingEffect, PostPayment, SetAccount};
 use registry::{
     DomainName, RegistrarId, TldId,
     auth::Permission,
@@ -467,4 +467,30 @@ pub async fn change(ctx: RequestContext) -> PageResult {
         return preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await;
     }
     Ok(PageResponse::form_error(*page, ctx.t("amount-unreadable")))
+}
+
+/// The id of an effect's label, and its value after the one that it replaces.
+pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str, String) {
+    let text = |value: &String| match value.as_str() {
+        "" => ctx.t("none"),
+        value if Money::parse(value).is_some() => group_digits(value),
+        value => value.to_owned(),
+    };
+    let id = match effect.label {
+        "bank reference" => "billing-bank-reference",
+        "credit limit" => "credit-limit",
+        "low balance warning" => "warn-at",
+        "amount" => "amount",
+        "invoice" => "billing-invoice",
+        "month" => "billing-month",
+        "domains requested" => "reports-requested",
+        "domains exempted" => "reports-granted",
+        "provider" => "reports-provider",
+        "udp queries" => "reports-udp",
+        "tcp queries" => "reports-tcp",
+        "registrar" => "registrar",
+        "disputes" => "reports-disputes-counts",
+        _ => "reports-report",
+    };
+    (id, effect.old.iter().chain([&effect.value]).map(text).collect::<Vec<_>>().join(" → "))
 }

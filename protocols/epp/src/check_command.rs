@@ -46,6 +46,10 @@ pub(crate) async fn execute(
     names: Vec<String>,
     availability: impl Fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError> + Send + Sync,
 ) -> Result<ResponseBody, CommandError> {
+    if let Some(counters) = ctx.counters {
+        let counter = crate::query_counts::check_counter(mapping.command);
+        counters.count((ctx.view, ctx.now()), counter, ctx.client.id, names.iter().map(String::as_str));
+    }
     let max = ctx.service.limits.checks_max;
     if names.len() > max {
         let reason = format!("at most {max} objects can be checked in one command");

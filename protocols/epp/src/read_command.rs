@@ -39,6 +39,7 @@ pub(crate) struct ReadContext<'a> {
     pub view: &'a View,
     pub service: &'a EppService,
     pub client: &'a LoggedInClient,
+    pub counters: Option<&'a registry::reports::QueryCounters>,
     subject: &'a CommandSubject,
 }
 
@@ -135,8 +136,11 @@ impl<B: Backend> Session<B> {
             self.wait_for_copies(subject.name()).await;
             view = self.view().await?;
         }
+        if let Some(counter) = crate::query_counts::counter_of(name, true) {
+            self.backend.count(&view, counter, client.id, &[subject.name()]);
+        }
         let response =
-            run(&ReadContext { view: &view, service: &self.service, client, subject: &subject }).await;
+            run(&ReadContext { view: &view, service: &self.service, client, counters: self.backend.counters(), subject: &subject }).await;
         response.map_err(|error| error.into_epp_error(&subject))
     }
 
@@ -148,6 +152,6 @@ impl<B: Backend> Session<B> {
         client: &LoggedInClient,
     ) -> Result<Result<T, CommandError>, EppError> {
         let view = self.view().await?;
-        Ok(run(&ReadContext { view: &view, service: &self.service, client, subject }).await)
+        Ok(run(&ReadContext { view: &view, service: &self.service, client, counters: self.backend.counters(), subject }).await)
     }
 }

@@ -3,7 +3,7 @@
 use std::{fmt, future::ready};
 
 use registry::{
-    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level,
+    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level, reports::Counter,
     tld::repository_settings::Repository,
 };
 
@@ -11,6 +11,7 @@ use crate::{
     error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
     error_value_element::CommandSubject,
     ext::fee,
+    query_counts::counter_of,
     read_command::{ReadContext, ReadFn},
     response::ResponseBody,
     session::{LoggedInClient, Session},
@@ -131,6 +132,10 @@ impl<B: Backend> Session<B> {
             }
             Builder::Compared(build) => self.with_view(build, &request.subject, client).await?,
         };
+        let counter = built.as_ref().map_or_else(|_| counter_of(request.name, false), Counter::of);
+        if let (Some(counter), Ok(view)) = (counter, self.backend.view(Freshness::Local).await) {
+            self.backend.count(&view, counter, client.id, &[request.subject.name()]);
+        }
         let mut command =
             built.map_err(|error| error.into_epp_error(&request.subject))?.with_terms(request.terms);
         self.attach_identity_check(&mut command).await?;

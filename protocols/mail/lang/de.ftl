@@ -2,6 +2,8 @@
 
 ## Everywhere
 
+thousands-separator = .
+decimal-separator = ,
 countries = DE AT LI
 link = Öffnen Sie diese Seite, um fortzufahren. Wir fragen nie nach Ihrem Passwort:
 registrar = Der Name wurde über { $registrar } registriert. Auch dort hilft man Ihnen.
@@ -163,6 +165,15 @@ case-unanswered =
 balance =
     .subject = Ihr Guthaben ist niedrig
     .text = Ihr Guthaben ist fast oder ganz aufgebraucht. Ohne Zahlung können Registrierungen abgelehnt werden. { details }
+invoice-payable =
+    .subject = Rechnung { $number } von { $seller }
+    .text = Im Anhang finden Sie Ihre Rechnung über { $total }, als PDF und als elektronische Rechnung (UBL). Bitte zahlen Sie { $payable } bis zum { $date } mit dem Verwendungszweck { $reference }.
+invoice-paid =
+    .subject = Rechnung { $number } von { $seller }
+    .text = Im Anhang finden Sie Ihre Rechnung über { $total }, als PDF und als elektronische Rechnung (UBL). Sie ist bezahlt. Sie müssen nichts überweisen.
+credit-note =
+    .subject = Rechnungskorrektur { $number } von { $seller }
+    .text = Im Anhang finden Sie Ihre Rechnungskorrektur über { $total }, als PDF und als elektronische Rechnung (UBL). Der Betrag wurde Ihrem Konto gutgeschrieben.
 prices =
     .subject = Ihre Preise ändern sich
     .text = Die Registry ändert Preise, die Sie zahlen. { details }

@@ -7,6 +7,8 @@
 ## Everywhere
 
 # Registrants and registrars in these countries get this language. A country that no language names gets English.
+thousands-separator = ,
+decimal-separator = .
 countries = GB US
 link = Open this page to continue. We will never ask for your password:
 registrar = This domain was registered through { $registrar }. You can also contact them for help.
@@ -171,6 +173,15 @@ balance =
     .subject = Your account balance is low
     .text =
         Please add funds. Otherwise, new registrations may be refused. { details }
+invoice-payable =
+    .subject = Invoice { $number } from { $seller }
+    .text = Your invoice for { $total } is attached, as PDF and as an electronic invoice (UBL). Please pay { $payable } by { $date }, with the payment reference { $reference }.
+invoice-paid =
+    .subject = Invoice { $number } from { $seller }
+    .text = Your invoice for { $total } is attached, as PDF and as an electronic invoice (UBL). It is paid. There is nothing to transfer.
+credit-note =
+    .subject = Credit note { $number } from { $seller }
+    .text = Your credit note for { $total } is attached, as PDF and as an electronic invoice (UBL). The amount has been credited to your account.
 prices =
     .subject = Your prices are changing
     .text =

@@ -2,6 +2,8 @@
 
 ## Everywhere
 
+thousands-separator = { "\u00A0" }
+decimal-separator = ,
 countries = FR MC
 link = Ouvrez cette page pour continuer. Nous ne vous demanderons jamais votre mot de passe :
 registrar = Le nom a été enregistré par { $registrar }, qui peut aussi vous aider.
@@ -163,6 +165,15 @@ case-unanswered =
 balance =
     .subject = Votre solde est faible
     .text = Votre solde est épuisé ou presque. Sans paiement, des enregistrements peuvent être refusés. { details }
+invoice-payable =
+    .subject = Facture { $number } de { $seller }
+    .text = Vous trouverez ci-joint votre facture de { $total }, en PDF et en facture électronique (UBL). Merci de régler { $payable } au plus tard le { $date }, avec la référence de paiement { $reference }.
+invoice-paid =
+    .subject = Facture { $number } de { $seller }
+    .text = Vous trouverez ci-joint votre facture de { $total }, en PDF et en facture électronique (UBL). Elle est réglée. Aucun virement n’est nécessaire.
+credit-note =
+    .subject = Avoir { $number } de { $seller }
+    .text = Vous trouverez ci-joint votre avoir de { $total }, en PDF et en facture électronique (UBL). Le montant a été crédité sur votre compte.
 prices =
     .subject = Vos prix changent
     .text = Le registre modifie des prix que vous payez. { details }

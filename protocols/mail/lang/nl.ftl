@@ -2,6 +2,8 @@
 
 ## Everywhere
 
+thousands-separator = .
+decimal-separator = ,
 countries = NL SR
 link = Open deze pagina om verder te gaan. We vragen nooit om uw wachtwoord:
 registrar = De naam is geregistreerd via { $registrar }. Ook zij kunnen u helpen.
@@ -163,6 +165,15 @@ case-unanswered =
 balance =
     .subject = Uw saldo is laag
     .text = Uw tegoed is bijna of helemaal op. Zonder betaling kunnen registraties worden geweigerd. { details }
+invoice-payable =
+    .subject = Factuur { $number } van { $seller }
+    .text = In de bijlage vindt u uw factuur van { $total }, als pdf en als elektronische factuur (UBL). Betaal { $payable } uiterlijk op { $date }, met het betalingskenmerk { $reference }.
+invoice-paid =
+    .subject = Factuur { $number } van { $seller }
+    .text = In de bijlage vindt u uw factuur van { $total }, als pdf en als elektronische factuur (UBL). De factuur is voldaan. U hoeft niets over te maken.
+credit-note =
+    .subject = Creditnota { $number } van { $seller }
+    .text = In de bijlage vindt u uw creditnota van { $total }, als pdf en als elektronische factuur (UBL). Het bedrag is op uw rekening bijgeschreven.
 prices =
     .subject = Uw prijzen veranderen
     .text = De registry wijzigt prijzen die u betaalt. { details }

@@ -2,7 +2,8 @@
 //! needed are skipped.
 
 use crate::{
-    ComposeError, EncodedMail, MailHeaders, MailSender, MailSettings, compose,
+    ComposeError, EncodedMail, MailHeaders, MailSender, MailSettings, invoice_mail,
+    mime_message::{Attachment, compose_with},
     template::{MailContent as Text, MailLanguage, TemplateArg, TemplateSection},
     verification_provider::ProviderRequest,
 };
@@ -39,6 +40,7 @@ pub(crate) struct MailDraft {
     message_id: String,
     at: Timestamp,
     text: Text,
+    attachments: Vec<Attachment>,
     /// If the verification provider verifies the registrant, its link is used instead of ours.
     pub provider_request: Option<ProviderRequest>,
 }
@@ -64,7 +66,7 @@ impl MailDraft {
             language: self.text.language.tag(),
             at: self.at,
         };
-        compose(sender, headers, &words)
+        compose_with(sender, headers, &words, &self.attachments)
     }
 }
 
@@ -74,7 +76,7 @@ pub(crate) fn prepare(
     settings: &MailSettings,
     next: &DueMail,
 ) -> Result<DraftOutcome, RuleError> {
-    let (to, text, provider_request) = match &next.item {
+    let (to, mut text, provider_request) = match &next.item {
         OutboxItem::Mail(mail) if is_stale(view, mail, next.at) => return Ok(DraftOutcome::Outdated),
         OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail)? {
             Ok(Some(written)) => written,
@@ -86,8 +88,18 @@ pub(crate) fn prepare(
             None => return Ok(DraftOutcome::Outdated),
         },
     };
+    let mut attachments = Vec::new();
+    if let OutboxItem::Mail(mail) = &next.item
+        && let Some(invoice) = invoice_mail::invoice_of(view, mail)?
+    {
+        text.sections = vec![invoice_mail::section(&invoice, text.language)];
+        attachments = match invoice_mail::attachments(&invoice) {
+            Ok(attachments) => attachments,
+            Err(error) => return Ok(DraftOutcome::Unreadable(error.to_string())),
+        };
+    }
     let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
-    Ok(DraftOutcome::Ready(Box::new(MailDraft { to, message_id, at: next.at, text, provider_request })))
+    Ok(DraftOutcome::Ready(Box::new(MailDraft { to, message_id, at: next.at, text, attachments, provider_request })))
 }
 
 /// Whether a mail to a registrar, a reporter or a lock contact comes too late. A registry may run for years before it gets a mail server.

@@ -11,6 +11,7 @@ pub mod bounce_parser;
 mod case_notices;
 mod compose;
 mod error;
+mod invoice_mail;
 mod mime_message;
 mod pick_next_mail;
 mod registrant_message;

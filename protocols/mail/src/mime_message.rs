@@ -63,11 +63,23 @@ pub struct MailHeaders<'a> {
     pub at: Timestamp,
 }
 
+#[derive(Clone, Debug)]
+pub(crate) struct Attachment {
+    pub media_type: &'static str,
+    pub name: String,
+    pub bytes: Vec<u8>,
+}
+
 /// Puts a plain text into a mail.
-pub fn compose(
+pub fn compose(sender: &MailSender, headers: MailHeaders<'_>, text: &str) -> Result<EncodedMail, ComposeError> {
+    compose_with(sender, headers, text, &[])
+}
+
+pub(crate) fn compose_with(
     sender: &MailSender,
     headers: MailHeaders<'_>,
     text: &str,
+    attachments: &[Attachment],
 ) -> Result<EncodedMail, ComposeError> {
     let to: Address = ascii_email(headers.to).parse().map_err(|_| ComposeError::Recipient)?;
     let Mailbox { name, address } = &sender.from;
@@ -85,6 +97,9 @@ pub fn compose(
         .header("Auto-Submitted", Text::new("auto-generated"))
         .header("Content-Language", Text::new(headers.language))
         .text_body(printable(text));
+    let builder = attachments.iter().fold(builder, |builder, file| {
+        builder.attachment(file.media_type, file.name.as_str(), file.bytes.as_slice())
+    });
     let bytes = builder.write_to_vec()?;
     Ok(EncodedMail { sender: sender.returns.clone(), to: to.to_string(), bytes })
 }

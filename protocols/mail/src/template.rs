@@ -62,6 +62,11 @@ impl MailLanguage {
         self.t_args("date", None, &[("day", day), ("month", TemplateValue::Text(month)), ("year", year)])
     }
 
+    /// A number or amount with this language's separators.
+    pub fn number(self, digits: &str) -> String {
+        self.0.number(digits)
+    }
+
     /// Joins words: `a, b and c`.
     pub fn list(self, mut words: Vec<String>) -> String {
         let Some(last) = words.pop() else { return String::new() };

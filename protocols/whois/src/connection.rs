@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use net::{ClientTimeouts, CloseReason, LineError, LineReader, RateLimit, Service, Shutdown};
-use registry::{Backend, Freshness};
+use registry::{Backend, Freshness, RegistrarId, reports::Counter};
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
     time::timeout,
@@ -93,6 +93,11 @@ async fn lookup(backend: &impl Backend, context: &WhoisContext, line: &[u8]) -> 
             return WhoisResponse::unavailable();
         }
     };
+    let name = match &query {
+        Query::Any(name) | Query::Domain(name) => name.as_str(),
+        Query::NameServer(_) | Query::Registrar(_) => "",
+    };
+    backend.count(&view, Counter::Whois, RegistrarId::NONE, &[name]);
     response::respond(&view, &query, context).unwrap_or_else(|stop| {
         error!(service = "whois", ?stop, "a query failed because the state is damaged");
         WhoisResponse::unavailable()

@@ -38,6 +38,9 @@ pub async fn serve<B: Backend>(
     context: Arc<WhoisContext>,
     shutdown: Shutdown,
 ) {
+    if let Some(counters) = backend.counters() {
+        counters.offer(registry::reports::Counter::Whois);
+    }
     let shared = Arc::new((backend, context));
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {

@@ -45,9 +45,9 @@ pub use crate::billing::{
         bank_transaction::{
             BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BankAssign, BankBooking, BankImport, BankKey,
             BankState, BankTransaction, NewBankTransaction, bank_transaction, bank_transactions,
-            unassigned_transactions,
+            unassigned_count,
         },
-        open_invoices::{InvoiceStatus, Receivable, open_amount, receivables},
+        open_invoices::{BillingTotals, totals, unpaid_invoices, InvoiceStatus, Receivable, open_amount, receivables},
         payment_reference::{Payer, PaymentReference, match_payment},
     },
     pricing::{

@@ -1,7 +1,8 @@
 //! The interface between the protocol servers and the state, and an implementation without consensus.
 
 use crate::{
-    Actor, Command, Outcome, Request, StampedRequest, SvTrid, Timestamp,
+    reports::{Counter, QueryCounters},
+    Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
 };
 use std::{
@@ -76,6 +77,18 @@ pub trait Backend: Clone + Send + Sync + 'static {
     /// The registry's time as this node knows it: the wall clock, or a test clock that stands still.
     fn now(&self) -> Timestamp;
 
+    /// What this process has answered, for the monthly reports. `None`: nothing is counted.
+    fn counters(&self) -> Option<&QueryCounters> {
+        None
+    }
+
+    /// Counts an answered query or command about these domain names.
+    fn count(&self, view: &View, counter: Counter, by: RegistrarId, names: &[&str]) {
+        if let Some(counters) = self.counters() {
+            counters.count((view, self.now()), counter, by, names.iter().copied());
+        }
+    }
+
     /// A view at least as fresh as requested. Waits up to five seconds for a leader if it needs one.
     fn view(&self, freshness: Freshness) -> impl Future<Output = Result<View, Unavailable>> + Send;
 
@@ -136,6 +149,7 @@ pub struct Standalone {
     store: Arc<Store>,
     clock: Clock,
     apply_lock: Arc<Mutex<()>>,
+    counters: QueryCounters,
 }
 
 impl fmt::Debug for Standalone {
@@ -146,7 +160,7 @@ impl fmt::Debug for Standalone {
 
 impl Standalone {
     pub fn new(store: Arc<Store>, clock: Clock) -> Standalone {
-        Standalone { store, clock, apply_lock: Arc::default() }
+        Standalone { store, clock, apply_lock: Arc::default(), counters: QueryCounters::default() }
     }
 
     /// Keeps everything in memory, with every table of the registry.
@@ -183,6 +197,10 @@ impl Standalone {
 }
 
 impl Backend for Standalone {
+    fn counters(&self) -> Option<&QueryCounters> {
+        Some(&self.counters)
+    }
+
     fn now(&self) -> Timestamp {
         (self.clock)()
     }

@@ -36,23 +36,20 @@ pub(super) fn effective(row: &JournalRow) -> Timestamp {
     row.due.unwrap_or(row.at)
 }
 
-/// Counts the rows written since the last count. `None`: the journal is counted to its end, and nothing was found.
-pub fn count_journal(view: &View) -> Result<Option<FiguresCount>, StorageError> {
+/// Counts the rows written since the last count. Also returns whether it reached the end of the journal.
+pub(super) fn count_journal(view: &View) -> Result<(FiguresCount, bool), StorageError> {
     let from = figures::cursor(view)?;
     let count = FiguresCount { from, to: from, rows: BTreeMap::new() };
     let mut counter = JournalCounter { view, tlds: tld::all(view)?, policies: BTreeMap::new(), count };
-    let mut scanned = 0;
-    for item in view.range(&JOURNAL, from.next..).take(ROWS_MAX) {
+    for (scanned, item) in view.range(&JOURNAL, from.next..).enumerate() {
+        if scanned == ROWS_MAX || counter.count.rows.len() >= FIGURES_MAX {
+            return Ok((counter.count, false));
+        }
         let (key, row) = item?;
         counter.count_row(key, &row)?;
         counter.count.to = FiguresCursor { next: (key.0, key.1.saturating_add(1)), ..from };
-        scanned += 1;
-        if counter.count.rows.len() >= FIGURES_MAX {
-            break;
-        }
     }
-    // each count writes a journal row itself, which alone is no reason for another count
-    Ok((!counter.count.rows.is_empty() || scanned == ROWS_MAX).then_some(counter.count))
+    Ok((counter.count, true))
 }
 
 struct JournalCounter<'v> {

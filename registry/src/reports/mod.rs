@@ -13,12 +13,11 @@ mod send_report;
 mod staff_figures;
 
 pub use add_grace_exemption::{AgpExempt, AgpExemption, agp_exemptions, exemptable_charges};
-pub use count_journal::count_journal;
 pub use figures::{
     Figure, Figures, FiguresCount, FiguresCursor, FiguresKey, is_closed, last_closed, month_figures,
 };
 pub use icann_csv::{IcannReport, MissingReportData, activity_report, transactions_report};
-pub use month_end_totals::close_months;
+pub use month_end_totals::next_counts;
 pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, QueryCounters, RunningTotal, query_totals};
 pub use send_report::ReportsSend;
 pub use staff_figures::{

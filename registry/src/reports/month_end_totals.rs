@@ -2,9 +2,8 @@
 //! count starts with the present domains, and undoes the journal back to the end of the month.
 
 use super::{
-    count_journal,
-    count_journal::effective,
-    figures::{self, Figure, Figures, FiguresCount, FiguresCursor, FiguresKey},
+    count_journal::{count_journal, effective},
+    figures::{Figure, Figures, FiguresCount, FiguresCursor, FiguresKey},
 };
 use crate::{
     DomainName, HostId, RegistrarId, Timestamp, TldId,
@@ -77,16 +76,26 @@ impl Tally {
     }
 }
 
-/// One command for each month that is over and not closed, oldest first. There is none while the journal is not counted
-/// to its end, or while work is due in such a month. This reads all domains once.
-pub fn close_months(view: &View) -> Result<Vec<FiguresCount>, StorageError> {
-    let (mut from, running) = (figures::cursor(view)?, Month::of(Timestamp(view.header().state_time)));
+/// The next commands that bring the figures up to date, and whether more may follow at once. They count the journal, and
+/// once that is done, close the months that are over.
+pub fn next_counts(view: &View) -> Result<(Vec<FiguresCount>, bool), StorageError> {
+    let (count, is_at_end) = count_journal(view)?;
+    // each count writes a journal row itself, which alone is no reason for another count
+    let is_needed = !count.rows.is_empty() || !is_at_end;
+    let closings = if is_at_end { close_months(view, if is_needed { count.to } else { count.from })? } else { Vec::new() };
+    Ok((is_needed.then_some(count).into_iter().chain(closings).collect(), !is_at_end))
+}
+
+/// One command for each month that is over and not closed, oldest first. There is none while work is due in such a
+/// month. This reads all domains once.
+fn close_months(view: &View, mut from: FiguresCursor) -> Result<Vec<FiguresCount>, StorageError> {
+    let running = Month::of(Timestamp(view.header().state_time));
     let tlds = tld::all(view)?;
     let oldest = tlds.iter().map(|(_, tld)| Month::of(tld.created)).min();
     let Some(first) = from.closed.map(Month::next).or(oldest).filter(|first| *first < running) else {
         return Ok(Vec::new());
     };
-    if scheduler::is_due(view, running.start().plus_ms(-1))? || count_journal(view)?.is_some() {
+    if scheduler::is_due(view, running.start().plus_ms(-1))? {
         return Ok(Vec::new());
     }
     let tld_of =

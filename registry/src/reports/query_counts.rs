@@ -17,7 +17,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, Mutex, PoisonError},
 };
 use storage::{Read, Record, StorageError};
@@ -120,14 +120,21 @@ pub type RunningTotal = (TotalKey, u64);
 
 /// The running totals of this process. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct QueryCounters(Arc<Mutex<BTreeMap<TotalKey, u64>>>);
+pub struct QueryCounters {
+    totals: Arc<Mutex<BTreeMap<TotalKey, u64>>>,
+    offered: Arc<Mutex<BTreeSet<Counter>>>,
+}
 
 impl QueryCounters {
-    /// Adding 0 says that a service exists.
-    pub fn add(&self, at: Timestamp, tld: TldId, counter: Counter, registrar: RegistrarId, count: u64) {
+    /// Says that this process offers a service. It then has 0 in a month without queries, and not an empty column.
+    pub fn offer(&self, counter: Counter) {
+        self.offered.lock().unwrap_or_else(PoisonError::into_inner).insert(counter);
+    }
+
+    fn add(&self, at: Timestamp, tld: TldId, counter: Counter, registrar: RegistrarId, count: u64) {
         let registrar = if counter == Counter::DomainCreate { registrar } else { RegistrarId::NONE };
         let key = (Month::of(at), tld, counter, registrar);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default() += count;
+        *self.totals.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default() += count;
     }
 
     /// Counts a query or command once in each TLD that it names. One about a domain of no TLD is in no report.
@@ -138,7 +145,8 @@ impl QueryCounters {
         registrar: RegistrarId,
         names: impl IntoIterator<Item = &'n str>,
     ) {
-        let mut tlds: Vec<_> = names.into_iter().filter_map(|name| tld_of(db, name)).collect();
+        let parents: BTreeSet<&str> = names.into_iter().filter_map(|name| Some(name.split_once('.')?.1)).collect();
+        let mut tlds: Vec<_> = parents.into_iter().filter_map(|parent| tld_below(db, parent)).collect();
         if counter > Counter::DomainUpdate || tlds.is_empty() && !counter.is_about_domains() {
             tlds = vec![TldId::NONE];
         }
@@ -149,15 +157,18 @@ impl QueryCounters {
 
     /// The totals of this month and the one before. Older ones are forgotten.
     pub fn totals(&self, now: Timestamp) -> Vec<RunningTotal> {
-        let mut totals = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for counter in self.offered.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+            self.add(now, TldId::NONE, *counter, RegistrarId::NONE, 0);
+        }
+        let mut totals = self.totals.lock().unwrap_or_else(PoisonError::into_inner);
         totals.retain(|(month, ..), _| month.next() >= Month::of(now));
         totals.iter().map(|(key, count)| (*key, *count)).collect()
     }
 }
 
-/// The TLD of a name, even if its first label is malformed.
-fn tld_of(db: &impl Read, name: &str) -> Option<TldId> {
-    let name = DomainName::parse(&format!("a.{}", name.split_once('.')?.1)).ok()?;
+/// The TLD of the names below `parent`. So a name counts even if its first label is malformed.
+fn tld_below(db: &impl Read, parent: &str) -> Option<TldId> {
+    let name = DomainName::parse(&format!("a.{parent}")).ok()?;
     match tld::locate(db, &name).ok()? {
         NameLocation::Registrable { tld, .. } | NameLocation::Below { tld, .. } => Some(tld.id),
         NameLocation::Foreign | NameLocation::Tld { .. } => None,

@@ -1,5 +1,6 @@
 //! `namingo-admin billing …`: accounts, payments, manual entries, statements and invoices.
 
+pub(crate) mod bank_statements;
 pub(crate) mod month_end_and_reports;
 pub(crate) mod payment_and_entry_files;
 pub(crate) mod seller_details;
@@ -14,7 +15,7 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
+ AssignTransaction, IgnoreTransaction, ListBankTransactions, ShowBillingSummary, ShowInvoicePdf,    DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
     SetBillingProfile, ShowInvoice, ShowReport, ShowStatement,
 };
 use seller_details::SellerArgs;
@@ -52,6 +53,26 @@ pub enum BillingCommand {
         namingo-admin billing pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
         namingo-admin billing pay --file payments.csv")]
     Pay(PayArgs),
+    /// Import a bank statement. It is safe to import one twice.
+    ///
+    /// Payments that name an invoice or a payment reference are posted. The others wait until you assign or ignore
+    /// them. A table needs the columns DATE, AMOUNT and DESCRIPTION, and can have CURRENCY, PAYER and TRANSACTION ID.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin billing import statement.xml --dry-run\n  \
+        namingo-admin billing import statement.csv --currency EUR")]
+    Import(bank_statements::ImportStatementArgs),
+    /// List the transactions from bank statements, the newest first.
+    #[command(after_long_help = "Example:\n  namingo-admin billing transactions --unassigned")]
+    Transactions(ListBankTransactions),
+    /// Post an unassigned transaction to a registrar's account.
+    #[command(after_long_help = "Example:\n  namingo-admin billing assign 17 alpha --invoice 2027-000123")]
+    Assign(AssignTransaction),
+    /// Mark a transaction as no payment of a registrar.
+    #[command(after_long_help = "Example:\n  namingo-admin billing ignore 18")]
+    Ignore(IgnoreTransaction),
+    /// Show what all registrars owe, what they have paid in advance, and a month's revenue.
+    #[command(after_long_help = "Example:\n  namingo-admin billing summary 2027-03")]
+    Summary(ShowBillingSummary),
     /// Post a manual entry. Large amounts need four-eyes approval.
     ///
     /// To reverse a wrong manual entry, post the opposite amount and name the entry with --entry. A file can have 1,000
@@ -81,6 +102,7 @@ pub enum BillingCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing seller\n  \
         namingo-admin billing seller --rate 2028-01-01=22\n  \
+        namingo-admin billing seller --bank-account EUR=NL91ABNA0417164300 --bic ABNANL2A\n  \
         namingo-admin billing seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
         --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --approval-threshold \"50.00 EUR\"")]
     Seller(SellerArgs),
@@ -95,9 +117,11 @@ pub enum BillingCommand {
         after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
     )]
     Invoices(ListInvoices),
-    /// One invoice or credit note as XML (EN 16931, UBL 2.1).
-    #[command(after_long_help = "Example:\n  namingo-admin billing invoice 2027-000123 > 2027-000123.xml")]
-    Invoice(ShowInvoice),
+    /// One invoice or credit note as XML (EN 16931, UBL 2.1) or PDF.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin billing invoice 2027-000123 > 2027-000123.xml\n  \
+        namingo-admin billing invoice 2027-000123 --pdf > 2027-000123.pdf")]
+    Invoice(InvoiceArgs),
     /// Recalculate the ledger from the journal, and report any differences.
     ///
     /// For a month, it also compares each account's balance and entries with the invoices, and lists anything unusual.
@@ -111,6 +135,15 @@ pub enum BillingCommand {
         after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
     )]
     Report(ShowReport),
+}
+
+#[derive(Debug, Args)]
+pub struct InvoiceArgs {
+    #[command(flatten)]
+    request: ShowInvoice,
+    /// Write the PDF instead of the XML
+    #[arg(long)]
+    pdf: bool,
 }
 
 #[derive(Debug, Args)]
@@ -170,7 +203,25 @@ impl BillingCommand {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render_invoices(&reply))
             }
-            BillingCommand::Invoice(request) => {
+            BillingCommand::Import(import) => import.run(&client).await,
+            BillingCommand::Transactions(request) => {
+                let all = client.call(&request).await?;
+                CommandOutput::new(&all, bank_statements::render(&all))
+            }
+            BillingCommand::Assign(request) => CommandOutput::receipt(&client.call(&request).await?, "posted"),
+            BillingCommand::Ignore(request) => CommandOutput::receipt(&client.call(&request).await?, "ignored"),
+            BillingCommand::Summary(request) => {
+                let all = client.call(&request).await?;
+                let rows = all.iter().map(|it| [&it.month, &it.revenue, &it.open, &it.overdue, &it.prepaid].map(String::clone));
+                CommandOutput::new(&all, columns(["MONTH", "REVENUE", "OPEN", "OVERDUE", "PREPAID"], &rows.collect::<Vec<_>>()))
+            }
+            BillingCommand::Invoice(InvoiceArgs { request, pdf: true }) => {
+                let found = client.call(&ShowInvoicePdf { number: request.number }).await?;
+                let bytes = found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
+                crate::output::binary(&bytes)?;
+                Ok(CommandOutput { text: String::new(), ..CommandOutput::data(&found, "")? })
+            }
+            BillingCommand::Invoice(InvoiceArgs { request, pdf: false }) => {
                 let found = client.call(&request).await?;
                 CommandOutput::data(&found, found.xml.clone())
             }
@@ -193,12 +244,14 @@ async fn list_accounts(client: &Client, request: &ListAccounts) -> Result<Comman
                 a.limit.clone(),
                 a.available.clone(),
                 warn,
+                or_dash(a.open.as_ref()),
+                or_dash(a.overdue.as_ref()),
             ]
         })
         .collect();
     CommandOutput::new(
         &all,
-        columns(["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT"], &rows),
+        columns(["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT", "OPEN", "OVERDUE"], &rows),
     )
 }
 
@@ -226,10 +279,13 @@ pub fn render_invoices(all: &[InvoiceView]) -> String {
                 text(&i.tax),
                 text(&i.total),
                 or_dash(i.of.as_ref()),
+                or_dash(i.status.as_ref()),
+                or_dash(i.open.as_ref()),
+                or_dash(i.due.as_ref()),
             ]
         })
         .collect();
-    columns(["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS"], &rows)
+    columns(["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS", "STATUS", "OPEN", "DUE"], &rows)
 }
 
 impl AdjustArgs {

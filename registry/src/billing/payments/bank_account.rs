@@ -59,6 +59,15 @@ impl BankAccount {
     }
 }
 
+/// `NL91 ABNA 0417 1643 00 (EUR, ABNANL2A)`.
+impl std::fmt::Display for BankAccount {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} ({}", self.printed_number(), self.currency)?;
+        self.bic.iter().chain(&self.bank).try_for_each(|part| write!(f, ", {part}"))?;
+        f.write_str(")")
+    }
+}
+
 pub(crate) fn validate_all(accounts: &[BankAccount]) -> Result<(), RuleError> {
     let currencies: BTreeSet<_> = accounts.iter().map(|account| account.currency).collect();
     if currencies.len() < accounts.len() {

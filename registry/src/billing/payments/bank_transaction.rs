@@ -276,15 +276,15 @@ pub fn bank_transaction(db: &impl Read, number: u64) -> Result<Option<BankTransa
     db.get(&BANK_TRANSACTION, &number)
 }
 
-/// The transactions before a number, newest first.
-pub fn bank_transactions(
-    db: &impl Read,
-    before: u64,
-) -> impl Iterator<Item = Result<(u64, BankTransaction), StorageError>> {
-    db.range_rev(&BANK_TRANSACTION, ..before)
+/// The numbers of up to `max` transactions before a number, newest first.
+pub fn bank_transactions(db: &impl Read, only_unassigned: bool, before: u64, max: usize) -> Result<Vec<u64>, StorageError> {
+    match only_unassigned {
+        true => db.keys_rev(&BANK_UNASSIGNED, ..before).take(max).collect(),
+        false => db.range_rev(&BANK_TRANSACTION, ..before).take(max).map(|item| Ok(item?.0)).collect(),
+    }
 }
 
-/// The numbers of the transactions that wait for staff, oldest first.
-pub fn unassigned_transactions(db: &impl Read) -> impl Iterator<Item = Result<u64, StorageError>> {
-    db.keys(&BANK_UNASSIGNED, ..)
+/// How many transactions wait for staff, up to 1000.
+pub fn unassigned_count(db: &impl Read) -> Result<usize, StorageError> {
+    Ok(bank_transactions(db, true, u64::MAX, 1000)?.len())
 }

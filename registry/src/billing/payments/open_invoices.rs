@@ -5,13 +5,14 @@
 
 use crate::{
     RegistrarId, Timestamp,
-    billing::{AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice},
+    billing::{AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice, invoices},
     engine::{
         rule_and_context::RuleContext,
         tables::{ACCOUNT, BILLED, INVOICE_PAID},
     },
     types::time::Month,
 };
+use std::collections::BTreeMap;
 use storage::{Read, StorageError};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,6 +80,47 @@ pub fn receivables(db: &impl Read) -> Result<Vec<Receivable>, StorageError> {
             Ok(Receivable { registrar, currency, account, invoices })
         })
         .collect()
+}
+
+/// The invoices that are not paid in full, newest first, each with its open amount.
+pub fn unpaid_invoices(db: &impl Read) -> Result<Vec<(Invoice, i64)>, StorageError> {
+    let mut all: Vec<_> = receivables(db)?.into_iter().flat_map(|one| one.invoices).collect();
+    all.sort_by_key(|(invoice, _)| std::cmp::Reverse(invoice.number));
+    Ok(all)
+}
+
+/// The sums of all accounts in one currency.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct BillingTotals {
+    /// Charges less refunds and rebates in a month, without tax, whether they are invoiced or not.
+    pub revenue: i64,
+    pub open: i64,
+    pub overdue: i64,
+    /// The balances above zero.
+    pub prepaid: i64,
+}
+
+pub fn totals(db: &impl Read, accounts: &[Receivable], month: Month) -> Result<BTreeMap<Currency, BillingTotals>, StorageError> {
+    let (mut all, now) = (BTreeMap::<Currency, BillingTotals>::new(), Timestamp(db.header().state_time));
+    for one in accounts {
+        let sums = all.entry(one.currency).or_default();
+        sums.revenue -= one.account.open.iter().filter(|(open, ..)| *open == month).map(|(_, sum, _)| sum).sum::<i64>();
+        sums.open += one.open();
+        sums.overdue += one.overdue(now);
+        sums.prepaid += one.account.balance.max(0);
+    }
+    for (is_credit, sign) in [(false, 1), (true, -1)] {
+        for found in invoices(db, is_credit, None) {
+            let found = found?;
+            if found.issued < month.next().start() {
+                break;
+            }
+            if found.month == month {
+                all.entry(found.currency).or_default().revenue += sign * found.sold();
+            }
+        }
+    }
+    Ok(all)
 }
 
 /// What is still to pay of an invoice.

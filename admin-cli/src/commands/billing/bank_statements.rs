@@ -1,0 +1,70 @@
+//! `namingo-admin billing import` and `transactions`: bank statements, and what became of their payments.
+
+use crate::{
+    input::{self, table_file::located},
+    output::{
+        self,
+        columns::{columns, or_dash},
+        output_and_error::{CliError, CommandOutput},
+    },
+};
+use admin::{CallError, Client};
+use clap::Args;
+use operations::{BankTransactionView, ImportStatement};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub struct ImportStatementArgs {
+    /// A camt.053, CSV or .xlsx file of at most 8 MiB, "-" for standard input
+    file: PathBuf,
+    /// The currency of a table that names none [default: that of all accounts, if there is only one]
+    #[arg(long)]
+    currency: Option<String>,
+    /// Only show what would be imported
+    #[arg(long)]
+    dry_run: bool,
+}
+
+impl ImportStatementArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let invalid = |error: &dyn std::fmt::Display| {
+            CliError::Usage(format!("{}\nNothing was imported.", located(&self.file, None, error)))
+        };
+        let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
+        let statement = finance::statement_text(&bytes).map_err(|error| invalid(&error))?;
+        let request = ImportStatement { statement, currency: self.currency.clone(), dry_run: self.dry_run };
+        let result = match client.call(&request).await {
+            Err(CallError::Failed(failure)) if failure.reason == "statement" => return Err(invalid(&failure.message)),
+            result => result?,
+        };
+        result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
+        let posted = result.transactions.iter().filter(|one| one.status == "posted").count();
+        let (waiting, known, debits) = (result.transactions.len() - posted, result.known, result.debits);
+        let mut text = if result.transactions.is_empty() { String::new() } else { render(&result.transactions) };
+        text += &format!("{posted} posted, {waiting} unassigned, {known} imported before, {debits} debits skipped\n");
+        if self.dry_run {
+            text += "This is a dry run. Nothing was imported.\n";
+        } else if waiting > 0 {
+            text += &cluster::command_hint::complete("`namingo-admin billing transactions --unassigned` lists what is left.\n");
+        }
+        CommandOutput::new(&result, text)
+    }
+}
+
+pub fn render(all: &[BankTransactionView]) -> String {
+    let row = |one: &BankTransactionView| {
+        let named = one.registrar.iter().chain(&one.invoices).cloned().collect::<Vec<_>>().join(" ");
+        [
+            or_dash(one.number),
+            one.day.clone(),
+            one.amount.clone(),
+            one.status.replace('_', " "),
+            or_dash(Some(named).filter(|named| !named.is_empty())),
+            one.reference.clone(),
+            or_dash(one.payer.as_ref()),
+            or_dash(one.text.as_ref()),
+        ]
+    };
+    let heading = ["NUMBER", "DAY", "AMOUNT", "STATUS", "FOR", "BANK REFERENCE", "PAYER", "TEXT"];
+    columns(heading, &all.iter().map(row).collect::<Vec<_>>())
+}

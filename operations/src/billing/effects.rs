@@ -1,0 +1,77 @@
+//! What the commands about payments, credit limits and monthly reports do, for their review.
+
+use crate::ApiError;
+use registry::{
+    Command,
+    billing::{self, Money},
+    registrar,
+    reports::{DisputeCounts, DnsCounts, StaffFiguresChange},
+};
+use storage::View;
+
+/// One value that a command sets or uses.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BillingEffect {
+    /// In English. The panel has a text for each.
+    pub label: &'static str,
+    /// The value that it replaces.
+    pub old: Option<String>,
+    /// Empty if there is none.
+    pub value: String,
+}
+
+fn plain(label: &'static str, value: &dyn ToString) -> BillingEffect {
+    BillingEffect { label, old: None, value: value.to_string() }
+}
+
+pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<BillingEffect>, ApiError> {
+    Ok(match command {
+        Command::RecordPayment(payment) => vec![plain("bank reference", &payment.reference)],
+        Command::AccountSet(set) => {
+            let id = registrar::by_handle(view, &set.registrar)?.map(|(id, _)| id).unwrap_or_default();
+            let old = billing::account(view, id, set.currency)?;
+            let text = |units: Option<i64>| units.map(|units| Money { units, currency: set.currency }.to_string());
+            let change = |label, was: Option<Option<i64>>, new: Option<i64>| BillingEffect {
+                label,
+                old: was.filter(|was| *was != new).map(|was| text(was).unwrap_or_default()),
+                value: text(new).unwrap_or_default(),
+            };
+            let (limit, warn) = old.map(|old| (old.limit, old.warn)).unzip();
+            vec![
+                change("credit limit", limit.map(Some), set.limit.or(limit).or(Some(0))),
+                change("low balance warning", warn, set.warn.or(warn).flatten()),
+            ]
+        }
+        Command::BankAssign(assign) => {
+            let found = billing::bank_transaction(view, assign.transaction)?.map(|found| found.booking);
+            let booking = found.iter().flat_map(|it| [plain("bank reference", &it.reference), plain("amount", &it.money)]);
+            booking.chain(assign.invoices.iter().map(|number| plain("invoice", number))).collect()
+        }
+        Command::AgpExempt(exempt) => vec![
+            plain("month", &exempt.month),
+            plain("domains requested", &exempt.requested),
+            plain("domains exempted", &exempt.granted),
+        ],
+        Command::StaffFiguresSet(set) => match &set.change {
+            StaffFiguresChange::Dns { provider, counts } => {
+                let DnsCounts { udp_received, udp_responded, tcp_received, tcp_responded } = counts.unwrap_or_default();
+                let text = |received: u64, responded: u64| counts.map(|_| format!("{received} / {responded}")).unwrap_or_default();
+                vec![
+                    plain("provider", provider),
+                    plain("udp queries", &text(udp_received, udp_responded)),
+                    plain("tcp queries", &text(tcp_received, tcp_responded)),
+                ]
+            }
+            StaffFiguresChange::Disputes { registrar, counts: DisputeCounts { won, lost, undecided } } => {
+                vec![plain("registrar", registrar), plain("disputes", &format!("{won} / {lost} / {undecided}"))]
+            }
+        },
+        Command::ReportsSend(send) => {
+            let month = send.month.to_string().replace('-', "");
+            let files = [("transactions", &send.transactions), ("activity", &send.activity)].into_iter();
+            let sent = files.filter(|(_, csv)| csv.is_some());
+            sent.map(|(kind, _)| plain("report", &format!("{}-{kind}-{month}.csv", send.tld))).collect()
+        }
+        _ => Vec::new(),
+    })
+}

@@ -1,0 +1,46 @@
+//! The mail with an invoice or credit note. Its text says what to pay, and the documents are attached.
+
+use crate::{
+    mime_message::Attachment,
+    template::{MailLanguage, TemplateArg, TemplateSection},
+};
+use finance::PdfError;
+use registry::{
+    billing::{self, Invoice, Money, PaymentReference},
+    mail::{Mail, MailNoticeKind},
+};
+use storage::{StorageError, View};
+
+/// The invoice of a mail, if it is such a mail.
+pub(crate) fn invoice_of(view: &View, mail: &Mail) -> Result<Option<Invoice>, StorageError> {
+    match mail.notices.first().map(|notice| notice.kind) {
+        Some(MailNoticeKind::Invoice { number }) => billing::invoice(view, number),
+        _ => Ok(None),
+    }
+}
+
+pub(crate) fn section(invoice: &Invoice, language: MailLanguage) -> TemplateSection {
+    let template = match (invoice.number.is_credit, invoice.payable) {
+        (true, _) => "credit-note",
+        (false, 0) => "invoice-paid",
+        (false, _) => "invoice-payable",
+    };
+    let amount = |units| language.number(&Money { units, currency: invoice.currency }.to_string()).into();
+    let args: Vec<TemplateArg> = vec![
+        ("number", invoice.number.to_string().into()),
+        ("seller", invoice.seller.name.as_str().into()),
+        ("total", amount(invoice.net() + invoice.tax_amount())),
+        ("payable", amount(invoice.payable)),
+        ("date", language.day(&invoice.due().date()).into()),
+        ("reference", PaymentReference::Invoice(invoice.number).electronic().into()),
+    ];
+    TemplateSection { template, args }
+}
+
+pub(crate) fn attachments(invoice: &Invoice) -> Result<Vec<Attachment>, PdfError> {
+    let attachment = |media_type, ending, bytes| Attachment { media_type, name: format!("{}.{ending}", invoice.number), bytes };
+    Ok(vec![
+        attachment("application/pdf", "pdf", finance::invoice_pdf(invoice)?),
+        attachment("application/xml", "xml", finance::invoice_xml(invoice).into_bytes()),
+    ])
+}
