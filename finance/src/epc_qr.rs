@@ -17,7 +17,8 @@ pub fn epc_payload(
     cents: Option<i64>,
     reference: PaymentReference,
 ) -> Option<String> {
-    let account = seller.bank_account(currency).filter(|account| account.is_iban() && currency.as_str() == "EUR")?;
+    let account =
+        seller.bank_account(currency).filter(|account| account.is_iban() && currency.as_str() == "EUR")?;
     let amount = match cents {
         Some(cents @ 1..=CENTS_MAX) => format!("EUR{}", currency.format_amount(cents)),
         Some(_) => return None,

@@ -2,7 +2,10 @@
 
 use registry::{
     Timestamp,
-    billing::{BankAccount, BilledTo, Currency, Invoice, InvoiceItem, InvoiceItems, InvoiceNumber, LedgerEntryKind, STANDARD, Seller, TaxTreatment, VatAt},
+    billing::{
+        BankAccount, BilledTo, Currency, Invoice, InvoiceItem, InvoiceItems, InvoiceNumber, LedgerEntryKind,
+        STANDARD, Seller, TaxTreatment, VatAt,
+    },
     registrar::PostalAddress,
     tld::Amounts,
     types::time::Month,
@@ -42,7 +45,12 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
             invoice_day: 2,
             vat_at: VatAt::Invoice,
             payment_days: 14,
-            bank_accounts: vec![BankAccount { currency: Currency::parse("EUR").unwrap(), number: "NL91ABNA0417164300".into(), bic: Some("ABNANL2A".into()), bank: None }],
+            bank_accounts: vec![BankAccount {
+                currency: Currency::parse("EUR").unwrap(),
+                number: "NL91ABNA0417164300".into(),
+                bic: Some("ABNANL2A".into()),
+                bank: None,
+            }],
             currency: None,
         },
         buyer: BilledTo {
@@ -70,8 +78,7 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
         price,
         rate: 2100,
     };
-    let advance =
-        Invoice { items: InvoiceItems::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
+    let advance = Invoice { items: InvoiceItems::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
     let mut deducts = standard.clone();
     deducts.items.insert(paid("2027-000003", -3000), 1);
     let mut foreign = Invoice { currency: dollar, rate: Some(921_700), ..standard.clone() };
@@ -97,4 +104,3 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
         ("foreign", foreign),
     ]
 }
-

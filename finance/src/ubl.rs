@@ -59,7 +59,11 @@ fn item_name(item: &InvoiceItem) -> String {
         1 => ", 1 year".into(),
         years => format!(", {years} years"),
     };
-    let tld = if item.tld.is_empty() { String::new() } else { format!(" in .{}", registry::view::both_forms(&item.tld)) };
+    let tld = if item.tld.is_empty() {
+        String::new()
+    } else {
+        format!(" in .{}", registry::view::both_forms(&item.tld))
+    };
     let class = if is_standard { String::new() } else { format!(", class {}", item.class) };
     format!("{}{tld}{years}{class}", item.kind.description())
 }
@@ -132,7 +136,9 @@ impl Document<'_> {
     /// Where to pay what the balance did not cover. 58 is a SEPA credit transfer, 30 any other (UNTDID 4461).
     fn payment_means(&self) -> String {
         let Invoice { seller, currency, payable, number, .. } = self.invoice;
-        let Some(account) = seller.bank_account(*currency).filter(|_| *payable > 0) else { return String::new() };
+        let Some(account) = seller.bank_account(*currency).filter(|_| *payable > 0) else {
+            return String::new();
+        };
         let code = if account.is_iban() && currency.as_str() == "EUR" { "58" } else { "30" };
         let bank = account.bic.as_ref().map(|bic| group("FinancialInstitutionBranch", &leaf("ID", bic)));
         let payee = [leaf("ID", &account.number), leaf("Name", &seller.name), bank.unwrap_or_default()];

@@ -11,7 +11,9 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let mut seen = BTreeSet::new();
     for line in &statement.lines {
         assert!((1..=BANK_REFERENCE_MAX).contains(&line.reference.chars().count()), "{line:?}");
-        assert!(![&line.reference, &line.payer, &line.text].iter().any(|text| text.contains(char::is_control)));
+        assert!(
+            ![&line.reference, &line.payer, &line.text].iter().any(|text| text.contains(char::is_control))
+        );
         assert!(seen.insert((line.day, line.money.currency, &line.reference)), "{line:?}");
     }
 });

@@ -15,7 +15,7 @@ use net::{
     http_connection::ConnectionMetrics,
 };
 use operations::Services;
-use registry::{Backend, view::ViewCache};
+use registry::{Backend, reports::Counter, view::ViewCache};
 use std::{sync::Arc, thread::available_parallelism, time::Duration};
 use tokio::{
     net::{TcpListener, UdpSocket},
@@ -209,8 +209,10 @@ async fn open_rdap(
             None => format!("http://{address}/"),
         });
         if !services.contains_key(&base) {
-            services
-                .insert(base.clone(), Arc::new(rdap_service(file, &base, section.role.holds_keys(), deps)?));
+            services.insert(
+                base.clone(),
+                Arc::new(rdap_service(file, cluster, &base, section.role.holds_keys(), deps)?),
+            );
         }
         let listener =
             Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
@@ -229,6 +231,7 @@ async fn open_rdap(
 
 fn rdap_service(
     file: &ClusterFile,
+    cluster: &RaftNode,
     base: &str,
     has_keys: bool,
     deps: &ServerDependencies,
@@ -237,8 +240,17 @@ fn rdap_service(
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
     let Services { keys, svtrids, .. } = &*deps.services;
     let disclosure = has_keys.then(|| rdap::DisclosureKeys { keys: keys.clone(), svtrids: svtrids.clone() });
+    let (counters, cluster) = (cluster.counters().cloned().unwrap_or_default(), cluster.clone());
+    counters.offer(Counter::WebWhois);
+    let count = move |kind, name: Option<&registry::DomainName>| {
+        let counter = if kind == rdap::QueryKind::Page { Counter::WebWhois } else { Counter::Rdap };
+        // a name server can serve domains of any TLD
+        let name = name.filter(|_| kind != rdap::QueryKind::NameServer).map(registry::DomainName::as_str);
+        counters.count((&cluster.store().view(), cluster.now()), counter, registry::RegistrarId::NONE, name);
+    };
     Ok(service
         .with_panel_url(file.panel_url())
+        .observe_queries(Arc::new(count))
         .with_cursor_secret(&deps.cursor_secret)
         .with_disclosure(disclosure))
 }

@@ -59,8 +59,13 @@ impl Query for ShowFigures {
             }
             for (name, tld) in tlds {
                 for (id, own) in reports::month_figures(view, tld.id, month)? {
-                    let figures = columns.iter().map(|(name, figure)| (name.clone(), own.get(*figure))).collect();
-                    rows.push(FiguresView { tld: name.to_string(), registrar: registrar::handle_of(view, id)?, figures });
+                    let figures =
+                        columns.iter().map(|(name, figure)| (name.clone(), own.get(*figure))).collect();
+                    rows.push(FiguresView {
+                        tld: name.to_string(),
+                        registrar: registrar::handle_of(view, id)?,
+                        figures,
+                    });
                 }
             }
             Ok(rows)
@@ -136,10 +141,14 @@ impl Query for ShowMonthlyReports {
         let month = parse_month(&self.month)?;
         scan(context.view().await?, move |view| {
             let (name, tld) = load_tld(view, &self.tld)?;
-            let (transactions, activity) =
-                (reports::transactions_report(view, &tld, month)?, reports::activity_report(view, &tld, month)?);
+            let (transactions, activity) = (
+                reports::transactions_report(view, &tld, month)?,
+                reports::activity_report(view, &tld, month)?,
+            );
             let dns = reports::staff_figures(view, tld.id, month)?.dns.into_iter();
-            let dns = dns.map(|(provider, it)| (provider, [it.udp_received, it.udp_responded, it.tcp_received, it.tcp_responded]));
+            let dns = dns.map(|(provider, it)| {
+                (provider, [it.udp_received, it.udp_responded, it.tcp_received, it.tcp_responded])
+            });
             let exemption = |it: reports::AgpExemption| {
                 Ok::<_, ApiError>(ExemptionView {
                     registrar: registrar::handle_of(view, it.registrar)?,
@@ -152,8 +161,18 @@ impl Query for ShowMonthlyReports {
             };
             let exemptions = reports::agp_exemptions(view, tld.id, month)?.into_iter().map(exemption);
             Ok(MonthlyReportsView {
-                transactions: report_view(view, (&name, month), ("transactions", DeliveryKind::TransactionsReport), &transactions)?,
-                activity: report_view(view, (&name, month), ("activity", DeliveryKind::ActivityReport), &activity)?,
+                transactions: report_view(
+                    view,
+                    (&name, month),
+                    ("transactions", DeliveryKind::TransactionsReport),
+                    &transactions,
+                )?,
+                activity: report_view(
+                    view,
+                    (&name, month),
+                    ("activity", DeliveryKind::ActivityReport),
+                    &activity,
+                )?,
                 dns: dns.collect(),
                 exemptions: exemptions.collect::<Result<_, _>>()?,
             })
@@ -181,7 +200,8 @@ impl MonthlyReportView {
 
 impl Mutation for SendMonthlyReports {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (month, tld) = (parse_month(&self.month)?, load_tld(&context.view().await?, &self.tld)?.0.to_string());
+        let (month, tld) =
+            (parse_month(&self.month)?, load_tld(&context.view().await?, &self.tld)?.0.to_string());
         let shown = ShowMonthlyReports { tld: self.tld, month: self.month }.run(context).await?;
         let both = [shown.transactions, shown.activity];
         if !both.iter().any(MonthlyReportView::can_be_sent) {
@@ -192,7 +212,12 @@ impl Mutation for SendMonthlyReports {
             return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_send", both.map(reason).join("; ")));
         }
         let [transactions, activity] = both.map(|report| report.can_be_sent().then_some(report.csv));
-        Ok(Prepared::new(Command::ReportsSend(Box::new(reports::ReportsSend { tld, month, transactions, activity }))))
+        Ok(Prepared::new(Command::ReportsSend(Box::new(reports::ReportsSend {
+            tld,
+            month,
+            transactions,
+            activity,
+        }))))
     }
 }
 
@@ -203,7 +228,12 @@ impl Workflow for SendMonthlyReports {
     }
 }
 
-async fn set_figures(context: &Context, tld: &str, month: &str, change: StaffFiguresChange) -> Result<Prepared, ApiError> {
+async fn set_figures(
+    context: &Context,
+    tld: &str,
+    month: &str,
+    change: StaffFiguresChange,
+) -> Result<Prepared, ApiError> {
     let (month, tld) = (parse_month(month)?, load_tld(&context.view().await?, tld)?.0.to_string());
     Ok(Prepared::new(Command::StaffFiguresSet(Box::new(StaffFiguresSet { tld, month, change }))))
 }
@@ -242,12 +272,20 @@ pub struct SetDnsFigures {
 
 impl Mutation for SetDnsFigures {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let counts = match (self.remove, [self.udp_received, self.udp_responded, self.tcp_received, self.tcp_responded]) {
+        let counts = match (
+            self.remove,
+            [self.udp_received, self.udp_responded, self.tcp_received, self.tcp_responded],
+        ) {
             (true, [None, None, None, None]) => None,
             (false, [Some(udp_received), Some(udp_responded), Some(tcp_received), Some(tcp_responded)]) => {
                 Some(DnsCounts { udp_received, udp_responded, tcp_received, tcp_responded })
             }
-            _ => return Err(ApiError::bad_request("figures", "give all four figures, or none to remove the provider")),
+            _ => {
+                return Err(ApiError::bad_request(
+                    "figures",
+                    "give all four figures, or none to remove the provider",
+                ));
+            }
         };
         let change = StaffFiguresChange::Dns { provider: self.provider.trim().to_owned(), counts };
         set_figures(context, &self.tld, &self.month, change).await
@@ -281,7 +319,13 @@ pub struct SetDisputes {
 impl Mutation for SetDisputes {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let counts = DisputeCounts { won: self.won, lost: self.lost, undecided: self.undecided };
-        set_figures(context, &self.tld, &self.month, StaffFiguresChange::Disputes { registrar: self.registrar, counts }).await
+        set_figures(
+            context,
+            &self.tld,
+            &self.month,
+            StaffFiguresChange::Disputes { registrar: self.registrar, counts },
+        )
+        .await
     }
 }
 
@@ -311,9 +355,11 @@ impl Mutation for DecideExemption {
         scan(context.view().await?, move |view| {
             let DecideExemption { tld, month, registrar, requested, granted, reason } = self;
             let (month, (name, tld)) = (parse_month(&month)?, load_tld(view, &tld)?);
-            let mut charges = reports::exemptable_charges(view, registrar_id(view, &registrar)?, &tld, month)?;
+            let mut charges =
+                reports::exemptable_charges(view, registrar_id(view, &registrar)?, &tld, month)?;
             charges.truncate(granted as usize);
-            let exempt = reports::AgpExempt { tld: name.to_string(), registrar, month, requested, granted, charges };
+            let exempt =
+                reports::AgpExempt { tld: name.to_string(), registrar, month, requested, granted, charges };
             Ok(Prepared::with_reason(Command::AgpExempt(Box::new(exempt)), reason))
         })
         .await

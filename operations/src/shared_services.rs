@@ -5,10 +5,8 @@ use crate::{
     password_hasher::PasswordHasher,
 };
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,
-    RegistrarId,
-    crypto::seal::Keys,
-    reports::Counter,
+    Actor, Backend, Command, Freshness, Outcome, RegistrarId, SvTrid, SvTridGenerator, Timestamp,
+    Unavailable, crypto::seal::Keys, reports::Counter,
 };
 use std::{future::Future, pin::Pin, sync::Arc};
 use storage::View;
@@ -59,8 +57,9 @@ impl<B: Backend> DynBackend for B {
         svtrid: SvTrid,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         Box::pin(async move {
- count_command(self, &command, &by).await;
- Backend::submit(self, command, by, svtrid).await })
+            count_command(self, &command, &by).await;
+            Backend::submit(self, command, by, svtrid).await
+        })
     }
 
     fn execute(
@@ -70,8 +69,9 @@ impl<B: Backend> DynBackend for B {
         svtrid: SvTrid,
     ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
         Box::pin(async move {
- count_command(self, &command, &by).await;
- registry::execute(self, command, by, svtrid).await })
+            count_command(self, &command, &by).await;
+            registry::execute(self, command, by, svtrid).await
+        })
     }
 }
 

@@ -246,8 +246,7 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
     let rates = rates.into_iter().map(|(from, rate)| {
         format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
     });
-    let banks =
-        bank_accounts.iter().map(ToString::to_string);
+    let banks = bank_accounts.iter().map(ToString::to_string);
     let due = match vat_at {
         VatAt::Invoice => "seller-tax-invoice",
         VatAt::Payment => "seller-tax-payment",

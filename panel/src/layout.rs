@@ -88,7 +88,15 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
             ("drafts", "file", "/drafts"),
         ],
     ),
-    ("money", &[("invoices", "file", "/invoices")]),
+    (
+        "money",
+        &[
+            ("balances", "coins", "/balances"),
+            ("invoices", "file", "/invoices"),
+            ("payments", "down", "/payments"),
+            ("reports", "list", "/reports"),
+        ],
+    ),
     ("operations", &[("cluster", "nodes", "/cluster"), ("dns", "zone", "/dns"), ("epp", "pulse", "/epp")]),
     (
         "trust",
@@ -140,6 +148,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
             Some(waiting.count)
         }
         "pending-creates" => crate::pages::pending_creates::count(ctx),
+        "payments" => registry::billing::unassigned_count(&ctx.view).ok().map(|waiting| waiting as u64),
         "approvals" => approval::pending(&ctx.view, ctx.state_time()).ok().map(|all| all.len() as u64),
         "cases" => crate::pages::cases::waiting(ctx),
         "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),

@@ -37,6 +37,11 @@ pub enum PageResponse {
         name: String,
         body: Body,
     },
+    /// A PDF that the browser saves as a file.
+    Pdf {
+        name: String,
+        bytes: Vec<u8>,
+    },
     /// A document that the browser saves as a file.
     Xml {
         name: String,

@@ -26,7 +26,7 @@ use net::{
     Listener, Metrics, Service, Shutdown, Tls,
     http_connection::{ConnectionMetrics, HttpLimits, serve_connection},
 };
-use registry::{Command, Freshness, Unavailable, auth, view};
+use registry::{Command, Freshness, Unavailable, auth, reports::Counter, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 
 /// `__Host-` limits the cookie to this host and to TLS.
@@ -129,7 +129,12 @@ async fn handle(
     let is_trusted = is_api || csrf_and_security_headers::is_same_origin(&parts.method, &parts.headers);
     let form = match parts.method == axum::http::Method::POST && is_trusted {
         true if is_api => read_raw_body(body).await,
-        true => read_form(&parts, body).await,
+        true => match route.and_then(|route| crate::file_upload::boundary(route.path, &parts.headers)) {
+            // only a user gets the room for a file
+            Some(_) if !has_session(&panel, &parts.headers).await => Some(Params::default()),
+            Some(boundary) => crate::file_upload::read(boundary, body).await,
+            None => read_form(&parts, body).await,
+        },
         false => Some(Params::default()),
     };
     let Some(form) = form else {
@@ -150,9 +155,23 @@ async fn handle(
                 Err(error) => Err(error),
             },
         };
+        count_lookup(&ctx, route, &answer);
         respond(&ctx, answer)
     };
     Ok(ctx.texts.scope(answer).await)
+}
+
+/// For the monthly activity report, a registrar that opens the page of an object has sent an `info` command.
+fn count_lookup(ctx: &RequestContext, route: Option<&Route>, answer: &PageResult) {
+    let counter = match route.filter(|_| answer.is_ok()).map(|route| route.path) {
+        Some("/domains/{name}") => Counter::DomainInfo,
+        Some("/hosts/{name}") => Counter::HostInfo,
+        Some("/contacts/{handle}") => Counter::ContactInfo,
+        _ => return,
+    };
+    if let Some(registrar) = ctx.registrar() {
+        ctx.panel.services.backend.count(&ctx.view, counter, registrar, &[ctx.path.get("name")]);
+    }
 }
 
 /// The body of an API request, as a field without a name.
@@ -225,6 +244,13 @@ async fn build_context(
     })
 }
 
+async fn has_session(panel: &PanelContext, headers: &HeaderMap) -> bool {
+    let (backend, token) =
+        (&panel.services.backend, session_secret(headers).map(|secret| auth::token(&secret)));
+    let found = backend.view(Freshness::Local).await.ok().zip(token);
+    found.is_some_and(|(view, token)| matches!(auth::session(&view, &token, backend.now()), Ok(Some(_))))
+}
+
 /// The secret in the session's cookie.
 fn session_secret(headers: &HeaderMap) -> Option<Vec<u8>> {
     let all = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
@@ -258,6 +284,11 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
         }
         Ok(PageResponse::Csv { name, text }) => download(&name, "csv", Body::from(text)),
         Ok(PageResponse::Xml { name, text }) => download(&name, "xml", Body::from(text)),
+        Ok(PageResponse::Pdf { name, bytes }) => {
+            let mut response = download(&name, "pdf", Body::from(bytes));
+            response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/pdf"));
+            response
+        }
         Ok(PageResponse::CsvStream { name, body }) => download(&name, "csv", body),
         Err(PageError::Unauthenticated) => redirect(&format!("/login?to={}", percent_encode(&ctx.url))),
         Err(error) => {

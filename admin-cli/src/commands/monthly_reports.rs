@@ -9,8 +9,8 @@ use crate::{
 };
 use clap::{Args, Subcommand, ValueEnum};
 use operations::{
-    DecideExemption, FiguresView, MonthlyReportView, MonthlyReportsView, SendMonthlyReports, SetDisputes, SetDnsFigures,
-    ShowFigures, ShowMonthlyReports,
+    DecideExemption, FiguresView, MonthlyReportView, MonthlyReportsView, SendMonthlyReports, SetDisputes,
+    SetDnsFigures, ShowFigures, ShowMonthlyReports,
 };
 use registry::reports::Figure;
 
@@ -28,8 +28,10 @@ pub enum ReportCommand {
         namingo-admin report show example 2027-03 --csv transactions")]
     Show(ShowArgs),
     /// Enter the queries that a DNS provider has counted. The activity report waits for them.
-    #[command(after_long_help = "Example:\n  namingo-admin report dns example 2027-03 quay --udp-received 9000 \
-        --udp-responded 8990 --tcp-received 40 --tcp-responded 40")]
+    #[command(
+        after_long_help = "Example:\n  namingo-admin report dns example 2027-03 quay --udp-received 9000 \
+        --udp-responded 8990 --tcp-received 40 --tcp-responded 40"
+    )]
     Dns(SetDnsFigures),
     /// Enter a registrar's transfer disputes.
     #[command(after_long_help = "Example:\n  namingo-admin report disputes example 2027-03 alpha --won 1")]
@@ -37,8 +39,10 @@ pub enum ReportCommand {
     /// Decide a request for an exemption from the add grace limit. Granted domains are refunded.
     ///
     /// The request is reported in the month of the decision. A large refund needs four-eyes approval.
-    #[command(after_long_help = "Example:\n  namingo-admin report exemption example 2027-03 alpha --requested 10 \
-        --granted 10 --reason \"fault in the registrar's shop\"")]
+    #[command(
+        after_long_help = "Example:\n  namingo-admin report exemption example 2027-03 alpha --requested 10 \
+        --granted 10 --reason \"fault in the registrar's shop\""
+    )]
     Exemption(DecideExemption),
     /// Send a month's reports to ICANN, or replace those that have changed since.
     ///
@@ -75,14 +79,20 @@ impl ReportCommand {
             ReportCommand::Show(ShowArgs { request, csv }) => {
                 let shown = client.call(&request).await?;
                 match csv {
-                    Some(ReportKind::Transactions) => CommandOutput::data(&shown, shown.transactions.csv.clone()),
+                    Some(ReportKind::Transactions) => {
+                        CommandOutput::data(&shown, shown.transactions.csv.clone())
+                    }
                     Some(ReportKind::Activity) => CommandOutput::data(&shown, shown.activity.csv.clone()),
                     None => CommandOutput::new(&shown, render(&shown)),
                 }
             }
             ReportCommand::Dns(request) => CommandOutput::receipt(&client.call(&request).await?, "saved"),
-            ReportCommand::Disputes(request) => CommandOutput::receipt(&client.call(&request).await?, "saved"),
-            ReportCommand::Exemption(request) => CommandOutput::receipt(&client.call(&request).await?, "recorded"),
+            ReportCommand::Disputes(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "saved")
+            }
+            ReportCommand::Exemption(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "recorded")
+            }
             ReportCommand::Send(request) => {
                 let shown = client.call(&request).await?;
                 let is_complete = shown.transactions.missing.is_empty() && shown.activity.missing.is_empty();
@@ -95,7 +105,9 @@ impl ReportCommand {
 fn figures_csv(rows: &[FiguresView]) -> String {
     let names: Vec<String> = Figure::columns().into_iter().map(|(name, _)| name).collect();
     let line = |first: [&str; 2], rest: &[String]| {
-        table::line(first.into_iter().chain(rest.iter().map(String::as_str)).map(table::CsvCell::number_or_text))
+        table::line(
+            first.into_iter().chain(rest.iter().map(String::as_str)).map(table::CsvCell::number_or_text),
+        )
     };
     let row = |row: &FiguresView| {
         let cells = names.iter().map(|name| row.figures.get(name).map(i64::to_string).unwrap_or_default());
@@ -105,8 +117,10 @@ fn figures_csv(rows: &[FiguresView]) -> String {
 }
 
 fn render(shown: &MonthlyReportsView) -> String {
-    let report = |report: &MonthlyReportView| [report.file.clone(), report.status.clone(), report.missing.join(", ")];
-    let mut text = columns(["REPORT", "STATUS", "MISSING"], &[&shown.transactions, &shown.activity].map(report));
+    let report =
+        |report: &MonthlyReportView| [report.file.clone(), report.status.clone(), report.missing.join(", ")];
+    let mut text =
+        columns(["REPORT", "STATUS", "MISSING"], &[&shown.transactions, &shown.activity].map(report));
     if !shown.dns.is_empty() {
         let provider = |(name, counts): (&String, &[u64; 4])| {
             let [a, b, c, d] = counts.map(|count| count.to_string());
@@ -117,9 +131,20 @@ fn render(shown: &MonthlyReportsView) -> String {
     }
     if !shown.exemptions.is_empty() {
         let rows = shown.exemptions.iter().map(|it| {
-            [it.registrar.clone(), it.month.clone(), it.requested.to_string(), it.granted.to_string(), it.reason.clone()]
+            [
+                it.registrar.clone(),
+                it.month.clone(),
+                it.requested.to_string(),
+                it.granted.to_string(),
+                it.reason.clone(),
+            ]
         });
-        text = text + "\n" + &columns(["EXEMPTION FOR", "MONTH", "REQUESTED", "GRANTED", "REASON"], &rows.collect::<Vec<_>>());
+        text = text
+            + "\n"
+            + &columns(
+                ["EXEMPTION FOR", "MONTH", "REQUESTED", "GRANTED", "REASON"],
+                &rows.collect::<Vec<_>>(),
+            );
     }
     text
 }

@@ -49,7 +49,9 @@ pub fn binary(bytes: &[u8]) -> Result<(), output_and_error::CliError> {
     use output_and_error::CliError;
     match (IS_JSON.load(Ordering::Relaxed), io::stdout().is_terminal()) {
         (true, _) => Ok(()),
-        (false, true) => Err(CliError::Usage("this is a binary file: redirect the output, as in > FILE".into())),
+        (false, true) => {
+            Err(CliError::Usage("this is a binary file: redirect the output, as in > FILE".into()))
+        }
         (false, false) => write(bytes).map_err(|error| CliError::Failed(format!("standard output: {error}"))),
     }
 }

@@ -31,9 +31,17 @@ pub struct Style {
 }
 
 enum Mark {
-    Text { x: f32, y: f32, style: Style, text: String },
+    Text {
+        x: f32,
+        y: f32,
+        style: Style,
+        text: String,
+    },
     /// Each has its left edge, top edge, width and height.
-    Boxes { boxes: Vec<[f32; 4]>, gray: u8 },
+    Boxes {
+        boxes: Vec<[f32; 4]>,
+        gray: u8,
+    },
 }
 
 pub struct Canvas {
@@ -57,7 +65,8 @@ impl Canvas {
     /// A character's glyph, and its width for a font size of 1.
     fn glyph(&self, c: char, style: Style) -> (u16, f32) {
         let face = &self.faces[usize::from(style.is_bold)];
-        let id = face.glyph_index(c).or_else(|| face.glyph_index(char::REPLACEMENT_CHARACTER)).unwrap_or_default();
+        let id =
+            face.glyph_index(c).or_else(|| face.glyph_index(char::REPLACEMENT_CHARACTER)).unwrap_or_default();
         (id.0, f32::from(face.glyph_hor_advance(id).unwrap_or_default()) / f32::from(face.units_per_em()))
     }
 
@@ -71,7 +80,8 @@ impl Canvas {
         for c in text.chars() {
             line.push(c);
             if c != ' ' && self.width(&line, style) > width {
-                let rest = line.split_off(line.rfind(' ').map_or(line.len() - c.len_utf8(), |space| space + 1));
+                let rest =
+                    line.split_off(line.rfind(' ').map_or(line.len() - c.len_utf8(), |space| space + 1));
                 lines.push(std::mem::replace(&mut line, rest).trim_end().to_owned());
             }
         }
@@ -105,7 +115,8 @@ impl Canvas {
         let (modules, width) = (code.to_colors(), code.width());
         let unit = side / width as f32;
         let dark = modules.iter().enumerate().filter(|(_, color)| **color == Color::Dark);
-        let boxes = dark.map(|(at, _)| [x + (at % width) as f32 * unit, y + (at / width) as f32 * unit, unit, unit]);
+        let boxes =
+            dark.map(|(at, _)| [x + (at % width) as f32 * unit, y + (at / width) as f32 * unit, unit, unit]);
         self.pages[self.page].push(Mark::Boxes { boxes: boxes.collect(), gray: 0 });
         Ok(())
     }
@@ -122,13 +133,16 @@ impl Canvas {
             for mark in marks {
                 match mark {
                     Mark::Text { x, y, style, text } => {
-                        let (start, font) = (Point::from_xy(*x, *y), fonts[usize::from(style.is_bold)].clone());
+                        let (start, font) =
+                            (Point::from_xy(*x, *y), fonts[usize::from(style.is_bold)].clone());
                         surface.set_fill(fill(style.gray));
                         surface.draw_glyphs(start, &self.glyphs(text, *style), font, text, style.size, false);
                     }
                     Mark::Boxes { boxes, gray } => {
                         let mut path = PathBuilder::new();
-                        let rects = boxes.iter().filter_map(|&[x, y, width, height]| Rect::from_xywh(x, y, width, height));
+                        let rects = boxes
+                            .iter()
+                            .filter_map(|&[x, y, width, height]| Rect::from_xywh(x, y, width, height));
                         rects.for_each(|rect| path.push_rect(rect));
                         surface.set_fill(fill(*gray));
                         if let Some(path) = path.finish() {

@@ -91,7 +91,8 @@ impl Writer<'_> {
 
     fn date(&self, at: Timestamp) -> String {
         let date = at.date();
-        let parts: Vec<Arg<'_>> = ["year", "month", "day"].into_iter().zip(date.split('-').map(Into::into)).collect();
+        let parts: Vec<Arg<'_>> =
+            ["year", "month", "day"].into_iter().zip(date.split('-').map(Into::into)).collect();
         self.t_args("date", &parts)
     }
 
@@ -147,8 +148,13 @@ impl Writer<'_> {
         self.property(RIGHT, "customer", &buyer.handle);
         let top = self.y + 1.5 * LINE;
         let numbers = [("vat-id", &seller.vat_id), ("company-id", &seller.company_id)];
-        let left = self.party((LEFT, MIDDLE - 16.0, top), ("seller", &seller.name, &seller.address), &numbers);
-        let right = self.party((MIDDLE, RIGHT, top), ("buyer", &buyer.name, &buyer.address), &[("vat-id", &buyer.vat_id)]);
+        let left =
+            self.party((LEFT, MIDDLE - 16.0, top), ("seller", &seller.name, &seller.address), &numbers);
+        let right = self.party(
+            (MIDDLE, RIGHT, top),
+            ("buyer", &buyer.name, &buyer.address),
+            &[("vat-id", &buyer.vat_id)],
+        );
         self.y = left.max(right) + 2.0 * LINE;
     }
 
@@ -165,7 +171,9 @@ impl Writer<'_> {
         let place = [address.postal_code.as_deref(), Some(&address.city), address.state.as_deref()];
         let mut lines = address.street.clone();
         lines.extend([place.into_iter().flatten().collect::<Vec<_>>().join(" "), address.country.clone()]);
-        lines.extend(numbers.iter().filter_map(|(id, number)| Some(format!("{} {}", self.t(id), number.as_ref()?))));
+        lines.extend(
+            numbers.iter().filter_map(|(id, number)| Some(format!("{} {}", self.t(id), number.as_ref()?))),
+        );
         lines.iter().for_each(|line| self.paragraph((left, right), BODY, line));
         self.y
     }
@@ -184,12 +192,14 @@ impl Writer<'_> {
 
     fn items(&mut self) {
         for (at, (item, count)) in self.invoice.items.iter().enumerate() {
-            let lines = self.canvas.wrap(&self.description(item), BODY, COLUMNS[0].0 - COLUMNS[0].1 - LEFT - 6.0);
+            let lines =
+                self.canvas.wrap(&self.description(item), BODY, COLUMNS[0].0 - COLUMNS[0].1 - LEFT - 6.0);
             if self.make_room((lines.len() + 1) as f32 * LINE) || at == 0 {
                 let titles = ["quantity", "price", "tax", "amount"].map(|id| self.t(id));
                 self.row(SMALL, &[self.t("description")], titles);
             }
-            let rate = if self.invoice.tax == TaxTreatment::Standard { self.rate(item.rate) } else { "–".into() };
+            let rate =
+                if self.invoice.tax == TaxTreatment::Standard { self.rate(item.rate) } else { "–".into() };
             let (quantity, sum) = (self.language.number(&count.to_string()), item.price * i64::from(*count));
             self.row(BODY, &lines, [quantity, self.amount(item.price), rate, self.amount(sum)]);
         }
@@ -199,10 +209,12 @@ impl Writer<'_> {
     fn description(&self, item: &InvoiceItem) -> String {
         let class = (item.class != STANDARD).then(|| [("name", item.class.as_str().into())]);
         if item.kind == LedgerEntryKind::Payment {
-            return class.map_or_else(|| self.t("item-payment"), |number| self.t_args("item-deducted", &number));
+            return class
+                .map_or_else(|| self.t("item-payment"), |number| self.t_args("item-deducted", &number));
         }
         let kind = self.t(&format!("item-{}", item.kind.as_str().replace('_', "-")));
-        let first = if item.tld.is_empty() { kind } else { format!("{kind} .{}", view::both_forms(&item.tld)) };
+        let first =
+            if item.tld.is_empty() { kind } else { format!("{kind} .{}", view::both_forms(&item.tld)) };
         let years = (item.years > 0).then(|| self.t_args("years", &[("n", item.years.into())]));
         let parts = [Some(first), years, class.map(|class| self.t_args("class", &class))];
         parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
@@ -222,7 +234,10 @@ impl Writer<'_> {
             rows.push((MUTED, label, self.language.number(&tax.to_string())));
         }
         if !invoice.number.is_credit {
-            rows.extend((total != invoice.payable).then(|| (BODY, self.t("prepaid"), self.money(invoice.payable - total))));
+            rows.extend(
+                (total != invoice.payable)
+                    .then(|| (BODY, self.t("prepaid"), self.money(invoice.payable - total))),
+            );
             rows.push((STRONG, self.t("payable"), self.money(invoice.payable)));
         }
         self.y += 4.0;
@@ -246,7 +261,11 @@ impl Writer<'_> {
         let Invoice { seller, currency, payable, number, .. } = self.invoice;
         if *payable == 0 {
             self.make_room(LINE);
-            self.paragraph((LEFT, RIGHT), BODY, &self.t(if number.is_credit { "credited" } else { "settled" }));
+            self.paragraph(
+                (LEFT, RIGHT),
+                BODY,
+                &self.t(if number.is_credit { "credited" } else { "settled" }),
+            );
             return Ok(());
         }
         self.make_room(11.0 * LINE);
@@ -262,7 +281,11 @@ impl Writer<'_> {
         self.y += 4.0;
         if let Some(account) = seller.bank_account(*currency) {
             self.property(right, "holder", &seller.name);
-            self.property(right, if account.is_iban() { "iban" } else { "account" }, &account.printed_number());
+            self.property(
+                right,
+                if account.is_iban() { "iban" } else { "account" },
+                &account.printed_number(),
+            );
             account.bic.iter().for_each(|bic| self.property(right, "bic", bic));
             account.bank.iter().for_each(|bank| self.property(right, "bank", bank));
         }

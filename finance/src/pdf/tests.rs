@@ -13,7 +13,10 @@ fn run(dir: &Path, line: &str) -> String {
 
 /// The checked PDF as `a.pdf`, and its text with single spaces. `None`: a program is missing.
 fn read(invoice: &Invoice) -> Option<(tempfile::TempDir, String)> {
-    if ["pdftotext", "qpdf", "zbarimg"].iter().any(|name| Command::new(name).arg("--version").output().is_err()) {
+    if ["pdftotext", "qpdf", "zbarimg"]
+        .iter()
+        .any(|name| Command::new(name).arg("--version").output().is_err())
+    {
         println!("SKIPPED: pdftotext, qpdf or zbarimg is not installed");
         return None;
     }
@@ -50,7 +53,10 @@ fn an_invoice_says_how_to_pay_in_words_and_in_its_code() {
     assert_eq!(fonts.matches("yes yes yes").count(), 2, "embedded, subset, with Unicode: {fonts}");
     run(dir.path(), "pdftoppm -r 110 -gray -singlefile a.pdf page");
     let payload = run(dir.path(), "zbarimg --quiet --raw page.pgm");
-    assert_eq!(payload, "BCD\n002\n1\nSCT\nABNANL2A\nRegistry\nNL91ABNA0417164300\nEUR10.00\n\nRF242027000007\n");
+    assert_eq!(
+        payload,
+        "BCD\n002\n1\nSCT\nABNANL2A\nRegistry\nNL91ABNA0417164300\nEUR10.00\n\nRF242027000007\n"
+    );
     assert_eq!(invoice_pdf(&invoice).unwrap(), std::fs::read(dir.path().join("a.pdf")).unwrap());
 }
 
@@ -59,9 +65,16 @@ fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
     for (name, invoice) in all() {
         let Some((_, text)) = read(&invoice) else { return };
         let total = Money { units: invoice.net() + invoice.tax_amount(), currency: invoice.currency };
-        assert!(text.contains(&format!("Gesamtbetrag {}", total.to_string().replace('.', ","))), "{name}: {text}");
+        assert!(
+            text.contains(&format!("Gesamtbetrag {}", total.to_string().replace('.', ","))),
+            "{name}: {text}"
+        );
         assert_eq!(text.contains("RF24"), invoice.payable > 0, "{name}: {text}");
-        assert_eq!(text.contains("Steuerschuldnerschaft"), invoice.tax == TaxTreatment::ReverseCharge, "{name}");
+        assert_eq!(
+            text.contains("Steuerschuldnerschaft"),
+            invoice.tax == TaxTreatment::ReverseCharge,
+            "{name}"
+        );
     }
 }
 

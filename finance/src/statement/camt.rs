@@ -46,7 +46,8 @@ fn ensure_shallow(xml: &str) -> Result<(), StatementError> {
 pub fn parse(xml: &str) -> Result<BankStatement, StatementError> {
     ensure_shallow(xml)?;
     let document = Document::parse(xml).map_err(|error| StatementError::Xml(error.to_string()))?;
-    let named = |name: &'static str| document.descendants().filter(move |node| node.tag_name().name() == name);
+    let named =
+        |name: &'static str| document.descendants().filter(move |node| node.tag_name().name() == name);
     let message = named("BkToCstmrStmt").next().ok_or(StatementError::NotCamt)?;
     let (mut statement, mut pending) = (BankStatement::default(), 0);
     for entry in children(message, "Stmt").flat_map(|part| children(part, "Ntry")) {
@@ -56,7 +57,9 @@ pub fn parse(xml: &str) -> Result<BankStatement, StatementError> {
             statement.lines.extend(entry_lines(entry)?);
         }
     }
-    statement.notices.extend((pending > 0).then(|| format!("skipped entries that are not booked yet: {pending}")));
+    statement
+        .notices
+        .extend((pending > 0).then(|| format!("skipped entries that are not booked yet: {pending}")));
     Ok(statement)
 }
 
@@ -66,7 +69,10 @@ fn amount(node: Node<'_, '_>) -> Result<Money, StatementError> {
     let currency = currency.ok_or_else(|| invalid(node, "the amount has no known currency"))?;
     let units = Decimal::parse(node.text().unwrap_or_default().trim()).and_then(|it| it.units_of(currency));
     let units = units.filter(|units| (0..=Money::MAX).contains(units));
-    Ok(Money { units: units.ok_or_else(|| invalid(node, format!("this is not an amount in {currency}")))?, currency })
+    Ok(Money {
+        units: units.ok_or_else(|| invalid(node, format!("this is not an amount in {currency}")))?,
+        currency,
+    })
 }
 
 fn sign(node: Node<'_, '_>) -> Option<i64> {
@@ -99,7 +105,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
             reference,
             payer: parts.iter().find_map(|part| text(*part, &payer)).unwrap_or_default().into(),
             text: words.join(" "),
-            is_reversal: units < 0 && (is_returned || matches!(text(entry, &["RvslInd"]), Some("true" | "1"))),
+            is_reversal: units < 0
+                && (is_returned || matches!(text(entry, &["RvslInd"]), Some("true" | "1"))),
             is_repeated: false,
         }
     };
@@ -108,12 +115,15 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
         (found.currency == booked.currency).then(|| found.units * sign(*part).unwrap_or(direction))
     };
     let (total, reference) = (booked.units * direction, own(entry, "AcctSvcrRef"));
-    let adds_up = |shares: &Vec<i64>| shares.iter().map(|units| i128::from(*units)).sum::<i128>() == total.into();
+    let adds_up =
+        |shares: &Vec<i64>| shares.iter().map(|units| i128::from(*units)).sum::<i128>() == total.into();
     match parts.iter().map(share).collect::<Option<Vec<_>>>().filter(adds_up) {
         Some(shares) if parts.len() > 1 => {
             let one = |((n, part), units): ((usize, &Node<'_, '_>), i64)| {
                 let named = reference.map(|entry| format!("{entry}/{}", n + 1));
-                let named = named.or_else(|| text(*part, &["Refs/AcctSvcrRef"]).filter(|it| is_reference(it)).map(Into::into));
+                let named = named.or_else(|| {
+                    text(*part, &["Refs/AcctSvcrRef"]).filter(|it| is_reference(it)).map(Into::into)
+                });
                 line(units, named.unwrap_or_default(), std::slice::from_ref(part))
             };
             Ok(parts.iter().enumerate().zip(shares).map(one).collect())
@@ -127,7 +137,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
 
 /// Everything that the payer wrote. Some put the reference into the end-to-end ID.
 fn remittance<'a>(part: Node<'a, '_>) -> Vec<&'a str> {
-    let is_text = |node: &Node<'_, '_>| matches!(node.tag_name().name(), "Ustrd" | "Ref" | "Nb" | "AddtlRmtInf");
+    let is_text =
+        |node: &Node<'_, '_>| matches!(node.tag_name().name(), "Ustrd" | "Ref" | "Nb" | "AddtlRmtInf");
     let nodes = children(part, "RmtInf").flat_map(|info| info.descendants()).filter(is_text);
     let others = ["Refs/EndToEndId", "AddtlTxInf"].into_iter().filter_map(|path| text(part, &[path]));
     nodes.filter_map(|node| node.text()).chain(others).filter(|text| is_reference(text)).collect()

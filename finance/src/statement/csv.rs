@@ -30,7 +30,8 @@ const COLUMNS: [ColumnSpec; 11] = [
 
 const CREDITS: &[&str] = &["c", "cr", "crdt", "credit", "crédit", "bij", "h", "haben", "in"];
 const DEBITS: &[&str] = &["d", "dr", "dbit", "debit", "débit", "af", "s", "soll", "out"];
-const NOT_BOOKED: &[&str] = &["pending", "pdng", "declined", "failed", "cancelled", "vorgemerkt", "umsatz vorgemerkt"];
+const NOT_BOOKED: &[&str] =
+    &["pending", "pdng", "declined", "failed", "cancelled", "vorgemerkt", "umsatz vorgemerkt"];
 
 #[derive(Debug, thiserror::Error)]
 enum RowError {
@@ -38,7 +39,9 @@ enum RowError {
     Date(#[from] table::ParseTimeError),
     #[error(transparent)]
     Amount(#[from] table::ParseAmountError),
-    #[error("the currency is missing or unknown: add a column \"currency\" with a code such as EUR, or choose one for the file")]
+    #[error(
+        "the currency is missing or unknown: add a column \"currency\" with a code such as EUR, or choose one for the file"
+    )]
     Currency,
     #[error("the column for debit or credit has neither: write D or C")]
     Direction,
@@ -56,7 +59,8 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
     let mut reader = TableReader::new(TableSource::text(text), &layout())?;
     for needed in [["amount", "credit"], ["description", "reference"]] {
         if !needed.iter().any(|column| reader.has(column)) {
-            let problem = format!("there is no column {:?} or {:?}: rename the one that has it", needed[0], needed[1]);
+            let problem =
+                format!("there is no column {:?} or {:?}: rename the one that has it", needed[0], needed[1]);
             return Err(StatementError::Line { line: reader.header_line(), problem });
         }
     }
@@ -69,11 +73,15 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
             continue;
         }
         let line = parse_row(&row, currency, (has_amount, has_direction));
-        statement.lines.push(line.map_err(|error| StatementError::Line { line: row.line, problem: error.to_string() })?);
+        statement
+            .lines
+            .push(line.map_err(|error| StatementError::Line { line: row.line, problem: error.to_string() })?);
     }
     let notices = reader.notices().into_iter().filter(|notice| notice.effect != NoticeEffect::Ignored);
     statement.notices.extend(notices.map(|notice| notice.to_string()));
-    statement.notices.extend((pending > 0).then(|| format!("skipped entries that are not booked yet: {pending}")));
+    statement
+        .notices
+        .extend((pending > 0).then(|| format!("skipped entries that are not booked yet: {pending}")));
     Ok(statement)
 }
 
@@ -89,7 +97,9 @@ fn parse_row(
     let currency = row.value("currency").map_or(default, |code| Currency::parse(&code.to_ascii_uppercase()));
     let currency = currency.ok_or(RowError::Currency)?;
     let amount = |text: &str| {
-        let plain = text.replace(currency.as_str(), "").replace('€', if currency.as_str() == "EUR" { "" } else { "€" });
+        let plain = text
+            .replace(currency.as_str(), "")
+            .replace('€', if currency.as_str() == "EUR" { "" } else { "€" });
         let units = table::parse_amount(&plain, currency.decimals().into())?;
         if units.abs() > Money::MAX { Err(RowError::TooLarge) } else { Ok(units) }
     };
@@ -121,7 +131,9 @@ fn parse_row(
 /// Many banks write `31.01.27`. With dots, the day comes first.
 fn parse_day(text: &str) -> Result<Timestamp, table::ParseTimeError> {
     let at = match text.split('.').collect::<Vec<_>>()[..] {
-        [day, month, year] if text.len() == 8 && year.len() == 2 => table::parse_time(&format!("{day}.{month}.20{year}")),
+        [day, month, year] if text.len() == 8 && year.len() == 2 => {
+            table::parse_time(&format!("{day}.{month}.20{year}"))
+        }
         _ => table::parse_time(text),
     };
     Ok(Timestamp(at?.as_millisecond().div_euclid(DAY_MS) * DAY_MS))

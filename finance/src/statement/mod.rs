@@ -77,7 +77,8 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
         return Err(StatementError::TooLarge);
     }
     let start = text.trim_start_matches('\u{feff}').trim_start();
-    let mut statement = if start.starts_with('<') { camt::parse(start)? } else { csv::parse(text, currency)? };
+    let mut statement =
+        if start.starts_with('<') { camt::parse(start)? } else { csv::parse(text, currency)? };
     statement.lines.retain(|line| line.money.units != 0);
     let mut seen = BTreeMap::new();
     for line in &mut statement.lines {
@@ -89,7 +90,8 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
             let sum = hex(&digest(&SHA256, fields.as_bytes()).as_ref()[..6]);
             line.reference = format!("{}-{sum}", line.day.date());
         }
-        let count: &mut u32 = seen.entry((line.day, line.money.currency, line.reference.clone())).or_default();
+        let count: &mut u32 =
+            seen.entry((line.day, line.money.currency, line.reference.clone())).or_default();
         *count += 1;
         if *count > 1 {
             // no reference of a bank has two spaces in a row any more

@@ -6,7 +6,9 @@ const CSV: &str = "date,amount,currency,payer,description,transaction id\n\
 
 fn read(bytes: &[u8]) -> Result<Vec<String>, StatementError> {
     let statement = parse_statement(&statement_text(bytes)?, Currency::parse("EUR"))?;
-    let line = |it: &StatementLine| format!("{} {} {} [{}] {}", it.day.date(), it.money, it.reference, it.payer, it.text);
+    let line = |it: &StatementLine| {
+        format!("{} {} {} [{}] {}", it.day.date(), it.money, it.reference, it.payer, it.text)
+    };
     Ok(statement.lines.iter().map(line).collect())
 }
 
@@ -28,7 +30,10 @@ fn camt_batches_are_split_and_pending_entries_skipped() {
         assert_eq!(read(file).unwrap(), expected);
     }
     let statement = parse_statement(CAMT, None).unwrap();
-    assert_eq!(statement.lines.iter().map(|line| line.is_reversal).collect::<Vec<_>>(), [false, false, false, true]);
+    assert_eq!(
+        statement.lines.iter().map(|line| line.is_reversal).collect::<Vec<_>>(),
+        [false, false, false, true]
+    );
     assert_eq!(statement.notices.len(), 1);
     // the bank kept a fee, so the parts don't say what was booked
     let short = read(CAMT.replace(">30<", ">29<").as_bytes()).unwrap();
@@ -38,7 +43,10 @@ fn camt_batches_are_split_and_pending_entries_skipped() {
 #[test]
 fn the_tables_of_different_banks_give_the_same_lines() {
     let expected = read(CSV.as_bytes()).unwrap();
-    assert_eq!(expected, ["2027-04-05 1078.05 EUR A1 [Müller] Invoice 2027-000007", "2027-04-06 -5.00 EUR A2 [Bank] fee"]);
+    assert_eq!(
+        expected,
+        ["2027-04-05 1078.05 EUR A1 [Müller] Invoice 2027-000007", "2027-04-06 -5.00 EUR A2 [Bank] fee"]
+    );
     for file in [
         "Buchungstag;Valutadatum;Verwendungszweck;Auftraggeber;Betrag;Waehrung;ID;Info\r\n\
          05.04.27;05.04.27;Invoice  2027-000007;Müller;1.078,05;EUR;A1;Umsatz gebucht\r\n\

@@ -4,6 +4,7 @@
 //! its own `tlds_and_registrars`, and then `pending_work` for staff. `example.test` is registered last, so all nodes know
 //! by it that the data is complete.
 
+mod bank_statements;
 mod cases_and_locks;
 mod fake_names;
 mod minimal_data;
@@ -99,6 +100,7 @@ async fn fill(
         pending_work::fill(&seeder).await?;
         restricted_tlds::fill(&seeder).await?;
         cases_and_locks::fill(&seeder).await?;
+        jobs.count_journal(Some(progress)).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
     minimal_data::create_domain(&seeder).await

@@ -4,7 +4,7 @@ use super::{Seeder, minimal_data};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Timestamp,
-    billing::{AccountSet, Currency, Money, RecordPayment, Seller, SellerSet, VatAt},
+    billing::{AccountSet, BankAccount, Currency, Money, RecordPayment, Seller, SellerSet, VatAt},
     engine::feature_level,
     host::HostCreate,
     registrar::{self, PostalAddress},
@@ -123,7 +123,12 @@ fn seller() -> Seller {
         invoice_day: 1,
         vat_at: VatAt::Invoice,
         payment_days: 14,
-        bank_accounts: Vec::new(),
+        bank_accounts: vec![BankAccount {
+            currency: euros(0).currency,
+            number: "NL13TEST0123456789".into(),
+            bic: Some("TESTNL2A".into()),
+            bank: None,
+        }],
         currency: None,
     }
 }

@@ -4,7 +4,7 @@
 //! don't depend on each other and are submitted together. What must come after one of them waits for the next step.
 
 use super::{
-    Seeder, fake_names, minimal_data,
+    Seeder, bank_statements, fake_names, minimal_data,
     tlds_and_registrars::{self, REGISTRARS},
 };
 use crate::{jobs::JobError, random::random, registry_clock};
@@ -14,7 +14,7 @@ use job::JobProgress;
 use registry::{
     Actor, Backend, Command, DomainName, Outcome, Reply, Timestamp,
     audit::daily_usage_counts::{self, DayKey, Usage, UsageCount},
-    billing::{self, ExchangeRates, RecordPayment},
+    billing::{self, ExchangeRates, PaymentReference},
     domain::{self, Domain, DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
     engine::{feature_level, scheduler},
     types::authinfo::{AuthProof, NewAuthInfo},
@@ -41,6 +41,8 @@ type Order = (usize, Command);
 struct History<'s> {
     seeder: &'s Seeder<'s>,
     actors: Vec<Actor>,
+    /// Where the history ends.
+    present: Timestamp,
     /// How many labels are used.
     labels: usize,
     /// The domains in `demo` that were ordered before this step.
@@ -53,7 +55,7 @@ struct History<'s> {
     /// Domains that have got an authInfo, each with the gaining registrar and the proof.
     transfers: Vec<(String, usize, AuthProof)>,
     /// Each with the time at which it arrives.
-    payments: Vec<(Timestamp, RecordPayment)>,
+    payments: Vec<(Timestamp, bank_statements::Payment)>,
     usage: BTreeMap<DayKey, Usage>,
     records: Vec<CommandRecord>,
 }
@@ -67,6 +69,7 @@ pub async fn play(
     let mut history = History {
         seeder,
         actors: tlds_and_registrars::create(seeder).await?,
+        present: registry_clock::now(),
         labels: 0,
         domains: Vec::new(),
         random: 1,
@@ -77,7 +80,7 @@ pub async fn play(
         usage: BTreeMap::new(),
         records: Vec::new(),
     };
-    let (present, mut days_ago) = (registry_clock::now(), registry_clock::HISTORY_DAYS);
+    let (present, mut days_ago) = (history.present, registry_clock::HISTORY_DAYS);
     while days_ago > 0 {
         let days = if days_ago > DAILY_DAYS { EARLIER_STEP_DAYS } else { 1 };
         days_ago -= days;
@@ -255,8 +258,7 @@ impl History<'_> {
     async fn bill(&mut self, now: Timestamp) -> Result<(), JobError> {
         let seeder = self.seeder;
         let arrived: Vec<_> = self.payments.extract_if(.., |(at, _)| *at <= now).collect();
-        seeder
-            .execute_all(arrived.into_iter().map(|(_, payment)| Command::RecordPayment(payment)).collect())
+        bank_statements::import(seeder, now, arrived.into_iter().map(|(_, payment)| payment).collect())
             .await?;
         let Some(month) = billing::next_to_close(&seeder.view())? else { return Ok(()) };
         let closings = billing::prepare_month_end(&seeder.view(), month, &ExchangeRates::new())?;
@@ -266,10 +268,15 @@ impl History<'_> {
             for number in numbers {
                 let invoice = billing::invoice(&seeder.view(), number)?;
                 let Some(invoice) = invoice.filter(|invoice| invoice.payable > 0) else { continue };
-                let (registrar, money) = (invoice.buyer.handle, tlds_and_registrars::euros(invoice.payable));
-                let at = now.plus_ms((4 + self.below(10) as i64) * DAY_MS);
-                self.payments
-                    .push((at, RecordPayment { registrar, money, reference: format!("Invoice {number}") }));
+                // the smallest registrar is late, and the next one forgets the reference of its last invoice
+                let is_last = now.plus_ms(31 * DAY_MS) > self.present;
+                let days =
+                    if invoice.buyer.handle == REGISTRARS[4].0 { 50 } else { 4 + self.below(10) as i64 };
+                let (days, text) = match is_last && invoice.buyer.handle == REGISTRARS[3].0 {
+                    true => (0, "Domains".to_owned()),
+                    false => (days, PaymentReference::Invoice(number).printed()),
+                };
+                self.payments.push((now.plus_ms(days * DAY_MS), (invoice.payable, invoice.buyer.name, text)));
             }
         }
         Ok(())

@@ -33,7 +33,8 @@ impl Jobs {
         let metrics = self.metrics.clone();
         let found = tokio::task::spawn_blocking(move || {
             let (unpaid, now) = (billing::unpaid_invoices(&view)?, registry::view::state_time(&view));
-            let overdue = unpaid.iter().filter(|(one, open)| one.status(*open, now) == billing::InvoiceStatus::Overdue);
+            let overdue =
+                unpaid.iter().filter(|(one, open)| one.status(*open, now) == billing::InvoiceStatus::Overdue);
             metrics.set_receivables(overdue.count(), billing::unassigned_count(&view)?);
             due_closings(&view)
         });

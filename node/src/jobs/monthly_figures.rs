@@ -34,7 +34,12 @@ const SPEC: JobSpec = JobSpec {
 type CountersPage = (u64, Vec<RunningTotal>);
 
 /// The response to [`COUNTERS_REQUEST`].
-pub fn counters_page(counters: &QueryCounters, view: &View, svtrids: &SvTridGenerator, request: &[u8]) -> Vec<u8> {
+pub fn counters_page(
+    counters: &QueryCounters,
+    view: &View,
+    svtrids: &SvTridGenerator,
+    request: &[u8],
+) -> Vec<u8> {
     let totals = counters.totals(registry::view::state_time(view));
     let page = totals.chunks(PAGE).nth(request.get(1).copied().unwrap_or_default().into());
     codec::encode::<CountersPage>(&(svtrids.next().boot, page.unwrap_or_default().to_vec()))
@@ -63,7 +68,8 @@ impl Jobs {
     pub async fn count_journal(&self, progress: Option<&JobProgress>) -> Result<(), JobError> {
         while self.cluster.is_leader() {
             let view = self.cluster.store().view();
-            let (counts, has_more) = tokio::task::spawn_blocking(move || reports::next_counts(&view)).await??;
+            let (counts, has_more) =
+                tokio::task::spawn_blocking(move || reports::next_counts(&view)).await??;
             for count in counts {
                 match self.submit(Command::FiguresCount(Box::new(count)), Actor::System).await? {
                     Outcome::Done(_) => progress.into_iter().for_each(JobProgress::report),
@@ -83,13 +89,18 @@ impl Jobs {
         let members = self.cluster.status().members;
         let pages = join_all(members.keys().map(|node| self.counters_of(*node))).await;
         let count = {
-            let (view, now, mut count) = (self.cluster.store().view(), self.cluster.now(), QueryCount::default());
+            let (view, now, mut count) =
+                (self.cluster.store().view(), self.cluster.now(), QueryCount::default());
             for ((node, info), pages) in members.iter().zip(pages) {
                 let is_edge = info.role == RaftRole::Edge;
                 for (boot, totals) in pages {
                     let ignored = count.collect((&view, now), (*node, boot, is_edge), &totals)?;
                     if ignored > 0 {
-                        tracing::warn!(node, ignored, "a node reports query counts that can't be true; they are ignored");
+                        tracing::warn!(
+                            node,
+                            ignored,
+                            "a node reports query counts that can't be true; they are ignored"
+                        );
                     }
                 }
             }
@@ -109,10 +120,15 @@ impl Jobs {
         for number in 0..PAGES_MAX {
             let request = vec![COUNTERS_REQUEST, number];
             let response = match node == self.cluster.id() {
-                true => self.cluster.counters().map(|own| counters_page(own, &self.cluster.store().view(), &self.svtrids, &request)),
+                true => self
+                    .cluster
+                    .counters()
+                    .map(|own| counters_page(own, &self.cluster.store().view(), &self.svtrids, &request)),
                 false => self.cluster.request(node, request, TIMEOUT).await.ok(),
             };
-            let Some(page) = response.and_then(|bytes| codec::decode::<CountersPage>(&bytes).ok()) else { break };
+            let Some(page) = response.and_then(|bytes| codec::decode::<CountersPage>(&bytes).ok()) else {
+                break;
+            };
             let is_last = page.1.len() < PAGE;
             pages.push(page);
             if is_last {

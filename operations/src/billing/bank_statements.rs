@@ -61,7 +61,11 @@ impl ImportStatement {
     pub async fn plan(self, context: &Context) -> Result<(StatementImported, Option<Prepared>), ApiError> {
         let (view, context) = (context.view().await?, context.clone());
         scan(view, move |view| {
-            let currency = self.currency.as_deref().map(|code| parse_currency(&code.to_ascii_uppercase())).transpose()?;
+            let currency = self
+                .currency
+                .as_deref()
+                .map(|code| parse_currency(&code.to_ascii_uppercase()))
+                .transpose()?;
             let statement = finance::parse_statement(&self.statement, currency.or(only_currency(view)?))
                 .map_err(|error| ApiError::bad_request("statement", error.to_string()))?;
             let mut result = StatementImported { notices: statement.notices, ..StatementImported::default() };
@@ -82,7 +86,11 @@ impl ImportStatement {
             for ((new, line), state) in import.transactions.iter().zip(lines).zip(import.plan(view)?) {
                 let Some(state) = state else { continue };
                 let shown = to_view(view, None, &BankTransaction { booking: new.booking.clone(), state })?;
-                result.transactions.push(BankTransactionView { payer: Some(line.payer), text: Some(line.text), ..shown });
+                result.transactions.push(BankTransactionView {
+                    payer: Some(line.payer),
+                    text: Some(line.text),
+                    ..shown
+                });
             }
             result.known = total - result.transactions.len();
             Ok((result, (!days.is_empty()).then(|| Prepared::new(Command::BankImport(Box::new(import))))))
@@ -115,10 +123,14 @@ fn only_currency(view: &View) -> Result<Option<Currency>, ApiError> {
 
 /// The days on which a transaction is new, or has another amount than before. The rule needs all transactions of a day
 /// to tell a second payment from a duplicate.
-fn days_with_changes(view: &View, all: &[NewBankTransaction]) -> Result<BTreeSet<registry::Timestamp>, ApiError> {
+fn days_with_changes(
+    view: &View,
+    all: &[NewBankTransaction],
+) -> Result<BTreeSet<registry::Timestamp>, ApiError> {
     let mut days = BTreeSet::new();
     for NewBankTransaction { booking, .. } in all {
-        let known = view.get(&BANK_REFERENCE, &booking.key())?.map(|number| billing::bank_transaction(view, number));
+        let known =
+            view.get(&BANK_REFERENCE, &booking.key())?.map(|number| billing::bank_transaction(view, number));
         if known.transpose()?.flatten().is_none_or(|known| known.booking != *booking) {
             days.insert(booking.day);
         }
@@ -127,7 +139,11 @@ fn days_with_changes(view: &View, all: &[NewBankTransaction]) -> Result<BTreeSet
 }
 
 /// `None`: a debit that doesn't concern a registrar, such as a salary.
-fn new_transaction(context: &Context, view: &View, line: &StatementLine) -> Result<Option<NewBankTransaction>, ApiError> {
+fn new_transaction(
+    context: &Context,
+    view: &View,
+    line: &StatementLine,
+) -> Result<Option<NewBankTransaction>, ApiError> {
     let payer = billing::match_payment(view, line.money.currency, &line.text)?;
     let is_outgoing = line.money.units < 0 && !line.is_reversal;
     if is_outgoing && payer.is_none() {
@@ -136,8 +152,12 @@ fn new_transaction(context: &Context, view: &View, line: &StatementLine) -> Resu
     let booking = BankBooking { day: line.day, money: line.money, reference: line.reference.clone() };
     let details = format!("{}\n{}", line.payer, line.text.chars().take(TEXT_MAX).collect::<String>());
     let services = context.services();
-    let details =
-        sealed_values::seal((&services.keys, &services.repository), &booking.sealed_key(), random()?, details.as_bytes())?;
+    let details = sealed_values::seal(
+        (&services.keys, &services.repository),
+        &booking.sealed_key(),
+        random()?,
+        details.as_bytes(),
+    )?;
     // a supplier's invoice can have the number of one of ours, so staff decide about a debit
     let payer = payer.filter(|_| !is_outgoing && !line.is_repeated);
     Ok(Some(NewBankTransaction { booking, payer, details }))
@@ -163,7 +183,11 @@ pub struct BankTransactionView {
     pub text: Option<String>,
 }
 
-fn to_view(view: &View, number: Option<u64>, found: &BankTransaction) -> Result<BankTransactionView, ApiError> {
+fn to_view(
+    view: &View,
+    number: Option<u64>,
+    found: &BankTransaction,
+) -> Result<BankTransactionView, ApiError> {
     let status = match found.state {
         BankState::Unassigned => "unassigned",
         BankState::PossibleDuplicate(_) => "possible_duplicate",
@@ -185,15 +209,21 @@ fn to_view(view: &View, number: Option<u64>, found: &BankTransaction) -> Result<
 }
 
 /// A stored transaction, with the payer's name and text if the user may assign it.
-pub fn bank_transaction_view(context: &Context, view: &View, number: u64) -> Result<Option<BankTransactionView>, ApiError> {
+pub fn bank_transaction_view(
+    context: &Context,
+    view: &View,
+    number: u64,
+) -> Result<Option<BankTransactionView>, ApiError> {
     let Some(found) = billing::bank_transaction(view, number)? else { return Ok(None) };
-    let (mut shown, key, services) = (to_view(view, Some(number), &found)?, found.booking.sealed_key(), context.services());
+    let (mut shown, key, services) =
+        (to_view(view, Some(number), &found)?, found.booking.sealed_key(), context.services());
     if let Some(sealed) = sealed_values::get(view, &key)?
         && context.ensure_permission(view, Permission::AccountCredit).is_ok()
     {
         let details = sealed_values::open((&services.keys, &services.repository), &key, &sealed)?;
         let details = String::from_utf8_lossy(&details);
-        (shown.payer, shown.text) = details.split_once('\n').map(|(payer, text)| (payer.to_owned(), text.to_owned())).unzip();
+        (shown.payer, shown.text) =
+            details.split_once('\n').map(|(payer, text)| (payer.to_owned(), text.to_owned())).unzip();
     }
     Ok(Some(shown))
 }
@@ -216,8 +246,12 @@ impl Query for ListBankTransactions {
     async fn run(self, context: &Context) -> Result<Vec<BankTransactionView>, ApiError> {
         let (view, context) = (context.view().await?, context.clone());
         scan(view, move |view| {
-            let numbers = billing::bank_transactions(view, self.unassigned, self.before.unwrap_or(u64::MAX), PAGE)?;
-            numbers.into_iter().filter_map(|number| bank_transaction_view(&context, view, number).transpose()).collect()
+            let numbers =
+                billing::bank_transactions(view, self.unassigned, self.before.unwrap_or(u64::MAX), PAGE)?;
+            numbers
+                .into_iter()
+                .filter_map(|number| bank_transaction_view(&context, view, number).transpose())
+                .collect()
         })
         .await
     }
@@ -240,7 +274,8 @@ pub struct AssignTransaction {
 impl Mutation for AssignTransaction {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let invoices = self.invoices.iter().map(|text| parse_number(text)).collect::<Result<_, _>>()?;
-        let assign = billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };
+        let assign =
+            billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };
         Ok(Prepared::new(Command::BankAssign(assign)))
     }
 }
@@ -255,7 +290,8 @@ pub struct IgnoreTransaction {
 
 impl Mutation for IgnoreTransaction {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let ignore = billing::BankAssign { transaction: self.transaction, registrar: None, invoices: Vec::new() };
+        let ignore =
+            billing::BankAssign { transaction: self.transaction, registrar: None, invoices: Vec::new() };
         Ok(Prepared::new(Command::BankAssign(ignore)))
     }
 }

@@ -3,7 +3,6 @@
 use crate::{ApiError, ApiErrorKind, Context, Query, Workflow, context::scan, invoice_xml};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use storage::View;
 use registry::{
     Command, CommandField, Refusal, Reply,
     billing::{self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, Money, PaymentReference},
@@ -13,6 +12,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storage::View;
 
 /// How many invoices a page has.
 const PAGE: usize = 100;
@@ -54,7 +54,14 @@ impl Workflow for CloseMonth {
                 Ok::<_, ApiError>(format!("{handle}: {}", account.missing))
             });
             Ok(MonthClosed {
-                invoices: invoices.iter().map(|one| if is_draft { Ok(with_open(view, one, one.payable)) } else { to_view(view, one) }).collect::<Result<_, _>>()?,
+                invoices: invoices
+                    .iter()
+                    .map(
+                        |one| {
+                            if is_draft { Ok(with_open(view, one, one.payable)) } else { to_view(view, one) }
+                        },
+                    )
+                    .collect::<Result<_, _>>()?,
                 held: blocked.collect::<Result<_, _>>()?,
             })
         })
@@ -93,7 +100,8 @@ impl Query for ListInvoices {
         scan(context.view().await?, move |view| {
             if self.unpaid {
                 let unpaid = billing::unpaid_invoices(view)?.into_iter();
-                let page = unpaid.filter(|(one, _)| before.is_none_or(|before| one.number < before)).take(PAGE);
+                let page =
+                    unpaid.filter(|(one, _)| before.is_none_or(|before| one.number < before)).take(PAGE);
                 return Ok(page.map(|(one, open)| with_open(view, &one, open)).collect());
             }
             billing::invoices(view, self.credit_notes, before)
@@ -176,7 +184,8 @@ impl Query for ShowInvoicePdf {
     async fn run(self, context: &Context) -> Result<InvoicePdf, ApiError> {
         scan(context.view().await?, move |view| {
             let pdf = finance::invoice_pdf(&load_invoice(view, &self.number)?);
-            let pdf = pdf.map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
+            let pdf =
+                pdf.map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
             Ok(InvoicePdf { pdf: STANDARD.encode(pdf) })
         })
         .await

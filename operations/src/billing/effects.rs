@@ -30,7 +30,8 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         Command::AccountSet(set) => {
             let id = registrar::by_handle(view, &set.registrar)?.map(|(id, _)| id).unwrap_or_default();
             let old = billing::account(view, id, set.currency)?;
-            let text = |units: Option<i64>| units.map(|units| Money { units, currency: set.currency }.to_string());
+            let text =
+                |units: Option<i64>| units.map(|units| Money { units, currency: set.currency }.to_string());
             let change = |label, was: Option<Option<i64>>, new: Option<i64>| BillingEffect {
                 label,
                 old: was.filter(|was| *was != new).map(|was| text(was).unwrap_or_default()),
@@ -44,7 +45,9 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         }
         Command::BankAssign(assign) => {
             let found = billing::bank_transaction(view, assign.transaction)?.map(|found| found.booking);
-            let booking = found.iter().flat_map(|it| [plain("bank reference", &it.reference), plain("amount", &it.money)]);
+            let booking = found
+                .iter()
+                .flat_map(|it| [plain("bank reference", &it.reference), plain("amount", &it.money)]);
             booking.chain(assign.invoices.iter().map(|number| plain("invoice", number))).collect()
         }
         Command::AgpExempt(exempt) => vec![
@@ -54,8 +57,11 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         ],
         Command::StaffFiguresSet(set) => match &set.change {
             StaffFiguresChange::Dns { provider, counts } => {
-                let DnsCounts { udp_received, udp_responded, tcp_received, tcp_responded } = counts.unwrap_or_default();
-                let text = |received: u64, responded: u64| counts.map(|_| format!("{received} / {responded}")).unwrap_or_default();
+                let DnsCounts { udp_received, udp_responded, tcp_received, tcp_responded } =
+                    counts.unwrap_or_default();
+                let text = |received: u64, responded: u64| {
+                    counts.map(|_| format!("{received} / {responded}")).unwrap_or_default()
+                };
                 vec![
                     plain("provider", provider),
                     plain("udp queries", &text(udp_received, udp_responded)),
@@ -63,7 +69,10 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
                 ]
             }
             StaffFiguresChange::Disputes { registrar, counts: DisputeCounts { won, lost, undecided } } => {
-                vec![plain("registrar", registrar), plain("disputes", &format!("{won} / {lost} / {undecided}"))]
+                vec![
+                    plain("registrar", registrar),
+                    plain("disputes", &format!("{won} / {lost} / {undecided}")),
+                ]
             }
         },
         Command::ReportsSend(send) => {

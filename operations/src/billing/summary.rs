@@ -39,8 +39,9 @@ impl Query for ShowBillingSummary {
             let month = month.unwrap_or(Month::of(view::state_time(view)));
             let all = billing::totals(view, &billing::receivables(view)?, month)?;
             let to_view = |(currency, totals): (_, billing::BillingTotals)| {
-                let [revenue, open, overdue, prepaid] = [totals.revenue, totals.open, totals.overdue, totals.prepaid]
-                    .map(|units| Money { units, currency }.to_string());
+                let [revenue, open, overdue, prepaid] =
+                    [totals.revenue, totals.open, totals.overdue, totals.prepaid]
+                        .map(|units| Money { units, currency }.to_string());
                 BillingSummaryView { month: month.to_string(), revenue, open, overdue, prepaid }
             };
             Ok(all.into_iter().map(to_view).collect())

@@ -151,3 +151,9 @@ pub struct Form {
     /// Whether it confirms a change. Then it is a bar at the end of the page.
     pub is_confirmation: bool,
 }
+
+impl Form {
+    fn has_file(&self) -> bool {
+        self.fields.iter().any(|field| matches!(field.kind, FieldKind::Input("file")))
+    }
+}

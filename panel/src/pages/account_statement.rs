@@ -1,6 +1,6 @@
 //! A registrar's account statement: the balance, and every ledger entry of a month. All amounts on the page add up.
 
-use super::{domains::unicode, invoices, registrars};
+use super::{billing::payment_details, domains::unicode, invoices, registrars};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Row, Section, Severity,
@@ -158,8 +158,9 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         page.tabs = (ctx.t("currency"), accounts.iter().map(tab).collect());
     }
     page = page.block(Block::Stats(balance_stats(ctx, currency, account)));
+    let pay_in = payment_details::card(ctx, billing::PaymentReference::Account(owner.id), currency, None)?;
     let Some(found) = found else {
-        page = page.block(Alert::new(Severity::Info, ctx.t("entries-none")));
+        page = page.block(Alert::new(Severity::Info, ctx.t("entries-none"))).block(pay_in);
         return Ok(with_billing_forms(ctx, owner, Some(currency), page).into());
     };
     if let Some(first) = found.entries.first() {
@@ -175,7 +176,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         list = list.footer(Inline::link(cursor_url(&owner.path, currency, older), ctx.t("older")));
     }
     let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, &found, title));
-    page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into()]));
+    page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into(), pay_in.into()]));
     Ok(with_billing_forms(ctx, owner, Some(currency), page).into())
 }
 
@@ -374,8 +375,8 @@ fn csv_row(
     let cells = [
         posted.at().to_string(),
         entry_label(ctx, entry),
-        posted.row.object.to_string(),
-        tlds.get(&entry.tld).map(ToString::to_string).unwrap_or_default(),
+        view::unicode_name(&posted.row.object).into_owned(),
+        tlds.get(&entry.tld).map(unicode).unwrap_or_default(),
         entry.years.to_string(),
         from,
         until,

@@ -1,6 +1,9 @@
-//! Invoices and credit notes, as issued. Their pages can be printed as documents.
+//! Invoices and credit notes, as issued, with what is still to pay.
 
-use super::account_statement;
+use super::{
+    account_statement,
+    billing::{format_money, payment_details, status_label},
+};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Inline, Line, Page, Property, Section, Severity, Tab, Table,
@@ -14,9 +17,12 @@ use crate::{
 use operations::format_rate;
 use registry::{
     RegistrarId,
-    billing::{self, Invoice, InvoiceNumber, STANDARD, Seller, TaxTreatment},
+    billing::{
+        self, Invoice, InvoiceNumber, InvoiceStatus, PaymentReference, STANDARD, Seller, TaxTreatment,
+    },
     registrar::{self, PostalAddress},
 };
+use std::collections::BTreeMap;
 
 const ROWS: usize = 50;
 /// How many documents a page searches for those of one registrar: a year of invoices to 400 registrars.
@@ -53,6 +59,19 @@ fn find_page(
     Ok(InvoicePage { invoices, after: None })
 }
 
+fn unpaid_page(
+    all: Vec<(Invoice, i64)>,
+    registrar: Option<RegistrarId>,
+    before: Option<InvoiceNumber>,
+) -> InvoicePage {
+    let is_wanted = |one: &Invoice| {
+        registrar.is_none_or(|id| id == one.registrar) && before.is_none_or(|before| one.number < before)
+    };
+    let mut wanted = all.into_iter().map(|(invoice, _)| invoice).filter(is_wanted);
+    let invoices: Vec<_> = wanted.by_ref().take(ROWS).collect();
+    InvoicePage { after: wanted.next().and(invoices.last().map(|last| last.number)), invoices }
+}
+
 pub async fn list(ctx: RequestContext) -> PageResult {
     let handle = ctx.query.non_empty("registrar").filter(|_| ctx.is_staff());
     let registrar = match &handle {
@@ -62,7 +81,14 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let is_credit = ctx.query.get("kind") == "credit";
     let before =
         ctx.query.non_empty("from").map(|text| InvoiceNumber::parse(&text).ok_or(PageError::NotFound));
-    let InvoicePage { invoices, after } = find_page(&ctx, registrar, is_credit, before.transpose()?)?;
+    let is_unpaid = ctx.query.get("kind") == "unpaid";
+    let unpaid = billing::unpaid_invoices(&ctx.view)?;
+    let open: BTreeMap<InvoiceNumber, i64> =
+        unpaid.iter().map(|(invoice, open)| (invoice.number, *open)).collect();
+    let InvoicePage { invoices, after } = match before.transpose()? {
+        before if is_unpaid => unpaid_page(unpaid, registrar, before),
+        before => find_page(&ctx, registrar, is_credit, before)?,
+    };
     let url = |kind: &str| match &handle {
         Some(handle) => format!("/invoices?kind={kind}&registrar={}", percent_encode(handle)),
         None => format!("/invoices?kind={kind}"),
@@ -72,36 +98,55 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if let Some(handle) = &handle {
         page = page.subtitle(super::registrar_link(&ctx, handle));
     }
-    let tabs = vec![tab("menu-invoices", "invoice", !is_credit), tab("credit-notes", "credit", is_credit)];
+    let tabs = vec![
+        tab("billing-all-invoices", "invoice", !is_credit && !is_unpaid),
+        tab("billing-unpaid", "unpaid", is_unpaid),
+        tab("credit-notes", "credit", is_credit),
+    ];
     page.tabs = (ctx.t("kind"), tabs);
+    if crate::routes::can_open(&ctx, "/close-month") {
+        page = page.button(Button::new("/seller", ctx.t("billing-seller")).icon("gear"));
+        page = page.button(Button::new("/close-month", ctx.t("billing-close")).icon("checks"));
+    }
     let mut card = Card::untitled();
     card = match invoices.is_empty() {
+        true if is_unpaid => card.section(Line::from(ctx.t("billing-all-paid"))),
         true => {
             card.section(Line::from(ctx.t(if is_credit { "credit-notes-none" } else { "invoices-none" })))
         }
-        false => card.section(table(&ctx, &invoices)),
+        false => card.section(table(&ctx, &invoices, Some(&open).filter(|_| !is_credit))),
     };
     if let Some(after) = after {
-        let kind = if is_credit { "credit" } else { "invoice" };
+        let kind = if is_credit {
+            "credit"
+        } else if is_unpaid {
+            "unpaid"
+        } else {
+            "invoice"
+        };
         card = card.footer(Inline::link(format!("{}&from={after}", url(kind)), ctx.t("older")));
     }
     Ok(page.block(card).into())
 }
 
-fn table(ctx: &RequestContext, invoices: &[Invoice]) -> Table {
+/// `open` has what is left to pay. Credit notes have no status.
+fn table(ctx: &RequestContext, invoices: &[Invoice], open: Option<&BTreeMap<InvoiceNumber, i64>>) -> Table {
     let mut columns = vec![
         Column::key(ctx.t("invoice-number")),
-        Column::new(ctx.t("invoice-issued")).secondary(),
-        Column::new(ctx.t("invoice-month")),
+        Column::new(ctx.t("invoice-issued")).tertiary(),
+        Column::new(ctx.t("invoice-month")).secondary(),
     ];
     if ctx.is_staff() {
         columns.push(Column::new(ctx.t("registrar")).secondary());
     }
-    columns.extend([
-        Column::number(ctx.t("invoice-net")).tertiary(),
-        Column::number(ctx.t("invoice-tax")).tertiary(),
-        Column::number(ctx.t("invoice-total")),
-    ]);
+    columns.push(Column::number(ctx.t("invoice-total")));
+    if open.is_some() {
+        columns.extend([
+            Column::number(ctx.t("billing-to-pay")).tertiary(),
+            Column::new(ctx.t("billing-due")).tertiary(),
+            Column::new(ctx.t("status")),
+        ]);
+    }
     let row = |invoice: &Invoice| {
         let (net, tax) = (invoice.net(), invoice.tax_amount());
         let amount = |units| account_statement::format_amount(invoice.currency, units);
@@ -116,7 +161,15 @@ fn table(ctx: &RequestContext, invoices: &[Invoice]) -> Table {
         }
         let total =
             Line::from(Inline::Strong(amount(net + tax))).and(Inline::Muted(invoice.currency.to_string()));
-        cells.extend([amount(net).into(), amount(tax).into(), total.into()]);
+        cells.push(total.into());
+        if let Some(left) = open.map(|open| open.get(&invoice.number).copied().unwrap_or_default()) {
+            let (rest, due) = (left > 0).then(|| (amount(left), ctx.texts.date(invoice.due()))).unzip();
+            cells.extend([
+                rest.into(),
+                due.into(),
+                status_label(ctx, invoice.status(left, ctx.state_time())).into(),
+            ]);
+        }
         cells
     };
     Table::new(ctx.t("menu-invoices"), columns).with_rows(invoices.iter().map(row))
@@ -129,6 +182,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let invoice = found.ok_or(PageError::NotFound)?;
     match ctx.query.get("as") {
         "csv" => return Ok(export(&ctx, &invoice)),
+        "pdf" => {
+            let bytes =
+                finance::invoice_pdf(&invoice).map_err(|error| PageError::Internal(error.to_string()))?;
+            return Ok(PageResponse::Pdf { name: format!("invoice-{number}"), bytes });
+        }
         "xml" => {
             return Ok(PageResponse::Xml {
                 name: format!("invoice-{number}"),
@@ -145,7 +203,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .subtitle(ctx.t_args("invoice-for", &[("month", month.into())]))
         .button(Button::new(format!("{}?as=csv", path(number)), ctx.t("export")).icon("down"))
         .button(Button::new(format!("{}?as=xml", path(number)), ctx.t("invoice-xml")).icon("down"))
-        .button(Button::print(ctx.t("print")));
+        .button(Button::new(format!("{}?as=pdf", path(number)), ctx.t("billing-pdf")).icon("down").primary());
+    let open = billing::open_amount(&ctx.view, &invoice)?;
+    if !number.is_credit {
+        page.subtitle.insert(0, status_label(&ctx, invoice.status(open, ctx.state_time())).into());
+    }
     if let Some(of) = invoice.corrects {
         page =
             page.subtitle(Line::from(ctx.t("invoice-corrects")).and(Inline::link(path(of), of.to_string())));
@@ -172,15 +234,22 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         TaxTreatment::Outside => list.section(Line::from(ctx.t("tax-outside"))),
     };
     page = page.block(Block::Columns("even", vec![from.into()], vec![to.into()])).block(list);
-    if invoice.payable > 0 {
-        let amount = format!(
-            "{} {}",
-            account_statement::format_amount(invoice.currency, invoice.payable),
-            invoice.currency
-        );
-        let args = [("amount", amount.into()), ("date", ctx.texts.date(invoice.due()).into())];
-        page = page.block(Alert::new(Severity::Info, ctx.t_args("invoice-payable", &args)));
-    } else if !number.is_credit && !invoice.is_advance() {
+    if open > 0 {
+        let is_late = invoice.status(open, ctx.state_time()) == InvoiceStatus::Overdue;
+        let (severity, id) =
+            if is_late { (Severity::Warn, "billing-was-due") } else { (Severity::Info, "billing-is-due") };
+        let args = [
+            ("amount", format_money(invoice.currency, open).into()),
+            ("date", ctx.texts.date(invoice.due()).into()),
+        ];
+        page = page.alert(Alert::new(severity, ctx.t_args(id, &args)));
+        page = page.block(payment_details::card(
+            &ctx,
+            PaymentReference::Invoice(number),
+            invoice.currency,
+            Some(open),
+        )?);
+    } else if invoice.payable == 0 && !number.is_credit && !invoice.is_advance() {
         page = page.block(Alert::new(Severity::Info, ctx.t("invoice-settled")));
     }
     Ok(page.into())
@@ -229,7 +298,11 @@ fn items_table(ctx: &RequestContext, invoice: &Invoice) -> Table {
     ];
     let amount = |units| account_statement::format_amount(invoice.currency, units);
     let row = |(item, number): (&billing::InvoiceItem, &u32)| {
-        let tld = if item.tld.is_empty() { String::new() } else { format!(".{}", item.tld) };
+        let tld = if item.tld.is_empty() {
+            String::new()
+        } else {
+            format!(".{}", registry::view::unicode_name(&item.tld))
+        };
         vec![
             Cell::from(item_label(ctx, item)).sub(tld.as_str()),
             tld.as_str().into(),
@@ -266,7 +339,7 @@ fn export(ctx: &RequestContext, invoice: &Invoice) -> PageResponse {
         rows.push(vec![
             account_statement::kind_label(ctx, item.kind).into(),
             item.class.as_str().into(),
-            item.tld.as_str().into(),
+            registry::view::unicode_name(&item.tld),
             item.years.to_string().into(),
             number.to_string().into(),
             show(item.price).into(),

@@ -28,8 +28,9 @@ pub(super) fn parse_key(text: &str) -> Option<JournalKey> {
 
 fn matches(words: &[String], row: &JournalRow) -> bool {
     let by = row.by.user_name().unwrap_or_default();
-    // the statistics job writes a row every minute
-    let is_noise = words.is_empty() && &*row.command == "usage_count";
+    // the statistics jobs write rows every minute
+    let is_noise =
+        words.is_empty() && matches!(&*row.command, "usage_count" | "figures_count" | "query_count");
     !is_noise
         && words.iter().all(|word| {
             row.object.to_lowercase().contains(word)

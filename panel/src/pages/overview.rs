@@ -100,6 +100,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
             tasks.push((pending.until, item));
         }
     }
+    tasks.extend(super::billing::balances::tasks(ctx)?);
     let now = ctx.texts.date_time(ctx.panel.services.backend.now());
     let mut page = Page::new("overview", ctx.t("menu-overview"))
         .subtitle(now)
@@ -112,7 +113,12 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     }
     stats.push(labelled_stat(ctx, "registrars", format_count(registrar::all(&ctx.view)?.len() as u64)));
     stats.push(labelled_stat(ctx, "nodes", format_count(health.members.len() as u64)));
-    page = page.block(Block::Stats(stats));
+    // for those who see no domains, the money is what matters
+    let money = super::billing::balances::overview_blocks(ctx)?;
+    if money.is_empty() || ctx.has_permission(Permission::DomainRead) {
+        page = page.block(Block::Stats(stats));
+    }
+    page.blocks.extend(money);
     let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
     Ok(with_columns(ctx, page, tasks_card(ctx, tasks), side)?.into())
 }
@@ -229,6 +235,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
             TodoItem { severity: Severity::Neutral, shape: Shape::Ring, title, text, when: Line::default() };
         tasks.push((Timestamp::LAST, item));
     }
+    tasks.extend(super::billing::balances::tasks(ctx)?);
     let mut page = Page::new("overview", own.profile.name.clone())
         .subtitle(ctx.texts.date_time(ctx.panel.services.backend.now()))
         .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(own.handle.clone())));

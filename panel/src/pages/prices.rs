@@ -11,7 +11,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    DomainName,
+    DomainName, Timestamp,
     billing::{Buyer, Currency, Discount, Price, PriceRow, PriceScope, Promotion, STANDARD},
     registrar,
     tld::{self, Policy},
@@ -47,7 +47,7 @@ pub fn price_card(
         let is_past = row.until.is_some_and(|until| until <= ctx.state_time());
         !is_past && buyer.as_ref().is_none_or(|buyer| applies_to(buyer, &row.whom))
     };
-    let rows: Vec<&PriceRow> = policy.price.iter().filter(applies).collect();
+    let rows = in_force(policy.price.iter().filter(applies).collect(), ctx.state_time());
     if rows.is_empty() {
         return Ok(None);
     }
@@ -60,7 +60,7 @@ pub fn price_card(
         number("price-restore").secondary(),
         Column::new(ctx.t("price-when")).tertiary(),
     ];
-    let row = |row: &&PriceRow| {
+    let row = |row: &PriceRow| {
         let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
         let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
         let name = Line::from(Inline::Strong(class)).and(Inline::Muted(row.currency.to_string())).and(phase);
@@ -86,6 +86,40 @@ pub fn price_card(
     }
     let tables = [table].into_iter().chain(promotions_table(ctx, policy, buyer.as_ref()));
     Ok(Some(tables.fold(card, Card::section)))
+}
+
+/// Of the rows for the same thing that have begun, the newest is in force, with the prices that it lacks from older ones.
+/// An older row is listed only if it applies again after the newest has ended.
+fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
+    let (later, mut begun): (Vec<_>, Vec<_>) =
+        rows.into_iter().partition(|row| row.from.is_some_and(|from| from > now));
+    begun.sort_by_key(|row| row.from);
+    let key = |row: &PriceRow| {
+        (row.currency, *row.class != *STANDARD, row.class.clone(), row.whom.clone(), row.phase.clone())
+    };
+    let mut shown: Vec<PriceRow> = Vec::new();
+    for row in begun.into_iter().rev() {
+        let mut end = None;
+        for newer in shown.iter_mut().filter(|newer| key(newer) == key(row)) {
+            let prices = [&mut newer.create, &mut newer.renew, &mut newer.transfer, &mut newer.restore];
+            for (price, older) in
+                prices.into_iter().zip([&row.create, &row.renew, &row.transfer, &row.restore])
+            {
+                *price = price.take().or_else(|| older.clone());
+            }
+            end = Some(newer.until);
+        }
+        match end {
+            None => shown.push(row.clone()),
+            Some(Some(end)) if row.until.is_none_or(|until| until > end) => {
+                shown.push(PriceRow { from: Some(end), ..row.clone() })
+            }
+            Some(_) => {}
+        }
+    }
+    shown.extend(later.into_iter().cloned());
+    shown.sort_by_key(|row| (key(row), row.from.filter(|from| *from > now)));
+    shown
 }
 
 /// The promotions that are not over. A registrar sees only those that it can use.
@@ -169,5 +203,5 @@ fn validity(ctx: &RequestContext, row: &PriceRow) -> String {
     let day = |id: &str, at| ctx.t_args(id, &[("date", ctx.texts.date(at).into())]);
     let from = row.from.filter(|from| *from > ctx.state_time()).map(|from| day("from-day", from));
     let until = row.until.map(|until| day("until", until));
-    from.into_iter().chain(until).collect::<Vec<_>>().join(", ")
+    from.or_else(|| Some(ctx.t("billing-price-now"))).into_iter().chain(until).collect::<Vec<_>>().join(", ")
 }

@@ -47,22 +47,31 @@ fn status(ctx: &RequestContext, registrar: &Registrar) -> Inline {
 pub async fn list(ctx: RequestContext) -> PageResult {
     let mut all = registrar::all(&ctx.view)?;
     all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
-    let columns = vec![
+    let sees_money = ctx.has_permission(Permission::AccountRead);
+    let mut columns = vec![
         Column::key(ctx.t("registrar")),
         Column::new(ctx.t("client-id")),
         Column::new(ctx.t("state")),
-        Column::number(ctx.t("messages")).secondary(),
+        Column::number(ctx.t("reports-domains")).secondary(),
+        Column::number(ctx.t("messages")).tertiary(),
         Column::new(ctx.t("with-us-since")).tertiary(),
     ];
+    columns.extend(sees_money.then(|| Column::number(ctx.t("balance")).secondary()));
     let row = |(id, registrar): &(RegistrarId, Registrar)| {
         let waiting = ctx.panel.cache.poll_head(&ctx.view, *id)?.map_or(0, |waiting| waiting.count);
-        Ok::<_, PageError>(vec![
+        let domains = registry::audit::daily_usage_counts::domain_count(&ctx.view, Some(id.0))?;
+        let mut cells = vec![
             Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str())),
             Inline::Code(registrar.handle.clone()).into(),
             status(&ctx, registrar).into(),
+            domains.map(format_count).into(),
             format_count(waiting).into(),
             ctx.texts.date(registrar.created).into(),
-        ])
+        ];
+        if sees_money {
+            cells.push(super::billing::balances::cell(&ctx, *id)?);
+        }
+        Ok::<_, PageError>(cells)
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
     let title = ctx.t("menu-registrars");

@@ -1,6 +1,8 @@
 //! The size limits of requests and responses. Those that carry the lists of a policy are larger.
 
-use operations::{ApiError, ApplyPolicy, DiffPolicy, ExportPolicy, ImportStatement, Operation, PlanPolicy, ShowApproval};
+use operations::{
+    ApiError, ApplyPolicy, DiffPolicy, ExportPolicy, ImportStatement, Operation, PlanPolicy, ShowApproval,
+};
 
 /// The maximum size of a request's body, in bytes.
 pub const BODY_MAX: usize = 1 << 20;

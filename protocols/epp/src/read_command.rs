@@ -139,8 +139,14 @@ impl<B: Backend> Session<B> {
         if let Some(counter) = crate::query_counts::counter_of(name, true) {
             self.backend.count(&view, counter, client.id, &[subject.name()]);
         }
-        let response =
-            run(&ReadContext { view: &view, service: &self.service, client, counters: self.backend.counters(), subject: &subject }).await;
+        let response = run(&ReadContext {
+            view: &view,
+            service: &self.service,
+            client,
+            counters: self.backend.counters(),
+            subject: &subject,
+        })
+        .await;
         response.map_err(|error| error.into_epp_error(&subject))
     }
 
@@ -152,6 +158,13 @@ impl<B: Backend> Session<B> {
         client: &LoggedInClient,
     ) -> Result<Result<T, CommandError>, EppError> {
         let view = self.view().await?;
-        Ok(run(&ReadContext { view: &view, service: &self.service, client, counters: self.backend.counters(), subject }).await)
+        Ok(run(&ReadContext {
+            view: &view,
+            service: &self.service,
+            client,
+            counters: self.backend.counters(),
+            subject,
+        })
+        .await)
     }
 }

@@ -3,8 +3,8 @@
 use std::{fmt, future::ready};
 
 use registry::{
-    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level, reports::Counter,
-    tld::repository_settings::Repository,
+    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level,
+    reports::Counter, tld::repository_settings::Repository,
 };
 
 use crate::{

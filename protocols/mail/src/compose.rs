@@ -99,7 +99,14 @@ pub(crate) fn prepare(
         };
     }
     let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
-    Ok(DraftOutcome::Ready(Box::new(MailDraft { to, message_id, at: next.at, text, attachments, provider_request })))
+    Ok(DraftOutcome::Ready(Box::new(MailDraft {
+        to,
+        message_id,
+        at: next.at,
+        text,
+        attachments,
+        provider_request,
+    })))
 }
 
 /// Whether a mail to a registrar, a reporter or a lock contact comes too late. A registry may run for years before it gets a mail server.

@@ -38,7 +38,11 @@ pub(crate) fn section(invoice: &Invoice, language: MailLanguage) -> TemplateSect
 }
 
 pub(crate) fn attachments(invoice: &Invoice) -> Result<Vec<Attachment>, PdfError> {
-    let attachment = |media_type, ending, bytes| Attachment { media_type, name: format!("{}.{ending}", invoice.number), bytes };
+    let attachment = |media_type, ending, bytes| Attachment {
+        media_type,
+        name: format!("{}.{ending}", invoice.number),
+        bytes,
+    };
     Ok(vec![
         attachment("application/pdf", "pdf", finance::invoice_pdf(invoice)?),
         attachment("application/xml", "xml", finance::invoice_xml(invoice).into_bytes()),

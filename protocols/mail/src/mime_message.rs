@@ -71,7 +71,11 @@ pub(crate) struct Attachment {
 }
 
 /// Puts a plain text into a mail.
-pub fn compose(sender: &MailSender, headers: MailHeaders<'_>, text: &str) -> Result<EncodedMail, ComposeError> {
+pub fn compose(
+    sender: &MailSender,
+    headers: MailHeaders<'_>,
+    text: &str,
+) -> Result<EncodedMail, ComposeError> {
     compose_with(sender, headers, text, &[])
 }
 

@@ -47,7 +47,9 @@ pub use crate::billing::{
             BankState, BankTransaction, NewBankTransaction, bank_transaction, bank_transactions,
             unassigned_count,
         },
-        open_invoices::{BillingTotals, totals, unpaid_invoices, InvoiceStatus, Receivable, open_amount, receivables},
+        open_invoices::{
+            BillingTotals, InvoiceStatus, Receivable, open_amount, receivables, totals, unpaid_invoices,
+        },
         payment_reference::{Payer, PaymentReference, match_payment},
     },
     pricing::{

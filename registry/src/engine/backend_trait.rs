@@ -1,9 +1,9 @@
 //! The interface between the protocol servers and the state, and an implementation without consensus.
 
 use crate::{
-    reports::{Counter, QueryCounters},
     Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
+    reports::{Counter, QueryCounters},
 };
 use std::{
     fmt,

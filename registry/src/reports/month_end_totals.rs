@@ -82,7 +82,11 @@ pub fn next_counts(view: &View) -> Result<(Vec<FiguresCount>, bool), StorageErro
     let (count, is_at_end) = count_journal(view)?;
     // each count writes a journal row itself, which alone is no reason for another count
     let is_needed = !count.rows.is_empty() || !is_at_end;
-    let closings = if is_at_end { close_months(view, if is_needed { count.to } else { count.from })? } else { Vec::new() };
+    let closings = if is_at_end {
+        close_months(view, if is_needed { count.to } else { count.from })?
+    } else {
+        Vec::new()
+    };
     Ok((is_needed.then_some(count).into_iter().chain(closings).collect(), !is_at_end))
 }
 

@@ -145,7 +145,8 @@ impl QueryCounters {
         registrar: RegistrarId,
         names: impl IntoIterator<Item = &'n str>,
     ) {
-        let parents: BTreeSet<&str> = names.into_iter().filter_map(|name| Some(name.split_once('.')?.1)).collect();
+        let parents: BTreeSet<&str> =
+            names.into_iter().filter_map(|name| Some(name.split_once('.')?.1)).collect();
         let mut tlds: Vec<_> = parents.into_iter().filter_map(|parent| tld_below(db, parent)).collect();
         if counter > Counter::DomainUpdate || tlds.is_empty() && !counter.is_about_domains() {
             tlds = vec![TldId::NONE];

@@ -34,18 +34,25 @@ impl ImportStatementArgs {
         let statement = finance::statement_text(&bytes).map_err(|error| invalid(&error))?;
         let request = ImportStatement { statement, currency: self.currency.clone(), dry_run: self.dry_run };
         let result = match client.call(&request).await {
-            Err(CallError::Failed(failure)) if failure.reason == "statement" => return Err(invalid(&failure.message)),
+            Err(CallError::Failed(failure)) if failure.reason == "statement" => {
+                return Err(invalid(&failure.message));
+            }
             result => result?,
         };
         result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
         let posted = result.transactions.iter().filter(|one| one.status == "posted").count();
         let (waiting, known, debits) = (result.transactions.len() - posted, result.known, result.debits);
-        let mut text = if result.transactions.is_empty() { String::new() } else { render(&result.transactions) };
-        text += &format!("{posted} posted, {waiting} unassigned, {known} imported before, {debits} debits skipped\n");
+        let mut text =
+            if result.transactions.is_empty() { String::new() } else { render(&result.transactions) };
+        text += &format!(
+            "{posted} posted, {waiting} unassigned, {known} imported before, {debits} debits skipped\n"
+        );
         if self.dry_run {
             text += "This is a dry run. Nothing was imported.\n";
         } else if waiting > 0 {
-            text += &cluster::command_hint::complete("`namingo-admin billing transactions --unassigned` lists what is left.\n");
+            text += &cluster::command_hint::complete(
+                "`namingo-admin billing transactions --unassigned` lists what is left.\n",
+            );
         }
         CommandOutput::new(&result, text)
     }

@@ -15,8 +15,9 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
- AssignTransaction, IgnoreTransaction, ListBankTransactions, ShowBillingSummary, ShowInvoicePdf,    DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
-    SetBillingProfile, ShowInvoice, ShowReport, ShowStatement,
+    AssignTransaction, DateTime, EntryView, IgnoreTransaction, InvoiceView, ListAccounts,
+    ListBankTransactions, ListInvoices, PostEntry, PostPayment, SetAccount, SetBillingProfile,
+    ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
 };
 use seller_details::SellerArgs;
 use std::path::PathBuf;
@@ -208,16 +209,26 @@ impl BillingCommand {
                 let all = client.call(&request).await?;
                 CommandOutput::new(&all, bank_statements::render(&all))
             }
-            BillingCommand::Assign(request) => CommandOutput::receipt(&client.call(&request).await?, "posted"),
-            BillingCommand::Ignore(request) => CommandOutput::receipt(&client.call(&request).await?, "ignored"),
+            BillingCommand::Assign(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "posted")
+            }
+            BillingCommand::Ignore(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "ignored")
+            }
             BillingCommand::Summary(request) => {
                 let all = client.call(&request).await?;
-                let rows = all.iter().map(|it| [&it.month, &it.revenue, &it.open, &it.overdue, &it.prepaid].map(String::clone));
-                CommandOutput::new(&all, columns(["MONTH", "REVENUE", "OPEN", "OVERDUE", "PREPAID"], &rows.collect::<Vec<_>>()))
+                let rows = all.iter().map(|it| {
+                    [&it.month, &it.revenue, &it.open, &it.overdue, &it.prepaid].map(String::clone)
+                });
+                CommandOutput::new(
+                    &all,
+                    columns(["MONTH", "REVENUE", "OPEN", "OVERDUE", "PREPAID"], &rows.collect::<Vec<_>>()),
+                )
             }
             BillingCommand::Invoice(InvoiceArgs { request, pdf: true }) => {
                 let found = client.call(&ShowInvoicePdf { number: request.number }).await?;
-                let bytes = found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
+                let bytes =
+                    found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
                 crate::output::binary(&bytes)?;
                 Ok(CommandOutput { text: String::new(), ..CommandOutput::data(&found, "")? })
             }
@@ -251,7 +262,10 @@ async fn list_accounts(client: &Client, request: &ListAccounts) -> Result<Comman
         .collect();
     CommandOutput::new(
         &all,
-        columns(["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT", "OPEN", "OVERDUE"], &rows),
+        columns(
+            ["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT", "OPEN", "OVERDUE"],
+            &rows,
+        ),
     )
 }
 
@@ -285,7 +299,10 @@ pub fn render_invoices(all: &[InvoiceView]) -> String {
             ]
         })
         .collect();
-    columns(["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS", "STATUS", "OPEN", "DUE"], &rows)
+    columns(
+        ["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS", "STATUS", "OPEN", "DUE"],
+        &rows,
+    )
 }
 
 impl AdjustArgs {
@@ -353,7 +370,7 @@ fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
         registrar,
         currency,
         &e.kind,
-        &e.object,
+        &registry::view::unicode_name(&e.object),
         &years,
         &instant(e.from),
         &instant(e.until),

@@ -277,7 +277,12 @@ pub fn bank_transaction(db: &impl Read, number: u64) -> Result<Option<BankTransa
 }
 
 /// The numbers of up to `max` transactions before a number, newest first.
-pub fn bank_transactions(db: &impl Read, only_unassigned: bool, before: u64, max: usize) -> Result<Vec<u64>, StorageError> {
+pub fn bank_transactions(
+    db: &impl Read,
+    only_unassigned: bool,
+    before: u64,
+    max: usize,
+) -> Result<Vec<u64>, StorageError> {
     match only_unassigned {
         true => db.keys_rev(&BANK_UNASSIGNED, ..before).take(max).collect(),
         false => db.range_rev(&BANK_TRANSACTION, ..before).take(max).map(|item| Ok(item?.0)).collect(),

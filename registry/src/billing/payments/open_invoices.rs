@@ -5,7 +5,9 @@
 
 use crate::{
     RegistrarId, Timestamp,
-    billing::{AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice, invoices},
+    billing::{
+        AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice, invoices,
+    },
     engine::{
         rule_and_context::RuleContext,
         tables::{ACCOUNT, BILLED, INVOICE_PAID},
@@ -100,11 +102,16 @@ pub struct BillingTotals {
     pub prepaid: i64,
 }
 
-pub fn totals(db: &impl Read, accounts: &[Receivable], month: Month) -> Result<BTreeMap<Currency, BillingTotals>, StorageError> {
+pub fn totals(
+    db: &impl Read,
+    accounts: &[Receivable],
+    month: Month,
+) -> Result<BTreeMap<Currency, BillingTotals>, StorageError> {
     let (mut all, now) = (BTreeMap::<Currency, BillingTotals>::new(), Timestamp(db.header().state_time));
     for one in accounts {
         let sums = all.entry(one.currency).or_default();
-        sums.revenue -= one.account.open.iter().filter(|(open, ..)| *open == month).map(|(_, sum, _)| sum).sum::<i64>();
+        sums.revenue -=
+            one.account.open.iter().filter(|(open, ..)| *open == month).map(|(_, sum, _)| sum).sum::<i64>();
         sums.open += one.open();
         sums.overdue += one.overdue(now);
         sums.prepaid += one.account.balance.max(0);

@@ -1,0 +1,29 @@
+//! The registrars' payments, as they arrive on bank statements.
+
+use super::{Seeder, tlds_and_registrars::euros};
+use crate::{jobs::JobError, random::random};
+use registry::{
+    Actor, Command, Timestamp,
+    audit::daily_usage_counts::{day_of, day_start},
+    billing::{self, BankBooking, BankImport, NewBankTransaction},
+    crypto::sealed_values,
+};
+
+/// The cents of a payment, its payer, and the payer's text.
+pub type Payment = (i64, String, String);
+
+pub async fn import(seeder: &Seeder<'_>, at: Timestamp, payments: Vec<Payment>) -> Result<(), JobError> {
+    let mut transactions = Vec::new();
+    for (number, (cents, name, text)) in (1..).zip(payments) {
+        let reference = format!("TX{}{number:03}", at.date().replace('-', ""));
+        let booking = BankBooking { day: day_start(day_of(at)), money: euros(cents), reference };
+        let (keys, details) = ((seeder.keys(), seeder.repository.name.as_str()), format!("{name}\n{text}"));
+        let details = sealed_values::seal(keys, &booking.sealed_key(), random(), details.as_bytes())?;
+        let payer = billing::match_payment(&seeder.view(), booking.money.currency, &text)?;
+        transactions.push(NewBankTransaction { booking, payer, details });
+    }
+    if !transactions.is_empty() {
+        seeder.execute(Command::BankImport(Box::new(BankImport { transactions })), Actor::System).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! Forms with a file (`multipart/form-data`, RFC 7578). A file becomes a field whose value is its content in base64.
+
+use crate::request_context::Params;
+use axum::{
+    body::Body,
+    http::{HeaderMap, header},
+};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use memchr::memmem;
+
+/// The routes that take a file.
+const ROUTES: &[&str] = &["/payments/import"];
+/// More than any route accepts, so that its page can say that a file is too large.
+const BYTES_MAX: usize = 16 << 20;
+const FIELDS_MAX: usize = 16;
+
+/// The boundary between the parts, if this request has a file and its route takes one.
+pub fn boundary<'h>(path: &str, headers: &'h HeaderMap) -> Option<&'h str> {
+    let media_type = headers.get(header::CONTENT_TYPE)?.to_str().ok().filter(|_| ROUTES.contains(&path))?;
+    let (_, rest) = media_type.strip_prefix("multipart/form-data")?.split_once("boundary=")?;
+    Some(rest.split(';').next()?.trim().trim_matches('"'))
+}
+
+/// `None`: it is malformed or too long.
+pub async fn read(boundary: &str, body: Body) -> Option<Params> {
+    parse(boundary, &axum::body::to_bytes(body, BYTES_MAX).await.ok()?)
+}
+
+fn parse(boundary: &str, body: &[u8]) -> Option<Params> {
+    let delimiter = format!("\r\n--{boundary}");
+    let mut rest = body.strip_prefix(&delimiter.as_bytes()[2..])?;
+    let mut fields = Vec::new();
+    while !rest.starts_with(b"--") {
+        let (part, after) =
+            rest.split_at(memmem::find(rest, delimiter.as_bytes()).filter(|_| fields.len() < FIELDS_MAX)?);
+        let (head, content) = part.split_at(memmem::find(part, b"\r\n\r\n")? + 4);
+        let head = String::from_utf8_lossy(head);
+        let (name, more) = head.split_once("; name=\"")?.1.split_once('"')?;
+        let value = if more.contains("filename=") {
+            STANDARD.encode(content)
+        } else {
+            String::from_utf8(content.into()).ok()?
+        };
+        fields.push((name.to_owned(), value));
+        rest = &after[delimiter.len()..];
+    }
+    Some(Params(fields))
+}
+
+/// The content of a file field. `None`: no file was chosen, or it is empty.
+pub fn content(form: &Params, name: &str) -> Option<Vec<u8>> {
+    STANDARD.decode(form.get(name)).ok().filter(|bytes| !bytes.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_fields_and_files_and_refuses_every_truncation() {
+        let body = b"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n\xff\r\n\r\n--a\r\n\
+            --b\r\nContent-Disposition: form-data; name=\"currency\"\r\n\r\nEUR\r\n--b--";
+        let form = parse("b", body).unwrap();
+        assert_eq!(
+            (content(&form, "file").unwrap().as_slice(), form.get("currency")),
+            (b"\xff\r\n\r\n--a".as_slice(), "EUR")
+        );
+        assert!((0..body.len()).all(|end| parse("b", &body[..end]).is_none()));
+    }
+}

@@ -1,0 +1,151 @@
+//! The balances of all registrars, those who owe most first, and what the overview shows of them.
+
+use super::format_money;
+use crate::{
+    components::{
+        Block, Button, Card, Cell, Column, Inline, Line, Page, Severity, Shape, Stat, Table, TodoItem,
+    },
+    page_error::PageError,
+    page_response::{PageResponse, PageResult, csv},
+    pages::{
+        account_statement::{format_amount, month_name},
+        registrars,
+    },
+    request_context::RequestContext,
+    routes::can_open,
+};
+use registry::{
+    RegistrarId, Timestamp,
+    billing::{self, InvoiceStatus, Receivable},
+    registrar,
+    types::time::Month,
+    view::{self, paged_lists},
+};
+use std::cmp::Reverse;
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let (mut all, now) = (billing::receivables(&ctx.view)?, ctx.state_time());
+    all.sort_by_key(|one| (Reverse(one.overdue(now)), Reverse(one.open()), one.account.balance));
+    if ctx.query.get("as") == "csv" {
+        return export(&ctx, &all);
+    }
+    let mut page = Page::new("balances", ctx.t("menu-balances")).subtitle(ctx.t("billing-balances-lede"));
+    page = page.button(Button::new("/balances?as=csv", ctx.t("export")).icon("down"));
+    page = page.button(
+        can_open(&ctx, "/seller").then(|| Button::new("/seller", ctx.t("billing-seller")).icon("gear")),
+    );
+    if all.is_empty() {
+        return Ok(page.block(Card::untitled().section(Line::from(ctx.t("billing-no-accounts")))).into());
+    }
+    page.blocks.extend(totals(&ctx, &all)?);
+    let columns = vec![
+        Column::key(ctx.t("registrar")),
+        Column::number(ctx.t("billing-overdue")),
+        Column::number(ctx.t("billing-open")).secondary(),
+        Column::number(ctx.t("balance")),
+        Column::number(ctx.t("credit-limit")).tertiary(),
+        Column::number(ctx.t("funds")).tertiary(),
+    ];
+    let mut table = Table::new(ctx.t("menu-balances"), columns);
+    for one in &all {
+        let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
+        let to = format!("{}/account?in={}", registrars::path(&found.handle), one.currency);
+        let money = |units| format_money(one.currency, units);
+        let unpaid = format!("/invoices?kind=unpaid&registrar={}", found.handle);
+        let owed = |units, shown: Inline| if units == 0 { Inline::Muted("–".into()) } else { shown };
+        let (open, overdue) = (one.open(), one.overdue(now));
+        let open_text = ctx.t_args("billing-open-amount", &[("amount", money(open).into())]);
+        table.push(vec![
+            Cell::from(Inline::object_link(to, found.profile.name)).sub((open > 0).then_some(open_text)),
+            owed(overdue, Inline::Status(Severity::Error, Shape::Triangle, money(overdue))).into(),
+            owed(open, Inline::link(unpaid, money(open))).into(),
+            money(one.account.balance).into(),
+            money(one.account.limit).into(),
+            money(one.account.available()).into(),
+        ]);
+    }
+    Ok(page.block(Card::new("balances", String::new()).section(table)).into())
+}
+
+fn export(ctx: &RequestContext, all: &[Receivable]) -> PageResult {
+    let head = ["registrar", "currency", "balance", "open", "overdue", "credit limit", "available"];
+    let mut rows = vec![head.map(Into::into).to_vec()];
+    for one in all {
+        let account = &one.account;
+        let amounts =
+            [account.balance, one.open(), one.overdue(ctx.state_time()), account.limit, account.available()];
+        let names = [registrar::handle_of(&ctx.view, one.registrar)?, one.currency.to_string()];
+        rows.push(
+            names
+                .into_iter()
+                .chain(amounts.map(|units| one.currency.format_amount(units)))
+                .map(Into::into)
+                .collect(),
+        );
+    }
+    Ok(PageResponse::Csv { name: format!("balances-{}", ctx.state_time().date()), text: csv(rows) })
+}
+
+/// A row of figures for each currency.
+fn totals(ctx: &RequestContext, all: &[Receivable]) -> Result<Vec<Block>, PageError> {
+    let month = Month::of(ctx.state_time());
+    let before = billing::totals(&ctx.view, all, month.previous())?;
+    let row = |(currency, sums): (_, billing::BillingTotals)| {
+        let stat = |key, units, text: String| {
+            let stat = Stat::new(ctx.t(&format!("billing-{key}")), format_amount(currency, units), text);
+            Stat { unit: currency.to_string(), key, ..stat }
+        };
+        let earlier = format_amount(currency, before.get(&currency).map_or(0, |sums| sums.revenue));
+        let args = [("month", month_name(ctx, month.previous()).into()), ("amount", earlier.into())];
+        Block::Stats(vec![
+            stat("open", sums.open, ctx.t("billing-open-text")).link("/balances"),
+            stat("overdue", sums.overdue, ctx.t("billing-overdue-text")).link("/invoices?kind=unpaid"),
+            stat("revenue", sums.revenue, ctx.t_args("billing-revenue-text", &args)),
+            stat("prepaid", sums.prepaid, ctx.t("billing-prepaid-text")),
+        ])
+    };
+    Ok(billing::totals(&ctx.view, all, month)?.into_iter().map(row).collect())
+}
+
+/// The figures for the overview of staff who may see them.
+pub fn overview_blocks(ctx: &RequestContext) -> Result<Vec<Block>, PageError> {
+    if can_open(ctx, "/balances") { totals(ctx, &billing::receivables(&ctx.view)?) } else { Ok(Vec::new()) }
+}
+
+/// What waits for the user: overdue invoices, and for staff, payments to assign and months to close.
+pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageError> {
+    let (mut tasks, now) = (Vec::new(), ctx.state_time());
+    if !can_open(ctx, "/invoices") {
+        return Ok(tasks);
+    }
+    let mut add = |id: &str, to: &str, count: usize| {
+        let title =
+            Inline::link(to, ctx.t_args(&format!("billing-task-{id}"), &[("n", count.into())])).into();
+        let text = ctx.t(&format!("billing-task-{id}-text"));
+        let item =
+            TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text, when: Line::default() };
+        tasks.extend((count > 0).then_some((now, item)));
+    };
+    let (unpaid, tenant) = (billing::unpaid_invoices(&ctx.view)?, ctx.tenant()?);
+    let own = unpaid.iter().filter(|(invoice, _)| tenant.covers(invoice.registrar));
+    add(
+        "overdue",
+        "/invoices?kind=unpaid",
+        own.filter(|(one, open)| one.status(*open, now) == InvoiceStatus::Overdue).count(),
+    );
+    if can_open(ctx, "/close-month") {
+        add("unassigned", "/payments", billing::unassigned_count(&ctx.view)?);
+        add("close", "/close-month", billing::months_to_invoice(&ctx.view)?.len());
+        let has_bank = view::seller(&ctx.view)?.is_some_and(|seller| !seller.bank_accounts.is_empty());
+        add("seller", "/seller", usize::from(!has_bank && registry::tld::has_prices(&ctx.view)?));
+    }
+    Ok(tasks)
+}
+
+/// A registrar's balances, for the list of registrars.
+pub fn cell(ctx: &RequestContext, id: RegistrarId) -> Result<Cell, PageError> {
+    let accounts = paged_lists::accounts(&ctx.view, id)?;
+    let balances: Vec<_> =
+        accounts.iter().map(|(currency, account)| format_money(*currency, account.balance)).collect();
+    Ok(balances.join(", ").into())
+}

@@ -1,0 +1,183 @@
+//! Closes a month. The page is the review: it lists the invoices that would be issued, and those that wait for data.
+
+use crate::{
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Tab,
+        Table,
+    },
+    i18n::group_digits,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    pages::{account_statement::month_name, invoices, registrars},
+    refusal_messages,
+    request_context::{Params, RequestContext},
+};
+use operations::{ApiError, CloseMonth, InvoiceView, MonthClosed, Workflow};
+use registry::{
+    billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},
+    registrar,
+    types::time::Month,
+    view,
+};
+
+fn page(ctx: &RequestContext, month: Option<Month>) -> Page {
+    let title = match month {
+        Some(month) => ctx.t_args("billing-close-title", &[("month", month_name(ctx, month).into())]),
+        None => ctx.t("billing-close"),
+    };
+    Page::new("invoices", title).breadcrumb("/invoices", ctx.t("menu-invoices"))
+}
+
+fn request(month: Month, params: &Params, dry_run: bool) -> CloseMonth {
+    let rate =
+        |word: String| word.split_once('=').map(|(code, rate)| (code.to_ascii_uppercase(), rate.to_owned()));
+    let words = params.get("rates").split_whitespace().map(|word| word.replace(',', "."));
+    let rates = words.map(|word| rate(word.clone()).unwrap_or((word, String::new()))).collect();
+    CloseMonth { month: month.to_string(), rates, dry_run }
+}
+
+fn error_page(ctx: &RequestContext, page: Page, error: ApiError) -> PageResult {
+    let text = match PageError::from(error) {
+        PageError::Invalid(text) => text,
+        PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, &refusal),
+        other => return Err(other),
+    };
+    Ok(PageResponse::form_error(page.button(Button::new("/close-month", ctx.t("back"))), text))
+}
+
+fn table(ctx: &RequestContext, caption: String, all: &[InvoiceView], is_issued: bool) -> Table {
+    let columns = vec![
+        Column::key(ctx.t("registrar")),
+        Column::new(ctx.t("billing-document")).secondary(),
+        Column::number(ctx.t("invoice-net")).tertiary(),
+        Column::number(ctx.t("invoice-total")),
+        Column::number(ctx.t("billing-to-pay")),
+    ];
+    let row = |one: &InvoiceView| {
+        let document: Line = match InvoiceNumber::parse(&one.number) {
+            Some(number) if is_issued => Inline::link(invoices::path(number), &one.number).into(),
+            Some(number) if number.is_credit => ctx.t("billing-credit-note").into(),
+            _ => ctx.t("billing-invoice").into(),
+        };
+        let [net, total, open] =
+            [&one.net, &one.total, one.open.as_deref().unwrap_or_default()].map(group_digits);
+        vec![Cell::from(one.registrar.as_str()), document.into(), net.into(), total.into(), open.into()]
+    };
+    Table::new(caption, columns).with_rows(all.iter().map(row))
+}
+
+/// The accounts that wait, each with a link to where its data is entered, and the currencies that need a rate.
+fn waiting(
+    ctx: &RequestContext,
+    month: Month,
+    request: &CloseMonth,
+) -> Result<(Option<Card>, Vec<Currency>), PageError> {
+    let rate = |(code, rate): (&String, &String)| {
+        Some((Currency::parse(code)?, Decimal::parse(rate)?.millionths()?))
+    };
+    let (mut lines, mut currencies) = (Vec::new(), Vec::new());
+    for blocked in
+        billing::blocked_invoices(&ctx.view, month, &request.rates.iter().filter_map(rate).collect())?
+    {
+        let handle = registrar::handle_of(&ctx.view, blocked.registrar)?;
+        let profile = format!("{}/billing", registrars::path(&handle));
+        let (id, to) = match blocked.missing {
+            MissingInvoiceData::Address => ("address", registrars::path(&handle)),
+            MissingInvoiceData::VatId | MissingInvoiceData::WellFormedVatId => ("vat-id", profile),
+            MissingInvoiceData::SellerVatId => ("seller-vat-id", "/seller".into()),
+            MissingInvoiceData::TaxRate(_) => ("tax-rate", "/seller".into()),
+            MissingInvoiceData::FeatureLevel => ("upgrade", "/seller".into()),
+            MissingInvoiceData::ExchangeRate(currency) => {
+                currencies.extend((!currencies.contains(&currency)).then_some(currency));
+                ("exchange-rate", "#rates".into())
+            }
+        };
+        lines.push(
+            Line::from(Inline::Strong(handle)).and(Inline::link(to, ctx.t(&format!("billing-missing-{id}")))),
+        );
+    }
+    let card = Card::new("waiting", ctx.t("billing-waiting")).hint(ctx.t("billing-waiting-hint"));
+    Ok(((!lines.is_empty()).then(|| card.section(Section::Paragraphs(lines))), currencies))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let months: Vec<Month> = billing::months_to_invoice(&ctx.view)?.into_keys().collect();
+    let wanted = Month::parse(ctx.query.get("month")).filter(|month| months.contains(month));
+    let Some(month) = wanted.or(months.first().copied()) else {
+        return Ok(page(&ctx, None).block(Alert::new(Severity::Ok, ctx.t("billing-close-nothing"))).into());
+    };
+    let mut page = page(&ctx, Some(month)).subtitle(ctx.t("billing-close-lede"));
+    if months.len() > 1 {
+        let tab = |one: &Month| Tab {
+            href: format!("/close-month?month={one}"),
+            text: month_name(&ctx, *one),
+            is_current: *one == month,
+        };
+        page.tabs = (ctx.t("billing-month"), months.iter().map(tab).collect());
+    }
+    if view::seller(&ctx.view)?.is_none() {
+        return Ok(page
+            .block(Alert::new(Severity::Warn, Inline::link("/seller", ctx.t("billing-missing-seller"))))
+            .into());
+    }
+    let request = request(month, &ctx.query, true);
+    let draft = match request.clone().execute(&ctx.operation_context()?).await {
+        Ok(draft) => draft,
+        Err(error) => return error_page(&ctx, page, error),
+    };
+    let (waiting, currencies) = waiting(&ctx, month, &request)?;
+    page.blocks.extend(waiting.map(Block::Card));
+    let (rates, hidden) = (ctx.query.get("rates"), Field::hidden("month", month.to_string()));
+    if !currencies.is_empty() || !rates.is_empty() {
+        let value = currencies.iter().fold(rates.to_owned(), |text, currency| format!("{text} {currency}="));
+        let field =
+            Field::new("rates", ctx.t("billing-rates"), value.trim()).hint(ctx.t("billing-rates-hint"));
+        let (action, fields, button) =
+            ("/close-month".into(), vec![hidden.clone(), field], ctx.t("billing-rates-apply"));
+        page = page.block(Card::untitled().section(Form {
+            action,
+            fields,
+            button,
+            uses_get: true,
+            ..Form::default()
+        }));
+    }
+    if draft.invoices.is_empty() {
+        return Ok(page.into());
+    }
+    let title = ctx.t("billing-drafts");
+    let form = Form {
+        action: "/close-month".into(),
+        fields: vec![hidden, Field::hidden("rates", rates)],
+        button: ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]),
+        hint: ctx.t("billing-issue-hint"),
+        back: Some(Button::new("/invoices", ctx.t("back"))),
+        is_confirmation: true,
+        ..Form::default()
+    };
+    let card = Card::new("drafts", title.clone()).section(table(&ctx, title, &draft.invoices, false));
+    Ok(page.block(card).block(Block::ConfirmBar(form)).into())
+}
+
+/// A second click finds the month closed, and issues nothing.
+pub async fn close(ctx: RequestContext) -> PageResult {
+    let month = Month::parse(ctx.form.get("month")).ok_or(PageError::NotFound)?;
+    let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
+    let mut page = page(&ctx, Some(month));
+    let MonthClosed { invoices, held } =
+        match request(month, &ctx.form, false).execute(&ctx.operation_context()?).await {
+            Ok(closed) => closed,
+            Err(error) => return error_page(&ctx, page, error),
+        };
+    page =
+        page.block(Alert::new(Severity::Ok, ctx.t_args("billing-issued", &[("n", invoices.len().into())])));
+    if !held.is_empty() {
+        let text = ctx.t_args("billing-still-waiting", &[("n", held.len().into())]);
+        page = page.block(Alert::new(Severity::Warn, Inline::link("/close-month", text)));
+    }
+    if !invoices.is_empty() {
+        let title = ctx.t("menu-invoices");
+        page = page.block(Card::new("issued", title.clone()).section(table(&ctx, title, &invoices, true)));
+    }
+    Ok(page.button(Button::new("/invoices", ctx.t("billing-to-invoices")).primary()).into())
+}

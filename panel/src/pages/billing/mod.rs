@@ -1,0 +1,28 @@
+//! The pages of the finance team: who owes what, bank statements, the end of a month, and the seller's details.
+
+pub mod balances;
+pub mod close_month;
+pub mod payment_details;
+pub mod payments;
+pub mod seller;
+
+use crate::{
+    components::{Inline, Severity, Shape},
+    i18n::group_digits,
+    request_context::RequestContext,
+};
+use registry::billing::{Currency, InvoiceStatus, Money};
+
+/// `1,022.50 EUR`
+pub fn format_money(currency: Currency, units: i64) -> String {
+    group_digits(&Money { units, currency }.to_string())
+}
+
+pub fn status_label(ctx: &RequestContext, status: InvoiceStatus) -> Inline {
+    let text = ctx.t(&format!("billing-status-{}", status.as_str()));
+    match status {
+        InvoiceStatus::Paid => Inline::ok(text),
+        InvoiceStatus::Open => Inline::Status(Severity::Info, Shape::Half, text),
+        InvoiceStatus::Overdue => Inline::Status(Severity::Error, Shape::Triangle, text),
+    }
+}

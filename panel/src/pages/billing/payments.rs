@@ -1,0 +1,284 @@
+//! Bank statements: their upload, their transactions, and the assignment of those that matched nothing.
+
+use super::format_money;
+use crate::{
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
+        Section, Severity, Shape, Table,
+    },
+    file_upload,
+    i18n::group_digits,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    pages::{invoices, registrars},
+    preview::{self, Dialog},
+    refusal_messages,
+    request_context::RequestContext,
+};
+use operations::{
+    AssignTransaction, BankTransactionView, IgnoreTransaction, ImportStatement, ListBankTransactions, Query,
+    StatementImported,
+};
+use registry::{
+    Timestamp,
+    auth::Permission,
+    billing::{self, InvoiceNumber, Money},
+    registrar,
+};
+use std::collections::BTreeSet;
+
+/// The transactions on a full page of the operation.
+const PAGE: usize = 100;
+/// The review sends the whole command back, in a form of at most 256 KiB.
+const COMMAND_BYTES_MAX: usize = 180 << 10;
+
+fn path(number: u64) -> String {
+    format!("/payments/{number}")
+}
+
+fn status(ctx: &RequestContext, one: &BankTransactionView) -> Inline {
+    let text = ctx.t(&format!("billing-transaction-{}", one.status.replace('_', "-")));
+    match one.status.as_str() {
+        "posted" => Inline::ok(text),
+        "ignored" => Inline::Status(Severity::Idle, Shape::Ring, text),
+        _ => Inline::warning(text),
+    }
+}
+
+fn day(ctx: &RequestContext, one: &BankTransactionView) -> String {
+    Timestamp::parse(&one.day).map(|at| ctx.texts.date(at)).unwrap_or_default()
+}
+
+/// The registrar and its invoices, or else the payer's name.
+fn payer(one: &BankTransactionView) -> Line {
+    let Some(handle) = &one.registrar else { return one.payer.clone().into() };
+    let links = one
+        .invoices
+        .iter()
+        .filter_map(|text| Some(Inline::link(invoices::path(InvoiceNumber::parse(text)?), text)));
+    links.fold(Inline::link(format!("{}/account", registrars::path(handle)), handle).into(), Line::and)
+}
+
+fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> Table {
+    let columns = vec![
+        Column::key(ctx.t("billing-booked")),
+        Column::new(ctx.t("billing-payer")).secondary(),
+        Column::new(ctx.t("billing-description")).tertiary(),
+        Column::number(ctx.t("amount")),
+        Column::new(ctx.t("status")),
+    ];
+    let row = |one: &BankTransactionView| {
+        let first: Line = match one.number {
+            Some(number) => Inline::object_link(path(number), day(ctx, one)).into(),
+            None => day(ctx, one).into(),
+        };
+        vec![
+            Cell::from(first).sub(one.registrar.clone().or(one.payer.clone())),
+            payer(one).into(),
+            one.text.as_ref().unwrap_or(&one.reference).as_str().into(),
+            group_digits(&one.amount).into(),
+            status(ctx, one).into(),
+        ]
+    };
+    Table::new(caption, columns).with_rows(all.iter().map(row))
+}
+
+fn upload_card(ctx: &RequestContext) -> Result<Card, PageError> {
+    let file = Field::new("file", ctx.t("billing-statement"), "").kind(FieldKind::Input("file"));
+    let mut fields = vec![file.hint(ctx.t("billing-statement-hint")).required()];
+    let currencies: BTreeSet<_> =
+        billing::receivables(&ctx.view)?.iter().map(|one| one.currency.to_string()).collect();
+    if currencies.len() > 1 {
+        let options =
+            [String::new()].into_iter().chain(currencies).map(|code| (code.clone(), code)).collect();
+        let field = Field::new("currency", ctx.t("currency"), ctx.form.get("currency"))
+            .kind(FieldKind::Select(options));
+        fields.push(field.hint(ctx.t("billing-statement-currency-hint")));
+    }
+    let (action, button, hint) =
+        ("/payments/import".into(), ctx.t("billing-review"), ctx.t("billing-import-hint"));
+    let form = Form { action, fields, button, hint, is_primary: true, ..Form::default() };
+    Ok(Card::new("import", ctx.t("billing-import")).section(form))
+}
+
+async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let (context, before) = (ctx.operation_context()?, ctx.query.get("from").parse().ok());
+    let mut page = Page::new("payments", ctx.t("menu-payments")).subtitle(ctx.t("billing-payments-lede"));
+    if ctx.has_permission(Permission::AccountCredit) {
+        page = page.block(upload_card(ctx)?);
+    }
+    let waiting = ListBankTransactions { unassigned: true, before: None }.run(&context).await?;
+    if !waiting.is_empty() {
+        let title = ctx.t("billing-unassigned");
+        page = page.block(Card::new("unassigned", title.clone()).section(table(ctx, title, &waiting)));
+    }
+    let (all, title) = (
+        ListBankTransactions { unassigned: false, before }.run(&context).await?,
+        ctx.t("billing-transactions"),
+    );
+    let mut card = match all.is_empty() {
+        true => Card::new("transactions", title).section(Line::from(ctx.t("billing-no-transactions"))),
+        false => Card::new("transactions", title.clone()).section(table(ctx, title, &all)),
+    };
+    if let Some(last) = all.last().and_then(|last| last.number).filter(|last| all.len() == PAGE && *last > 1)
+    {
+        card = card.footer(Inline::link(format!("/payments?from={last}"), ctx.t("older")));
+    }
+    Ok(page.block(card))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    Ok(list_page(&ctx).await?.into())
+}
+
+/// What a statement has besides its new transactions.
+fn skipped(ctx: &RequestContext, result: &StatementImported) -> Vec<Block> {
+    let counts =
+        [("billing-import-known", result.known), ("billing-import-debits", result.debits)].into_iter();
+    let counts = counts.filter(|(_, n)| *n > 0).map(|(id, n)| ctx.t_args(id, &[("n", n.into())]));
+    let notices = result.notices.iter().map(|notice| refusal_messages::to_sentence(notice));
+    let text = counts.chain(notices).collect::<Vec<_>>().join(" ");
+    Vec::from_iter((!text.is_empty()).then(|| Alert::new(Severity::Info, text).into()))
+}
+
+pub async fn import(ctx: RequestContext) -> PageResult {
+    let form = list_page(&ctx).await?;
+    let invalid = |form, error: &dyn ToString| {
+        Ok(PageResponse::form_error(form, refusal_messages::to_sentence(&error.to_string())))
+    };
+    let statement = match file_upload::content(&ctx.form, "file").map(|bytes| finance::statement_text(&bytes))
+    {
+        Some(Ok(text)) => text,
+        Some(Err(error)) => return invalid(form, &error),
+        None => return Ok(PageResponse::form_error(form, ctx.t("billing-import-no-file"))),
+    };
+    let request = ImportStatement { statement, currency: ctx.form.non_empty("currency"), dry_run: true };
+    let dialog = Dialog::new(ctx.t("billing-import"), ctx.t("billing-import-button"), "/payments");
+    let (result, prepared) = match request.plan(&ctx.operation_context()?).await {
+        Ok((result, Some(prepared))) => (result, prepared),
+        Ok((result, None)) => {
+            let mut page = form;
+            page.blocks.splice(0..0, skipped(&ctx, &result));
+            return Ok(page.alert(Alert::new(Severity::Ok, ctx.t("billing-import-nothing"))).into());
+        }
+        Err(error) => return preview::show(&ctx, Err(error), dialog, Some(form)).await,
+    };
+    if storage::codec::encode(&prepared.command).len() > COMMAND_BYTES_MAX {
+        return Ok(PageResponse::form_error(form, ctx.t("billing-import-too-long")));
+    }
+    Ok(match preview::build(&ctx, Ok(prepared), dialog).await? {
+        Ok(mut page) => {
+            let title = ctx.t("billing-new-transactions");
+            let card = Card::new("new-transactions", title.clone()).section(table(
+                &ctx,
+                title,
+                &result.transactions,
+            ));
+            // after the steps and the sums
+            let at =
+                page.blocks.iter().position(|block| matches!(block, Block::Card(_) | Block::ConfirmBar(_)));
+            let at = at.unwrap_or_default();
+            page.blocks.splice(at..at, skipped(&ctx, &result).into_iter().chain([card.into()]));
+            page.into()
+        }
+        Err(alert) => PageResponse::InvalidForm(Box::new(form.alert(alert))),
+    })
+}
+
+fn find(ctx: &RequestContext) -> Result<(u64, BankTransactionView), PageError> {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    let found = operations::bank_transaction_view(&ctx.operation_context()?, &ctx.view, number)?;
+    Ok((number, found.ok_or(PageError::NotFound)?))
+}
+
+/// Each unpaid invoice, those over this very amount first, and then each account. A value is `clID` or `clID NUMBER`.
+fn targets(ctx: &RequestContext, money: Money) -> Result<Vec<(String, String)>, PageError> {
+    let (mut invoices, mut accounts) = (Vec::new(), Vec::new());
+    for one in billing::receivables(&ctx.view)?.into_iter().filter(|one| one.currency == money.currency) {
+        let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
+        let name = &found.profile.name;
+        for (invoice, open) in &one.invoices {
+            let text = format!("{name}: {}, {}", invoice.number, format_money(one.currency, *open));
+            invoices.push((*open != money.units, text, format!("{} {}", found.handle, invoice.number)));
+        }
+        accounts.push((ctx.t_args("billing-account-of", &[("name", name.as_str().into())]), found.handle));
+    }
+    invoices.sort();
+    accounts.sort();
+    let all = invoices.into_iter().map(|(_, text, value)| (text, value)).chain(accounts);
+    Ok([(String::new(), ctx.t("billing-choose"))]
+        .into_iter()
+        .chain(all.map(|(text, value)| (value, text)))
+        .collect())
+}
+
+fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView) -> Result<Page, PageError> {
+    let title = ctx.t_args("billing-payment-title", &[("amount", group_digits(&one.amount).into())]);
+    let mut page = Page::new("payments", title)
+        .breadcrumb("/payments", ctx.t("menu-payments"))
+        .subtitle(status(ctx, one));
+    let text = |id: &str, text: &Option<String>| {
+        Some(Property::new(ctx.t(id), text.clone().filter(|text| !text.is_empty())?))
+    };
+    let mut properties = vec![Property::new(ctx.t("billing-booked"), day(ctx, one))];
+    properties
+        .extend(text("billing-payer", &one.payer).into_iter().chain(text("billing-description", &one.text)));
+    properties.push(Property::new(ctx.t("billing-bank-reference"), Inline::Code(one.reference.clone())));
+    properties.extend(one.registrar.as_ref().map(|_| Property::new(ctx.t("registrar"), payer(one))));
+    if one.status == "possible_duplicate" {
+        page = page.block(Alert::new(Severity::Warn, ctx.t("billing-duplicate-text")));
+    }
+    page = page.block(Card::untitled().section(Section::Properties(properties)));
+    let is_open = one.status != "posted" && ctx.has_permission(Permission::AccountCredit);
+    let Some(money) = Money::parse(&one.amount).filter(|_| is_open) else { return Ok(page) };
+    let target = Field::new("target", ctx.t("billing-assign-to"), ctx.form.get("target"));
+    let fields = vec![
+        target.kind(FieldKind::Select(targets(ctx, money)?)).hint(ctx.t("billing-assign-hint")).required(),
+    ];
+    let back = Some(Button::new("/payments", ctx.t("back")));
+    let form = Form {
+        action: path(number),
+        fields,
+        button: ctx.t("billing-review"),
+        is_primary: true,
+        back,
+        ..Form::default()
+    };
+    page = page.block(Card::new("assign", ctx.t("billing-assign")).section(form));
+    if one.status != "ignored" {
+        let (action, hint) = (format!("{}/ignore", path(number)), ctx.t("billing-ignore-hint"));
+        let form = Form { action, hint, button: ctx.t("billing-ignore"), ..Form::default() };
+        page = page.block(Card::new("ignore", ctx.t("billing-ignore-title")).section(form));
+    }
+    Ok(page)
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, one) = find(&ctx)?;
+    Ok(transaction_page(&ctx, number, &one)?.into())
+}
+
+pub async fn assign(ctx: RequestContext) -> PageResult {
+    let (transaction, one) = find(&ctx)?;
+    let (page, mut words) =
+        (transaction_page(&ctx, transaction, &one)?, ctx.form.words("target").into_iter());
+    let Some(registrar) = words.next() else {
+        return Ok(PageResponse::form_error(page, ctx.t("billing-assign-nothing")));
+    };
+    let dialog =
+        Dialog::new(ctx.t("billing-assign"), ctx.t("billing-assign"), "/payments").back(path(transaction));
+    preview::propose(
+        &ctx,
+        AssignTransaction { transaction, registrar, invoices: words.collect() },
+        dialog,
+        Some(page),
+    )
+    .await
+}
+
+pub async fn ignore(ctx: RequestContext) -> PageResult {
+    let (transaction, _) = find(&ctx)?;
+    let dialog =
+        Dialog::new(ctx.t("billing-ignore"), ctx.t("billing-ignore"), "/payments").back(path(transaction));
+    preview::propose(&ctx, IgnoreTransaction { transaction }, dialog, None).await
+}
