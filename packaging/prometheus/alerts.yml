@@ -162,6 +162,54 @@ groups:
           summary: The zone {{ $labels.zone }} has been frozen for a day. Was it forgotten?
           docs: A zone is broken
 
+      - alert: ZoneBogus
+        expr: max by (job, zone, problem) (namingo_dnssec_problem{problem=~"ds_mismatch|signature_invalid"}) == 1
+        for: 0m
+        labels: { severity: page }
+        annotations:
+          summary: Validating resolvers fail for the zone {{ $labels.zone }} ({{ $labels.problem }}).
+          docs: Resolvers reject a signed zone
+
+      - alert: SignaturesExpiring
+        expr: max by (job, zone, problem) (namingo_dnssec_problem{problem="signature_expiring"}) == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: Signatures of the zone {{ $labels.zone }} expire soon and have not been renewed.
+          docs: The signer has stopped
+
+      - alert: SignerDown
+        expr: min by (job, zone, problem) (namingo_dnssec_problem{problem="signer_down"}) == 1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: The signer does not answer for the zone {{ $labels.zone }}. Changes are not published, and signatures are not renewed.
+          docs: The signer has stopped
+
+      - alert: DsMatchesNoKey
+        expr: max by (job, zone, problem) (namingo_dnssec_problem{problem="ds_stray"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: The parent has a DS record for the zone {{ $labels.zone }} that matches no key.
+          docs: The parent has the wrong DS records
+
+      - alert: DsChangeNeeded
+        expr: max by (job, zone) (namingo_dnssec_ds_change_needed) == 1
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: The parent must change the DS records of the zone {{ $labels.zone }}.
+          docs: The parent has the wrong DS records
+
+      - alert: SignedServerFails
+        expr: min by (job, zone, problem) (namingo_dnssec_problem{problem=~"server_down|server_unsigned|server_behind|parent_unknown|algorithm_unsupported"}) == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: A server of the signed zone {{ $labels.zone }} or of its parent fails a check ({{ $labels.problem }}).
+          docs: A server of a signed zone fails
+
       - alert: NameServerFails
         expr: min by (job, zone, provider, server) (namingo_secondary_failing) == 1
         for: 5m

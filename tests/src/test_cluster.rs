@@ -86,6 +86,11 @@ impl TestCluster {
         registry
     }
 
+    /// Starts the demonstration with `--signed`.
+    pub fn signed_demo() -> TestCluster {
+        TestCluster::launch((1, 0), "", &["--signed"])
+    }
+
     /// Like [`TestCluster::start`], with a value for `RUST_LOG`. If it is empty, the default applies.
     pub fn start_logging(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
         TestCluster::launch((voters, edges), logging, &["--minimal"])

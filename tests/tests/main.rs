@@ -16,6 +16,7 @@ mod debian_package;
 mod dev_command_hints;
 mod dev_history;
 mod dns_secondaries;
+mod dnssec;
 mod docs_match_code;
 mod epp_transcripts;
 mod erasure;

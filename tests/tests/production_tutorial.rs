@@ -2,6 +2,7 @@
 //!
 //! The packages and the firewall are left out, systemd's services are started directly, and backups go to a directory.
 
+use crate::dnssec::servers::{PROGRAMS, TestRoot, is_validated};
 use std::{
     fs::{self, File},
     net::SocketAddr,
@@ -23,13 +24,24 @@ const SHIMS: &str = r#"
 apt() { :; }
 ufw() { :; }
 ssh() { (cd "../${1##*.}" && shift && "$@"); }
-systemctl() { echo "${@: -1}" > service; }
+systemctl() { echo "${@: -1}" >> service; }
+unbound-control() { :; }
 dig() { kdig -p 7153 "$@"; }
 "#;
 
 /// What the packages create.
-const DIRECTORIES: [&str; 6] =
-    ["etc/namingo", "etc/default", "etc/nsd/nsd.conf.d", "var/lib/namingo", "var/lib/nsd", "root"];
+const DIRECTORIES: [&str; 10] = [
+    "etc/namingo",
+    "etc/default",
+    "etc/nsd",
+    "etc/knot",
+    "etc/unbound/unbound.conf.d",
+    "var/lib/namingo",
+    "var/lib/nsd",
+    "var/lib/knot",
+    "run/knot",
+    "root",
+];
 
 /// Each block of commands, and the machines that the sentence before it names.
 fn blocks(page: &str) -> Vec<(&'static [u8], String)> {
@@ -56,6 +68,8 @@ struct Machines {
     /// The first three bytes of the machines' addresses.
     network: String,
     services: Vec<Child>,
+    /// Unbound, below a test root.
+    resolver: Option<TestRoot>,
     _reserved: PortRange,
 }
 
@@ -68,7 +82,7 @@ impl Machines {
                 .for_each(|path| fs::create_dir_all(dir.path().join(machine).join(path)).unwrap());
         }
         let network = format!("127.{}.0.", reserved.offset / 1000);
-        Machines { dir, network, services: Vec::new(), _reserved: reserved }
+        Machines { dir, network, services: Vec::new(), resolver: None, _reserved: reserved }
     }
 
     fn root(&self, machine: u8) -> PathBuf {
@@ -79,7 +93,12 @@ impl Machines {
     fn localize(&self, commands: &str) -> String {
         let backups = self.dir.path().join("backups").display().to_string();
         let changes = [
+            ("\"127.0.0.1:53\"", "\"192.0.2.9:7153\""),
+            ("@127.0.0.1 ", "@192.0.2.9 "),
             ("192.0.2.", self.network.as_str()),
+            ("$n.conf", "$n-7153.conf"),
+            (" -g knot", ""),
+            (":53\n", ":7153\n"),
             ("s3://example-registry/main", backups.as_str()),
             ("\"/var/lib/", "\"../../var/lib/"),
             (" /var/lib/", " var/lib/"),
@@ -112,10 +131,11 @@ impl Machines {
         let ran = bash.output().unwrap();
         let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
         assert!(ran.status.success(), "on machine {machine}:\n{commands}\n{output}");
-        let request = self.root(machine).join("service");
-        if let Ok(service) = fs::read_to_string(&request) {
-            fs::remove_file(request).unwrap();
-            self.start(machine, service.trim());
+        for machine in 1..=3 {
+            let request = self.root(machine).join("service");
+            let services = fs::read_to_string(&request).unwrap_or_default();
+            drop(fs::remove_file(request));
+            services.lines().for_each(|service| self.start(machine, service));
         }
         output.into_owned()
     }
@@ -129,18 +149,27 @@ impl Machines {
                 node.arg("run").envs(defaults.lines().filter_map(|line| line.split_once('=')));
                 node
             }
-            "nsd" => {
-                let (state, included) = (root.join("var/lib/nsd"), root.join("etc/nsd/nsd.conf.d/*.conf"));
-                let state = state.display();
-                let config = format!(
-                    "server:\n username: \"\"\n database: \"\"\n zonesdir: \"{state}\"\n xfrdir: \"{state}\"\n \
-                     xfrdfile: \"{state}/xfrd\"\n zonelistfile: \"{state}/list\"\n pidfile: \"{state}/pid\"\n\
-                     remote-control:\n control-enable: no\ninclude: {included:?}\n"
-                );
-                fs::write(root.join("etc/nsd/nsd.conf"), config).unwrap();
-                let mut nsd = self.command(machine, "/usr/sbin/nsd");
-                nsd.args(["-d", "-c"]).arg(root.join("etc/nsd/nsd.conf"));
-                nsd
+            "nsd" | "knot" => {
+                let (path, own) = (root.join(format!("etc/{service}/{service}.conf")), root.display());
+                let mut config = fs::read_to_string(&path).unwrap().replace(": \"/", &format!(": \"{own}/"));
+                if service == "nsd" {
+                    let state = format!("{own}/var/lib/nsd");
+                    config += &format!(
+                        "server:\n username: \"\"\n xfrdir: \"{state}\"\n xfrdfile: \"{state}/xfrd\"\n \
+                         zonelistfile: \"{state}/list\"\n pidfile: \"{state}/pid\"\nremote-control:\n control-enable: no\n"
+                    );
+                }
+                fs::write(&path, config.replace("syslog", "stderr")).unwrap();
+                let mut server =
+                    self.command(machine, if service == "nsd" { "/usr/sbin/nsd" } else { "/usr/sbin/knotd" });
+                server.args((service == "nsd").then_some("-d")).arg("-c").arg(path);
+                server
+            }
+            "unbound" => {
+                let trial = fs::read_to_string(root.join("etc/unbound/unbound.conf.d/trial.conf")).unwrap();
+                let addresses = [8, 9].map(|host| format!("{}{host}:7153", self.network).parse().unwrap());
+                self.resolver = Some(TestRoot::start(addresses, &[], &[], &trial));
+                return;
             }
             other => panic!("there is no service {other}"),
         };
@@ -175,12 +204,12 @@ impl Drop for Machines {
 }
 
 #[test]
-fn the_tutorial_leads_from_empty_machines_to_a_referral() {
-    if !are_installed(&["nsd", "kdig", "jq"]) {
+fn the_tutorial_leads_from_empty_machines_to_a_validated_answer() {
+    if !are_installed(&["jq"]) || !are_installed(&PROGRAMS) {
         return;
     }
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/tutorial/production-cluster.md");
-    let (mut machines, mut output, mut is_referred) = (Machines::new(), String::new(), false);
+    let (mut machines, mut output, mut is_secure) = (Machines::new(), String::new(), false);
     for (on, commands) in blocks(&fs::read_to_string(page).unwrap()) {
         let plan = output.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
         let commands = commands.replace("NUMBER", plan.unwrap_or("NUMBER"));
@@ -189,18 +218,23 @@ fn the_tutorial_leads_from_empty_machines_to_a_referral() {
             machines.wait_until("all nodes are ready", Machines::are_ready);
         } else if commands.contains("cluster status") {
             assert!(output.matches("voter").count() >= 3, "{output}");
-        } else if commands.contains("zone status") {
-            machines.wait_until("published", |machines| !machines.run(1, &commands).contains("unpublished"));
+        } else if commands.starts_with("namingo-admin zone status") {
+            machines.wait_until("signed", |machines| machines.run(1, &commands).contains("KSK"));
             let query = "dig @192.0.2.3 +short example SOA || true";
             machines.wait_until("NSD has the zone", |machines| {
                 machines.run(1, query).contains("ns1.example.net")
             });
+        } else if commands.contains("tld apply") {
+            let status = "namingo-admin zone status";
+            machines.wait_until("published", |machines| !machines.run(1, status).contains("unpublished"));
+        } else if commands.contains("+dnssec") {
+            machines.wait_until("validated", |machines| is_validated(&machines.run(1, &commands)));
+            is_secure = machines.run(1, &commands).contains("NOERROR");
         } else if commands.starts_with("dig ") {
             machines.wait_until("the referral", |machines| {
                 machines.run(1, &commands).contains("ns.hosting.example.net")
             });
-            is_referred = true;
         }
     }
-    assert!(is_referred, "the tutorial asks no name server");
+    assert!(is_secure, "the tutorial gets no validated answer");
 }

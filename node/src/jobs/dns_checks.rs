@@ -8,7 +8,7 @@ use job::{JobProgress, JobSpec};
 use operations::DelegationCheckError;
 use registry::{
     RegistrarId, SvTridGenerator,
-    zone::{self, CdsApply, ScanProgress, ScanTarget},
+    zone::{self, CdsApply, ScanProgress, ScanTarget, SigningStatus},
 };
 use std::{
     collections::BTreeMap,
@@ -128,6 +128,11 @@ impl Jobs {
         loop {
             job.wait().await;
             job.run(Box::pin(self.dns_checks.watch(&progress))).await;
+            // somebody who is setting up a signer waits for the result
+            let is_starting = |status: &SigningStatus| status.keys.is_empty() && !status.problems.is_empty();
+            if self.dns_checks.zones.statuses().iter().any(is_starting) {
+                job.next_in(every.min(Duration::from_secs(10)));
+            }
         }
     }
 

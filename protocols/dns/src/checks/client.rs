@@ -18,7 +18,7 @@ use std::{
     collections::HashMap,
     io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
     time::{Duration, Instant},
 };
 use storage::StorageError;
@@ -31,6 +31,8 @@ use tokio::{
 
 /// How many queries can wait for a response. Each has a socket of its own, for a port that can't be guessed.
 const QUERIES_MAX: usize = 768;
+/// How many of them one name server can have.
+const SERVER_QUERIES_MAX: usize = 96;
 /// How often a query is sent over UDP, and how long each response may take.
 const ATTEMPTS: u32 = 3;
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -114,6 +116,7 @@ pub(super) struct Client {
     pub settings: CheckSettings,
     pub addresses: Mutex<HashMap<WireName, CachedAddresses>>,
     permits: Semaphore,
+    server_permits: Mutex<HashMap<SocketAddr, Weak<Semaphore>>>,
     /// For each server that is silent: its timeouts in a row, and when it was last asked.
     timeouts: Mutex<HashMap<SocketAddr, (u32, Instant)>>,
 }
@@ -125,7 +128,13 @@ pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl Client {
     pub fn new(settings: CheckSettings) -> Client {
         let permits = Semaphore::new(QUERIES_MAX);
-        Client { settings, addresses: Mutex::default(), permits, timeouts: Mutex::default() }
+        Client {
+            settings,
+            addresses: Mutex::default(),
+            permits,
+            server_permits: Mutex::default(),
+            timeouts: Mutex::default(),
+        }
     }
 
     /// Where to ask a name server whose address somebody else chose. `None`: it must not be asked.
@@ -137,6 +146,8 @@ impl Client {
 
     /// Asks an authoritative server.
     pub async fn ask(&self, at: SocketAddr, name: &WireName, rtype: Rtype) -> Result<Response, QueryError> {
+        let permits = self.permits_of(at);
+        let _permit = permits.acquire().await;
         if self.is_given_up(at) {
             return Err(QueryError::Silent);
         }
@@ -148,6 +159,19 @@ impl Client {
         } else {
             Err(QueryError::Lame)
         }
+    }
+
+    fn permits_of(&self, at: SocketAddr) -> Arc<Semaphore> {
+        let mut all = lock(&self.server_permits);
+        if let Some(permits) = all.get(&at).and_then(Weak::upgrade) {
+            return permits;
+        }
+        if all.len() >= CACHE_MAX {
+            all.retain(|_, permits| permits.strong_count() > 0);
+        }
+        let permits = Arc::new(Semaphore::new(SERVER_QUERIES_MAX));
+        all.insert(at, Arc::downgrade(&permits));
+        permits
     }
 
     /// Whether to skip a server, so that its domains don't take the places of others.

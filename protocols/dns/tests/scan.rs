@@ -1,0 +1,172 @@
+//! A scan of many domains keeps its rate and its memory, and silent servers don't hold up the others.
+
+#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
+
+use dns::checks::{CheckSettings, Scanner};
+use registry::{
+    Actor, Command, Outcome, RegistrarId, Standalone, SvTridGenerator, Timestamp,
+    crypto::{password_hash, seal::Keys},
+    domain::{DomainCreate, NameServers, SecDns},
+    engine::feature_level::{self, LevelRaise},
+    registrar::{RegistrarCreate, RegistrarProfile},
+    tld::{HostModel, Policy, TldCreate, repository_settings::RepositoryCreate},
+    types::authinfo::NewAuthInfo,
+    zone::{self, FindingKind, ScanProgress},
+};
+use std::{
+    collections::BTreeMap,
+    net::SocketAddr,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering::Relaxed},
+    },
+    time::Instant,
+};
+use tokio::net::UdpSocket;
+
+const RATE: u32 = 1000;
+/// Every so many domains one has the silent server.
+const SILENT_EVERY: usize = 4;
+
+/// How many domains there are. `NAMINGO_SCAN_DOMAINS` sets another number.
+fn domains() -> usize {
+    std::env::var("NAMINGO_SCAN_DOMAINS").ok().and_then(|n| n.parse().ok()).unwrap_or(8000)
+}
+
+fn registry(svtrids: &SvTridGenerator) -> Standalone {
+    let backend = Standalone::memory(Arc::new(|| Timestamp(1_800_000_000_000)));
+    let run =
+        |command, by| assert!(matches!(backend.run(command, by, svtrids.next()).unwrap(), Outcome::Done(_)));
+    let keys = Keys::new(&BTreeMap::from([(1, [7; 64])]));
+    let (name, roid_suffix) = ("main".into(), "TEST".into());
+    let policy = Policy { hosts: HostModel::Attributes, delegation_checks: true, ..Policy::default() };
+    let registrar = RegistrarCreate {
+        handle: "alpha".into(),
+        profile: RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() },
+        password: password_hash::seal(&keys, "main", "alpha", ([1; 16], [1; 12]), "alpha-secret").unwrap(),
+        certificate: None,
+        allow_from: Vec::new(),
+        sessions_max: 1,
+    };
+    for command in [
+        Command::RepositoryCreate(RepositoryCreate {
+            name,
+            roid_suffix,
+            documentation_addresses: true,
+            still_clock: false,
+        }),
+        Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
+        Command::TldCreate(Box::new(TldCreate { name: "xx".into(), roid_suffix: "XX".into(), policy })),
+        Command::RegistrarCreate(Box::new(registrar)),
+    ] {
+        run(command, Actor::System);
+    }
+    for number in 0..domains() {
+        let server = if number % SILENT_EVERY == 0 { "silent.host" } else { "good.host" };
+        let create = DomainCreate {
+            name: format!("d{number:07}.xx"),
+            sponsor: None,
+            period: None,
+            name_servers: NameServers::Attributes(vec![(server.into(), Vec::new())]),
+            registrant: None,
+            contacts: Vec::new(),
+            authinfo: NewAuthInfo::for_import(&keys, [1; 16], "").unwrap(),
+            secdns: SecDns::default(),
+            options: Default::default(),
+        };
+        run(Command::DomainCreate(Box::new(create)), Actor::Registrar(RegistrarId(2)));
+    }
+    backend
+}
+
+/// Is both the resolver and the name server of all good domains. Counts the queries for domains.
+async fn answer(socket: UdpSocket, asked: Arc<AtomicUsize>) {
+    let mut query = [0; 512];
+    loop {
+        let (length, from) = socket.recv_from(&mut query).await.unwrap();
+        // without the OPT record, which has 11 bytes
+        let mut response = query[..length - 11].to_vec();
+        let (rtype, first) = (response[response.len() - 3], response[13]);
+        let data: &[u8] = match (rtype, first) {
+            (1, b's') => &[127, 0, 0, 2],
+            (1, _) => &[127, 0, 0, 1],
+            (6, _) => &[0; 22],
+            _ => &[],
+        };
+        asked.fetch_add(usize::from(first == b'd'), Relaxed);
+        // QR, AA and AD; then the counts
+        response[2..12].copy_from_slice(&[0x84, 0x20, 0, 1, 0, u8::from(!data.is_empty()), 0, 0, 0, 0]);
+        if !data.is_empty() {
+            response.extend([0xc0, 12, 0, rtype, 0, 1, 0, 0, 14, 16, 0, u8::try_from(data.len()).unwrap()]);
+            response.extend(data);
+        }
+        socket.send_to(&response, from).await.unwrap();
+    }
+}
+
+fn resident_kib() -> u64 {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+    line.and_then(|line| line.split_whitespace().next()?.parse().ok()).unwrap_or_default()
+}
+
+#[tokio::test]
+async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
+    let svtrids = Arc::new(SvTridGenerator::new(1, 0xb007));
+    let backend = registry(&svtrids);
+    let good = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+    let at = good.local_addr().unwrap();
+    let silent = UdpSocket::bind(SocketAddr::from(([127, 0, 0, 2], at.port()))).await.unwrap();
+    let (asked, unanswered) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+    tokio::spawn(answer(good, asked.clone()));
+    let count = unanswered.clone();
+    tokio::spawn(async move {
+        while silent.recv(&mut [0; 512]).await.is_ok() {
+            count.fetch_add(1, Relaxed);
+        }
+    });
+    let settings = CheckSettings {
+        resolver: Some(at),
+        allowed_networks: vec!["127.0.0.0/8".parse().unwrap()],
+        port: at.port(),
+    };
+    let scanner = Arc::new(Scanner::new(settings, backend.clone(), svtrids));
+    let (started, before, peak, calls) =
+        (Instant::now(), resident_kib(), AtomicUsize::new(0), AtomicUsize::new(0));
+    let (total, asked_at_first_retry) = (domains(), AtomicUsize::new(0));
+    let goes_on = |limit: usize| {
+        let calls = calls.fetch_add(1, Relaxed);
+        if calls % 500 == 0 {
+            peak.fetch_max(usize::try_from(resident_kib().saturating_sub(before)).unwrap(), Relaxed);
+        }
+        // as long as the silent server has no more queries than domains, none of them has timed out
+        if unanswered.load(Relaxed) <= calls / SILENT_EVERY + 1 && calls < 400 {
+            asked_at_first_retry.store(asked.load(Relaxed), Relaxed);
+        }
+        calls < limit
+    };
+    // the leader changes after seven eighths
+    scanner.sweep(ScanProgress::default(), RATE, &|| goes_on(total / 8 * 7)).await.unwrap();
+    let stored = zone::scan_progress(&backend.store().view()).unwrap().unwrap_or_default();
+    assert_eq!(stored.finished_s, None);
+    scanner.sweep(stored, RATE, &|| goes_on(usize::MAX)).await.unwrap();
+
+    let (view, elapsed) = (backend.store().view(), started.elapsed().as_secs_f64());
+    let faulty = zone::faulty_domains(&view, None, None, total).unwrap();
+    let (asked, unanswered, peak) = (asked.load(Relaxed), unanswered.load(Relaxed), peak.load(Relaxed));
+    println!(
+        "{total} domains in {elapsed:.1} s; {asked} answers, {unanswered} queries to the silent server; {peak} KiB more memory"
+    );
+    assert!(zone::scan_progress(&view).unwrap().unwrap().finished_s.is_some());
+    assert_eq!(faulty.len(), total.div_ceil(SILENT_EVERY));
+    assert!(
+        faulty
+            .iter()
+            .all(|(_, row)| row.findings == [FindingKind::NoResponse.about("silent.host (127.0.0.2)")])
+    );
+    assert!(asked >= total - faulty.len());
+    assert!(asked_at_first_retry.load(Relaxed) > 10, "good servers waited for the silent one");
+    assert!(unanswered < 3 * faulty.len(), "every domain waited for the silent server");
+    assert!(total as f64 / elapsed <= f64::from(RATE), "faster than the rate");
+    assert!(peak < 96 * 1024);
+}

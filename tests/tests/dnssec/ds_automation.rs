@@ -1,0 +1,227 @@
+//! The scanner against two Knots that serve child zones, and an Unbound that validates the signals of RFC 9615.
+
+use super::{
+    servers::{Authority, FRESH, Key, PROGRAMS, TestRoot, ZoneSigner, wait_for},
+    signed_registry::{self as signed, RESOLVER, ROOT, admin, at},
+};
+use serde_json::Value;
+use std::{collections::BTreeMap, net::UdpSocket};
+use tests::{name_servers::are_installed, test_cluster::TestCluster};
+
+const BOTH: &[&str] = &["ns1.host", "ns2.host"];
+
+fn cds(owner: &str, key: &Key) -> String {
+    format!("{owner} CDS {}\n{owner} CDNSKEY {}\n", key.ds, key.dnskey)
+}
+
+/// A domain, its zone at both servers, and what the scan must make of it.
+struct Child {
+    name: &'static str,
+    servers: &'static [&'static str],
+    zones: [String; 2],
+    ds_before: Option<String>,
+    ds_after: Option<String>,
+    findings: &'static [&'static str],
+}
+
+/// The cases, and the signals for `host`, which is signed, and `plain`, which is not.
+fn children(signer: &ZoneSigner) -> (Vec<Child>, String, String) {
+    let (mut all, mut host, mut plain) = (Vec::new(), String::new(), String::new());
+    let cases: [(&str, &[&str], &[&str]); 20] = [
+        ("update.xx", BOTH, &[]),
+        ("key.yy", BOTH, &[]),
+        ("algorithm.xx", BOTH, &[]),
+        ("delete.xx", BOTH, &[]),
+        ("bootstrap.xx", BOTH, &[]),
+        ("bootstrap.zz", BOTH, &[]),
+        ("not-allowed.yy", BOTH, &[]),
+        ("one-signal.xx", BOTH, &["cds_signal_missing"]),
+        ("insecure-signal.xx", &["ns1.plain"], &["cds_signal_insecure"]),
+        ("inside.xx", &[], &["cds_no_external_server"]),
+        ("out-of-step.xx", BOTH, &["cds_inconsistent"]),
+        ("breaks.xx", BOTH, &["cds_breaks_chain"]),
+        ("mismatch.xx", BOTH, &["cds_mismatch"]),
+        ("locked.xx", BOTH, &["cds_locked"]),
+        ("stranger.xx", &["ns1.host"], &["ds_matches_no_key", "cds_unsigned"]),
+        ("expired.xx", &["ns1.host"], &["signature_invalid", "cds_unsigned"]),
+        ("lame.xx", &["ns1.host", "lame.host"], &["lame", "cds_inconsistent"]),
+        ("silent.xx", &["ns1.host", "silent.host"], &["no_response", "cds_inconsistent"]),
+        ("private.xx", &["ns1.host", "private.host"], &["no_address", "cds_inconsistent"]),
+        ("unsigned.xx", BOTH, &[]),
+    ];
+    for (name, servers, findings) in cases {
+        let label = name.split('.').next().unwrap();
+        let old = signer.key(name);
+        let new = signer.key_of(if label == "algorithm" { "RSASHA256" } else { "ECDSAP256SHA256" }, name);
+        let sign = |records: &str, keys: &[&Key]| signer.sign(name, records, keys, FRESH);
+        let request = cds("@", &new);
+        let zone = match label {
+            "delete" => sign("@ CDS 0 0 0 00\n@ CDNSKEY 0 3 0 AA==", &[&old]),
+            "key" => sign(&format!("@ CDNSKEY {}", new.dnskey), &[&old, &new]),
+            "breaks" => sign(&request, &[&old]),
+            "mismatch" => sign(&format!("@ CDS {}\n@ CDNSKEY {}", new.ds, old.dnskey), &[&old, &new]),
+            "stranger" => sign(&request, &[&new]),
+            "expired" => signer.sign(name, &request, &[&old, &new], (-48, -1)),
+            "unsigned" => signer.unsigned(""),
+            _ => sign(&format!("{request}ns A 127.0.0.51"), &[&old, &new]),
+        };
+        let second = if label == "out-of-step" { sign(&cds("@", &old), &[&old, &new]) } else { zone.clone() };
+        let signal = |server: &str| cds(&format!("_dsboot.{name}._signal.{server}"), &new);
+        match label {
+            "bootstrap" | "not-allowed" => host += &(signal("ns1") + &signal("ns2")),
+            "one-signal" => host += &signal("ns1"),
+            "insecure-signal" => plain += &signal("ns1"),
+            _ => {}
+        }
+        let is_insecure = ["bootstrap", "not-allowed", "one-signal", "insecure-signal", "inside", "unsigned"]
+            .contains(&label);
+        let ds_before = (!is_insecure).then(|| old.ds.clone());
+        let ds_after = match label {
+            "update" | "key" | "algorithm" | "bootstrap" => Some(new.ds.clone()),
+            "delete" => None,
+            _ => ds_before.clone(),
+        };
+        all.push(Child { name, servers, zones: [zone, second], ds_before, ds_after, findings });
+    }
+    (all, host, plain)
+}
+
+/// The kinds of the findings, by domain.
+fn findings(registry: &TestCluster) -> BTreeMap<String, Vec<String>> {
+    let page: Value = serde_json::from_str(&admin(registry, 1, "zone delegation list --json")).unwrap();
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    let kinds = |domain: &Value| {
+        domain["findings"].as_array().unwrap().iter().map(|finding| text(&finding["kind"])).collect()
+    };
+    page["domains"].as_array().unwrap().iter().map(|domain| (text(&domain["name"]), kinds(domain))).collect()
+}
+
+/// The DS records that the zone has for a domain.
+fn published_ds(registry: &TestCluster, name: &str) -> Vec<String> {
+    let zone = admin(registry, 1, &format!("zone export {}", name.split_once('.').unwrap().1));
+    let own = zone.lines().filter(|line| line.starts_with(&format!("{name}. ")));
+    own.filter_map(|line| Some(line.split_once(" DS ")?.1.trim().to_uppercase())).collect()
+}
+
+fn wait_published(registry: &TestCluster, name: &str, ds: Option<&String>) {
+    wait_for(|| {
+        let found = published_ds(registry, name);
+        if found.iter().eq(ds) {
+            Ok(())
+        } else {
+            Err(format!("{name} has {found:?}, not {ds:?}; {:?}", findings(registry)))
+        }
+    });
+}
+
+/// Registers the domains, and turns the scans on. Their registrar has opted out. `zz` stores keys instead of DS records.
+fn register(registry: &TestCluster, children: &[Child]) {
+    ["xx", "yy"].iter().for_each(|zone| signed::create_tld(registry, zone, &[]));
+    signed::create_tld(registry, "zz", &[("dnssec", "\"key\""), ("cds", "\"bootstrap\"")]);
+    for child in children {
+        signed::create_domain(
+            registry,
+            1,
+            child.name,
+            child.servers,
+            &Vec::from_iter(child.ds_before.as_deref()),
+        );
+    }
+    admin(registry, 1, "host create ns.inside.xx --registrar alpha --address 192.0.2.1 --reason test");
+    admin(registry, 1, "domain update inside.xx --add-ns ns.inside.xx --reason test");
+    admin(registry, 1, "domain update locked.xx --add serverUpdateProhibited --reason test");
+    admin(registry, 1, "zone delegation cds-opt-out alpha true");
+    registry.set_policy("xx", &[("cds", "\"bootstrap\"")]);
+    registry.set_policy("yy", &[("cds", "\"update\"")]);
+}
+
+#[test]
+fn each_kind_of_cds_record_has_the_right_outcome() {
+    if !are_installed(&PROGRAMS) {
+        return;
+    }
+    let (registry, signer) = (signed::start(1, "scan_every_s = 2"), ZoneSigner::new());
+    let at = |host| at(&registry, host);
+    let (children, host, plain) = children(&signer);
+    let keys = [(); 3].map(|()| signer.key("replay.xx"));
+    let replay = |wanted: usize, hours: i32| {
+        signer.sign("replay.xx", &cds("@", &keys[wanted]), &keys.each_ref(), (-hours, 720))
+    };
+    let servers = [0, 1].map(|index| {
+        let mut zones: Vec<_> =
+            children.iter().map(|child| (child.name, child.zones[index].clone())).collect();
+        zones.push(("replay.xx", replay(1, 3)));
+        Authority::start(at([51, 52][index]), &zones)
+    });
+    // `lame` is the root's server; `private` is outside the allowed network, so its socket must get nothing
+    let (_silent, private) =
+        (UdpSocket::bind(at(53)).unwrap(), UdpSocket::bind(("127.0.1.54", at(1).port())).unwrap());
+    let addresses =
+        "ns1 A 127.0.0.51\nns2 A 127.0.0.52\nsilent A 127.0.0.53\nprivate A 127.0.1.54\nlame A 127.0.0.2\n";
+    let host_key = signer.key("host");
+    let zones = [
+        ("host", signer.sign("host", &format!("{addresses}{host}"), &[&host_key], FRESH)),
+        ("plain", signer.unsigned(&format!("{addresses}{plain}"))),
+    ];
+    let root = TestRoot::start(
+        [ROOT, RESOLVER].map(at),
+        &zones,
+        &[("inside.xx", at(51))],
+        "server:\n  domain-insecure: xx\n",
+    );
+    root.delegate(&[("host", &[&host_key.ds]), ("plain", &[])]);
+    root.wait_validated("ns1.host A", "127.0.0.51");
+    register(&registry, &children);
+    signed::create_domain(&registry, 1, "replay.xx", BOTH, &[&keys[0].ds]);
+
+    assert_eq!(admin(&registry, 1, "zone delegation check update.xx").trim(), "update.xx: no problems found");
+    wait_published(&registry, "update.xx", children[0].ds_before.as_ref());
+    admin(&registry, 1, "zone delegation cds-opt-out alpha false");
+    let faulty = children.iter().filter(|child| !child.findings.is_empty());
+    let expected: BTreeMap<String, Vec<String>> = faulty
+        .map(|child| (child.name.to_owned(), child.findings.iter().map(|kind| (*kind).to_owned()).collect()))
+        .collect();
+    wait_for(|| {
+        Some(findings(&registry))
+            .filter(|found| *found == expected)
+            .ok_or_else(|| format!("{:#?}", findings(&registry)))
+    });
+    for child in &children {
+        wait_published(&registry, child.name, child.ds_after.as_ref());
+    }
+    private.set_nonblocking(true).unwrap();
+    assert!(private.recv(&mut [0; 512]).is_err());
+    let digest = children[0].ds_after.as_ref().unwrap().rsplit(' ').next().unwrap();
+    let (mut session, mut messages) = (registry.session(1, "alpha"), String::new());
+    while let Some(response) =
+        Some(session.command("<poll op=\"req\"/>").unwrap()).filter(|response| response.code == 1301)
+    {
+        let id = response
+            .xml
+            .split("<msgQ")
+            .nth(1)
+            .unwrap()
+            .split("id=\"")
+            .nth(1)
+            .unwrap()
+            .split('"')
+            .next()
+            .unwrap();
+        session.command(&format!("<poll op=\"ack\" msgID=\"{id}\"/>")).unwrap();
+        messages += &response.xml;
+    }
+    assert!(
+        messages.contains(digest) && messages.contains("the DS records of delete.xx were removed"),
+        "{messages}"
+    );
+
+    // the first request comes again, with signatures that are still valid
+    wait_published(&registry, "replay.xx", Some(&keys[1].ds));
+    let serve = |text: String| servers.iter().for_each(|server| server.replace("replay.xx", &text));
+    serve(replay(2, 1));
+    wait_published(&registry, "replay.xx", Some(&keys[2].ds));
+    serve(replay(1, 3));
+    let (is_sound, output) = registry.admin(1, &["zone", "delegation", "check", "replay.xx"]);
+    assert!(!is_sound && output.contains("older than those applied"), "{output}");
+    assert_eq!(published_ds(&registry, "replay.xx"), [keys[2].ds.clone()]);
+}

@@ -1,0 +1,138 @@
+//! Tests the other programs and options of `zone config`, and `dev --signed`.
+
+use super::{
+    servers::{PROGRAMS, TestRoot, dig, run, wait_for},
+    signed_registry::{
+        self as signed, PUBLIC, RESOLVER, ROOT, VALIDATOR, admin, at, is_sound, wait_status, wanted_ds,
+    },
+};
+use std::{fs, net::SocketAddr, path::Path, process::Command};
+use tests::{name_servers::are_installed, test_cluster::TestCluster};
+
+const SECRET: &str = "cGllcidzIG93biBzZWNyZXQsIDMyIGJ5dGVzIGxvbmcu";
+
+#[test]
+fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
+    if !are_installed(&PROGRAMS) || !are_installed(&["named", "named-checkconf"]) {
+        return;
+    }
+    let registry = signed::start(1, "");
+    ["xx", "com.xx"].iter().for_each(|zone| signed::create_tld(&registry, zone, &[]));
+    signed::create_domain(
+        &registry,
+        1,
+        "first.com.xx",
+        &["ns.host.invalid"],
+        &[&format!("1 13 2 {}", "AB".repeat(32))],
+    );
+    // BIND listens only on addresses that an interface has
+    let [signer, bind] =
+        [1, 2].map(|port| SocketAddr::from(([127, 0, 0, 1], at(&registry, 1).port() + port)));
+    let (validator, knot) = (at(&registry, VALIDATOR), at(&registry, PUBLIC));
+    let root = TestRoot::start(
+        [ROOT, RESOLVER].map(|host| at(&registry, host)),
+        &[],
+        &[("xx", knot), ("com.xx", bind)],
+        "",
+    );
+    root.delegate(&[("xx", &[])]);
+    registry.provider("quay", &[signer], &[validator, knot]);
+    let file = registry.data_dir.join("pier.secret");
+    fs::write(&file, format!("{SECRET}\n")).unwrap();
+    let key =
+        format!("--key-name Xfr.Pier.Example. --algorithm hmac-sha512 --secret-file {}", file.display());
+    admin(&registry, 1, &format!("zone provider add pier {key} --zone com.xx --behind-signer {bind}"));
+    let files = signed::write_configs(&registry, 1, "--signer bind --public knot");
+    let mut servers = Vec::from([signer, validator, knot].map(|at| signed::start_server(&files[&at])));
+    wait_status(&registry, 1, "xx", |status| status["stage"] == "stable");
+    wait_for(|| dig(knot, "xx DNSKEY").contains("RRSIG").then_some(()).ok_or_else(|| servers[2].log()));
+    servers.push(signed::start_server(
+        &signed::write_configs(&registry, 1, "--signer bind --public bind")[&bind],
+    ));
+
+    let (outer, inner) =
+        (wanted_ds(&registry, 1, "xx"), format!("com DS {}", wanted_ds(&registry, 1, "com.xx")));
+    let records = [
+        "_psl TXT \"https://github.com/publicsuffix/list/pull/1\"",
+        "@ CAA 0 issue \"ca.example\"",
+        "www.nic.xx. 2 IN AAAA 2001:db8::80",
+        "nic MX 10 mail.nic",
+        "whois.nic CNAME www.nic",
+        "_nicname._tcp SRV 0 0 43 www.nic",
+        "_443._tcp.www.nic TLSA 3 1 1 ( 0123 4567 )",
+        "www.nic SSHFP 4 2 89ab",
+        &inner,
+    ];
+    registry.set_policy("xx", &[("dns", &signed::dns("xx", &records))]);
+    root.delegate(&[("xx", &[&outer])]);
+    for (query, text) in [
+        ("_psl.xx TXT", "publicsuffix"),
+        ("xx CAA", "0 issue \"ca.example\""),
+        ("whois.nic.xx AAAA", "2001:db8::80"),
+        ("nic.xx MX", "10 mail.nic.xx."),
+        ("_nicname._tcp.xx SRV", "0 0 43 www.nic.xx."),
+        ("_443._tcp.www.nic.xx TLSA", "3 1 1 01234567"),
+        ("www.nic.xx SSHFP", "4 2 89AB"),
+        ("first.com.xx DS", "ABABAB"),
+        ("nothing.com.xx A", "NXDOMAIN"),
+    ] {
+        root.wait_validated(query, text);
+    }
+    ["xx", "com.xx"].iter().for_each(|zone| drop(wait_status(&registry, 1, zone, is_sound)));
+    let exported = registry.data_dir.join("xx.zone");
+    fs::write(&exported, admin(&registry, 1, "zone export xx")).unwrap();
+    let checked =
+        run(Path::new("/"), "named-checkzone", &["-i", "none", "-D", "xx", exported.to_str().unwrap()]);
+    assert!(checked.contains("0 issue \"ca.example\""), "{checked}");
+    let plan = registry.data_dir.join("again.toml");
+    fs::write(&plan, admin(&registry, 1, "tld export xx")).unwrap();
+    assert!(!admin(&registry, 1, &format!("tld plan {}", plan.display())).contains("records"));
+
+    // the limited provider gets its zone and no other, from the registry and from the validator
+    let transfer = |at, zone: &str| dig(at, &format!("-y hmac-sha512:xfr.pier.example:{SECRET} {zone} AXFR"));
+    for at in [registry.at(1, 7053), validator] {
+        assert!(transfer(at, "com.xx").contains("first.com.xx."));
+        assert!(!transfer(at, "xx").contains("a.nic.xx."));
+    }
+    let catalog = transfer(registry.at(1, 7053), "main.catalog.invalid");
+    assert!(catalog.contains("com.xx.") && catalog.matches("PTR").count() == 1, "{catalog}");
+
+    // the files for Debian's directories, as each program checks them
+    let dir = registry.data_dir.join("system");
+    for (signer, public) in [("knot", "nsd"), ("bind", "bind")] {
+        admin(
+            &registry,
+            1,
+            &format!("zone config --output {} --signer {signer} --public {public}", dir.display()),
+        );
+        for path in fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()) {
+            let (text, file) = (fs::read_to_string(&path).unwrap(), path.to_str().unwrap());
+            match () {
+                () if text.contains("rundir") => run(&dir, "/usr/sbin/knotc", &["-c", file, "conf-check"]),
+                () if text.contains("zonesdir") => run(&dir, "/usr/sbin/nsd-checkconf", &[file]),
+                () => run(&dir, "named-checkconf", &[file]),
+            };
+        }
+    }
+}
+
+#[test]
+fn dev_signed_prints_a_command_that_validates() {
+    if !are_installed(&["knotd", "delv", "kdig"]) {
+        return;
+    }
+    let mut registry = TestCluster::signed_demo();
+    registry.wait_logged("delv @");
+    let log = registry.log();
+    let command = log.lines().find(|line| line.contains("delv @")).unwrap();
+    let output = Command::new("sh").args(["-c", command]).output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stdout).contains("; fully validated"), "{output:?}");
+    registry.kill_dev();
+    wait_for(|| {
+        if dig(registry.at(1, 7055), "+tcp demo SOA").contains("NOERROR") {
+            Err("Knot still runs".into())
+        } else {
+            Ok(())
+        }
+    });
+}
