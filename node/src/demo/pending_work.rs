@@ -3,7 +3,8 @@
 use super::{Seeder, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
-    Actor, Command, Reply, Staff,
+    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
+    CommandField, RuleError, Actor, Command, Reply, Staff,
     auth::{
         Role, UserAdd,
         approval::ApprovalRequest,
@@ -62,12 +63,24 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let settings = RepositorySettings { retention, ..repository_settings::load(&seeder.view())?.settings };
     seeder.execute(Command::SettingsSet(Box::new(SettingsSet { settings })), Actor::System).await?;
     report_delegations(seeder).await?;
+    add_icann_account(seeder).await?;
     for (name, email, reason, domain) in REQUESTS {
         let (name, email, reason) = (name.into(), email.into(), reason.into());
         let application = DisclosureApplication { name, email, reason, language: "en".into() };
         request_disclosure(seeder, format!("{}.town", fake_names::risky_label(domain)), &application).await?;
     }
     Ok(())
+}
+
+/// The account makes the monthly reports due. Its address can't exist (RFC 6761), so nothing can be sent.
+async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
+    let (tld, channel) = (CommandField::Object.parse_name("town").map_err(RuleError::from)?, Channel::IcannApi);
+    let context = delivery::credentials_context(&seeder.repository.name, &tld, channel);
+    let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
+    let credentials = seeder.keys().seal(&context, random(), json)?;
+    let endpoint = Endpoint::Api(ApiEndpoint { url: "https://reports.icann.invalid".into(), user: "town_ry".into() });
+    let set = DestinationSet { tld, channel, endpoint, credentials };
+    seeder.execute(Command::DestinationSet(Box::new(set)), Actor::System).await.map(drop)
 }
 
 async fn request_disclosure(

@@ -17,6 +17,7 @@ pub mod disclosure_request_form;
 pub mod dns_zones;
 pub mod domains;
 pub mod drills;
+pub mod duties;
 pub mod email_confirmation;
 pub mod epp_log;
 pub mod hosts;

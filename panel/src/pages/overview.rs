@@ -87,6 +87,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     // transfers wait for registrars, so they are no tasks of staff
     let mut tasks = Vec::new();
     tasks.extend(super::pending_creates::task(ctx)?);
+    tasks.extend(super::duties::task(ctx)?);
     if crate::routes::can_open(ctx, "/approvals") {
         for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
             let title = ctx.t_args("task-approval", &[("what", pending.object.as_str().into())]);
