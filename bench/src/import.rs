@@ -49,7 +49,7 @@ impl Settings {
     pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let files = tempfile::tempdir()?;
-        self.write(files.path())?;
+        write_files(files.path(), self.names, self.contacts)?;
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
         let admin = |words: &[&str]| -> Result<Command, Box<dyn Error>> {
             let mut command = Command::new(child_process::sibling_binary("namingo-admin")?);
@@ -96,8 +96,10 @@ impl Settings {
         report::print(&[ReportTable::compared("Queries meanwhile".to_owned(), rows)], self.json)?;
         dev.stop()
     }
+}
 
-    fn write(&self, folder: &Path) -> Result<(), Box<dyn Error>> {
+/// Writes plain CSV files with domains in `.moved`.
+pub fn write_files(folder: &Path, names: u64, has_contacts: bool) -> Result<(), Box<dyn Error>> {
         let file = |name: &str| File::create(folder.join(name)).map(BufWriter::new);
         let mut domains = file("domains.csv")?;
         writeln!(domains, "name,expiry,registrar,roid,created,registrant,admin,tech,name_servers")?;
@@ -117,9 +119,9 @@ impl Settings {
             )
         };
         writeln!(contacts, "{}", contact(0))?;
-        for n in 1..=self.names {
-            let registrant = if self.contacts { n } else { 0 };
-            if self.contacts {
+        for n in 1..=names {
+            let registrant = if has_contacts { n } else { 0 };
+            if has_contacts {
                 writeln!(contacts, "{}", contact(n))?;
             }
             writeln!(
@@ -130,4 +132,3 @@ impl Settings {
         }
         Ok([domains, contacts, hosts].into_iter().try_for_each(|mut file| file.flush())?)
     }
-}

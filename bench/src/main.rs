@@ -6,6 +6,7 @@ mod child_process;
 mod clients;
 mod compare;
 mod create_registrars;
+mod deposit;
 mod dev_cluster;
 mod dns_client;
 mod dns_propagation;
@@ -115,6 +116,9 @@ enum Benchmark {
     /// How fast domains from another registry are imported, and how queries are answered meanwhile
     #[command(after_help = "Example:\n  bench import --names 100000")]
     Import(import::Settings),
+    /// How long a large escrow deposit takes, how much memory it needs, and how EPP is answered meanwhile
+    #[command(after_help = "Example:\n  bench deposit --names 1000000")]
+    Deposit(deposit::Settings),
     /// How long the control panel takes for each page, with many names
     #[command(after_help = "Example:\n  bench panel --names 1000000")]
     Panel(panel::Settings),
@@ -147,6 +151,7 @@ fn main() -> ExitCode {
         Benchmark::Regions(settings) => settings.run(),
         Benchmark::Zone(settings) => on_one_thread(settings.run()),
         Benchmark::Import(settings) => on_one_thread(settings.run()),
+        Benchmark::Deposit(settings) => on_one_thread(settings.run()),
         Benchmark::Panel(settings) => with_all_cores(settings.run()),
         Benchmark::Prices(settings) => on_one_thread(settings.run()),
         Benchmark::Variants(settings) => settings.run(),
