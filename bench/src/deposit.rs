@@ -61,8 +61,19 @@ impl Settings {
         let writers = Epp::new(leader, accounts, false, &EppWorkload::Create)?;
         writers.create_fixtures().await?;
         let (writers, nobody) = (Arc::new(writers), Processes::default());
-        let plan = LoadPlan { connections: 8, seconds: self.seconds, warm_up: 0.0, rate: Some(self.creates), threads: Some(1) };
-        let slice = async || Ok::<_, Box<dyn Error>>(ReportRow::new("create", &load::run(writers.clone(), &plan, &nobody).await?));
+        let plan = LoadPlan {
+            connections: 8,
+            seconds: self.seconds,
+            warm_up: 0.0,
+            rate: Some(self.creates),
+            threads: Some(1),
+        };
+        let slice = async || {
+            Ok::<_, Box<dyn Error>>(ReportRow::new(
+                "create",
+                &load::run(writers.clone(), &plan, &nobody).await?,
+            ))
+        };
         let (mut idle, mut busy) = (Vec::new(), Vec::new());
         for _ in 0..IDLE_SLICES {
             idle.push(slice().await?);
@@ -93,7 +104,10 @@ impl Settings {
             memory >> 20,
             peak >> 20
         );
-        let rows = vec![ReportRow::median("create, idle", &idle), ReportRow::median("create, during the deposit", &busy)];
+        let rows = vec![
+            ReportRow::median("create, idle", &idle),
+            ReportRow::median("create, during the deposit", &busy),
+        ];
         report::print(&[ReportTable::compared("EPP at the leader".to_owned(), rows)], self.json)?;
         dev.stop()
     }
@@ -101,7 +115,13 @@ impl Settings {
 
 fn admin(dev: &DevCluster, command: &str, more: &[String]) -> Result<Value, Box<dyn Error>> {
     let mut program = Command::new(child_process::sibling_binary("namingo-admin")?);
-    let output = program.arg("--data-dir").arg(&dev.data_dir).arg("--json").args(command.split(' ')).args(more).output()?;
+    let output = program
+        .arg("--data-dir")
+        .arg(&dev.data_dir)
+        .arg("--json")
+        .args(command.split(' '))
+        .args(more)
+        .output()?;
     if !output.status.success() {
         return Err(format!("{command}: {}", String::from_utf8_lossy(&output.stderr)).into());
     }

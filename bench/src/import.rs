@@ -100,35 +100,29 @@ impl Settings {
 
 /// Writes plain CSV files with domains in `.moved`.
 pub fn write_files(folder: &Path, names: u64, has_contacts: bool) -> Result<(), Box<dyn Error>> {
-        let file = |name: &str| File::create(folder.join(name)).map(BufWriter::new);
-        let mut domains = file("domains.csv")?;
-        writeln!(domains, "name,expiry,registrar,roid,created,registrant,admin,tech,name_servers")?;
-        let mut contacts = file("contacts.csv")?;
-        writeln!(
-            contacts,
-            "id,registrar,roid,created,int_name,int_street1,int_city,int_country,voice,email"
-        )?;
-        let mut hosts = file("hosts.csv")?;
-        writeln!(
-            hosts,
-            "name,registrar,roid\nns1.hoster.invalid,alpha,H1-OLD\nns2.hoster.invalid,alpha,H2-OLD"
-        )?;
-        let contact = |id: u64| {
-            format!(
-                "c-{id},alpha,C{id}-OLD,2020-01-01,Ada Example,1 Road,Riga,LV,+371.25550000,ada{id}@example.com"
-            )
-        };
-        writeln!(contacts, "{}", contact(0))?;
-        for n in 1..=names {
-            let registrant = if has_contacts { n } else { 0 };
-            if has_contacts {
-                writeln!(contacts, "{}", contact(n))?;
-            }
-            writeln!(
-                domains,
-                "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{registrant},c-0,c-0,ns1.hoster.invalid \
-                 ns2.hoster.invalid"
-            )?;
+    let file = |name: &str| File::create(folder.join(name)).map(BufWriter::new);
+    let mut domains = file("domains.csv")?;
+    writeln!(domains, "name,expiry,registrar,roid,created,registrant,admin,tech,name_servers")?;
+    let mut contacts = file("contacts.csv")?;
+    writeln!(contacts, "id,registrar,roid,created,int_name,int_street1,int_city,int_country,voice,email")?;
+    let mut hosts = file("hosts.csv")?;
+    writeln!(hosts, "name,registrar,roid\nns1.hoster.invalid,alpha,H1-OLD\nns2.hoster.invalid,alpha,H2-OLD")?;
+    let contact = |id: u64| {
+        format!(
+            "c-{id},alpha,C{id}-OLD,2020-01-01,Ada Example,1 Road,Riga,LV,+371.25550000,ada{id}@example.com"
+        )
+    };
+    writeln!(contacts, "{}", contact(0))?;
+    for n in 1..=names {
+        let registrant = if has_contacts { n } else { 0 };
+        if has_contacts {
+            writeln!(contacts, "{}", contact(n))?;
         }
-        Ok([domains, contacts, hosts].into_iter().try_for_each(|mut file| file.flush())?)
+        writeln!(
+            domains,
+            "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{registrant},c-0,c-0,ns1.hoster.invalid \
+                 ns2.hoster.invalid"
+        )?;
     }
+    Ok([domains, contacts, hosts].into_iter().try_for_each(|mut file| file.flush())?)
+}

@@ -292,6 +292,22 @@ groups:
           summary: "The certificate `{{ $labels.certificate }}` of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
           docs: A certificate ends
 
+      - alert: DutyAtRisk
+        expr: max by (job, tld, kind) (namingo_duties_at_risk) > 0
+        for: 15m
+        labels: { severity: page }
+        annotations:
+          summary: The {{ $labels.kind }} of {{ $labels.tld }} fails, was rejected or is nearly due. `namingo-admin duty list` says more.
+          docs: A deposit or report is at risk
+
+      - alert: DepositFlawed
+        expr: max by (job, tld, kind) (namingo_deposit_flaws) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: The newest {{ $labels.kind }} of {{ $labels.tld }} was delivered with warnings. `namingo-admin duty list` shows them.
+          docs: A deposit or report is at risk
+
       - alert: BackupFails
         expr: max by (job, what) (namingo_backup_failing) == 1
         for: 10m

@@ -97,7 +97,15 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
             ("reports", "list", "/reports"),
         ],
     ),
-    ("operations", &[("cluster", "nodes", "/cluster"), ("duties", "clock", "/duties"), ("dns", "zone", "/dns"), ("epp", "pulse", "/epp")]),
+    (
+        "operations",
+        &[
+            ("cluster", "nodes", "/cluster"),
+            ("duties", "clock", "/duties"),
+            ("dns", "zone", "/dns"),
+            ("epp", "pulse", "/epp"),
+        ],
+    ),
     (
         "trust",
         &[

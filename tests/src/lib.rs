@@ -2,8 +2,11 @@
 
 pub mod epp_session;
 pub mod epp_transcript;
+#[allow(clippy::unwrap_used, clippy::missing_panics_doc, reason = "only tests use it")]
+pub mod escrow_agent;
 pub mod fault_proxy;
 pub mod full_disk_tmpfs;
+pub mod icann_api_mock;
 mod job_overdue_alert;
 pub mod mail_server;
 pub mod name_servers;

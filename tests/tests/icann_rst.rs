@@ -15,7 +15,7 @@ use tests::{
 type Changes = &'static [(&'static str, &'static str)];
 /// The kinds of registries, each as a TLD: the options for creating it, and later changes to its policy. All get
 /// `icann = true`.
-const PROFILES: [(&str, &str, Changes); 5] = [
+pub const PROFILES: [(&str, &str, Changes); 5] = [
     ("minimum", "--minimum-data", &[]),
     ("maximum", "--require=admin,tech", &[]),
     // Domains of alpha have no contacts, those of beta do.

@@ -20,6 +20,7 @@ mod dnssec;
 mod docs_match_code;
 mod epp_transcripts;
 mod erasure;
+mod escrow;
 mod failover_with_real_labels;
 mod foreign_registries;
 mod frozen_clock;

@@ -6,6 +6,7 @@ mod cocca_bad_rows;
 mod csv_deposits;
 mod plain_csv;
 mod round_trip;
+mod verify;
 mod xml_deposits;
 
 use escrow::{

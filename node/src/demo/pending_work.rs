@@ -3,14 +3,14 @@
 use super::{Seeder, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
-    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
-    CommandField, RuleError, Actor, Command, Reply, Staff,
+    Actor, Command, CommandField, Reply, RuleError, Staff,
     auth::{
         Role, UserAdd,
         approval::ApprovalRequest,
         sign_in::{self, UserInvite},
     },
     billing::ManualEntry,
+    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
         Requester,
@@ -74,11 +74,13 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
 
 /// The account makes the monthly reports due. Its address can't exist (RFC 6761), so nothing can be sent.
 async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
-    let (tld, channel) = (CommandField::Object.parse_name("town").map_err(RuleError::from)?, Channel::IcannApi);
+    let (tld, channel) =
+        (CommandField::Object.parse_name("town").map_err(RuleError::from)?, Channel::IcannApi);
     let context = delivery::credentials_context(&seeder.repository.name, &tld, channel);
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
     let credentials = seeder.keys().seal(&context, random(), json)?;
-    let endpoint = Endpoint::Api(ApiEndpoint { url: "https://reports.icann.invalid".into(), user: "town_ry".into() });
+    let endpoint =
+        Endpoint::Api(ApiEndpoint { url: "https://reports.icann.invalid".into(), user: "town_ry".into() });
     let set = DestinationSet { tld, channel, endpoint, credentials };
     seeder.execute(Command::DestinationSet(Box::new(set)), Actor::System).await.map(drop)
 }

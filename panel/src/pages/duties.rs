@@ -1,7 +1,10 @@
 //! Escrow deposits and reports to ICANN: what is due when, what was delivered, and with which receipt.
 
 use crate::{
-    components::{Alert, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table, TodoItem},
+    components::{
+        Alert, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Table, TodoItem,
+    },
     page_error::PageError,
     page_response::PageResult,
     preview::{self, Dialog},
@@ -23,7 +26,10 @@ fn kind_name(ctx: &RequestContext, kind: &str) -> String {
 }
 
 fn title(ctx: &RequestContext, (kind, tld, period): (&str, &str, &str)) -> String {
-    ctx.t_args("duty-title", &[("kind", kind_name(ctx, kind).into()), ("tld", tld.into()), ("period", period.into())])
+    ctx.t_args(
+        "duty-title",
+        &[("kind", kind_name(ctx, kind).into()), ("tld", tld.into()), ("period", period.into())],
+    )
 }
 
 /// The duty at risk with the earliest deadline, for the overview.
@@ -48,10 +54,14 @@ pub fn task(ctx: &RequestContext) -> Result<Option<(Timestamp, TodoItem)>, PageE
 pub async fn list(ctx: RequestContext) -> PageResult {
     let days = DAYS.into_iter().find(|days| days.to_string() == ctx.query.get("days")).unwrap_or(DAYS[0]);
     let view = ListDuties { tld: None, days: Some(days) }.run(&ctx.operation_context()?).await?;
-    let (mut sent, mut open): (Vec<_>, Vec<_>) =
-        view.duties.iter().partition(|duty| !duty.at_risk && !["upcoming", "due"].contains(&duty.status.as_str()));
+    let (mut sent, mut open): (Vec<_>, Vec<_>) = view
+        .duties
+        .iter()
+        .partition(|duty| !duty.at_risk && !["upcoming", "due"].contains(&duty.status.as_str()));
     open.sort_by_key(|duty| (!duty.at_risk, duty.deadline));
-    sent.sort_by_key(|duty| std::cmp::Reverse(duty.receipt.as_ref().map_or(duty.deadline, |receipt| receipt.at)));
+    sent.sort_by_key(|duty| {
+        std::cmp::Reverse(duty.receipt.as_ref().map_or(duty.deadline, |receipt| receipt.at))
+    });
     let mut page = Page::new("duties", ctx.t("menu-duties")).subtitle(ctx.t("duty-subtitle"));
     let at_risk = open.iter().filter(|duty| duty.at_risk).count();
     if at_risk > 0 {
@@ -99,7 +109,9 @@ fn card(ctx: &RequestContext, id: &'static str, duties: &[&DutyView]) -> Card {
 fn status(ctx: &RequestContext, duty: &DutyView) -> Inline {
     let text = ctx.t(&format!("duty-status-{}", duty.status));
     match duty.status.as_str() {
-        "delivered" if duty.late_watermark || !duty.warnings.is_empty() => Inline::warning(ctx.t("duty-with-warnings")),
+        "delivered" if duty.late_watermark || !duty.warnings.is_empty() => {
+            Inline::warning(ctx.t("duty-with-warnings"))
+        }
         "delivered" => Inline::ok(text),
         "upcoming" => Inline::Status(Severity::Neutral, Shape::Ring, text),
         "due" if duty.at_risk => Inline::warning(text),
@@ -111,7 +123,10 @@ fn status(ctx: &RequestContext, duty: &DutyView) -> Inline {
 fn receipt(ctx: &RequestContext, duty: &DutyView) -> Option<Line> {
     let receipt = duty.receipt.as_ref()?;
     let code = receipt.code.map(|code| format!("{code} ")).unwrap_or_default();
-    Some(Line::from(ctx.texts.date_time(receipt.at.0)).and(Inline::Muted(format!("{code}{}", receipt.message))))
+    Some(
+        Line::from(ctx.texts.date_time(receipt.at.0))
+            .and(Inline::Muted(format!("{code}{}", receipt.message))),
+    )
 }
 
 fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
@@ -131,7 +146,10 @@ fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
         vec![
             ctx.t(&format!("duty-destination-{}", it.kind)).into(),
             format!(".{}", it.tld).into(),
-            it.address.clone().map_or_else(|| Inline::warning(ctx.t("duty-destination-missing")), Inline::Text).into(),
+            it.address
+                .clone()
+                .map_or_else(|| Inline::warning(ctx.t("duty-destination-missing")), Inline::Text)
+                .into(),
             it.recipient_fingerprint.clone().map_or_else(|| Inline::Muted("–".into()), Inline::Code).into(),
         ]
     };
@@ -141,7 +159,9 @@ fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
 async fn find(ctx: &RequestContext) -> Result<DutyView, PageError> {
     let all = ListDuties { tld: None, days: Some(u16::MAX) }.run(&ctx.operation_context()?).await?.duties;
     let wanted = (ctx.path.get("tld"), ctx.path.get("kind"), ctx.path.get("period"));
-    all.into_iter().find(|it| (it.tld.as_str(), it.kind.as_str(), it.period.as_str()) == wanted).ok_or(PageError::NotFound)
+    all.into_iter()
+        .find(|it| (it.tld.as_str(), it.kind.as_str(), it.period.as_str()) == wanted)
+        .ok_or(PageError::NotFound)
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -167,19 +187,30 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
         ("duty-receipt", receipt(ctx, duty)),
         ("duty-figures", has_figures.then(|| Inline::link(report, ctx.t("duty-open-report")).into())),
     ];
-    let properties = properties.into_iter().filter_map(|(label, line)| Some(Property::new(ctx.t(label), line?)));
+    let properties =
+        properties.into_iter().filter_map(|(label, line)| Some(Property::new(ctx.t(label), line?)));
     page = page.block(Card::untitled().section(Section::Properties(properties.collect())));
     if !duty.files.is_empty() {
-        let columns = vec![Column::key(ctx.t("duty-file")), Column::number(ctx.t("duty-bytes")), Column::new("SHA-256".into()).secondary()];
+        let columns = vec![
+            Column::key(ctx.t("duty-file")),
+            Column::number(ctx.t("duty-bytes")),
+            Column::new("SHA-256".into()).secondary(),
+        ];
         let row = |file: &operations::DepositFileView| -> Vec<Cell> {
-            vec![file.name.clone().into(), file.bytes.to_string().into(), Inline::Code(file.sha256.clone()).into()]
+            vec![
+                file.name.clone().into(),
+                file.bytes.to_string().into(),
+                Inline::Code(file.sha256.clone()).into(),
+            ]
         };
         let table = Table::new(ctx.t("duty-files"), columns).with_rows(duty.files.iter().map(row));
         page = page.block(Card::new("files", ctx.t("duty-files")).section(table));
     }
     if duty.can_resend && ctx.has_permission(Permission::ClusterOperate) {
-        let hint = ctx.t(if duty.files.is_empty() { "duty-resend-report-hint" } else { "duty-resend-deposit-hint" });
-        page = page.block(Card::new("resend", ctx.t("duty-resend")).hint(hint).section(resend_form(ctx, duty)));
+        let hint =
+            ctx.t(if duty.files.is_empty() { "duty-resend-report-hint" } else { "duty-resend-deposit-hint" });
+        page =
+            page.block(Card::new("resend", ctx.t("duty-resend")).hint(hint).section(resend_form(ctx, duty)));
     }
     page
 }
@@ -197,6 +228,10 @@ pub async fn resend(ctx: RequestContext) -> PageResult {
         period: Some(duty.period.clone()),
         reason: ctx.form.get("reason").into(),
     };
-    let dialog = Dialog::new(title(&ctx, (duty.kind.as_str(), &duty.tld, &duty.period)), ctx.t("duty-resend"), path(&duty));
+    let dialog = Dialog::new(
+        title(&ctx, (duty.kind.as_str(), &duty.tld, &duty.period)),
+        ctx.t("duty-resend"),
+        path(&duty),
+    );
     preview::propose(&ctx, request, dialog, Some(details(&ctx, &duty))).await
 }

@@ -6,6 +6,7 @@ mod consensus;
 mod corruption;
 mod dashboard;
 mod disks;
+mod duties;
 mod dnssec;
 mod external_services;
 mod jobs;
@@ -18,6 +19,7 @@ use std::collections::BTreeSet;
 const TESTS: &[&str] = &[
     include_str!("corruption.rs"),
     include_str!("disks.rs"),
+    include_str!("duties.rs"),
     include_str!("dnssec.rs"),
     include_str!("jobs.rs"),
     include_str!("pending_creates.rs"),

@@ -133,3 +133,40 @@ fn restored_copy_writes_no_backup_until_released() {
     );
     assert!(shell.restore("backup", "")["first_node"].as_u64() > Some(2));
 }
+
+#[test]
+fn restored_copy_sends_no_deposit_until_released_and_overwrites_none() {
+    let Some(agent) = tests::escrow_agent::EscrowAgent::start("future-default") else { return };
+    let mut registry = TestCluster::start(1, 0);
+    let location = registry.data_dir.join("backup");
+    configure(&mut registry, location.to_str().unwrap());
+    registry.restart(1, 0);
+    let shell = Shell::new(&registry, Vec::new());
+    agent.stall_when(|_| true);
+    crate::escrow::set_destination(&registry, &agent, "escrow example");
+    wait_until(&registry, "the upload waits", || agent.is_stalled());
+    let duty = shell.json("namingo-admin duty show deposit example");
+    shell.wait_archived(&registry, duty["watermark"].as_str().unwrap());
+    assert!(registry.stop());
+    agent.resume();
+    // what the lost cluster sent after its last backup
+    let name = format!("example_{}_full_S1", duty["period"].as_str().unwrap());
+    agent.shell(&format!("echo sent >'in box/{name}_R0.ryde'"));
+
+    let output = shell.run(
+        "mkdir new; cp cluster.toml new; \
+         namingo-admin backup restore --from backup --keys exported.keys --config new/cluster.toml",
+    );
+    let printed: Vec<&str> = output.lines().filter_map(|line| line.strip_prefix("  ")).collect();
+    let [start, _, resume] = printed[..] else { panic!("{output}") };
+    let _node = Node((shell.command)().arg(format!("exec {start}")).spawn().unwrap());
+    registry.wait_node(1);
+    let applied = || registry.metric(1, "namingo_raft_applied_index");
+    let index = applied();
+    wait_until(&registry, "heartbeats", || applied() >= index + 4.0);
+    assert_eq!(agent.files().len(), 1);
+    shell.run(resume);
+    wait_until(&registry, "the deposit arrives", || agent.files().contains(&format!("{name}_R1.sig")));
+    assert!(fs::read_to_string(agent.open(&format!("{name}_R1"))).unwrap().contains("resend=\"1\""));
+    assert_eq!(agent.shell("cat 'in box'/*_R0.ryde"), "sent\n");
+}

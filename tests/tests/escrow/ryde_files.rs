@@ -1,0 +1,77 @@
+//! `.ryde` files as input: ours, and those that `tar` and `gpg` made.
+
+use super::{run, set_destination, wait_for};
+use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
+
+/// The output of a command that must fail.
+fn refused(registry: &TestCluster, command: &str, more: &[&str]) -> String {
+    let (done, output) = registry.admin(1, &[&command.split(' ').collect::<Vec<_>>(), more].concat());
+    assert!(!done && !output.contains("panicked"), "{command}: {output}");
+    output
+}
+
+#[test]
+fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
+    let Some(agent) = EscrowAgent::start("default") else { return };
+    let (old, new) = (TestCluster::start(1, 0), TestCluster::start(1, 0));
+    for registry in [&old, &new] {
+        run(registry, 1, "tld create moved --minimum-data --roid-suffix ICANNRST", &[]);
+    }
+    let mut session = old.session(1, "alpha");
+    for name in ["one.moved", "two.moved"] {
+        assert_eq!(session.create(name).unwrap().code, 1000);
+    }
+    set_destination(&old, &agent, "escrow moved --part-kib 1");
+    let deposit = wait_for(&old, 1, "deposit moved", "delivered");
+    let name = deposit["files"][0]["name"].as_str().unwrap().trim_end_matches(".ryde");
+    let (secret, signer) = (agent.path("agent-secret.asc"), agent.path("registry.gpg"));
+    let ours = agent.path(&format!("in box/{name}.ryde"));
+    let keys = |file| [file, "--decryption-key", secret.as_str(), "--signer-key", signer.as_str()];
+    assert!(refused(&new, "import dry-run", &[&ours]).contains("--decryption-key"));
+    run(&old, 1, "import compare --reason test", &keys(&ours));
+    run(&new, 1, "import run --reason test", &keys(&ours));
+    run(&new, 1, "import compare --reason test", &keys(&ours));
+    run(&new, 1, "domain show two.moved", &[]);
+
+    // a deposit in CSV files, packed as Specification 2 describes
+    run(&old, 1, "export --format deposit-csv --tld moved --reason test", &[&agent.path("csv")]);
+    agent.shell(&format!(
+        "mkdir theirs cut changed; tar c -C csv . | gpg --compress-algo zip --encrypt -r agent@ >theirs/{name}.ryde
+        gpg --batch --pinentry-mode loopback --passphrase-file passphrase -u registry@ -o theirs/{name}.sig -b theirs/{name}.ryde
+        cp 'in box'/{name}.* cut
+        cp theirs/* changed; printf xy | dd of=changed/{name}.ryde bs=1 seek=$(($(stat -c %s changed/*.ryde) - 5)) conv=notrunc"
+    ));
+    let [theirs, cut, changed] =
+        ["theirs", "cut", "changed"].map(|folder| agent.path(&format!("{folder}/{name}.ryde")));
+    run(&new, 1, "import compare --reason test", &keys(&theirs));
+    assert!(refused(&new, "import dry-run", &keys(&changed)).contains("signature does not match"));
+    for damaged in [&cut, &changed] {
+        refused(&new, "import dry-run", &[damaged, "--decryption-key", &secret]);
+    }
+    let report = refused(&new, "rst run --deposit", &keys(&changed));
+    assert!(report.contains("RDE_INVALID_SIGNATURE") && report.contains("RDE_DECRYPTION_FAILED"), "{report}");
+    let (other, passphrase) = (agent.path("registry-secret.gpg"), agent.path("passphrase"));
+    let output = refused(
+        &new,
+        "import dry-run",
+        &[&ours, "--decryption-key", &other, "--passphrase-file", &passphrase],
+    );
+    assert!(output.contains("not encrypted to the key"), "{output}");
+
+    // wrong keys show when they are set
+    agent.shell(
+        "gpg --batch --faked-system-time 20200101T000000 --passphrase '' --quick-generate-key old@agent.example future-default default 1y
+        gpg --armor --export old@ >expired.asc; ssh-keygen -q -t ed25519 -N protected -f locked",
+    );
+    for (option, file, message) in [
+        ("--recipient-key", "expired.asc", "it has expired"),
+        ("--recipient-key", "host.pub", "not one public OpenPGP key"),
+        ("--signing-key", "agent.asc", "not one secret OpenPGP key"),
+        ("--ssh-key", "locked", "has a passphrase"),
+        ("--ssh-key", "login.pub", "not a private key"),
+        ("--host-key", "login", "line 1 of the host keys"),
+    ] {
+        let output = refused(&old, "duty set escrow moved", &[option, &agent.path(file)]);
+        assert!(output.contains(message), "{option} {file}: {output}");
+    }
+}
