@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::{collections::BTreeSet, fs};
 use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
-/// Imports domains with everything that a kind of registry can have, and adds a transfer, a delete and reserved names.
+/// Imports domains with everything that a kind of registry can have, and adds a deleted domain and reserved names.
 fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
     let contacts = |is_used: bool| if is_used { format!("{tld}-c,{tld}-c,{tld}-c") } else { ",,".to_owned() };
     let (alpha, beta) = (contacts(tld == "maximum"), contacts(["maximum", "registrar"].contains(&tld)));
@@ -78,6 +78,11 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         registry.set_policy(tld, &[changes, &[("icann", "true")]].concat());
         fill(&registry, &agent, tld, index + 1);
     }
+    let table = "<lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\"><meta><version>1</version><language>de</language></meta>\
+        <data><range first-cp=\"0061\" last-cp=\"007A\"/><char cp=\"00FC\"/></data></lgr>";
+    fs::write(registry.data_dir.join("de.xml"), table).unwrap();
+    registry.set_policy("minimum", &[("idn", "[\"de.xml\"]")]);
+    assert_eq!(registry.session(1, "alpha").create("xn--bcher-kva.minimum").unwrap().code, 1000);
     let mut all = BTreeSet::new();
     for (tld, ..) in PROFILES {
         set_destination(&registry, &agent, &format!("escrow {tld}"));
@@ -86,7 +91,8 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         let deposit = wait_for(&registry, 1, &format!("deposit {tld}"), "delivered");
         assert_eq!(deposit["warnings"], serde_json::json!([]));
         let name = deposit["files"][0]["name"].as_str().unwrap();
-        valid_xml(&agent.open(name.trim_end_matches(".ryde")));
+        let xml = valid_xml(&agent.open(name.trim_end_matches(".ryde")));
+        assert_eq!(xml.contains("uName>bücher.minimum</rdeDomain:uName><rdeDomain:idnTableId>de<"), tld == "minimum");
         let (ryde, secret, signer) = (
             agent.path(&format!("in box/{name}")),
             agent.path("agent-secret.asc"),
