@@ -92,7 +92,10 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         assert_eq!(deposit["warnings"], serde_json::json!([]));
         let name = deposit["files"][0]["name"].as_str().unwrap();
         let xml = valid_xml(&agent.open(name.trim_end_matches(".ryde")));
-        assert_eq!(xml.contains("uName>bücher.minimum</rdeDomain:uName><rdeDomain:idnTableId>de<"), tld == "minimum");
+        assert_eq!(
+            xml.contains("uName>bücher.minimum</rdeDomain:uName><rdeDomain:idnTableId>de<"),
+            tld == "minimum"
+        );
         let (ryde, secret, signer) = (
             agent.path(&format!("in box/{name}")),
             agent.path("agent-secret.asc"),
