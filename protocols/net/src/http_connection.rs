@@ -225,6 +225,20 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_silent_http2_client_is_disconnected() {
+        let (mut client, server) = duplex(1024);
+        client.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0").await.unwrap();
+        let metrics = ConnectionMetrics {
+            service: Service::Rdap,
+            metrics: Metrics::register(&mut Registry::default()),
+        };
+        let ((_trigger, shutdown), started) = (shutdown(), Instant::now());
+        let response = service_fn(|_| async { Ok(Response::new(Full::<Bytes>::default())) });
+        serve_http2_connection(server, response, LIMITS, &metrics, shutdown).await;
+        assert_eq!(started.elapsed().as_secs(), (LIMITS.head_timeout + LIMITS.close_timeout).as_secs());
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn input_that_is_not_http_gets_400() {
         let (mut client, served) = served();
         client.write_all(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 garbage\r\n\r\n").await.unwrap();

@@ -240,6 +240,24 @@ fn import_preserves_all_data() {
 }
 
 #[test]
+fn a_public_contact_is_found_by_its_imported_roid() {
+    use registry::{
+        contact::{ContactData, Disclose, DiscloseItem, PostalInfoType},
+        view,
+    };
+    let fixture = open(&["test"]);
+    let disclose = Some(Disclose { show: true, items: vec![DiscloseItem::Name(PostalInfoType::Int)] });
+    let ImportItem::Contact(mut contact) = imported_contact("sh8013") else { unreachable!() };
+    contact.data = prepared("sh8013", &ContactData { disclose, ..contact_data() });
+    contact.provenance = provenance("SH8013_x-OLD");
+    let domain = domain_of(ImportedDomain { registrant: Some("sh8013".into()), ..imported_domain("a.test") });
+    assert_eq!(import_batch(&fixture, 0, vec![ImportItem::Contact(contact), domain]), []);
+    let find = |roid| view::entity(&fixture.view(), &view::ViewCache::default(), roid).unwrap();
+    assert!(find("sh8013_X-old").is_some_and(|found| found.is_registrant && found.contact.is_queryable));
+    assert_eq!(find("SH8014_x-OLD"), None);
+}
+
+#[test]
 fn creates_are_refused_during_an_import() {
     let fixture = open(&["example"]);
     let moving = Refusal::ImportInProgress { name: "late.example".into() };

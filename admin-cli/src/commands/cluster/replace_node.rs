@@ -198,8 +198,7 @@ impl ReplaceNodeArgs {
 
     fn render_dry_run(&self, file: &ClusterFile) -> Result<CommandOutput, CliError> {
         let (old, section) = (self.id, &file.nodes[&self.id]);
-        let addresses: String =
-            section.addresses.named().map(|(name, at)| format!("  {name} {at}\n")).collect();
+        let addresses: String = section.listeners().map(|(name, at)| format!("  {name} {at}\n")).collect();
         let text = format!(
             "Node {old} would be removed permanently. A new {} would get its settings and these addresses:\n{addresses}\
              Nothing is changed yet. To replace it:\n  {}",
