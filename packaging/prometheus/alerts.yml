@@ -262,6 +262,7 @@ groups:
         annotations:
           summary: "{{ $value }} registrations are rejected within a day unless staff approve them. `namingo-admin domain pending` lists them."
           docs: Registrations wait for approval
+
       - alert: UrsOrderWaits
         expr: max by (job) (namingo_urs_orders_urgent) > 0
         labels: { severity: page }

@@ -123,3 +123,50 @@ impl FeedScanner {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{defang_text, listed_names};
+    use storage::Store;
+
+    const SAMPLE: &[u8] = b"# id,url\n\"1\",\"https://a.example/x?y\",\"online\"\r\n0.0.0.0 b.example\n\
+        hxxp://c[.]example:80/\n192.0.2.1\ncaf\xc3\xa9.example";
+
+    fn scan(bytes: &[u8], chunk: usize) -> Result<u64, FeedContentError> {
+        let (view, mut scanner) = (Store::memory(registry::engine::tables::ALL).view(), FeedScanner::new("list"));
+        for part in bytes.chunks(chunk) {
+            scanner.push(&view, part).unwrap();
+            assert!(scanner.line.len() <= LINE_BYTES_MAX);
+        }
+        scanner.finish(&view).unwrap().map(|matches| matches.lines)
+    }
+
+    #[test]
+    fn refuses_what_is_not_a_list() {
+        assert_eq!(scan(SAMPLE, 7), Ok(5));
+        assert_eq!(scan(b"<html>\nhttps://a.example\n", 7), Err(FeedContentError::Markup));
+        assert_eq!(scan(b"\x1f\x8b\x08\0\0", 7), Err(FeedContentError::Binary));
+        assert_eq!(scan(&vec![b'/'; 100_000], 999), Ok(0));
+        assert_eq!(scan(b"Your key has expired", 7), Err(FeedContentError::Unreadable { usable: 0, lines: 1 }));
+    }
+
+    #[test]
+    fn changed_input_is_read_alike_in_any_chunks() {
+        let mut seed = 39_usize;
+        let mut next = |max: usize| {
+            seed = seed.wrapping_mul(1_103_515_245).wrapping_add(12_345);
+            (seed >> 16) % max
+        };
+        for _ in 0..300 {
+            let mut bytes = SAMPLE.to_vec();
+            for _ in 0..=next(6) {
+                bytes[next(SAMPLE.len())] = b"\0\n\r\",;:./@[]_\xff\xc3 "[next(16)];
+            }
+            assert_eq!(scan(&bytes, 1 + next(9)), scan(&bytes, SAMPLE.len()));
+            let text = String::from_utf8_lossy(&bytes);
+            assert!(listed_names(&text).iter().all(|name| text.contains(name.as_str())));
+            assert!(!defang_text(&text).contains("https://"));
+        }
+    }
+}

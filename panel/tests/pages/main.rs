@@ -8,6 +8,7 @@ mod authorization;
 mod billing;
 mod branding_and_languages;
 mod bulk_drafts_and_exports;
+mod cases;
 mod certificate_upload;
 mod contact_reveal_and_cluster;
 mod disclosure_requests;

@@ -2,6 +2,7 @@
 //!
 //! The rules are the project's own, only without their waiting times.
 
+mod cases;
 mod consensus;
 mod corruption;
 mod dashboard;
@@ -17,6 +18,7 @@ use std::collections::BTreeSet;
 
 /// The files with the tests that cause faults.
 const TESTS: &[&str] = &[
+    include_str!("cases.rs"),
     include_str!("corruption.rs"),
     include_str!("disks.rs"),
     include_str!("duties.rs"),

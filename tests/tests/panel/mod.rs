@@ -6,13 +6,14 @@
 mod accessibility;
 mod billing;
 mod browser_driver;
+mod cases;
 mod click_counts;
 mod common_tasks_in_browser;
 mod crawler;
 mod demo_has_no_empty_page;
 mod disclosure;
 mod form_during_failover;
-mod http_client;
+pub mod http_client;
 mod lookup_page;
 mod onboarding;
 mod support;

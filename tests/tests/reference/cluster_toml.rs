@@ -5,7 +5,7 @@ use cluster::{ClusterFile, LimitsConfig};
 use std::{collections::BTreeMap, path::Path};
 
 /// Every section, with the keys that it needs.
-const SECTIONS: [(&str, &str); 14] = [
+const SECTIONS: [(&str, &str); 15] = [
     ("cluster", "name = 'c'\ndata_dir = 'data'"),
     ("repository", "name = 'main'\nroid_suffix = 'TEST'"),
     ("node.1", "role = 'voter'\nraft = '127.0.0.1:7001'\nadmin = '127.0.0.1:7091'"),
@@ -20,6 +20,7 @@ const SECTIONS: [(&str, &str); 14] = [
     ("limits.whois", ""),
     ("limits.das", ""),
     ("limits.rdap", ""),
+    ("feed.name", "url = 'https://feeds.example/'\ncategory = 'spam'"),
 ];
 
 /// Parses the smallest file that has every section, with one more line in one of them.
@@ -63,6 +64,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
             ("backup.every_h", backup.every_h.to_string()),
             ("backup.keep_days", backup.keep_days.to_string()),
             ("backup.log_every_s", backup.log_every_s.to_string()),
+            ("feed.NAME.every_minutes", file.feeds["name"].every_minutes.to_string()),
             ("mail.port", mail.port.to_string()),
             ("mail.tls", quoted(&mail.tls)),
             ("limits.writes", writes.to_string()),
@@ -90,7 +92,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
 fn cluster_toml_reference_is_current() {
     let (page, defaults) = (Page::read("cluster-toml.md"), defaults(&parse("", "").unwrap()));
     let section = |(section, required): (&str, &str)| {
-        let shown = section.replace(".1", ".N");
+        let shown = section.replace(".1", ".N").replace(".name", ".NAME");
         let is_section = |key: &String| SECTIONS.iter().any(|(name, _)| *name == format!("{section}.{key}"));
         let rows = keys(section).into_iter().filter(|key| !is_section(key)).map(|key| {
             let is_required = required.lines().any(|line| line.starts_with(&format!("{key} =")));

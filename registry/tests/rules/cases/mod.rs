@@ -1,18 +1,24 @@
 //! Tests cases, registry locks and the causes of server statuses.
 
+mod locks;
+mod measures;
+mod overlap;
+
 use crate::{
     fixture::*,
     refusals::{Case, domain_lifecycle::statuses},
 };
 use registry::{
-    Command, Refusal,
+    Actor, Command, Refusal,
     cases::{
         CaseAction, Category, DomainCaseAct, DomainCaseOpen, Evidence, FeedReport, Measure, MeasureOrder,
     },
     crypto::{document::Document, seal::NONCE_BYTES},
-    registry_lock::{LockAction, RegistryLockAct},
+    registry_lock::{LockAction, NewLockChange, RegistryLockAct},
 };
 use std::sync::atomic::{AtomicU64, Ordering};
+
+const HOUR: i64 = DAY / 24;
 
 pub fn document(value: &impl serde::Serialize) -> Document {
     static NEXT: AtomicU64 = AtomicU64::new(1);
@@ -58,6 +64,62 @@ pub fn lock_act(name: &str, action: LockAction) -> Command {
 
 pub fn name(text: &str) -> registry::DomainName {
     registry::DomainName::parse(text).unwrap()
+}
+
+fn measure(number: u64, measure: Measure) -> Command {
+    act(number, CaseAction::Measure(order(measure)))
+}
+
+fn close(number: u64) -> Command {
+    act(number, CaseAction::Close { outcome: registry::cases::CaseOutcome::Resolved })
+}
+
+fn redirect(server: &str) -> Measure {
+    Measure::Redirect { servers: vec![server.into()], ds: vec![ds(99)] }
+}
+
+fn people(count: usize) -> Vec<Document> {
+    let person = registry::crypto::document::Person { email: "ada@example.net".into(), ..Default::default() };
+    (0..count).map(|_| document(&person)).collect()
+}
+
+fn request_lock(name: &str, change: NewLockChange) -> Command {
+    lock_act(name, LockAction::Request(change))
+}
+
+/// The answer of a lock contact to the request that waits.
+fn respond(fixture: &Fixture, domain: &str, contact: usize, confirms: bool) -> Command {
+    let lock = registry::registry_lock::by_name(&fixture.view(), &name(domain)).unwrap().unwrap();
+    let (request, contact) = (lock.request.unwrap().number, lock.contacts[contact]);
+    lock_act(domain, LockAction::Respond { request, contact, confirms })
+}
+
+fn rename_host(name: &str, to: &str) -> Command {
+    let update = registry::host::HostUpdate { name: name.into(), new_name: Some(to.into()), ..Default::default() };
+    Command::HostUpdate(Box::new(update))
+}
+
+/// Lets time pass, and runs what falls due.
+fn pass(fixture: &Fixture, ms: i64) {
+    fixture.advance(ms);
+    while fixture.tick(500).1 {}
+}
+
+fn stored(fixture: &Fixture, domain: &str) -> registry::domain::Domain {
+    registry::domain::by_name(&fixture.view(), &name(domain)).unwrap().unwrap()
+}
+
+/// Without the time and the journal row of its last change.
+fn without_dates(domain: registry::domain::Domain) -> registry::domain::Domain {
+    registry::domain::Domain { updated: None, row: (0, 0), ..domain }
+}
+
+/// Each as `serverHold case 1`.
+fn causes(fixture: &Fixture, domain: &str) -> Vec<String> {
+    let (view, name) = (fixture.view(), name(domain));
+    let policy = registry::tld::by_name(&view, &name.parent().unwrap()).unwrap().unwrap().policy;
+    let all = registry::restriction::causes(&view, &name, &stored(fixture, domain), &policy, fixture.now());
+    all.unwrap().iter().map(|(status, cause)| format!("{} {cause}", status.as_str())).collect()
 }
 
 pub fn refusals() -> Vec<Case> {

@@ -1,0 +1,17 @@
+//! Reads a feed, and a list of names that a user has pasted.
+
+#![no_main]
+
+use operations::{FeedScanner, defang, defang_text, listed_names};
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| {
+    let view = storage::Store::memory(registry::engine::tables::ALL).view();
+    let mut scanner = FeedScanner::new("list");
+    input.chunks(7).for_each(|part| scanner.push(&view, part).unwrap());
+    drop(scanner.finish(&view).unwrap());
+    let text = String::from_utf8_lossy(input);
+    assert!(!defang_text(&text).contains("https://"));
+    for name in listed_names(&text) {
+        assert!(!defang(&name).contains("http://"));
+    }
+});
