@@ -134,7 +134,8 @@ mod tests {
         hxxp://c[.]example:80/\n192.0.2.1\ncaf\xc3\xa9.example";
 
     fn scan(bytes: &[u8], chunk: usize) -> Result<u64, FeedContentError> {
-        let (view, mut scanner) = (Store::memory(registry::engine::tables::ALL).view(), FeedScanner::new("list"));
+        let (view, mut scanner) =
+            (Store::memory(registry::engine::tables::ALL).view(), FeedScanner::new("list"));
         for part in bytes.chunks(chunk) {
             scanner.push(&view, part).unwrap();
             assert!(scanner.line.len() <= LINE_BYTES_MAX);
@@ -148,7 +149,10 @@ mod tests {
         assert_eq!(scan(b"<html>\nhttps://a.example\n", 7), Err(FeedContentError::Markup));
         assert_eq!(scan(b"\x1f\x8b\x08\0\0", 7), Err(FeedContentError::Binary));
         assert_eq!(scan(&vec![b'/'; 100_000], 999), Ok(0));
-        assert_eq!(scan(b"Your key has expired", 7), Err(FeedContentError::Unreadable { usable: 0, lines: 1 }));
+        assert_eq!(
+            scan(b"Your key has expired", 7),
+            Err(FeedContentError::Unreadable { usable: 0, lines: 1 })
+        );
     }
 
     #[test]

@@ -9,7 +9,8 @@ use registry::{
 };
 
 async fn report(harness: &Harness, more: &[(&str, &str)]) -> TestResponse {
-    let mut fields = vec![("urls", "https://alpha-name.test/a"), ("category", "spam"), ("text", "Unwanted mail")];
+    let mut fields =
+        vec![("urls", "https://alpha-name.test/a"), ("category", "spam"), ("text", "Unwanted mail")];
     fields.retain(|(name, _)| more.iter().all(|(other, _)| other != name));
     fields.extend(more);
     harness.post("", "/abuse", &fields).await
@@ -28,9 +29,15 @@ async fn confirm(harness: &Harness, user: &str, path: &str, fields: &[(&str, &st
 async fn the_form_refuses_bad_input_and_floods() {
     let harness = Harness::new();
     let (long, index) = ("x".repeat(10_001), harness.index());
-    for (field, value) in [("urls", "free.test"), ("urls", ""), ("category", "urs"), ("text", &long), ("email", "rita")] {
+    for (field, value) in
+        [("urls", "free.test"), ("urls", ""), ("category", "urs"), ("text", &long), ("email", "rita")]
+    {
         let page = report(&harness, &[(field, value)]).await;
-        assert!(page.status == 422 && page.text.contains(&format!("id=\"{field}-error\"")), "{field}: {}", page.text);
+        assert!(
+            page.status == 422 && page.text.contains(&format!("id=\"{field}-error\"")),
+            "{field}: {}",
+            page.text
+        );
     }
     assert_eq!(harness.index(), index);
     for _ in 0..10 {
@@ -49,19 +56,34 @@ async fn a_registrar_sees_only_its_own_part_of_a_case() {
     report(&harness, &[("urls", urls), ("email", "rita@example.net")]).await;
     assert_eq!(harness.get(&alpha, "/cases/1").await.status, 404);
 
-    confirm(&harness, &staff, "/cases/1/act", &[("do", "refer"), ("names", "alpha-name.test"), ("text", "For the first")]).await;
+    confirm(
+        &harness,
+        &staff,
+        "/cases/1/act",
+        &[("do", "refer"), ("names", "alpha-name.test"), ("text", "For the first")],
+    )
+    .await;
     assert_eq!(harness.get(&beta, "/cases/1").await.status, 404);
-    confirm(&harness, &staff, "/cases/1/act", &[("do", "hold"), ("names", "beta-name.test"), ("text", "For the second")]).await;
+    confirm(
+        &harness,
+        &staff,
+        "/cases/1/act",
+        &[("do", "hold"), ("names", "beta-name.test"), ("text", "For the second")],
+    )
+    .await;
     assert_eq!(harness.post(&beta, "/cases/1/comment", &[("text", "Our answer")]).await.status, 303);
     assert_eq!(harness.post(&staff, "/cases/1/comment", &[("text", "An internal note")]).await.status, 303);
 
     let (own, all) = (harness.get(&alpha, "/cases/1").await.text, harness.get(&staff, "/cases/1").await.text);
     assert!(own.contains("hxxps://alpha-name[.]test/first") && own.contains("For the first"), "{own}");
-    for hidden in ["beta-name", "For the second", "Our answer", "An internal note", "Unwanted mail", "rita@"] {
+    for hidden in ["beta-name", "For the second", "Our answer", "An internal note", "Unwanted mail", "rita@"]
+    {
         assert!(all.contains(hidden) && !own.contains(hidden), "{hidden}");
     }
     assert!(!harness.get(&alpha, "/cases?domain=beta-name.test").await.text.contains("/cases/1"));
-    for action in ["refer", "hold", "lock", "redirect", "transfer", "delete", "lift", "add", "deadline", "close"] {
+    for action in
+        ["refer", "hold", "lock", "redirect", "transfer", "delete", "lift", "add", "deadline", "close"]
+    {
         assert_eq!(harness.get(&staff, &format!("/cases/1/act?do={action}")).await.status, 200, "{action}");
     }
     let deadline = [("do", "deadline"), ("due", "2099-03-01T14:00")];
@@ -71,12 +93,16 @@ async fn a_registrar_sees_only_its_own_part_of_a_case() {
 #[tokio::test]
 async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     let harness = Harness::new();
-    let (alpha, path) = (user_with_role(Role::Owner, Some("alpha")), "/domains/alpha-name.test/registry-lock");
+    let (alpha, path) =
+        (user_with_role(Role::Owner, Some("alpha")), "/domains/alpha-name.test/registry-lock");
     let name = DomainName::parse("alpha-name.test").unwrap();
     let lock = || registry_lock::by_name(&harness.backend.store().view(), &name).unwrap().unwrap();
     let link = || {
         let value = registry_lock::link_value(&name, lock().request.unwrap().number);
-        format!("/lock/{name}/{}", SignedLink::sign(&harness.keys, LinkPurpose::Lock, lock().contacts[0], &value).unwrap())
+        format!(
+            "/lock/{name}/{}",
+            SignedLink::sign(&harness.keys, LinkPurpose::Lock, lock().contacts[0], &value).unwrap()
+        )
     };
     assert_eq!(harness.post(&alpha, path, &[("do", "request"), ("people", "ada")]).await.status, 422);
     confirm(&harness, &alpha, path, &[("do", "request"), ("people", "Ada <ada@bank.example>")]).await;

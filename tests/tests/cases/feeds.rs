@@ -14,12 +14,19 @@ use std::{
 use tests::test_cluster::TestCluster;
 
 /// Answers every request with `respond`. Returns the feed's section of `cluster.toml`.
-fn serve(name: &str, respond: impl Fn(&mut BufWriter<TcpStream>) -> io::Result<()> + Send + 'static) -> String {
+fn serve(
+    name: &str,
+    respond: impl Fn(&mut BufWriter<TcpStream>) -> io::Result<()> + Send + 'static,
+) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
     thread::spawn(move || {
         for stream in listener.incoming().map_while(Result::ok) {
-            BufReader::new(&stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()).for_each(drop);
+            BufReader::new(&stream)
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|line| !line.is_empty())
+                .for_each(drop);
             let _ = respond(&mut BufWriter::new(stream));
         }
     });
@@ -47,7 +54,8 @@ fn with_feeds(sections: &[String], speedup: &'static str) -> TestCluster {
 #[test]
 fn a_long_feed_opens_one_case_in_bounded_memory() {
     let lines: usize = std::env::var("FEED_LINES").map_or(60_000, |text| text.parse().unwrap());
-    let (path, requests) = ("x".repeat(if lines > 100_000 { 100 } else { 1500 }), Arc::new(AtomicUsize::new(0)));
+    let (path, requests) =
+        ("x".repeat(if lines > 100_000 { 100 } else { 1500 }), Arc::new(AtomicUsize::new(0)));
     let (bytes, counter) = (lines * path.len(), requests.clone());
     // the first answer is short, so that the memory before the long one is known
     let feed = serve("long", move |out| {
@@ -72,7 +80,8 @@ fn a_long_feed_opens_one_case_in_bounded_memory() {
     println!("{lines} lines, {bytes} bytes: the peak memory grew by {growth} bytes");
     assert!(growth < 30 << 20 && bytes > 80 << 20, "{growth} of {bytes}");
 
-    let all: Vec<serde_json::Value> = serde_json::from_str(&admin(&registry, "--json case list --queue all")).unwrap();
+    let all: Vec<serde_json::Value> =
+        serde_json::from_str(&admin(&registry, "--json case list --queue all")).unwrap();
     assert_eq!(all.len(), 1);
     assert!(admin(&registry, "case show 1").contains("hxxps://www[.]example[.]test/login"));
     assert!(!registry.session(1, "alpha").info("example.test").unwrap().xml.contains("serverHold"));

@@ -15,22 +15,33 @@ const DIGEST: &str = "49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4
 
 fn add_status(session: &mut Session, status: &str) -> u16 {
     let add = format!("<domain:add><domain:status s=\"{status}\"/></domain:add>");
-    session.command(&format!("<update><domain:update {NS}>{NAME}{add}</domain:update></update>")).unwrap().code
+    session
+        .command(&format!("<update><domain:update {NS}>{NAME}{add}</domain:update></update>"))
+        .unwrap()
+        .code
 }
 
 /// The result codes of an update, a delete, and another registrar's transfer request.
 fn attempts(alpha: &mut Session, beta: &mut Session) -> [u16; 3] {
     let delete = format!("<delete><domain:delete {NS}>{NAME}</domain:delete></delete>");
     let secret = "<domain:authInfo><domain:pw>any</domain:pw></domain:authInfo>";
-    let transfer = format!("<transfer op=\"request\"><domain:transfer {NS}>{NAME}{secret}</domain:transfer></transfer>");
-    [add_status(alpha, "clientRenewProhibited"), alpha.command(&delete).unwrap().code, beta.command(&transfer).unwrap().code]
+    let transfer =
+        format!("<transfer op=\"request\"><domain:transfer {NS}>{NAME}{secret}</domain:transfer></transfer>");
+    [
+        add_status(alpha, "clientRenewProhibited"),
+        alpha.command(&delete).unwrap().code,
+        beta.command(&transfer).unwrap().code,
+    ]
 }
 
 /// Statuses, name servers and DS records, as `info` shows them.
 fn state(session: &mut Session) -> Vec<String> {
     let xml = session.info("example.test").unwrap().xml;
     let kinds = ["domain:status", "domain:hostObj", "secDNS:keyTag", "secDNS:digest>"];
-    xml.split('<').filter(|part| kinds.iter().any(|kind| part.starts_with(kind))).map(|part| part.trim().to_owned()).collect()
+    xml.split('<')
+        .filter(|part| kinds.iter().any(|kind| part.starts_with(kind)))
+        .map(|part| part.trim().to_owned())
+        .collect()
 }
 
 /// Reads and acknowledges all poll messages, and checks them against the schemas.
@@ -41,11 +52,16 @@ fn messages(session: &mut Session) -> String {
         if response.code == 1300 {
             break;
         }
-        let id = response.xml.split(" id=\"").nth(1).and_then(|rest| rest.split('"').next()).unwrap().to_owned();
+        let id =
+            response.xml.split(" id=\"").nth(1).and_then(|rest| rest.split('"').next()).unwrap().to_owned();
         session.command(&format!("<poll op=\"ack\" msgID=\"{id}\"/>")).unwrap();
         all.push(response.xml);
     }
-    let document = |xml: &String| Document { origin: "a poll message".into(), bytes: xml.clone().into_bytes(), valid: true };
+    let document = |xml: &String| Document {
+        origin: "a poll message".into(),
+        bytes: xml.clone().into_bytes(),
+        valid: true,
+    };
     schema_validation::assert_as_expected(&all.iter().map(document).collect::<Vec<_>>());
     all.concat()
 }
@@ -54,12 +70,18 @@ fn messages(session: &mut Session) -> String {
 fn confirm(registry: &TestCluster, server: &MailServer, n: usize) {
     let links = || -> Vec<String> {
         let mails = server.mails().concat().replace("=\r\n", "").replace("=\n", "");
-        mails.lines().filter_map(|line| line.strip_prefix(LINK_BASE)).filter(|path| path.starts_with("lock/")).map(str::to_owned).collect()
+        mails
+            .lines()
+            .filter_map(|line| line.strip_prefix(LINK_BASE))
+            .filter(|path| path.starts_with("lock/"))
+            .map(str::to_owned)
+            .collect()
     };
     registry.wait_until("a mail to the lock contact", || links().len() >= n);
     // the links of earlier requests no longer work
     let mut client = Client::new(registry);
-    let confirms = |path: &String| client.send(&format!("/{path}"), Some("answer=confirm")).unwrap().status == 200;
+    let confirms =
+        |path: &String| client.send(&format!("/{path}"), Some("answer=confirm")).unwrap().status == 200;
     let confirmed = links().into_iter().filter(confirms);
     assert_eq!(confirmed.count(), 1, "{}", registry.log());
 }
@@ -71,7 +93,8 @@ fn urs_and_registry_lock_over_epp() {
     serve_zone(&registry, "test");
     let (mut alpha, mut beta) = (registry.session(1, "alpha"), registry.session(1, "beta"));
     let with_ds = |arguments: &[&str], tag: u16| {
-        let (done, output) = registry.admin(1, &[arguments, &[format!("{tag} 13 2 {DIGEST}").as_str()]].concat());
+        let (done, output) =
+            registry.admin(1, &[arguments, &[format!("{tag} 13 2 {DIGEST}").as_str()]].concat());
         assert!(done, "{output}");
     };
     with_ds(&["domain", "update", "example.test", "--reason", "signed", "--add-ds"], 4711);
@@ -90,7 +113,10 @@ fn urs_and_registry_lock_over_epp() {
     with_ds(&["case", "measure", "2", "redirect", "--ns", "urs1.provider.invalid", "--ds"], 99);
     wait_in_zone(&registry, "test", "urs1.provider.invalid", true);
     let during = state(&mut alpha).concat();
-    assert!(during.contains("keyTag>99") && !during.contains("4711") && !during.contains("clientHold"), "{during}");
+    assert!(
+        during.contains("keyTag>99") && !during.contains("4711") && !during.contains("clientHold"),
+        "{during}"
+    );
     admin(&registry, "case close 2 --outcome resolved");
     assert_eq!(state(&mut alpha), before);
     wait_in_zone(&registry, "test", "example.test", false);
@@ -117,7 +143,8 @@ fn urs_and_registry_lock_over_epp() {
     admin(&registry, "case open https://example.test/login --category phishing --measure refer");
     admin(&registry, "case measure 4 hold");
     let all = messages(&mut alpha);
-    for text in ["is lifted for a while", "refers example.test to you", r#"type="custom" name="registry">4<"#] {
+    for text in ["is lifted for a while", "refers example.test to you", r#"type="custom" name="registry">4<"#]
+    {
         assert!(all.contains(text), "{text}: {all}");
     }
     assert!(!registry.log().contains("ada@bank.example"));

@@ -28,7 +28,10 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     let Some(server) = MailServer::serve(&mut registry) else { return };
     let Some(browser) = Browser::start(&registry, false).await else { return };
     serve_zone(&registry, "test");
-    crate::cases::admin(&registry, "registrar update alpha --abuse-email abuse@alpha.example --reason contact");
+    crate::cases::admin(
+        &registry,
+        "registrar update alpha --abuse-email abuse@alpha.example --reason contact",
+    );
     wait_in_zone(&registry, "test", "example.test", true);
 
     browser.open("/abuse").await;
@@ -109,7 +112,10 @@ async fn forty_domains_go_on_hold_in_four_steps() {
     assert_eq!(crate::cases::admin(&registry, "zone export example").matches("bad-").count(), 1);
 
     browser.open("/cases/statistics").await;
-    let month = browser.hrefs("main a[href*='.csv']").await[0].split(['=', '&']).map(str::to_owned).collect::<Vec<_>>();
+    let month = browser.hrefs("main a[href*='.csv']").await[0]
+        .split(['=', '&'])
+        .map(str::to_owned)
+        .collect::<Vec<_>>();
     let csv = browser.download("Download CSV", &format!("cases-{}-{}.csv", month[1], month[3])).await;
     assert!(csv.contains(",phishing,alpha,1,40,0,40,"), "{csv}");
     assert!(browser.csp_violations().await.is_empty());

@@ -55,7 +55,10 @@ fn a_lock_covers_hosts_and_registrant_until_a_contact_unlocks_it() {
     }
     // another registrar's host stays free
     fixture.done(&BETA, rename_host("ns.farm.example", "ns2.farm.example"));
-    assert_eq!(fixture.refused(&operator(), statuses("a.test", &[], &["serverUpdateProhibited"])).reason(), "status_held");
+    assert_eq!(
+        fixture.refused(&operator(), statuses("a.test", &[], &["serverUpdateProhibited"])).reason(),
+        "status_held"
+    );
 
     let unlock = || request_lock("a.test", NewLockChange::Unlock { minutes: 60 });
     assert_eq!(fixture.refused(&ALPHA, unlock()).reason(), "lock_state");
@@ -99,12 +102,15 @@ fn requests_end_when_declined_or_late_and_contacts_are_erased() {
     fixture.done(&user(), request_lock("a.test", NewLockChange::Contacts(people(1))));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));
     let second = lock().unwrap().contacts;
-    let person: Person = document::by_id(&fixture.view(), second[0]).unwrap().unwrap().open((&keys(), "main")).unwrap();
+    let person: Person =
+        document::by_id(&fixture.view(), second[0]).unwrap().unwrap().open((&keys(), "main")).unwrap();
     assert_eq!((second.len(), person.email.as_str()), (1, "ada@example.net"));
     fixture.done(&user(), request_lock("a.test", NewLockChange::Remove));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));
     assert!(lock().is_none() && causes(&fixture, "a.test").is_empty());
-    assert!([first, second].concat().iter().all(|id| document::by_id(&fixture.view(), *id).unwrap().is_none()));
+    assert!(
+        [first, second].concat().iter().all(|id| document::by_id(&fixture.view(), *id).unwrap().is_none())
+    );
 }
 
 #[test]
@@ -132,13 +138,15 @@ fn staff_confirm_only_somebody_else_s_request_and_with_approval() {
 #[test]
 fn the_fee_is_charged_at_the_start_and_every_year() {
     let fixture = Fixture::new();
-    fixture.done(&operator(), sell(&fixture, &format!("registry_lock_fee = {{ EUR = \"40.00\" }}\n{PRICES}")));
+    fixture
+        .done(&operator(), sell(&fixture, &format!("registry_lock_fee = {{ EUR = \"40.00\" }}\n{PRICES}")));
     charges_and_refunds::open(&fixture, "alpha", "EUR");
     for name in ["a.example", "b.example"] {
         fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain(name) }));
     }
     let balance = || {
-        let account = billing::account(&fixture.view(), registry::RegistrarId(3), Currency::parse("EUR").unwrap());
+        let account =
+            billing::account(&fixture.view(), registry::RegistrarId(3), Currency::parse("EUR").unwrap());
         account.unwrap().unwrap().balance
     };
     let before = balance();

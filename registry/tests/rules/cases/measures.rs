@@ -13,7 +13,10 @@ use registry::{
     contact::ValueHash,
     crypto::document::{self, Person},
     domain::{DomainCreate, DomainStage, RestoreOp, SecDns},
-    engine::{event::{Event, StaffAlert}, tables::JOURNAL},
+    engine::{
+        event::{Event, StaffAlert},
+        tables::JOURNAL,
+    },
     host::HostDelete,
     types::time::Month,
     zone,
@@ -28,7 +31,10 @@ fn state(fixture: &Fixture, number: u64) -> CaseState {
 
 fn alerts(fixture: &Fixture) -> Vec<StaffAlert> {
     let events = fixture.view().range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect::<Vec<_>>();
-    events.into_iter().filter_map(|event| if let Event::StaffAlert(it) = event { Some(*it) } else { None }).collect()
+    events
+        .into_iter()
+        .filter_map(|event| if let Event::StaffAlert(it) = event { Some(*it) } else { None })
+        .collect()
 }
 
 fn with_domains() -> Fixture {
@@ -57,16 +63,21 @@ fn staff_lift_only_their_own_statuses() {
 fn replaced_name_servers_stay_linked_and_return() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create_host("ns.own.invalid", &[]));
-    let (name_servers, secdns) = (name_servers(&["ns.own.invalid"]), SecDns { ds: vec![ds(7)], ..SecDns::default() });
+    let (name_servers, secdns) =
+        (name_servers(&["ns.own.invalid"]), SecDns { ds: vec![ds(7)], ..SecDns::default() });
     fixture.done(&ALPHA, create(DomainCreate { name_servers, secdns, ..domain("a.example") }));
     fixture.done(&ALPHA, statuses("a.example", &["clientHold"], &[]));
     let before = stored(&fixture, "a.example");
-    fixture.done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(redirect("urs.invalid")))));
+    fixture
+        .done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(redirect("urs.invalid")))));
     let during = stored(&fixture, "a.example");
     assert!(during.delegation().is_some_and(|it| it.hosts != before.hosts && it.ds == [ds(99)]));
 
     let delete_host = Command::HostDelete(HostDelete { name: "ns.own.invalid".into() });
-    assert_eq!(fixture.refused(&ALPHA, delete_host).reason(), Refusal::Linked { object: String::new(), domains: 1 }.reason());
+    assert_eq!(
+        fixture.refused(&ALPHA, delete_host).reason(),
+        Refusal::Linked { object: String::new(), domains: 1 }.reason()
+    );
     // the registrar sponsors the provider's host, but can't take the domain back by renaming it
     assert_eq!(fixture.refused(&ALPHA, rename_host("urs.invalid", "mine.invalid")).code(), 2304);
     fixture.done(&operator(), close(1));
@@ -82,7 +93,10 @@ fn a_saved_host_that_is_purged_does_not_return() {
     fixture.done(&BETA, create_host("ns.farm.example", &["208.77.190.196"]));
     let name_servers = name_servers(&["ns.farm.example"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, period: years(3), ..domain("a.example") }));
-    fixture.done(&operator(), open_case(new_case(Category::Botnet, &["a.example"], Some(redirect("sink.invalid")))));
+    fixture.done(
+        &operator(),
+        open_case(new_case(Category::Botnet, &["a.example"], Some(redirect("sink.invalid")))),
+    );
     pass(&fixture, 420 * DAY);
     assert!(registry::domain::by_name(&fixture.view(), &name("farm.example")).unwrap().is_none());
     fixture.done(&operator(), close(1));
@@ -119,7 +133,8 @@ fn transfer_and_delete_need_two_users_and_stay() {
         assert_eq!(fixture.refused(&by, measure(1, transfer())), Refusal::TwoUsersRequired);
     }
     fixture.done(&operator(), add("bob", Role::Abuse));
-    fixture.done(&staff("ada"), open_case(new_case(Category::CourtOrder, &["a.example"], Some(Measure::Lock))));
+    fixture
+        .done(&staff("ada"), open_case(new_case(Category::CourtOrder, &["a.example"], Some(Measure::Lock))));
     assert_eq!(fixture.refused(&staff("ada"), measure(1, transfer())).reason(), "status_held");
     fixture.done(&staff("ada"), close(3));
     fixture.done(&BETA, create_host("ns.b.example", &[]));
@@ -188,8 +203,12 @@ fn public_reports_are_limited_and_their_reporters_erased() {
     let fixture = with_domains();
     let report = |measure| {
         let person = document(&Person { email: "rita@example.net".into(), ..Person::default() });
-        let reporter = Reporter { person, hashes: ValueHash::of_address(&keys(), "rita@example.net").unwrap() };
-        open_case(DomainCaseOpen { reporter: Some(reporter), ..new_case(Category::Phishing, &["a.example"], measure) })
+        let reporter =
+            Reporter { person, hashes: ValueHash::of_address(&keys(), "rita@example.net").unwrap() };
+        open_case(DomainCaseOpen {
+            reporter: Some(reporter),
+            ..new_case(Category::Phishing, &["a.example"], measure)
+        })
     };
     assert_eq!(fixture.refused(&Actor::System, report(Some(Measure::Hold))), Refusal::NotOperator);
     for _ in 0..10 {
@@ -212,7 +231,11 @@ fn many_holds_stop_the_zone_unless_they_are_approved() {
         let (fixture, mut follower) = start(50);
         assert_eq!(zone::removals_left(&fixture.view(), &name("example"), fixture.now()).unwrap(), Some(10));
         let hold = Some(MeasureOrder { approves_shrink, ..order(Measure::Hold) });
-        let open = open_case(DomainCaseOpen { names: names.clone(), measure: hold, ..new_case(Category::Botnet, &[], None) });
+        let open = open_case(DomainCaseOpen {
+            names: names.clone(),
+            measure: hold,
+            ..new_case(Category::Botnet, &[], None)
+        });
         for (user, role) in [("ada", Role::Abuse), ("bob", Role::Administrator)] {
             fixture.done(&operator(), add(user, role));
         }
@@ -240,6 +263,9 @@ fn statistics_count_by_month_category_and_registrar() {
     let month = Month::of(START);
     let all = statistics::by_month(&fixture.view(), &(month..=month), None).unwrap();
     let [alpha, beta] = [3, 4].map(|id| &all[&(month, Category::Phishing, RegistrarId(id))]);
-    assert_eq!((all.len(), alpha.domains, &alpha.action_ms, beta.action_ms.len()), (2, 1, &vec![3 * HOUR], 0));
+    assert_eq!(
+        (all.len(), alpha.domains, &alpha.action_ms, beta.action_ms.len()),
+        (2, 1, &vec![3 * HOUR], 0)
+    );
     assert_eq!((alpha.measures[&MeasureKind::Hold], beta.outcomes[&CaseOutcome::Resolved]), (1, 1));
 }

@@ -95,7 +95,8 @@ fn respond(fixture: &Fixture, domain: &str, contact: usize, confirms: bool) -> C
 }
 
 fn rename_host(name: &str, to: &str) -> Command {
-    let update = registry::host::HostUpdate { name: name.into(), new_name: Some(to.into()), ..Default::default() };
+    let update =
+        registry::host::HostUpdate { name: name.into(), new_name: Some(to.into()), ..Default::default() };
     Command::HostUpdate(Box::new(update))
 }
 

@@ -65,7 +65,8 @@ impl World {
     /// Begins something, or ends it if it is there.
     fn toggle(&mut self, party: Party) {
         let (fixture, ends) = (&self.fixture, self.wants.remove(&party).is_some());
-        let of_staff = |words: &[&str]| if ends { statuses(NAME, &[], words) } else { statuses(NAME, words, &[]) };
+        let of_staff =
+            |words: &[&str]| if ends { statuses(NAME, &[], words) } else { statuses(NAME, words, &[]) };
         let mut commands = Vec::new();
         match party {
             Party::StaffHold => commands.push(of_staff(&["serverHold"])),
@@ -75,7 +76,9 @@ impl World {
                 commands.push(Command::CaseOpen(CaseOpen { name: NAME.into(), level: "all".into() }));
                 commands.push(decide("reg-1", CaseDecision::Hold));
             }
-            Party::RegistryLock => self.confirm(if ends { NewLockChange::Remove } else { NewLockChange::Lock(people(1)) }),
+            Party::RegistryLock => {
+                self.confirm(if ends { NewLockChange::Remove } else { NewLockChange::Lock(people(1)) })
+            }
             Party::Case(number) => commands.push(close(number)),
         }
         for command in commands {
@@ -88,9 +91,15 @@ impl World {
     }
 
     fn step(&mut self, what: u8, pick: usize) {
-        let open: Vec<u64> = self.wants.keys().filter_map(|it| if let Party::Case(n) = it { Some(*n) } else { None }).collect();
+        let open: Vec<u64> = self
+            .wants
+            .keys()
+            .filter_map(|it| if let Party::Case(n) = it { Some(*n) } else { None })
+            .collect();
         let case = open.get(pick % open.len().max(1)).copied();
-        let chosen = [Measure::Hold, Measure::Lock, redirect("one.invalid"), redirect("two.invalid")][pick / 8 % 4].clone();
+        let chosen = [Measure::Hold, Measure::Lock, redirect("one.invalid"), redirect("two.invalid")]
+            [pick / 8 % 4]
+            .clone();
         let kind = chosen.kind();
         match (what, case) {
             (0, _) => self.toggle([Party::StaffHold, Party::StaffLock][pick % 2]),
@@ -127,7 +136,8 @@ impl World {
         let wanted = |kind| self.wants.values().any(|wants| wants.contains(&kind));
         let (holds, redirects) = (wanted(MeasureKind::Hold), wanted(MeasureKind::Redirect));
         let locks = redirects || wanted(MeasureKind::Lock);
-        let shown: BTreeSet<String> = causes(&self.fixture, NAME).iter().filter_map(|it| Some(it.split_once(' ')?.0.into())).collect();
+        let shown: BTreeSet<String> =
+            causes(&self.fixture, NAME).iter().filter_map(|it| Some(it.split_once(' ')?.0.into())).collect();
         let expected = LOCK.into_iter().filter(|_| locks).chain(holds.then_some("serverHold"));
         assert_eq!(shown, expected.map(str::to_owned).collect::<BTreeSet<_>>());
         assert_eq!(stored(&self.fixture, NAME).statuses.iter().any(|it| it.as_str() == LOCK[2]), locks);
@@ -147,7 +157,8 @@ impl World {
         let rows = view.range(&RESTRICTION, ..).count() + view.range(&REGISTRY_LOCK, ..).count();
         let keys = view.keys(&RESTRICTION_COVER, ..).count() + view.keys(&DOMAIN_CASE_QUEUE, ..).count();
         // a domain keeps the number of a verification case that is over
-        let domain = registry::domain::Domain { verification: None, ..without_dates(stored(&self.fixture, NAME)) };
+        let domain =
+            registry::domain::Domain { verification: None, ..without_dates(stored(&self.fixture, NAME)) };
         (domain, published(&view, &name("test")), links, rows + keys)
     }
 }
