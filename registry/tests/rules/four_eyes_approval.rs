@@ -29,7 +29,7 @@ use storage::Read;
 
 const EMAIL: Claims = Claims::only(Claim::Email);
 
-fn with_staff(fixture: Fixture) -> Fixture {
+pub fn with_staff(fixture: Fixture) -> Fixture {
     for name in ["ada", "bob"] {
         fixture.done(&operator(), add(name, Role::Administrator));
     }
@@ -37,7 +37,7 @@ fn with_staff(fixture: Fixture) -> Fixture {
 }
 
 #[track_caller]
-fn assert_waits(fixture: &Fixture, command: Command) {
+pub fn assert_waits(fixture: &Fixture, command: Command) {
     assert_eq!(fixture.refused(&staff("ada"), command), Refusal::ApprovalRequired);
 }
 

@@ -20,11 +20,11 @@ use registry::{
     types::time::Month,
 };
 
-fn month(text: &str) -> Month {
+pub fn month(text: &str) -> Month {
     Month::parse(text).unwrap()
 }
 
-fn euro(text: &str) -> Money {
+pub fn euro(text: &str) -> Money {
     Money::parse(&format!("{text} EUR")).unwrap()
 }
 
@@ -235,7 +235,7 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
 }
 
 /// Alpha may buy on credit.
-fn on_credit(fixture: Fixture, seller: Seller) -> Fixture {
+pub fn on_credit(fixture: Fixture, seller: Seller) -> Fixture {
     let (fixture, currency) = (start_in(fixture, seller), euro("1.00").currency);
     let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
     fixture.done(&operator(), Command::AccountSet(set));
@@ -247,12 +247,12 @@ fn newest_entry(fixture: &Fixture) -> PostedEntry {
 }
 
 /// Registers a name for alpha. Returns its last entry.
-fn buy(fixture: &Fixture, name: &str) -> PostedEntry {
+pub fn buy(fixture: &Fixture, name: &str) -> PostedEntry {
     fixture.done(&operator(), create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
     newest_entry(fixture)
 }
 
-fn pay(fixture: &Fixture, amount: &str) {
+pub fn pay(fixture: &Fixture, amount: &str) {
     let pay = RecordPayment { registrar: "alpha".into(), money: euro(amount), reference: amount.into() };
     fixture.done(&operator(), Command::RecordPayment(pay));
 }
@@ -268,7 +268,7 @@ fn adjust(fixture: &Fixture, amount: &str, of: Option<EventKey>) -> Result<Poste
 }
 
 /// Goes to the invoice day of this month, closes it, and reconciles it.
-fn end_month(fixture: &Fixture) -> Vec<Invoice> {
+pub fn end_month(fixture: &Fixture) -> Vec<Invoice> {
     let month = Month::of(fixture.now());
     fixture.set(month.next().start().plus_ms(DAY));
     let all = close(fixture, &month.to_string(), &ExchangeRates::new());

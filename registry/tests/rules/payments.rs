@@ -1,0 +1,218 @@
+//! Tests getting paid: what is open of an invoice, bank statements, and the seller's bank accounts.
+
+use crate::{
+    billing_scenarios::seller,
+    charges_and_refunds::{PRICES, sell},
+    fixture::*,
+    four_eyes_approval::{assert_waits, with_staff},
+    key_rotation::{both, make_current},
+    month_end_invoices::{buy, end_month, euro, month, on_credit, pay},
+    users_and_sessions::staff,
+};
+use registry::{
+    Command, Refusal, RegistrarId, Timestamp,
+    billing::{
+        AccountSet, BankAccount, BankAssign, BankBooking, BankImport, BankState, ExchangeRates, Invoice,
+        InvoiceNumber, NewBankTransaction, PaymentReference, Reconciliation, Seller, SellerSet, account,
+        bank_transaction, blocked_invoices, match_payment, open_amount, receivables, totals,
+        unassigned_count,
+    },
+    crypto::{
+        keys::{Reseal, ResealedValue},
+        sealed_values,
+    },
+    mail::outbox::{self, MailKey},
+    registrar::RegistrarUpdate,
+};
+
+/// Alpha has the invoices of January and February, of 14.52 EUR each. It is 2 March.
+fn with_two_invoices() -> (Fixture, [Invoice; 2]) {
+    let fixture = on_credit(Fixture::new(), seller());
+    let invoices = ["a.example", "b.example"].map(|name| {
+        buy(&fixture, name);
+        end_month(&fixture).remove(0)
+    });
+    (fixture, invoices)
+}
+
+fn statuses(fixture: &Fixture, invoices: &[Invoice; 2]) -> [String; 2] {
+    assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), [""; 0]);
+    invoices.each_ref().map(|invoice| {
+        let open = open_amount(&fixture.view(), invoice).unwrap();
+        format!("{} {}", invoice.status(open, fixture.now()).as_str(), invoice.currency.format_amount(open))
+    })
+}
+
+fn balance(fixture: &Fixture) -> i64 {
+    account(&fixture.view(), RegistrarId(3), euro("1.00").currency).unwrap().unwrap().balance
+}
+
+fn booking(reference: &str, amount: &str) -> BankBooking {
+    let day = Timestamp::parse("2026-03-02").unwrap();
+    BankBooking { day, money: euro(amount), reference: reference.into() }
+}
+
+/// A statement of lines with the bank's reference, the amount and the payer's text.
+fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
+    let transaction = |&(reference, amount, text): &(&str, &str, &str)| {
+        let booking = booking(reference, amount);
+        let details = sealed_values::seal((&keys(), "main"), &booking.sealed_key(), [1; 12], text.as_bytes());
+        let payer = match_payment(&fixture.view(), booking.money.currency, text).unwrap();
+        NewBankTransaction { booking, payer, details: details.unwrap() }
+    };
+    Command::BankImport(Box::new(BankImport { transactions: lines.iter().map(transaction).collect() }))
+}
+
+fn import(fixture: &Fixture, lines: &[(&str, &str, &str)]) {
+    fixture.done(&operator(), statement(fixture, lines));
+}
+
+fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber]) -> Command {
+    let (registrar, invoices) = (registrar.map(Into::into), invoices.to_vec());
+    Command::BankAssign(BankAssign { transaction, registrar, invoices })
+}
+
+fn reference(invoice: &Invoice) -> String {
+    PaymentReference::Invoice(invoice.number).printed()
+}
+
+#[test]
+fn a_payment_without_a_reference_pays_the_oldest_invoice() {
+    let (fixture, invoices) = with_two_invoices();
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "open 14.52"]);
+    pay(&fixture, "20.00");
+    assert_eq!(statuses(&fixture, &invoices), ["paid 0.00", "open 9.04"]);
+    // what is not invoiced yet reopens nothing
+    buy(&fixture, "c.example");
+    for (time, status) in [("2026-03-16T23:59:59Z", "open 9.04"), ("2026-03-17T00:00:00Z", "overdue 9.04")] {
+        fixture.set(Timestamp::parse(time).unwrap());
+        assert_eq!(statuses(&fixture, &invoices), ["paid 0.00", status]);
+    }
+    fixture.heartbeat();
+    let view = fixture.view();
+    for of in ["2026-02", "2026-03"] {
+        let sums = totals(&view, &receivables(&view).unwrap(), month(of)).unwrap()[&euro("1.00").currency];
+        assert_eq!([sums.revenue, sums.open, sums.overdue, sums.prepaid], [1200, 904, 904, 0]);
+    }
+}
+
+#[test]
+fn a_payment_pays_the_invoice_that_it_names_until_it_is_returned() {
+    let (fixture, invoices) = with_two_invoices();
+    let february = reference(&invoices[1]);
+    import(&fixture, &[("B1", "14.52", &february)]);
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "paid 0.00"]);
+    import(&fixture, &[("B2", "-14.52", &february)]);
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "open 14.52"]);
+    import(&fixture, &[("B3", "20.00", &february)]);
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 9.04", "paid 0.00"]);
+    import(&fixture, &[("B4", "10.00", &PaymentReference::Account(RegistrarId(3)).electronic())]);
+    assert_eq!((statuses(&fixture, &invoices), balance(&fixture)), (["paid 0.00"; 2].map(String::from), 96));
+}
+
+#[test]
+fn a_statement_is_posted_once_however_often_it_is_imported() {
+    let (fixture, invoices) = with_two_invoices();
+    let january = reference(&invoices[0]);
+    let lines = [("B1", "5.00", &*january), ("B2", "5.00", &january), ("B3", "7.00", "rent")];
+    for overlapping in [&lines[..1], &lines, &lines] {
+        import(&fixture, overlapping);
+    }
+    assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (-1904, 1));
+
+    // another export names the same payment differently, and one was posted by hand
+    pay(&fixture, "1.00");
+    import(&fixture, &[("row 1", "5.00", &january), ("1.00", "1.00", &january)]);
+    for number in [4, 5] {
+        let state = bank_transaction(&fixture.view(), number).unwrap().unwrap().state;
+        assert!(matches!(state, BankState::PossibleDuplicate(_)), "{state:?}");
+    }
+    let changed = statement(&fixture, &[("B9", "2.00", &january), ("B1", "6.00", &january)]);
+    assert!(fixture.refused(&operator(), changed).to_string().contains("was imported as 5.00 EUR"));
+    assert_eq!(balance(&fixture), -1804);
+    assert_eq!(fixture.refused(&ALPHA, statement(&fixture, &lines)), Refusal::NotOperator);
+}
+
+#[test]
+fn staff_assign_or_ignore_the_rest_and_the_payers_text_is_erased() {
+    let (fixture, invoices) = with_two_invoices();
+    import(&fixture, &[("B1", "14.52", "Ada Example, thanks"), ("B2", "3.00", "interest")]);
+    let (number, keys) = (invoices[1].number, [booking("B1", "14.52"), booking("B2", "3.00")]);
+    let kept = || keys.each_ref().map(|it| sealed_values::get(&fixture.view(), &it.sealed_key()).unwrap().is_some());
+    assert_eq!(kept(), [true, true]);
+    let currency = euro("1.00").currency;
+    let beta = AccountSet { registrar: "beta".into(), currency, limit: None, warn: None };
+    fixture.done(&operator(), Command::AccountSet(beta));
+    assert_eq!(fixture.refused(&operator(), assign(1, Some("beta"), &[number])).reason(), "money_invalid");
+    fixture.done(&operator(), assign(1, Some("alpha"), &[number]));
+    fixture.done(&operator(), assign(2, None, &[]));
+    assert_eq!(statuses(&fixture, &invoices), ["overdue 14.52", "paid 0.00"]);
+    assert_eq!((kept(), unassigned_count(&fixture.view()).unwrap()), ([false, false], 0));
+    for again in [Some("alpha"), None] {
+        assert!(fixture.refused(&operator(), assign(1, again, &[])).to_string().contains("posted already"));
+    }
+    // ignoring was a mistake
+    fixture.done(&operator(), assign(2, Some("alpha"), &[]));
+    assert_eq!(balance(&fixture), -1152);
+}
+
+#[test]
+fn resealing_does_not_bring_back_an_erased_text() {
+    let (fixture, _) = with_two_invoices();
+    import(&fixture, &[("B1", "1.00", "text"), ("B2", "1.00", "text")]);
+    make_current(&fixture, 2);
+    let values = ["B1", "B2"].map(|reference| {
+        let key = booking(reference, "1.00").sealed_key();
+        let old = sealed_values::get(&fixture.view(), &key).unwrap().unwrap();
+        let sealed = sealed_values::seal((&both(), "main"), &key, [2; 12], b"text").unwrap();
+        ResealedValue { key, old, sealed }
+    });
+    fixture.done(&operator(), assign(2, None, &[]));
+    let reseal = Reseal { epoch: 2, values: values.to_vec(), ..Reseal::default() };
+    fixture.done(&registry::Actor::System, Command::Reseal(Box::new(reseal)));
+    let epochs = values.map(|it| sealed_values::get(&fixture.view(), &it.key).unwrap().map(|it| it.epoch));
+    assert_eq!(epochs, [Some(2), None]);
+}
+
+#[test]
+fn a_bank_account_is_checked_and_a_new_one_needs_approval() {
+    let fixture = with_staff(on_credit(Fixture::new(), seller()));
+    let set = |number: &str, payment_days| {
+        let account = BankAccount { currency: euro("1.00").currency, number: number.into(), bic: None, bank: None };
+        let seller = Seller { bank_accounts: vec![account], payment_days, ..seller() };
+        Command::SellerSet(Box::new(SellerSet { seller }))
+    };
+    for wrong in ["NL91ABNA0417164301", "NL91", "nl91abna0417164300", "12\n34", "é1é1é1"] {
+        assert_eq!(fixture.refused(&operator(), set(wrong, 14)).reason(), "money_invalid", "{wrong}");
+    }
+    fixture.done(&operator(), set("NL91ABNA0417164300", 14));
+    fixture.done(&staff("ada"), set("NL91ABNA0417164300", 30));
+    assert_waits(&fixture, set("GB82WEST12345698765432", 30));
+}
+
+#[test]
+fn an_empty_month_never_waits() {
+    // there is no seller, and alpha has no address
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    crate::charges_and_refunds::open(&fixture, "alpha", "EUR");
+    let waiting = |of| blocked_invoices(&fixture.view(), month(of), &ExchangeRates::new()).unwrap().len();
+    assert_eq!(end_month(&fixture), []);
+    assert_eq!(waiting("2026-01"), 0);
+    buy(&fixture, "a.example");
+    assert_eq!(end_month(&fixture), []);
+    assert_eq!(waiting("2026-02"), 1);
+}
+
+#[test]
+fn an_invoice_is_mailed_from_feature_level_3() {
+    for (fixture, is_mailed) in [(Fixture::new(), true), (Fixture::at_second_level(), false)] {
+        let (fixture, email) = (on_credit(fixture, seller()), Some(Some("billing@alpha.example".into())));
+        let update = RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() };
+        fixture.done(&operator(), update_registrar(update));
+        buy(&fixture, "a.example");
+        let number = end_month(&fixture)[0].number;
+        let mail = outbox::next_in_journal(&fixture.view(), MailKey::default()).unwrap().ok();
+        assert_eq!(mail.is_some_and(|it| format!("{:?}", it.item).contains(&format!("{number:?}"))), is_mailed);
+    }
+}
