@@ -74,7 +74,6 @@ invoice-items = Leistungen
 invoice-currency = alle Beträge in { $currency }
 invoice-price = Einzelpreis
 invoice-settled = Die Nettobeträge wurden Ihrem Konto beim Kauf belastet, die Steuer mit dieser Rechnung.
-invoice-payable = Offener Betrag: { $amount }. Bitte zahlen Sie bis zum { $date }.
 invoice-tax-in = Steuer in { $currency }
 invoice-xml = E-Rechnung (XML)
 company-id = Handelsregister { $id }

@@ -74,7 +74,6 @@ invoice-items = Services
 invoice-currency = all amounts in { $currency }
 invoice-price = Unit price
 invoice-settled = Net amounts were charged to your account at the time of purchase. Tax was charged with this invoice.
-invoice-payable = Amount due: { $amount }. Please pay by { $date }.
 invoice-tax-in = Tax in { $currency }
 invoice-xml = E-invoice (XML)
 company-id = Company no. { $id }

@@ -74,7 +74,6 @@ invoice-items = Services
 invoice-currency = tous les montants en { $currency }
 invoice-price = Prix unitaire
 invoice-settled = Les montants HT ont été débités de votre compte lors de l’achat, la taxe avec cette facture.
-invoice-payable = Montant dû : { $amount }. Merci de régler avant le { $date }.
 invoice-tax-in = Taxe en { $currency }
 invoice-xml = Facture électronique (XML)
 company-id = N° d’entreprise { $id }

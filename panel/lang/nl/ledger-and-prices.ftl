@@ -74,7 +74,6 @@ invoice-items = Diensten
 invoice-currency = alle bedragen in { $currency }
 invoice-price = Stukprijs
 invoice-settled = De nettobedragen zijn bij aankoop van uw rekening afgeschreven, de btw met deze factuur.
-invoice-payable = Te betalen: { $amount }. Betaal uiterlijk op { $date }.
 invoice-tax-in = Btw in { $currency }
 invoice-xml = E-factuur (XML)
 company-id = Handelsregister { $id }

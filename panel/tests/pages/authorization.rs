@@ -28,6 +28,8 @@ fn path(route: &Route, registrar: &str) -> String {
             },
         ),
         ("{act}", "renew".into()),
+        ("{tld}", "test".into()),
+        ("{month}", "2025-12".into()),
         ("{id}", "999999".into()),
         ("{link}", "r1-1-00".into()),
     ];

@@ -119,7 +119,7 @@ async fn domain_page_shows_charges_and_refund() {
 async fn invoice_shows_amount_due_and_downloads_as_xml() {
     let harness = Harness::new();
     let page = harness.get("alpha-accountant", "/invoices/2026-000001").await;
-    assert!(page.text.contains("Please pay 1,493.75 EUR by"), "{}", page.text);
+    assert!(page.text.contains("1,493.75 EUR is due by"), "{}", page.text);
     let xml = harness.get("alpha-accountant", "/invoices/2026-000001?as=xml").await;
     assert!(xml.text.contains(">1493.75</cbc:PayableAmount>"), "{}", xml.text);
     assert_eq!(harness.get("alpha-accountant", "/invoices/2026-000002?as=xml").await.status, 404);

@@ -394,7 +394,7 @@ impl Harness {
             request =
                 request.header("cookie", format!("__Host-s={}", URL_SAFE_NO_PAD.encode(secret(user_name))));
         }
-        if method == "POST" {
+        if method == "POST" && headers.iter().all(|(name, _)| *name != "content-type") {
             request = request.header("content-type", "application/x-www-form-urlencoded");
         }
         for (name, value) in headers {
@@ -403,7 +403,7 @@ impl Harness {
         let request = request.extension(panel::server::PeerAddress(self.peer));
         let response = self.app.call(request.body(body).unwrap()).await.unwrap();
         let (parts, body) = response.into_parts();
-        let text = String::from_utf8(to_bytes(body, usize::MAX).await.unwrap().to_vec()).unwrap();
+        let text = String::from_utf8_lossy(&to_bytes(body, usize::MAX).await.unwrap()).into_owned();
         let headers = parts
             .headers
             .iter()

@@ -54,4 +54,11 @@ async fn daily_tasks_take_few_clicks() {
     browser.click("main a[href='/registrars/tulip']").await;
     browser.reload_until("/registrars/tulip", "The password was wrong").await;
     report("why can't this registrar log in?", 3);
+
+    browser.open("/").await;
+    browser.click("nav.rail a[href='/balances']").await;
+    // those with overdue invoices come first
+    let debtors = browser.hrefs("main tbody a[href^='/registrars/']").await;
+    assert!(debtors[0].contains("/registrars/pebble/"), "{debtors:?}");
+    report("who owes us?", 1);
 }

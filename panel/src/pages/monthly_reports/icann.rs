@@ -2,7 +2,7 @@
 
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section,
+        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section,
         Severity, Shape, Table,
     },
     i18n::{format_count, group_digits},

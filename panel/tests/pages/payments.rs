@@ -1,0 +1,131 @@
+//! The pages of the finance team: balances, bank statements, the end of a month and the seller's details.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, TestResponse},
+};
+use registry::{
+    Actor, Command,
+    auth::{self, SessionBegin},
+    billing::{self, ManualEntry, Money},
+    view,
+};
+
+const STATEMENT: &str = "date;amount;currency;payer;description;transaction id\n\
+    01.01.2026;1.493,75;EUR;Alpha;Invoice 2026-000001;A1\n\
+    01.01.2026;493,75;EUR;<b>Ada</b>;thanks;A2\n\
+    01.01.2026;3,00;EUR;Bank;interest;A3\n";
+
+async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse {
+    let body = format!("--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n{file}\r\n--b--\r\n");
+    let headers = [("sec-fetch-site", "same-origin"), ("content-type", "multipart/form-data; boundary=b")];
+    harness.request(user_name, "POST", "/payments/import", body, &headers).await
+}
+
+#[track_caller]
+pub fn assert_has(page: &TestResponse, texts: &[&str]) {
+    for text in texts {
+        assert!(page.text.contains(text), "no {text} in {}", page.text);
+    }
+}
+
+/// Moves the clock, which ends the sessions, and signs finance in again.
+pub fn advance_days(harness: &Harness, days: i64) {
+    harness.advance(days * 86_400_000);
+    let user = auth::user_by_name(&harness.backend.store().view(), "finance").unwrap().unwrap();
+    let token = auth::token(&auth::token(b"finance"));
+    let begin = SessionBegin { user: "finance".into(), token, code: 1000 };
+    harness.run_ok(&user.actor(""), Command::SessionBegin(begin));
+}
+
+/// What alpha and beta owe, in cents.
+fn open(harness: &Harness) -> Vec<i64> {
+    billing::receivables(&harness.backend.store().view()).unwrap().iter().map(|one| one.open()).collect()
+}
+
+#[tokio::test]
+async fn a_statement_is_reviewed_posted_once_and_its_rest_assigned() {
+    let harness = Harness::new();
+    let reviews = [upload(&harness, "finance", STATEMENT).await, upload(&harness, "finance", STATEMENT).await];
+    assert_has(&reviews[0], &["1,493.75 EUR", "/invoices/2026-000001", "Ada"]);
+    assert!(!reviews[0].text.contains("<b>Ada"));
+    assert_eq!(open(&harness), [149_375; 2]);
+    for review in &reviews {
+        assert!([200, 303].contains(&confirm(&harness, "finance", review).await.status));
+    }
+    assert_eq!(open(&harness), [0, 149_375]);
+    assert!(!upload(&harness, "finance", STATEMENT).await.text.contains("name=\"ticket\""));
+    assert_has(&harness.get("finance", "/").await, &["href=\"/payments\""]);
+    assert_has(&harness.get("finance", "/payments/2").await, &["Ada", "value=\"beta 2026-000002\""]);
+
+    let review = harness.post("finance", "/payments/2", &[("target", "beta 2026-000002")]).await;
+    assert_has(&review, &["493.75", "2026-000002"]);
+    confirm(&harness, "finance", &review).await;
+    confirm(&harness, "finance", &harness.post("finance", "/payments/3/ignore", &[]).await).await;
+    assert_eq!(open(&harness), [0, 100_000]);
+    let list = harness.get("finance", "/payments").await;
+    assert!(!list.text.contains("Ada") && !list.text.contains("interest"), "{}", list.text);
+
+    let unpaid = harness.get("finance", "/invoices?kind=unpaid").await.text;
+    assert_eq!(["/invoices/2026-000001", "/invoices/2026-000002"].map(|to| unpaid.contains(to)), [false, true]);
+    advance_days(&harness, 20);
+    let balances = harness.get("finance", "/balances").await.text;
+    assert!(balances.find("Names of beta").unwrap() < balances.find("Names of alpha").unwrap());
+    assert_has(&harness.get("finance", "/balances?as=csv").await, &["beta,EUR,-1000.00,1000.00,1000.00,"]);
+}
+
+#[tokio::test]
+async fn a_bad_statement_changes_nothing() {
+    let harness = Harness::new();
+    let before = harness.index();
+    for file in ["", "a,b\n1,2\n", "<Document>", &STATEMENT.replace("3,00", "three")] {
+        let page = upload(&harness, "finance", file).await;
+        assert!(page.status == 422 && !page.text.contains("name=\"ticket\""), "{file}: {}", page.text);
+    }
+    for user_name in ["auditor", "alpha-accountant"] {
+        assert_eq!(upload(&harness, user_name, STATEMENT).await.status, 403);
+    }
+    assert_eq!(harness.index(), before);
+}
+
+#[tokio::test]
+async fn the_sellers_bank_account_reaches_the_invoice_page() {
+    let harness = Harness::new();
+    let form = |number| {
+        let seat = [("name", "Registry"), ("street", "1 Quay"), ("city", "Amsterdam"), ("country", "nl")];
+        [&seat[..], &[("vat_id", "NL001234567B01"), ("rate", "21"), ("number", number)]].concat()
+    };
+    let wrong = harness.post("finance", "/seller", &form("NL91 ABNA 0417 1643 01")).await;
+    assert_has(&wrong, &["check digits", "value=\"NL91 ABNA 0417 1643 01\""]);
+    let review = harness.post("finance", "/seller", &form("nl91 abna 0417 1643 00")).await;
+    assert_has(&review, &["NL91 ABNA 0417 1643 00"]);
+    let done = confirm(&harness, "finance", &review).await;
+    // nobody redirects payments alone
+    let accounts = || view::seller(&harness.backend.store().view()).unwrap().unwrap().bank_accounts;
+    assert_eq!(accounts(), [], "{}", done.text);
+    let review = harness.post("administrator", &done.location, &[("say", "grant")]).await;
+    confirm(&harness, "administrator", &review).await;
+    assert_eq!(accounts().len(), 1);
+
+    let page = harness.get("alpha-accountant", "/invoices/2026-000001").await;
+    assert_has(&page, &["NL91 ABNA 0417 1643 00", " 2026 0000 01", "<svg"]);
+    let pdf = harness.get("alpha-accountant", "/invoices/2026-000001?as=pdf").await;
+    assert!(pdf.text.starts_with("%PDF-") && pdf.headers["content-type"] == "application/pdf");
+    assert_eq!(harness.get("beta-accountant", "/invoices/2026-000001?as=pdf").await.status, 404);
+}
+
+#[tokio::test]
+async fn a_month_is_reviewed_and_closed_once() {
+    let harness = Harness::new();
+    let entry = ManualEntry { registrar: "alpha".into(), money: Money::parse("-10.00 EUR").unwrap(), corrects: None };
+    harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
+    advance_days(&harness, 31);
+    assert_has(&harness.get("finance", "/").await, &["href=\"/close-month\""]);
+    assert_has(&harness.get("finance", "/close-month").await, &["January 2026", "12.10 EUR"]);
+    assert_eq!(open(&harness), [149_375; 2]);
+    for is_issued in [true, false] {
+        let done = harness.post("finance", "/close-month", &[("month", "2026-01")]).await;
+        assert_eq!((done.status, done.text.contains("/invoices/2026-000003")), (200, is_issued), "{}", done.text);
+    }
+    assert_eq!(open(&harness), [150_585, 149_375]);
+}

@@ -1,0 +1,83 @@
+//! ICANN's monthly reports from end to end: what voters and edges have answered reaches our mock of ICANN's API.
+
+use crate::{
+    escrow::set_account,
+    mail_faults::{START, admin},
+};
+use std::collections::BTreeMap;
+use tests::{
+    icann_api_mock::IcannApiMock,
+    test_cluster::{TestCluster, http, whois},
+};
+
+fn run(registry: &TestCluster, line: &str) -> String {
+    admin(registry, &line.split(' ').collect::<Vec<_>>())
+}
+
+/// Some cells of the last row.
+fn cells<const N: usize>(csv: &str, columns: [&str; N]) -> [String; N] {
+    let rows: Vec<_> = csv.lines().filter(|line| line.contains(',')).collect();
+    let last: BTreeMap<_, _> = rows[0].split(',').zip(rows[rows.len() - 1].split(',')).collect();
+    columns.map(|column| last[column].to_owned())
+}
+
+#[test]
+fn what_all_nodes_have_answered_is_reported() {
+    let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, START);
+    registry.speedup = "figures=200";
+    assert!(registry.stop());
+    registry.restart(1, 1);
+    let mut session = registry.session(1, "alpha");
+    let namespace = "xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"";
+    let name = "<domain:name>counted.example</domain:name>";
+    for (verb, more, code) in [
+        ("check", "<domain:name>other.example</domain:name>", 1000),
+        ("create", "<domain:authInfo><domain:pw/></domain:authInfo>", 1000),
+        ("create", "<domain:authInfo><domain:pw/></domain:authInfo>", 2302),
+        ("info", "", 1000),
+    ] {
+        let frame = format!("<{verb}><domain:{verb} {namespace}>{name}{more}</domain:{verb}></{verb}>");
+        assert_eq!(session.command(&frame).unwrap().code, code);
+    }
+    let ask = |registry: &TestCluster, times| {
+        for _ in 0..times {
+            http(registry.at(2, 7080), "GET", "/domain/counted.example").unwrap();
+        }
+    };
+    let wait_for = |registry: &TestCluster, queries: &str| {
+        registry.wait_until("the queries are collected", || {
+            cells(&run(registry, "report show example 2027-03 --csv activity"), ["rdap-queries"]) == [queries]
+        });
+    };
+    whois(registry.at(2, 7043), "counted.example").unwrap();
+    whois(registry.at(1, 7043), "counted.test").unwrap();
+    ask(&registry, 10);
+    wait_for(&registry, "10");
+    registry.kill(2);
+    registry.start_node(2);
+    ask(&registry, 5);
+    wait_for(&registry, "15");
+
+    let icann = IcannApiMock::start();
+    set_account(&registry, &icann, "example", IcannApiMock::PASSWORD);
+    run(&registry, "registrar update alpha --iana-id 9999");
+    run(&registry, "clock advance 32d");
+    registry.wait_until("March is closed", || run(&registry, "report show example 2027-03").contains("ready"));
+    let (is_done, output) = registry.admin(1, &["report", "send", "example", "2027-03"]);
+    assert!(!is_done && output.contains("DNS providers' figures are missing"), "{output}");
+    let counts = "--udp-received 90 --udp-responded 89 --tcp-received 4 --tcp-responded 3";
+    run(&registry, &format!("report dns example 2027-03 quay {counts}"));
+    run(&registry, "report send example 2027-03");
+    registry.wait_until("both are delivered", || {
+        run(&registry, "report show example 2027-03").matches("delivered").count() == 2
+    });
+
+    let [(first, transactions), (second, activity)] = &icann.received()[..] else { panic!("each is sent once") };
+    assert_eq!(first, "/report/registrar-transactions/example/2027-03");
+    assert_eq!(second, "/report/registry-functions-activity/example/2027-03");
+    let columns = ["registrar-name", "total-domains", "net-adds-1-yr", "attempted-adds"];
+    assert_eq!(cells(transactions, columns), ["Totals", "1", "1", "2"]);
+    let columns = ["srs-dom-check", "srs-dom-create", "srs-dom-info", "whois-43-queries", "rdap-queries"];
+    assert_eq!(cells(activity, columns), ["1", "2", "1", "1", "15"]);
+    assert_eq!(cells(activity, ["dns-udp-queries-responded", "web-whois-queries"]), ["89", "0"]);
+}
