@@ -21,7 +21,9 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let run = |line: &str| admin(&registry, &line.split(' ').collect::<Vec<_>>());
     let seat = "--street Quay --city Amsterdam --country NL";
     let bank = "--bank-account EUR=NL91ABNA0417164300 --bic ABNANL2A --invoice-day 0";
-    run(&format!("billing seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21 {bank}"));
+    run(&format!(
+        "billing seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21 {bank}"
+    ));
     run(&format!("registrar update alpha {seat} --email billing@alpha.example"));
     run("billing account alpha EUR");
     admin(&registry, &["billing", "book", "alpha", "-100.00 EUR", "--reason", "fee"]);
@@ -30,7 +32,8 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
 
     let mail = mail_to(&server, "billing@alpha.example", || ());
     assert!(header(&mail, "Subject").contains("2027-000001"), "{mail}");
-    let printed: serde_json::Value = serde_json::from_str(&run("billing invoice 2027-000001 --pdf --json")).unwrap();
+    let printed: serde_json::Value =
+        serde_json::from_str(&run("billing invoice 2027-000001 --pdf --json")).unwrap();
     let pdf = BASE64_STANDARD.decode(printed["pdf"].as_str().unwrap()).unwrap();
     assert!(pdf.starts_with(b"%PDF-") && attachment(&mail, "2027-000001.pdf") == pdf, "the same document");
     let xml = String::from_utf8(attachment(&mail, "2027-000001.xml")).unwrap();
@@ -43,7 +46,8 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let statement = registry.data_dir.with_extension("csv");
     let rows = format!("2027-05-10,121.00,Alpha,{reference}\n2027-05-10,5.00,Ada Hidden,thanks\n");
     fs::write(&statement, format!("date,amount,payer,description\n{rows}")).unwrap();
-    for outcome in ["1 posted, 1 unassigned, 0 imported before", "0 posted, 0 unassigned, 2 imported before"] {
+    for outcome in ["1 posted, 1 unassigned, 0 imported before", "0 posted, 0 unassigned, 2 imported before"]
+    {
         let output = admin(&registry, &["billing", "import", statement.to_str().unwrap()]);
         assert!(output.contains(outcome), "{output}");
     }

@@ -62,7 +62,8 @@ fn what_all_nodes_have_answered_is_reported() {
     set_account(&registry, &icann, "example", IcannApiMock::PASSWORD);
     run(&registry, "registrar update alpha --iana-id 9999");
     run(&registry, "clock advance 32d");
-    registry.wait_until("March is closed", || run(&registry, "report show example 2027-03").contains("ready"));
+    registry
+        .wait_until("March is closed", || run(&registry, "report show example 2027-03").contains("ready"));
     let (is_done, output) = registry.admin(1, &["report", "send", "example", "2027-03"]);
     assert!(!is_done && output.contains("DNS providers' figures are missing"), "{output}");
     let counts = "--udp-received 90 --udp-responded 89 --tcp-received 4 --tcp-responded 3";
@@ -72,7 +73,9 @@ fn what_all_nodes_have_answered_is_reported() {
         run(&registry, "report show example 2027-03").matches("delivered").count() == 2
     });
 
-    let [(first, transactions), (second, activity)] = &icann.received()[..] else { panic!("each is sent once") };
+    let [(first, transactions), (second, activity)] = &icann.received()[..] else {
+        panic!("each is sent once")
+    };
     assert_eq!(first, "/report/registrar-transactions/example/2027-03");
     assert_eq!(second, "/report/registry-functions-activity/example/2027-03");
     let columns = ["registrar-name", "total-domains", "net-adds-1-yr", "attempted-adds"];

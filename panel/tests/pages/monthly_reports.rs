@@ -25,7 +25,11 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
         [&udp[..], &[("tcp_received", "9"), ("tcp_responded", "8")]].concat()
     };
     for wrong in ["1200001", "1.5", ""] {
-        assert_eq!(harness.post("finance", &format!("{path}/dns"), &form(wrong)).await.status, 422, "{wrong}");
+        assert_eq!(
+            harness.post("finance", &format!("{path}/dns"), &form(wrong)).await.status,
+            422,
+            "{wrong}"
+        );
     }
     confirm(&harness, "finance", &harness.post("finance", &format!("{path}/dns"), &form("7")).await).await;
     let file = harness.get("finance", &format!("{path}?as=activity")).await;

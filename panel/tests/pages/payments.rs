@@ -17,7 +17,9 @@ const STATEMENT: &str = "date;amount;currency;payer;description;transaction id\n
     01.01.2026;3,00;EUR;Bank;interest;A3\n";
 
 async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse {
-    let body = format!("--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n{file}\r\n--b--\r\n");
+    let body = format!(
+        "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n{file}\r\n--b--\r\n"
+    );
     let headers = [("sec-fetch-site", "same-origin"), ("content-type", "multipart/form-data; boundary=b")];
     harness.request(user_name, "POST", "/payments/import", body, &headers).await
 }
@@ -46,7 +48,8 @@ fn open(harness: &Harness) -> Vec<i64> {
 #[tokio::test]
 async fn a_statement_is_reviewed_posted_once_and_its_rest_assigned() {
     let harness = Harness::new();
-    let reviews = [upload(&harness, "finance", STATEMENT).await, upload(&harness, "finance", STATEMENT).await];
+    let reviews =
+        [upload(&harness, "finance", STATEMENT).await, upload(&harness, "finance", STATEMENT).await];
     assert_has(&reviews[0], &["1,493.75 EUR", "/invoices/2026-000001", "Ada"]);
     assert!(!reviews[0].text.contains("<b>Ada"));
     assert_eq!(open(&harness), [149_375; 2]);
@@ -67,7 +70,10 @@ async fn a_statement_is_reviewed_posted_once_and_its_rest_assigned() {
     assert!(!list.text.contains("Ada") && !list.text.contains("interest"), "{}", list.text);
 
     let unpaid = harness.get("finance", "/invoices?kind=unpaid").await.text;
-    assert_eq!(["/invoices/2026-000001", "/invoices/2026-000002"].map(|to| unpaid.contains(to)), [false, true]);
+    assert_eq!(
+        ["/invoices/2026-000001", "/invoices/2026-000002"].map(|to| unpaid.contains(to)),
+        [false, true]
+    );
     advance_days(&harness, 20);
     let balances = harness.get("finance", "/balances").await.text;
     assert!(balances.find("Names of beta").unwrap() < balances.find("Names of alpha").unwrap());
@@ -117,7 +123,8 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
 #[tokio::test]
 async fn a_month_is_reviewed_and_closed_once() {
     let harness = Harness::new();
-    let entry = ManualEntry { registrar: "alpha".into(), money: Money::parse("-10.00 EUR").unwrap(), corrects: None };
+    let entry =
+        ManualEntry { registrar: "alpha".into(), money: Money::parse("-10.00 EUR").unwrap(), corrects: None };
     harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
     advance_days(&harness, 31);
     assert_has(&harness.get("finance", "/").await, &["href=\"/close-month\""]);
@@ -125,7 +132,12 @@ async fn a_month_is_reviewed_and_closed_once() {
     assert_eq!(open(&harness), [149_375; 2]);
     for is_issued in [true, false] {
         let done = harness.post("finance", "/close-month", &[("month", "2026-01")]).await;
-        assert_eq!((done.status, done.text.contains("/invoices/2026-000003")), (200, is_issued), "{}", done.text);
+        assert_eq!(
+            (done.status, done.text.contains("/invoices/2026-000003")),
+            (200, is_issued),
+            "{}",
+            done.text
+        );
     }
     assert_eq!(open(&harness), [150_585, 149_375]);
 }

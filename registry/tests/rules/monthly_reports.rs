@@ -82,7 +82,10 @@ fn a_registration_counts_when_its_grace_period_ends() {
     let fixture = Fixture::new();
     register(&fixture, "2026-03-29", 2);
     // the grace period that has begun keeps its end
-    fixture.done(&operator(), set_policy(&fixture, "example", Policy { add_grace_days: 1, ..tld(&fixture).policy }));
+    fixture.done(
+        &operator(),
+        set_policy(&fixture, "example", Policy { add_grace_days: 1, ..tld(&fixture).policy }),
+    );
     go_to(&fixture, "2026-05-01");
     assert_eq!(cells(&fixture, "2026-03"), [HELD]);
     assert_eq!(cells(&fixture, "2026-04"), [HELD, "alpha net-adds-2-yr 1"]);
@@ -182,11 +185,19 @@ fn dns(provider: &str, udp_responded: u64) -> StaffFiguresChange {
 fn a_report_says_what_it_waits_for() {
     let fixture = Fixture::new();
     register(&fixture, "2026-01-10", 1);
-    assert_eq!(activity(&fixture, "2026-01").missing, [MissingReportData::MonthEnd, MissingReportData::DnsFigures]);
+    assert_eq!(
+        activity(&fixture, "2026-01").missing,
+        [MissingReportData::MonthEnd, MissingReportData::DnsFigures]
+    );
     fixture.done(&operator(), deliveries::set(Channel::IcannApi));
     let send = || {
         let (tld, transactions) = ("example".into(), Some(transactions(&fixture, "2026-01").csv()));
-        Command::ReportsSend(Box::new(ReportsSend { tld, month: month("2026-01"), transactions, activity: None }))
+        Command::ReportsSend(Box::new(ReportsSend {
+            tld,
+            month: month("2026-01"),
+            transactions,
+            activity: None,
+        }))
     };
     assert_eq!(fixture.refused(&operator(), send()).reason(), "month_open");
     go_to(&fixture, "2026-02-16");
@@ -195,10 +206,14 @@ fn a_report_says_what_it_waits_for() {
     let update = RegistrarUpdate { handle: "alpha".into(), name, iana_id, ..Default::default() };
     fixture.done(&operator(), update_registrar(update));
     let counts = DisputeCounts { won: 2, lost: 1, undecided: 0 };
-    fixture.done(&operator(), enter("2026-01", StaffFiguresChange::Disputes { registrar: "alpha".into(), counts }));
+    fixture.done(
+        &operator(),
+        enter("2026-01", StaffFiguresChange::Disputes { registrar: "alpha".into(), counts }),
+    );
     fixture.done(&operator(), send());
     let name = DomainName::parse("example").unwrap();
-    let queued = delivery::get(&fixture.view(), &name, DeliveryKind::TransactionsReport, START).unwrap().unwrap();
+    let queued =
+        delivery::get(&fixture.view(), &name, DeliveryKind::TransactionsReport, START).unwrap().unwrap();
     let figures = format!("1,0,1{},2,1{}\r\n", ",0".repeat(23), ",0".repeat(9));
     let rows = format!("attempted-adds\r\n\"Alpha, \"\"A\"\" Ltd.\",9999,{figures}Totals,,{figures}");
     assert!(queued.body.ends_with(&rows), "{}", queued.body);
@@ -209,7 +224,9 @@ fn a_report_says_what_it_waits_for() {
     assert_eq!(waiting.missing, [MissingReportData::DnsFigures]);
     let duties = delivery::duties(&fixture.view(), fixture.now(), 3).unwrap();
     assert!(duties.iter().any(|duty| duty.id.kind == DeliveryKind::ActivityReport && duty.is_at_risk));
-    for wrong in [enter("2026-01", dns("one", 101)), enter("2026-03", dns("one", 1)), enter("2026-01", dns("", 1))] {
+    for wrong in
+        [enter("2026-01", dns("one", 101)), enter("2026-03", dns("one", 1)), enter("2026-01", dns("", 1))]
+    {
         fixture.refused(&operator(), wrong);
     }
     for (provider, responded) in [("one", 1), ("two", 90), ("one", 99)] {
@@ -254,7 +271,8 @@ fn an_exemption_refunds_and_is_reported() {
 #[allow(clippy::disallowed_methods, reason = "a test may use files")]
 fn the_columns_are_those_of_icann() {
     let fixture = Fixture::new();
-    let reports = [("transactions", transactions(&fixture, "2026-01")), ("activity", activity(&fixture, "2026-01"))];
+    let reports =
+        [("transactions", transactions(&fixture, "2026-01")), ("activity", activity(&fixture, "2026-01"))];
     for (kind, report) in reports {
         let path = format!("{}/../../shared/data/icann/{kind}-header.csv", env!("CARGO_MANIFEST_DIR"));
         match std::fs::read_to_string(&path) {

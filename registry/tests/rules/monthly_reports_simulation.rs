@@ -19,7 +19,14 @@ use registry::{
 use std::collections::{BTreeMap, BTreeSet};
 
 const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
-const HOSTS: [&str; 6] = ["ns1.example.net", "ns2.example.net", "ns3.example.net", "ns4.example.net", "ns5.example.net", "ns6.example.net"];
+const HOSTS: [&str; 6] = [
+    "ns1.example.net",
+    "ns2.example.net",
+    "ns3.example.net",
+    "ns4.example.net",
+    "ns5.example.net",
+    "ns6.example.net",
+];
 const AUTO_RENEW_GRACE_DAYS: u16 = 45;
 
 #[derive(Clone, Copy, Debug)]

@@ -138,7 +138,8 @@ fn staff_assign_or_ignore_the_rest_and_the_payers_text_is_erased() {
     let (fixture, invoices) = with_two_invoices();
     import(&fixture, &[("B1", "14.52", "Ada Example, thanks"), ("B2", "3.00", "interest")]);
     let (number, keys) = (invoices[1].number, [booking("B1", "14.52"), booking("B2", "3.00")]);
-    let kept = || keys.each_ref().map(|it| sealed_values::get(&fixture.view(), &it.sealed_key()).unwrap().is_some());
+    let kept =
+        || keys.each_ref().map(|it| sealed_values::get(&fixture.view(), &it.sealed_key()).unwrap().is_some());
     assert_eq!(kept(), [true, true]);
     let currency = euro("1.00").currency;
     let beta = AccountSet { registrar: "beta".into(), currency, limit: None, warn: None };
@@ -178,7 +179,8 @@ fn resealing_does_not_bring_back_an_erased_text() {
 fn a_bank_account_is_checked_and_a_new_one_needs_approval() {
     let fixture = with_staff(on_credit(Fixture::new(), seller()));
     let set = |number: &str, payment_days| {
-        let account = BankAccount { currency: euro("1.00").currency, number: number.into(), bic: None, bank: None };
+        let account =
+            BankAccount { currency: euro("1.00").currency, number: number.into(), bic: None, bank: None };
         let seller = Seller { bank_accounts: vec![account], payment_days, ..seller() };
         Command::SellerSet(Box::new(SellerSet { seller }))
     };
@@ -213,6 +215,9 @@ fn an_invoice_is_mailed_from_feature_level_3() {
         buy(&fixture, "a.example");
         let number = end_month(&fixture)[0].number;
         let mail = outbox::next_in_journal(&fixture.view(), MailKey::default()).unwrap().ok();
-        assert_eq!(mail.is_some_and(|it| format!("{:?}", it.item).contains(&format!("{number:?}"))), is_mailed);
+        assert_eq!(
+            mail.is_some_and(|it| format!("{:?}", it.item).contains(&format!("{number:?}"))),
+            is_mailed
+        );
     }
 }

@@ -2,8 +2,8 @@
 
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section,
-        Severity, Shape, Table,
+        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity,
+        Shape, Table,
     },
     i18n::{format_count, group_digits},
     page_error::PageError,
