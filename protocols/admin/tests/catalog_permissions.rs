@@ -66,7 +66,9 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],
         "privacy/erase" => vec![json!({"subject": {"contacts": ["ada-1"], "reason": "test"}})],
-        "privacy/registrant" => vec![json!({"name": "shop.example", "on": "2020-01-01", "reason": "test"})],
+        "privacy/registrant" => {
+            vec![json!({"name": "shop.example", "on": "2020-01-01T00:00:00Z", "reason": "test"})]
+        }
         "import/begin" => vec![json!({"source": digest})],
         "disclosure/account/open" => vec![json!({"kind": "csirt", "email": "desk@example.net"})],
         _ => vec![json!({})],

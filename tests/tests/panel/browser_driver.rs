@@ -198,11 +198,6 @@ impl Browser {
         self.navigate(button, None).await;
     }
 
-    /// Clicks a link or a button by its CSS selector.
-    pub async fn click(&self, selector: &str) {
-        self.navigate(self.find(Locator::Css(selector)).await, None).await;
-    }
-
     /// Submits a text in the search field.
     pub async fn search(&self, text: &str) {
         let field = self.find(Locator::Id("q")).await;
