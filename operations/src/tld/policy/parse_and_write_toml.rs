@@ -1,7 +1,7 @@
 //! Reads a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All errors are
 //! found at once, with their lines.
 
-use crate::FileDiagnostic;
+use crate::{FileDiagnostic, any_script::Names};
 use registry::{
     Timestamp,
     tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld},
@@ -59,6 +59,7 @@ pub fn read_policy(text: &str) -> PolicyFile {
             file.read_key(text, key.get_ref(), value);
         }
     }
+    file.tld.convert();
     // otherwise a key on a broken line would count as missing
     file.is_toml = errors.iter().all(|error| error.message() == DUPLICATE_KEY);
     if file.is_toml {

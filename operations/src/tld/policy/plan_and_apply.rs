@@ -195,7 +195,7 @@ fn compare(
     let mut diagnostics = file.diagnostics.clone();
     diagnostics.append(&mut lists.diagnostics);
     let Some(zone) = &file.tld else { return Ok(Err(diagnostics)) };
-    let name = match registry::view::parse_name(zone) {
+    let name = match DomainName::parse(zone) {
         Ok(name) => name,
         Err(error) => {
             diagnostics.push(file.diagnostic("zone", &format!("be the name of a TLD: {error}")));
