@@ -3,7 +3,7 @@
 use crate::{
     components::{Alert, Icon, Page, Shape},
     i18n::{Texts, format_count},
-    pages::{roles, verification_cases},
+    pages::{cases, delegations, pending_creates, roles, verification_cases},
     request_context::RequestContext,
     routes,
 };
@@ -63,29 +63,27 @@ struct MenuItem {
 type MenuEntry = (&'static str, &'static str, &'static str);
 
 const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
-    ("", &[("overview", "home", "/")]),
+    ("", &[("overview", "home", "/"), ("approvals", "checks", "/approvals")]),
     (
         "register",
         &[
             ("domains", "globe", "/domains"),
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
-            ("delegations", "pulse", "/delegations"),
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
-            ("verification", "checks", "/verification"),
-            ("cases", "flag", "/cases"),
-            ("locks", "lock", "/locks"),
             ("registrars", "users", "/registrars"),
         ],
     ),
     (
-        "rules",
+        "trust",
         &[
-            ("zones", "zone", "/zones"),
-            ("prices", "tag", "/prices"),
-            ("reserved", "star", "/reserved"),
-            ("drafts", "file", "/drafts"),
+            ("cases", "flag", "/cases"),
+            ("verification", "checks", "/verification"),
+            ("locks", "lock", "/locks"),
+            ("disclosure", "inbox", "/disclosure"),
+            ("privacy", "shield", "/privacy"),
+            ("duties", "clock", "/duties"),
         ],
     ),
     (
@@ -98,24 +96,24 @@ const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
         ],
     ),
     (
-        "operations",
+        "rules",
         &[
-            ("cluster", "nodes", "/cluster"),
-            ("duties", "clock", "/duties"),
-            ("dns", "zone", "/dns"),
-            ("epp", "pulse", "/epp"),
+            ("zones", "zone", "/zones"),
+            ("prices", "tag", "/prices"),
+            ("reserved", "star", "/reserved"),
+            ("drafts", "file", "/drafts"),
         ],
     ),
     (
-        "trust",
+        "operations",
         &[
-            ("approvals", "checks", "/approvals"),
-            ("disclosure", "inbox", "/disclosure"),
-            ("privacy", "shield", "/privacy"),
-            ("journal", "scroll", "/journal"),
-            ("people", "key", "/people"),
+            ("epp", "pulse", "/epp"),
+            ("dns", "zone", "/dns"),
+            ("delegations", "pulse", "/delegations"),
+            ("cluster", "nodes", "/cluster"),
         ],
     ),
+    ("organisation", &[("journal", "scroll", "/journal"), ("people", "key", "/people")]),
 ];
 
 const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
@@ -126,21 +124,26 @@ const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
             ("domains", "globe", "/domains"),
             ("contacts", "user", "/contacts"),
             ("hosts", "host", "/hosts"),
-            ("delegations", "pulse", "/delegations"),
             ("transfers", "swap", "/transfers"),
             ("pending-creates", "clock", "/pending-creates"),
-            ("verification", "checks", "/verification"),
+            ("delegations", "pulse", "/delegations"),
+        ],
+    ),
+    (
+        "trust",
+        &[
             ("cases", "flag", "/cases"),
+            ("verification", "checks", "/verification"),
             ("locks", "lock", "/locks"),
         ],
     ),
     (
-        "connection",
-        &[("messages", "inbox", "/messages"), ("epp", "pulse", "/epp"), ("access", "shield", "/access")],
-    ),
-    (
         "money",
         &[("account", "coins", "/account"), ("invoices", "file", "/invoices"), ("prices", "tag", "/prices")],
+    ),
+    (
+        "connection",
+        &[("messages", "inbox", "/messages"), ("epp", "pulse", "/epp"), ("access", "shield", "/access")],
     ),
     (
         "organisation",
@@ -155,18 +158,20 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
             let waiting = ctx.panel.cache.poll_head(&ctx.view, ctx.registrar()?).ok().flatten()?;
             Some(waiting.count)
         }
-        "pending-creates" => crate::pages::pending_creates::count(ctx),
+        "pending-creates" => pending_creates::count(ctx),
         "payments" => registry::billing::unassigned_count(&ctx.view).ok().map(|waiting| waiting as u64),
         "approvals" => approval::pending(&ctx.view, ctx.state_time()).ok().map(|all| all.len() as u64),
-        "cases" => crate::pages::cases::waiting(ctx),
+        "cases" => cases::waiting(ctx),
         "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),
         _ => None,
     };
     let item = |(key, icon, href): &MenuEntry| {
-        let is_used = *key != "verification" || verification_cases::is_enabled(ctx);
-        let is_used =
-            is_used && (*key != "pending-creates" || crate::pages::pending_creates::is_enabled(ctx));
-        let is_used = is_used && (*key != "delegations" || crate::pages::delegations::is_enabled(ctx));
+        let is_used = match *key {
+            "verification" => verification_cases::is_enabled(ctx),
+            "pending-creates" => pending_creates::is_enabled(ctx),
+            "delegations" => delegations::is_enabled(ctx),
+            _ => true,
+        };
         (is_used && routes::can_open(ctx, href)).then(|| MenuItem {
             href,
             icon,
