@@ -138,10 +138,14 @@ impl MeasureOrder {
             ));
         }
         let (mut sponsors, mut zones) = (BTreeSet::new(), BTreeSet::new());
-        for place in &places {
-            let name = case.domains[*place].name.clone();
-            let (_, old) = domain::load_sponsored(ctx, name.as_str())?;
-            self.apply_to(ctx, (number, case), &name, &old)?;
+        let load = |place: &usize| domain::load_sponsored(ctx, case.domains[*place].name.as_str());
+        let before: Vec<_> = places.iter().map(load).collect::<Result<_, _>>()?;
+        for (place, (name, old)) in places.iter().zip(before) {
+            let (_, current) = domain::load_sponsored(ctx, name.as_str())?;
+            // a variant has followed the transfer of an earlier one
+            if current.has_owner_of(&old) {
+                self.apply_to(ctx, (number, case), &name, &current)?;
+            }
             let entry = &mut case.domains[*place];
             entry.sponsor = old.sponsor;
             entry.first_measure.get_or_insert(ctx.at);

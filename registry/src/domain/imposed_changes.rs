@@ -4,7 +4,7 @@ use super::{
     DeletedBy, Domain, DomainStage, NameServers, TransferStatus,
     contact_list_changes::{ensure_contacts_supported, linked_or_sponsored},
     secdns::SecDns,
-    write,
+    variant_sets, write,
 };
 use crate::{
     engine::{
@@ -91,6 +91,7 @@ pub(crate) fn impose_registrant(
     }
     new.touch(ctx);
     write(ctx, name, Some(old), Some(&mut new))?;
+    variant_sets::follow_registrant(ctx, &tld, name, (old, &new), false)?;
     new.notify_operation(ctx, name, &tld, OperatorAction::Update)
 }
 
