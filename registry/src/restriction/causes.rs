@@ -4,7 +4,9 @@ use super::{Origin, Restrictions, by_name, write};
 use crate::{
     DomainName, Timestamp,
     domain::{Domain, DomainStage},
+    tld,
     engine::{
+        feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
     },
@@ -107,23 +109,23 @@ pub fn causes(
 pub(crate) fn update_staff_statuses(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
-    statuses: Statuses,
+    domain: &Domain,
     (add, rem): (&[String], &[String]),
 ) -> Result<Statuses, RuleError> {
-    let is_staff = ctx.by.registrar().is_none() && add.len() + rem.len() > 0;
-    let Some(old) = (if is_staff { by_name(ctx, name)? } else { None }) else {
-        return statuses.apply_update(ctx, add, rem);
-    };
-    let of_others = |word: &String| {
-        Status::parse(word).filter(|it| !it.is_client_status() && statuses.has(*it) && !old.staff.has(*it))
-    };
-    let own: Vec<String> = rem.iter().filter(|word| of_others(word).is_none()).cloned().collect();
-    if let Some(status) = rem.iter().find_map(of_others).filter(|_| own.is_empty() && add.is_empty()) {
-        let causes: Vec<String> = old.causes_of(status).map(|cause| cause.to_string()).collect();
-        let (name, status) = (name.to_string(), status.as_str().into());
-        return Err(Refusal::StatusHeld { name, status, causes: causes.join(", ") }.into());
+    if ctx.by.registrar().is_some() || add.len() + rem.len() == 0 || feature_level::current(ctx)? < 3 {
+        return domain.statuses.apply_update(ctx, add, rem);
     }
+    let all = causes(ctx, name, domain, &tld::for_domain(ctx, name)?.policy, ctx.at)?;
+    let causes_of = |word: &str| -> Vec<Cause> { all.iter().filter(|(status, _)| status.as_str() == word).map(|(_, cause)| *cause).collect() };
+    // they are sorted, and staff come first
+    let is_of_others = |word: &&String| causes_of(word).first().is_some_and(|cause| *cause != Cause::Staff);
+    let own: Vec<String> = rem.iter().filter(|word| !is_of_others(word)).cloned().collect();
+    if let Some(status) = rem.first().filter(|_| own.is_empty() && add.is_empty()) {
+        let causes: Vec<String> = causes_of(status).iter().map(ToString::to_string).collect();
+        return Err(Refusal::StatusHeld { name: name.to_string(), status: status.clone(), causes: causes.join(", ") }.into());
+    }
+    let Some(old) = by_name(ctx, name)? else { return domain.statuses.apply_update(ctx, add, &own) };
     let new = Restrictions { staff: old.staff.apply_update(ctx, add, &own)?, ..old.clone() };
     write(ctx, name, Some(&old), Some(&new))?;
-    Ok(new.union(statuses))
+    Ok(new.union(domain.statuses))
 }
