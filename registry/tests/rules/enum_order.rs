@@ -79,6 +79,7 @@ macro_rules! pinned {
 }
 
 mod billing;
+mod cases;
 mod deliveries;
 mod object_fields;
 mod transfer;
