@@ -25,6 +25,7 @@ item-renew = Verlängerung
 item-auto-renew = Automatische Verlängerung
 item-transfer = Transfer
 item-restore = Wiederherstellung
+item-registry-lock = Registry Lock
 item-early-access = Early-Access-Gebühr
 item-agp = Löschung über dem Add-Grace-Limit
 item-manual = Korrektur

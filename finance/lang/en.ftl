@@ -25,6 +25,7 @@ item-renew = Renewal
 item-auto-renew = Automatic renewal
 item-transfer = Transfer
 item-restore = Restore
+item-registry-lock = Registry lock
 item-early-access = Early access fee
 item-agp = Deletion over the add grace limit
 item-manual = Adjustment

@@ -25,6 +25,7 @@ item-renew = Renouvellement
 item-auto-renew = Renouvellement automatique
 item-transfer = Transfert
 item-restore = Restauration
+item-registry-lock = Verrou de registre
 item-early-access = Frais d’accès anticipé
 item-agp = Suppression au-delà de la limite du délai de grâce
 item-manual = Ajustement

@@ -25,6 +25,7 @@ item-renew = Verlenging
 item-auto-renew = Automatische verlenging
 item-transfer = Verhuizing
 item-restore = Herstel
+item-registry-lock = Registry lock
 item-early-access = Toeslag voor vroege toegang
 item-agp = Opheffing boven de add-grace-limiet
 item-manual = Correctie

@@ -154,8 +154,9 @@ impl MailContent {
             }
         }
         if let Some(link) = &self.link {
-            // a user's mail introduces its link itself
-            if !sections.iter().any(|part| part.template.starts_with("user-")) {
+            // mails to users and about cases introduce their link themselves
+            if !sections.iter().any(|part| ["user-", "case-"].iter().any(|it| part.template.starts_with(it)))
+            {
                 paragraphs(&mut text, &language.t("link"));
             }
             // alone in its line and never broken, so that every program finds its end

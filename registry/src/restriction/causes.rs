@@ -4,12 +4,12 @@ use super::{Origin, Restrictions, by_name, write};
 use crate::{
     DomainName, Timestamp,
     domain::{Domain, DomainStage},
-    tld,
     engine::{
         feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
     },
+    tld,
     tld::Policy,
     types::epp_status::{Status, Statuses},
     verification,
@@ -116,13 +116,20 @@ pub(crate) fn update_staff_statuses(
         return domain.statuses.apply_update(ctx, add, rem);
     }
     let all = causes(ctx, name, domain, &tld::for_domain(ctx, name)?.policy, ctx.at)?;
-    let causes_of = |word: &str| -> Vec<Cause> { all.iter().filter(|(status, _)| status.as_str() == word).map(|(_, cause)| *cause).collect() };
+    let causes_of = |word: &str| -> Vec<Cause> {
+        all.iter().filter(|(status, _)| status.as_str() == word).map(|(_, cause)| *cause).collect()
+    };
     // they are sorted, and staff come first
     let is_of_others = |word: &&String| causes_of(word).first().is_some_and(|cause| *cause != Cause::Staff);
     let own: Vec<String> = rem.iter().filter(|word| !is_of_others(word)).cloned().collect();
     if let Some(status) = rem.first().filter(|_| own.is_empty() && add.is_empty()) {
         let causes: Vec<String> = causes_of(status).iter().map(ToString::to_string).collect();
-        return Err(Refusal::StatusHeld { name: name.to_string(), status: status.clone(), causes: causes.join(", ") }.into());
+        return Err(Refusal::StatusHeld {
+            name: name.to_string(),
+            status: status.clone(),
+            causes: causes.join(", "),
+        }
+        .into());
     }
     let Some(old) = by_name(ctx, name)? else { return domain.statuses.apply_update(ctx, add, &own) };
     let new = Restrictions { staff: old.staff.apply_update(ctx, add, &own)?, ..old.clone() };

@@ -62,7 +62,11 @@ fn staff_lift_only_their_own_statuses() {
 #[test]
 fn unhold_names_a_cause_that_is_not_stored() {
     let fixture = with_domains();
-    let policy = registry::tld::Policy { at_expiry: registry::tld::AtExpiry::Hold, expired_hold_days: 30, ..Default::default() };
+    let policy = registry::tld::Policy {
+        at_expiry: registry::tld::AtExpiry::Hold,
+        expired_hold_days: 30,
+        ..Default::default()
+    };
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
     pass(&fixture, 366 * DAY);
     let refusal = fixture.refused(&operator(), statuses("a.example", &[], &["serverHold"]));

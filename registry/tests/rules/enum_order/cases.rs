@@ -3,7 +3,9 @@
 use super::{T, state};
 use crate::{cases::order, compatibility};
 use registry::{
-    cases::{CaseAction, CaseNotice, CaseOutcome, CaseSource, CaseState, CaseStep, Category, Measure, MeasureKind},
+    cases::{
+        CaseAction, CaseNotice, CaseOutcome, CaseSource, CaseState, CaseStep, Category, Measure, MeasureKind,
+    },
     registry_lock::{LockAction, LockChange, LockEvent, NewLockChange},
     restriction::Origin,
 };
