@@ -257,7 +257,7 @@ impl NodeControl for NodeController {
     }
 
     fn panel_url(&self) -> Option<String> {
-        self.mail.as_ref().map(|mail| mail.pages.clone())
+        self.file.panel_url().map(str::to_owned)
     }
 
     fn deposit_services(

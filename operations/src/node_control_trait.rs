@@ -148,7 +148,7 @@ pub trait NodeControl: Send + Sync {
         None
     }
 
-    /// The base URL of the control panel in mails, if the node sends any.
+    /// The base URL of the control panel, if `cluster.toml` names it.
     fn panel_url(&self) -> Option<String> {
         None
     }

@@ -98,9 +98,9 @@ pub struct ShowInvitation {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct InvitationView {
-    /// The link's path on the control panel.
-    pub path: Secret,
-    /// The panel's base URL without a slash at its end, if `[mail]` of cluster.toml names it.
+    /// The link's path on the control panel. Absent if the link goes only to the user's confirmed address.
+    pub path: Option<Secret>,
+    /// The panel's base URL without a slash at its end, if cluster.toml names it.
     pub panel: Option<String>,
     pub until: DateTime,
     /// Whether the user gets a link by mail, too.
@@ -117,10 +117,14 @@ impl Query for ShowInvitation {
             return Err(ApiError::bad_request("no_invitation", message));
         };
         let panel = services.control.panel_url().map(|url| url.trim_end_matches('/').to_owned());
+        let has_mail = services.control.mail_server().is_some();
+        // otherwise whoever manages users could take over a colleague's account
+        let is_private = has_mail && found.email.is_some();
+        let path = format!("/{}", link.path(&services.keys, &self.name, LinkChannel::Inviter)?);
         Ok(InvitationView {
-            path: Secret::new(format!("/{}", link.path(&services.keys, &self.name, LinkChannel::Inviter)?)),
+            path: (!is_private).then(|| Secret::new(path)),
             until: DateTime(link.until()),
-            is_mailed: panel.is_some() && (link.email.is_some() || found.email.is_some()),
+            is_mailed: has_mail && (link.email.is_some() || found.email.is_some()),
             panel,
         })
     }

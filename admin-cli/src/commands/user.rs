@@ -245,7 +245,7 @@ async fn show_invitation(target: &TargetNode, request: &ShowInvitation) -> Resul
     let panel = reply.panel.as_deref().unwrap_or("https://PANEL");
     let text = KeyValues::default()
         .with("invited", &request.name)
-        .with("link", &format!("{panel}{}", reply.path.expose()))
+        .with_optional("link", reply.path.as_ref().map(|path| format!("{panel}{}", path.expose())))
         .with("until", &reply.until)
         .with("mailed", if reply.is_mailed { "yes" } else { "no; pass the link on" });
     CommandOutput::new(&reply, text.text())

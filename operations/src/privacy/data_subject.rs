@@ -6,12 +6,7 @@ use super::{
 };
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow, context::scan};
 use clap::Args;
-use registry::{
-    Command,
-    auth::Permission,
-    contact::is_email,
-    retention::data_subject::{ERASE_MAX, SubjectAccess},
-};
+use registry::{Command, auth::Permission, contact::is_email, retention::data_subject::SubjectAccess};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -62,7 +57,9 @@ pub struct SubjectRecord {
 
 impl ShowDataSubject {
     async fn find(&self, context: &Context, with_history: bool) -> Result<Findings, ApiError> {
-        if self.emails.len() + self.contacts.len() == 0 || !self.emails.iter().all(|email| is_email(email)) {
+        if self.emails.len() + self.contacts.len() == 0
+            || !self.emails.iter().all(|email| is_email(&registry::view::ascii_email(email)))
+        {
             let message = "enter the person's e-mail address, such as ada@example.com, or a contact's handle";
             return Err(ApiError::bad_request("email", message));
         }
@@ -86,18 +83,11 @@ impl Workflow for ShowDataSubject {
 impl Mutation for EraseDataSubject {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let mut erase = self.subject.find(context, false).await?.erase;
-        let count = erase.contacts.len() + erase.versions.len();
-        if count == 0 {
+        if erase.contacts.is_empty() && erase.versions.is_empty() {
             return Err(ApiError::bad_request(
                 "nothing_to_erase",
                 "none of this person's data can be erased now",
             ));
-        }
-        if count > ERASE_MAX {
-            let message = format!(
-                "{count} records can be erased, but only {ERASE_MAX} at a time; name contacts by their handles"
-            );
-            return Err(ApiError::bad_request("too_many_records", message));
         }
         erase.handles.sort_unstable();
         erase.handles.dedup();

@@ -24,7 +24,7 @@ use registry::{
     registrar,
     retention::{
         InUse, RetentionSettings, contact_use,
-        data_subject::{SubjectErase, legal_hold},
+        data_subject::{ERASE_MAX, SubjectErase, legal_hold},
     },
     verification::{self, Claim},
     view,
@@ -33,7 +33,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, View};
 
 /// How many records one person can have. More belong to a shared address, such as that of a proxy service.
-const RECORDS_MAX: usize = 2000;
+const RECORDS_MAX: usize = ERASE_MAX;
 
 /// How many domains of one contact are listed.
 const DOMAINS_MAX: usize = 10_000;
@@ -92,7 +92,7 @@ impl Subject {
         handles: &[String],
         with_history: bool,
     ) -> Subject {
-        let emails = emails.iter().map(|email| email.to_lowercase()).collect();
+        let emails = emails.iter().map(|email| view::ascii_email(email).to_lowercase()).collect();
         Subject {
             context,
             emails,
@@ -106,7 +106,7 @@ impl Subject {
     }
 
     fn has_address(&self, address: &str) -> bool {
-        self.emails.contains(&address.to_lowercase())
+        self.emails.contains(&view::ascii_email(address).to_lowercase())
     }
 
     pub(super) fn find(&self, view: &View) -> Result<Findings, ApiError> {

@@ -100,6 +100,7 @@ accounts-invitation-email-hint = Hierhin senden wir die Einladung. Ohne Adresse 
 accounts-invitation-no-mail-hint = Optional. Diese Registry versendet noch keine E-Mails, daher geben Sie den Link selbst weiter.
 accounts-invitation-mailed = Die Einladung geht per E-Mail an { $name }. Sie können auch diesen Link weitergeben. Wer ihn öffnet, erhält das Konto.
 accounts-invitation-pass-on = Senden Sie diesen Link an { $name }. Wer ihn öffnet, erhält das Konto.
+accounts-invitation-only-mailed = Der Link geht nur an die bestätigte E-Mail-Adresse von { $name }.
 accounts-show-link = Link anzeigen
 accounts-invite-again = Erneut einladen
 accounts-invite-again-text = Ein neuer Link ersetzt den alten.

@@ -102,6 +102,7 @@ accounts-invitation-email-hint = We send the invitation here. Without an address
 accounts-invitation-no-mail-hint = Optional. This registry doesn’t send e-mail yet, so you pass on the link yourself.
 accounts-invitation-mailed = The invitation goes to { $name } by e-mail. You can also pass on this link. Whoever opens it gets the account.
 accounts-invitation-pass-on = Send this link to { $name }. Whoever opens it gets the account.
+accounts-invitation-only-mailed = The link goes only to the confirmed e-mail address of { $name }.
 accounts-show-link = Show link
 accounts-invite-again = Invite again
 accounts-invite-again-text = A new link replaces the old one.

@@ -100,6 +100,7 @@ accounts-invitation-email-hint = Nous y envoyons l’invitation. Sans adresse, v
 accounts-invitation-no-mail-hint = Facultatif. Ce registre n’envoie pas encore d’e-mails : vous transmettez le lien vous-même.
 accounts-invitation-mailed = L’invitation est envoyée à { $name } par e-mail. Vous pouvez aussi transmettre ce lien. Quiconque l’ouvre obtient le compte.
 accounts-invitation-pass-on = Envoyez ce lien à { $name }. Quiconque l’ouvre obtient le compte.
+accounts-invitation-only-mailed = Le lien est envoyé uniquement à l’adresse e-mail confirmée de { $name }.
 accounts-show-link = Afficher le lien
 accounts-invite-again = Inviter à nouveau
 accounts-invite-again-text = Un nouveau lien remplace l’ancien.

@@ -100,6 +100,7 @@ accounts-invitation-email-hint = Hierheen sturen we de uitnodiging. Zonder adres
 accounts-invitation-no-mail-hint = Optioneel. Deze registry verstuurt nog geen e-mail, dus u geeft de link zelf door.
 accounts-invitation-mailed = De uitnodiging gaat per e-mail naar { $name }. U kunt ook deze link doorgeven. Wie hem opent, krijgt het account.
 accounts-invitation-pass-on = Stuur deze link naar { $name }. Wie hem opent, krijgt het account.
+accounts-invitation-only-mailed = De link gaat alleen naar het bevestigde e-mailadres van { $name }.
 accounts-show-link = Link tonen
 accounts-invite-again = Opnieuw uitnodigen
 accounts-invite-again-text = Een nieuwe link vervangt de oude.

@@ -174,23 +174,25 @@ async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card
     if !ctx.has_permission(Permission::UserManage) {
         return Ok(None);
     }
+    let card = Card::new("invitation", ctx.t("accounts-invitation"));
+    let Some(secret_path) = invitation.path else {
+        return Ok(Some(
+            card.section(Line::from(ctx.t_args("accounts-invitation-only-mailed", &[("name", name.into())]))),
+        ));
+    };
     let text =
         if invitation.is_mailed { "accounts-invitation-mailed" } else { "accounts-invitation-pass-on" };
     let link = match ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now()) {
         true => {
             let panel = invitation.panel.unwrap_or_else(|| format!("https://{}", ctx.host));
-            Inline::Code(format!("{panel}{}", invitation.path.expose()))
+            Inline::Code(format!("{panel}{}", secret_path.expose()))
         }
         false => Inline::button(format!("{}/invitation", path(name)), ctx.t("accounts-show-link")),
     };
     let expiry =
         ctx.t_args("accounts-link-expires", &[("date", ctx.texts.date_time(invitation.until.0).into())]);
     let lines = vec![ctx.t_args(text, &[("name", name.into())]).into(), link.into()];
-    Ok(Some(
-        Card::new("invitation", ctx.t("accounts-invitation"))
-            .section(Section::Paragraphs(lines))
-            .footer(expiry),
-    ))
+    Ok(Some(card.section(Section::Paragraphs(lines)).footer(expiry)))
 }
 
 pub async fn reveal_invitation(ctx: RequestContext) -> PageResult {

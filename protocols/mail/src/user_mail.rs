@@ -25,6 +25,7 @@ pub(crate) fn draft(
     let found = sign_in::load(view, name)?;
     let (template, link) = match about {
         UserMail::CredentialsChanged => ("user-credentials-changed", None),
+        UserMail::RecoveryCodeUsed => ("user-recovery-code", None),
         UserMail::EmailChangeRequested => ("user-email-change", None),
         UserMail::Link(serial) => match found.valid_link(serial, now) {
             Some(link) if link.kind == UserLinkKind::Invitation => ("user-invitation", Some(link)),

@@ -22,9 +22,9 @@ use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
 /// How many contacts and versions one erasure has at most.
-pub const ERASE_MAX: usize = 500;
+pub const ERASE_MAX: usize = 2000;
 
-/// How many domains of a contact are searched for a case or a registry lock.
+/// How many domains of a contact are searched for a case or a registry lock. With more, it counts as held.
 const DOMAINS_MAX: usize = 1000;
 
 /// How many handles the journal names.
@@ -70,7 +70,10 @@ pub struct SubjectErase {
 /// Why a contact's former versions can't be erased on request: somebody may still need them as evidence.
 pub fn legal_hold(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
     let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
-    for link in db.keys(&DOMAIN_CONTACT, id.name_keys()).take(DOMAINS_MAX) {
+    for (seen, link) in db.keys(&DOMAIN_CONTACT, id.name_keys()).enumerate() {
+        if seen == DOMAINS_MAX {
+            return Ok(Some(InUse::Domain));
+        }
         if restriction::is_restricted(db, &link?.1)? {
             return Ok(Some(InUse::Locked));
         }

@@ -86,6 +86,7 @@ pub enum UserMail {
     CredentialsChanged,
     /// To the confirmed address: another one is to replace it.
     EmailChangeRequested,
+    RecoveryCodeUsed,
 }
 
 pub fn load(db: &impl Read, user: &str) -> Result<SignIn, StorageError> {

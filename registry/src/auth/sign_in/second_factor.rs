@@ -1,6 +1,6 @@
 //! Recovery codes and passkeys. Either can replace a TOTP code.
 
-use super::{load, store};
+use super::{UserMail, load, notify, store};
 use crate::{
     Timestamp,
     auth::{SessionToken, invalid, panel_session, token},
@@ -88,6 +88,7 @@ impl Rule for SessionAuthenticate {
             SecondFactor::RecoveryCode(code) => {
                 let position = sign_in.recovery_codes.iter().position(|unused| unused == code);
                 sign_in.recovery_codes.remove(position.ok_or(Refusal::AuthenticationFailed)?);
+                notify(ctx, &self.user, &sign_in, UserMail::RecoveryCodeUsed);
             }
             SecondFactor::Passkey { id, challenge, state } => {
                 let passkey = sign_in.passkeys.iter_mut().find(|passkey| passkey.id == *id);
