@@ -92,7 +92,7 @@ registrant-message =
         erfährt diese Person nur, wenn Sie ihr antworten.
 
         Wir haben weder den Absender noch die Nachricht geprüft. Sie stammt nicht von der Registry oder Ihrem
-        Registrar. Leisten Sie deswegen keine Zahlungen und geben Sie keine Passwörter oder Autorisierungscodes weiter.
+        Registrar. Leisten Sie deswegen keine Zahlungen und geben Sie keine Passwörter oder Auth-Codes weiter.
 
 disclosed =
     .subject = { $name }: Jemand hat Ihre Daten bekommen

@@ -94,7 +94,7 @@ registrant-message =
     .subject = Message about { $name }
     .text =
         Somebody has used our contact form to write to you as the registrant of { $name }. They can't see your
-        email address unless you reply to them.
+        e-mail address unless you reply to them.
 
         We have not checked the sender or the message. It is not from the registry or your registrar. Don't pay or
         share passwords or authorization codes because of it.

@@ -92,7 +92,7 @@ registrant-message =
         e-mailadres alleen als u antwoordt.
 
         Wij hebben de afzender en het bericht niet gecontroleerd. Het komt niet van het register of uw registrar.
-        Betaal niets en deel geen wachtwoorden of autorisatiecodes naar aanleiding van dit bericht.
+        Betaal niets en deel geen wachtwoorden of verhuiscodes naar aanleiding van dit bericht.
 
 disclosed =
     .subject = { $name }: iemand heeft uw gegevens gekregen

@@ -55,6 +55,11 @@ impl ValueHash {
         ValueHash(id.0)
     }
 
+    /// The quota of this mailbox for messages from the public, who must not delay the registry's own mail.
+    pub(crate) fn for_messages(self) -> ValueHash {
+        ValueHash(!self.0)
+    }
+
     /// The hashes of the mailbox and of the exact address of somebody who is not a contact, for their mail quota.
     ///
     /// # Errors

@@ -24,7 +24,7 @@ const DAY_MS: i64 = 86_400_000;
 const NOTICES_MAX: usize = 50;
 /// How many notices wait at most, with those that nothing repeats.
 const WAITING_MAX: usize = 200;
-/// Messages from the public are dropped if this many notices wait. So they never displace the registry's own.
+/// Messages from the public are dropped if this many wait.
 const MESSAGES_MAX: usize = 20;
 /// How many outdated rows one mail removes. They have random keys, so their number stays small.
 const SWEPT_MAX: usize = 2;

@@ -7,7 +7,10 @@ use super::{MailNotice, MailNoticeKind, MailRecipient, outbox, outbox::OutboxIte
 use crate::{
     DomainName, Timestamp, contact,
     contact::is_email,
-    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    crypto::{
+        document::{self, Document},
+        seal::{Keys, NONCE_BYTES, SealError},
+    },
     domain,
     engine::{
         actor::Actor,
@@ -19,15 +22,13 @@ use crate::{
     tld,
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, Record, StorageError, codec};
+use storage::{Read, Record, StorageError};
 
 /// The longest name of a sender, and the longest text, in characters.
 pub const SENDER_MAX: usize = 100;
 pub const TEXT_MAX: usize = 2000;
 /// A message whose mail was never sent is deleted after this many days.
 const RETENTION_DAYS: u16 = 14;
-/// How many of those each new message deletes.
-const SWEPT_MAX: usize = 4;
 
 /// What somebody writes to a registrant. It is personal data.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,23 +51,18 @@ impl Message {
         checks.into_iter().find(|(is_valid, _)| !is_valid).map(|(_, field)| field)
     }
 
-    /// Seals the message for the registrant of `name`; `nonce` must be random.
+    /// Seals the message for the registrant of `name`. `random` is an id and a nonce.
     ///
     /// # Errors
     /// This node has no keys.
     pub fn seal(
         &self,
-        (keys, repository): (&Keys, &str),
+        keys: (&Keys, &str),
         name: &DomainName,
-        nonce: [u8; NONCE_BYTES],
+        random: (u64, [u8; NONCE_BYTES]),
     ) -> Result<RegistrantMessage, SealError> {
-        let sealed = keys.seal(&context(repository, name), nonce, &codec::encode_record(self))?;
-        Ok(RegistrantMessage { name: name.clone(), sealed })
+        Ok(RegistrantMessage { name: name.clone(), message: Document::seal(keys, random, self)? })
     }
-}
-
-fn context<'a>(repository: &'a str, name: &'a DomainName) -> SealContext<'a> {
-    SealContext { repository, kind: "registrant message", handle: name.as_str() }
 }
 
 /// Passes a message on to the registrant of a domain. The node that served the form issues it.
@@ -74,14 +70,14 @@ fn context<'a>(repository: &'a str, name: &'a DomainName) -> SealContext<'a> {
 pub struct RegistrantMessage {
     pub name: DomainName,
     /// A [`Message`].
-    pub sealed: Sealed,
+    pub message: Document,
 }
 
 /// A message that waits for its mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredMessage {
     received: Timestamp,
-    message: RegistrantMessage,
+    document: u64,
 }
 
 impl Record for StoredMessage {}
@@ -92,7 +88,7 @@ impl Rule for RegistrantMessage {
     }
 
     fn epochs(&self) -> [Option<u32>; 2] {
-        [Some(self.sealed.epoch), None]
+        [Some(self.message.sealed.epoch), None]
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
@@ -105,13 +101,14 @@ impl Rule for RegistrantMessage {
         if !tld::for_domain(ctx, &self.name)?.policy.contact_form {
             return Err(missing().into());
         }
-        sweep(ctx)?;
         let registrant = contact::load_linked(ctx, id)?;
-        let hashes = registrant.hashes.mail_hashes();
+        let (mailbox, address) = registrant.hashes.mail_hashes();
+        let hashes = (mailbox.for_messages(), address);
         if !recipient_quota::has_room_for_message(ctx, hashes.0)? {
             return Ok(Reply::Ok);
         }
-        let (number, stored) = (ctx.row.0, StoredMessage { received: ctx.at, message: self.clone() });
+        let (number, document) = (ctx.row.0, self.message.store(ctx)?);
+        let stored = StoredMessage { received: ctx.at, document };
         ctx.insert(&REGISTRANT_MESSAGE, &number, &stored)?;
         let notice = MailNotice {
             to: MailRecipient::registrant(&registrant),
@@ -127,36 +124,32 @@ impl Rule for RegistrantMessage {
     }
 }
 
-fn sweep(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
-    let oldest: Vec<_> = ctx.range(&REGISTRANT_MESSAGE, ..).take(SWEPT_MAX).collect::<Result<_, _>>()?;
-    for (number, stored) in oldest {
-        if stored.received.plus_days(RETENTION_DAYS) <= ctx.at {
-            ctx.remove(&REGISTRANT_MESSAGE, &number, &stored)?;
-        }
-    }
-    Ok(())
+/// The oldest messages that are past their retention, `max` at most.
+pub(crate) fn expired(db: &impl Read, at: Timestamp, max: usize) -> Result<Vec<u64>, StorageError> {
+    let oldest: Vec<_> = db.range(&REGISTRANT_MESSAGE, ..).take(max).collect::<Result<_, _>>()?;
+    let expired = oldest.into_iter().filter(|(_, stored)| stored.received.plus_days(RETENTION_DAYS) <= at);
+    Ok(expired.map(|(number, _)| number).collect())
+}
+
+pub(crate) fn erase(ctx: &mut RuleContext<'_>, number: u64) -> Result<(), StorageError> {
+    let Some(stored) = ctx.get(&REGISTRANT_MESSAGE, &number)? else { return Ok(()) };
+    document::erase(ctx, stored.document)?;
+    ctx.remove(&REGISTRANT_MESSAGE, &number, &stored)
 }
 
 /// Deletes the messages of a mail that is not tried again.
 pub(super) fn forget(ctx: &mut RuleContext<'_>, mail: outbox::MailKey) -> Result<(), StorageError> {
     let Some((OutboxItem::Mail(mail), _)) = outbox::in_journal(&*ctx, mail)? else { return Ok(()) };
     for notice in &mail.notices {
-        if let MailNoticeKind::Message { number } = notice.kind
-            && let Some(stored) = ctx.get(&REGISTRANT_MESSAGE, &number)?
-        {
-            ctx.remove(&REGISTRANT_MESSAGE, &number, &stored)?;
+        if let MailNoticeKind::Message { number } = notice.kind {
+            erase(ctx, number)?;
         }
     }
     Ok(())
 }
 
-/// Opens a message. `None`: it was deleted, or its key was retired.
-pub fn open(
-    db: &impl Read,
-    (keys, repository): (&Keys, &str),
-    number: u64,
-) -> Result<Option<Message>, StorageError> {
-    let Some(StoredMessage { message, .. }) = db.get(&REGISTRANT_MESSAGE, &number)? else { return Ok(None) };
-    let plain = keys.open(&context(repository, &message.name), &message.sealed).ok();
-    Ok(plain.and_then(|plain| codec::decode_record(&plain).ok()))
+/// Opens a message. `None`: it was deleted, or this node lacks its key.
+pub fn open(db: &impl Read, keys: (&Keys, &str), number: u64) -> Result<Option<Message>, StorageError> {
+    let Some(stored) = db.get(&REGISTRANT_MESSAGE, &number)? else { return Ok(None) };
+    Ok(document::by_id(db, stored.document)?.and_then(|document| document.open(keys).ok()))
 }

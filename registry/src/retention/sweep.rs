@@ -17,6 +17,7 @@ use crate::{
         tables::{CONTACT, FORMER_CONTACT, HOST, UNUSED},
     },
     host,
+    mail::registrant_message,
     poll::message::PollMessage,
 };
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,8 @@ pub struct RetentionSweep {
     pub contacts: Vec<ContactId>,
     pub hosts: Vec<HostId>,
     pub versions: Vec<VersionKey>,
+    /// Messages to registrants whose mail was never sent.
+    pub messages: Vec<u64>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -97,6 +100,9 @@ impl Rule for RetentionSweep {
                 host::purge_unused(ctx, id, &old, days)?;
             }
         }
+        for number in registrant_message::expired(ctx, ctx.at, self.messages.len())? {
+            registrant_message::erase(ctx, number)?;
+        }
         for key in &self.versions {
             if let Some(old) = ctx.get(&FORMER_CONTACT, key)?.filter(|old| old.kept_until(settings) <= ctx.at)
             {
@@ -109,7 +115,7 @@ impl Rule for RetentionSweep {
 
 impl RetentionSweep {
     fn len(&self) -> usize {
-        self.contacts.len() + self.hosts.len() + self.versions.len()
+        self.contacts.len() + self.hosts.len() + self.versions.len() + self.messages.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -137,6 +143,7 @@ pub fn next_sweep(
     let next = match cursor {
         SweepCursor::Versions => {
             sweep.versions = former_data::expired(db, at, SWEEP_MAX)?;
+            sweep.messages = registrant_message::expired(db, at, SWEEP_MAX - sweep.len())?;
             let has_marks = db.row_keys(&UNUSED, ..).next().is_some();
             let is_on = has_marks || settings.unused_contact_days > 0 || settings.unused_host_days > 0;
             match sweep.len() {

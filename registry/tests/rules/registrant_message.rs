@@ -4,19 +4,21 @@ use crate::{fixture::*, scenario_runner::disclosure::name};
 use registry::{
     Actor, Command, Refusal,
     crypto::seal::NONCE_BYTES,
-    engine::tables::REGISTRANT_MESSAGE,
+    engine::tables::{REGISTRANT_MESSAGE, SEALED_VALUE},
     mail::{
         MailNoticeKind,
         outbox::{self, DeliveryResult, MailDone, OutboxItem},
         registrant_message::{self, Message},
     },
+    retention::{self, SweepCursor},
     tld::{self, Policy, repository_settings},
 };
 use storage::Read;
 
 pub fn message(domain: &str, text: &str) -> Command {
     let message = Message { sender: "Rita".into(), email: "rita@example.net".into(), text: text.into() };
-    let command = message.seal((&keys(), "main"), &name(domain), [4; NONCE_BYTES]).unwrap();
+    let id = text.bytes().fold(0, |id: u64, byte| id.rotate_left(8) ^ u64::from(byte));
+    let command = message.seal((&keys(), "main"), &name(domain), (id, [4; NONCE_BYTES])).unwrap();
     Command::RegistrantMessage(Box::new(command))
 }
 
@@ -71,4 +73,18 @@ fn a_flood_keeps_the_mail_limit_and_leaves_no_message_behind() {
     fixture.tick(100);
     assert_eq!(deliver(&fixture).iter().map(Vec::len).collect::<Vec<_>>(), [20]);
     assert_eq!(fixture.view().range(&REGISTRANT_MESSAGE, ..).count(), 0);
+    assert_eq!(fixture.view().range(&SEALED_VALUE, ..).count(), 0);
+}
+
+#[test]
+fn a_message_that_is_never_sent_is_erased_after_two_weeks() {
+    let fixture = with_form(true);
+    let sweep = || retention::next_sweep(&fixture.view(), SweepCursor::default()).unwrap().0;
+    fixture.done(&Actor::System, message("shop.test", "old"));
+    assert!(sweep().is_empty());
+    fixture.advance(14 * DAY);
+    fixture.tick(100);
+    fixture.done(&Actor::System, message("shop.test", "new"));
+    fixture.done(&operator(), Command::RetentionSweep(Box::new(sweep())));
+    assert_eq!(fixture.view().range(&SEALED_VALUE, ..).count(), 1);
 }
