@@ -49,7 +49,8 @@ pub struct ServerDependencies {
     /// The signals that reload the certificate, if they are handled.
     pub hangups: Option<Signal>,
     pub challenges: ChallengeExchange,
-    /// Known to all nodes, edges too, but not to the public. It encrypts the cursors of RDAP searches.
+    /// Known to all nodes, edges too, and to staff, but not to the public. It encrypts the cursors of RDAP searches,
+    /// which hold a domain's name and nothing personal.
     pub cursor_secret: String,
     /// The state of the providers' name servers.
     pub watch: Arc<dns::SecondaryMonitor>,
@@ -101,7 +102,7 @@ impl Servers {
         open_rdap(&mut open, (file, cluster), &certificates, &deps, shutdown).await?;
         for address in &file.nodes[&node].https.acme_http {
             let (listener, names) =
-                (bind(Service::Rdap, *address).await?, certificates::web_names(file, node).into());
+                (bind(Service::Rdap, *address).await?, certificates::web_authorities(file, node).into());
             let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
             open.spawn(acme::serve(
                 listener,

@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, thiserror::Error)]
 enum ChallengeError {
-    #[error("an edge gets certificates only for the names of this node's RDAP service")]
+    #[error("an edge gets certificates only for names of this node's RDAP service that no other service has")]
     Name,
     #[error("the challenge is malformed")]
     Malformed,
@@ -30,7 +30,7 @@ pub struct ChallengeExchange {
 
 impl ChallengeExchange {
     pub fn new(file: &ClusterFile, node: u64) -> ChallengeExchange {
-        ChallengeExchange { answers: Arc::default(), edge_names: super::rdap_names(file, node).into() }
+        ChallengeExchange { answers: Arc::default(), edge_names: super::rdap_only_names(file, node).into() }
     }
 
     /// Makes every member answer a challenge. One that is down or has other names doesn't stop the order.

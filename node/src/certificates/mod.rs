@@ -15,6 +15,7 @@ use net::{
     Fingerprint, Tls,
     tls::{self, ServerIdentity, TlsError},
 };
+use hyper::http::uri::Authority;
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
@@ -113,16 +114,27 @@ fn acme_names(file: &ClusterFile, node: u64, service: TlsService) -> Vec<String>
     }
 }
 
-/// The names under which browsers reach this node over HTTPS, as far as `cluster.toml` says.
-pub fn web_names(file: &ClusterFile, node: u64) -> Vec<String> {
-    let mut names = rdap_names(file, node);
-    names.extend(acme_names(file, node, TlsService::Panel));
-    names
+/// The hosts, each with its port if it has one, under which browsers reach this node over HTTPS, as far as
+/// `cluster.toml` says. Those of URLs come first.
+pub fn web_authorities(file: &ClusterFile, node: u64) -> Vec<String> {
+    let urls = [file.nodes[&node].addresses.rdap_url.as_deref(), file.panel_url()];
+    let urls = urls.into_iter().flatten().filter(|url| url.starts_with("https://"));
+    let names = [TlsService::Rdap, TlsService::Panel].map(|service| acme_names(file, node, service));
+    urls.filter_map(authority_of).map(|authority| authority.to_string()).chain(names.concat()).collect()
 }
 
-fn rdap_names(file: &ClusterFile, node: u64) -> Vec<String> {
-    let url = file.nodes[&node].addresses.rdap_url.as_ref().and_then(|url| url.parse::<hyper::Uri>().ok());
-    let mut names = acme_names(file, node, TlsService::Rdap);
-    names.extend(url.as_ref().and_then(hyper::Uri::host).map(str::to_ascii_lowercase));
-    names
+fn authority_of(url: &str) -> Option<Authority> {
+    url.to_ascii_lowercase().parse::<hyper::Uri>().ok()?.into_parts().authority
+}
+
+/// The names of a node's RDAP service that neither EPP nor the control panel has: a certificate is valid on every port.
+fn rdap_only_names(file: &ClusterFile, node: u64) -> Vec<String> {
+    let host = |url: Option<&str>| url.and_then(authority_of).map(|authority| authority.host().to_owned());
+    let mut others = Vec::from_iter(host(file.panel_url()));
+    for other in file.nodes.keys() {
+        others.extend([TlsService::Epp, TlsService::Panel].map(|it| acme_names(file, *other, it)).concat());
+    }
+    let own = acme_names(file, node, TlsService::Rdap).into_iter();
+    let own = own.chain(host(file.nodes[&node].addresses.rdap_url.as_deref()));
+    own.filter(|name| !others.contains(name)).collect()
 }

@@ -24,7 +24,7 @@ const LIMITS: HttpLimits = HttpLimits {
     close_timeout: Duration::from_secs(5),
 };
 
-/// Serves until the shutdown is requested. Only requests for `own_names` are redirected.
+/// Serves until the shutdown is requested. Only requests for `own_names` are redirected; each may have a port.
 pub async fn serve(
     listener: Listener,
     challenges: Arc<Challenges>,
@@ -50,7 +50,8 @@ fn respond<B>(request: &Request<B>, challenges: &Challenges, own_names: &[String
         response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
         return response;
     }
-    let name = own_names.iter().find(|name| token.is_none() && name.eq_ignore_ascii_case(host));
+    let is_own = |name: &&String| name.split(':').next().is_some_and(|own| own.eq_ignore_ascii_case(host));
+    let name = own_names.iter().find(is_own).filter(|_| token.is_none());
     let target = request.uri().path_and_query().map_or("/", |target| target.as_str());
     let location = name.and_then(|name| HeaderValue::from_str(&format!("https://{name}{target}")).ok());
     let mut response = Response::new(Full::default());
