@@ -11,11 +11,11 @@ pub use reload::{Reloader, listen_for_sighup};
 
 use crate::{fatal_error::FatalError, metrics::NodeMetrics};
 use cluster::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
+use hyper::http::uri::Authority;
 use net::{
     Fingerprint, Tls,
     tls::{self, ServerIdentity, TlsError},
 };
-use hyper::http::uri::Authority;
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},

@@ -77,9 +77,7 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     }
     let repository = ctx.panel.repository(&ctx.view)?;
     let random = (u64::from_be_bytes(ctx.panel.random_bytes()), ctx.panel.random_bytes());
-    let command = message
-        .seal(sealing_context(&ctx, &repository), &name, random)
-        .map_err(seal_error)?;
+    let command = message.seal(sealing_context(&ctx, &repository), &name, random).map_err(seal_error)?;
     if submit(&ctx, Command::RegistrantMessage(Box::new(command))).await?.is_err() {
         return invalid("domain");
     }

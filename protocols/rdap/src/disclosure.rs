@@ -1,11 +1,14 @@
 //! Requests with the token of a requester account. `/domain/NAME?ground=WORD` is a disclosure request like any other:
 //! it is committed before anything is shown, and the rules decide and notify the registrant.
 
-use std::sync::Arc;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 use hyper::{Method, http::request::Parts};
 use registry::{
-    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTridGenerator, contact,
+    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTridGenerator, Timestamp, contact,
     contact::ContactData,
     crypto::seal::Keys,
     disclosure::{
@@ -30,6 +33,28 @@ use crate::{
 
 /// How often a request is prepared, if the registrant's data changes meanwhile.
 const ATTEMPTS: usize = 3;
+
+/// How many disclosures a node grants to one account in an hour. It limits what a stolen token reveals.
+const DISCLOSURES_MAX: u32 = 100;
+const HOUR_MS: i64 = 3_600_000;
+
+/// For each account, the hour of its last disclosure, and how many it got in that hour.
+#[derive(Default)]
+pub(crate) struct DisclosureCounts(Mutex<BTreeMap<String, (i64, u32)>>);
+
+impl DisclosureCounts {
+    fn take(&self, account: &str, now: Timestamp) -> Result<(), RdapError> {
+        let mut counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        counts.retain(|_, (hour, _)| *hour == now.0 / HOUR_MS);
+        let (_, count) = counts.entry(account.to_owned()).or_insert((now.0 / HOUR_MS, 0));
+        if *count == DISCLOSURES_MAX {
+            let seconds = (HOUR_MS - now.0 % HOUR_MS) / 1000 + 1;
+            return Err(RdapError::TooMany { seconds: seconds.try_into().unwrap_or_default() });
+        }
+        *count += 1;
+        Ok(())
+    }
+}
 
 /// What a node needs to accept tokens. An edge doesn't have it.
 #[derive(Clone)]
@@ -93,6 +118,7 @@ pub(crate) async fn respond<B: Backend>(
         else {
             return Ok(None);
         };
+        service.disclosure_counts.take(&account.0, backend.now())?;
         let hash = command.code;
         let command = Command::DisclosureSubmit(Box::new(command));
         let number = match registry::execute(backend, command, Actor::System, svtrids.next()).await? {
@@ -115,7 +141,7 @@ pub(crate) async fn respond<B: Backend>(
             registrant.disclose(data, fields);
         }
         let remark =
-            format!("Request {number} discloses: {fields}. The code for the link in your email is {code}.");
+            format!("Request {number} discloses: {fields}. The code for the link in your e-mail is {code}.");
         let view = backend.view(Freshness::Local).await?;
         let context = ResponseContext::new(service, request.uri.path(), Some(&view));
         return Ok(Some(context.disclosed_domain(&view, &domain, &remark)));
@@ -182,4 +208,16 @@ fn requested_fields(parameters: &Parameters) -> Result<Option<Claims>, RequestEr
         ))
     };
     parameters.get("fields").map(|words| words.split(',').map(claim).collect()).transpose()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_account_has_a_limit_per_hour() {
+        let (counts, now) = (DisclosureCounts::default(), Timestamp(HOUR_MS));
+        assert_eq!((0..200).filter(|_| counts.take("police", now).is_ok()).count(), 100);
+        assert!(counts.take("court", now).is_ok() && counts.take("police", now.plus_ms(HOUR_MS)).is_ok());
+    }
 }

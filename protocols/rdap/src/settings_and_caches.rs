@@ -8,6 +8,7 @@ use storage::RevisionCache;
 
 use crate::{
     DisclosureKeys, QueryKind,
+    disclosure::DisclosureCounts,
     object::{HTML, JSON},
     response::{METRIC_LABELS, Preambles, ResponseCache, Template, Terms},
 };
@@ -33,6 +34,7 @@ pub struct RdapService {
     pub(crate) panel_url: Option<String>,
     pub(crate) cursor_secret: Vec<u8>,
     pub(crate) disclosure: Option<DisclosureKeys>,
+    pub(crate) disclosure_counts: DisclosureCounts,
     pub(crate) observer: Option<QueryObserver>,
 }
 
@@ -109,6 +111,7 @@ impl RdapService {
             panel_url: None,
             cursor_secret: crate::search::random::<32>().map(Vec::from).unwrap_or_default(),
             disclosure: None,
+            disclosure_counts: DisclosureCounts::default(),
             observer: None,
         })
     }

@@ -64,7 +64,7 @@ impl TldCache {
     }
 
     /// All TLDs.
-    pub(crate) fn names(&self) -> impl Iterator<Item = (DomainName, &Tld)> {
+    pub fn names(&self) -> impl Iterator<Item = (DomainName, &Tld)> {
         let name = |bytes: &[u8]| DomainName::parse(std::str::from_utf8(bytes).ok()?).ok();
         self.all.iter().filter_map(move |(bytes, cached)| Some((name(bytes)?, &*cached.tld)))
     }

@@ -13,6 +13,8 @@ use storage::View;
 
 /// How many domains of a contact are examined for its roles.
 const LINKS_MAX: usize = 20;
+/// The same, while none of them has it as registrant.
+const OTHER_LINKS_MAX: usize = 500;
 
 /// A contact that the responses for its domains name.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +42,10 @@ pub(super) fn entity_in(
 ) -> Result<(Option<PublicEntity>, usize), RuleError> {
     let (tlds, mut reads) = (cache.tlds(db)?, 0);
     let (mut is_registrant, mut roles, mut publish) = (false, BTreeSet::new(), BTreeSet::new());
-    for name in domains_of_contact(db, id).take(LINKS_MAX) {
+    for name in domains_of_contact(db, id).take(OTHER_LINKS_MAX) {
+        if is_registrant && reads >= LINKS_MAX {
+            break;
+        }
         let name = name?;
         reads += 1;
         let Some(found) = tlds.registrable(name.as_str().as_bytes()) else { continue };

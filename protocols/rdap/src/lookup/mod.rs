@@ -5,7 +5,7 @@ mod domain_cards;
 mod page;
 mod typed_name;
 
-use std::time::Instant;
+use std::{sync::Arc, time::Instant};
 
 use hyper::{
     Method, Response, StatusCode,
@@ -13,8 +13,8 @@ use hyper::{
     http::request::Parts,
 };
 use registry::{
-    Backend, DomainName, Freshness, tld,
-    tld::{NameLocation, branding::Branding},
+    Backend, DomainName, Freshness,
+    tld::NameLocation,
     view::{self, DasStatus},
 };
 use storage::View;
@@ -24,7 +24,7 @@ use crate::{
     QueryKind, RdapService, connection::Client, http_handler::HttpResponse, query_string::Parameters,
     repositories::Repositories, response::RdapError,
 };
-use page::{Card, Link, Page, Row, Texts, Value, Verdict};
+use page::{Brand, Card, Link, Page, Row, Texts, Value, Verdict};
 
 /// The texts of the page.
 pub static CATALOG: Catalog = Catalog::new(
@@ -76,16 +76,16 @@ pub(crate) async fn respond<B: Backend>(
     let name = typed_name::parse(typed);
     let repository = repositories.select(name.as_ref());
     let (service, view) = (&*repository.service, repository.backend.view(Freshness::Local).await);
-    let branding = view.as_ref().ok().and_then(|db| Branding::load(db).ok()).unwrap_or_default();
+    let brand: Arc<Brand> = view.as_ref().ok().and_then(|db| Brand::cached(db).ok()).unwrap_or_default();
     if resource == Resource::Logo {
-        return logo(branding);
+        return logo(&brand);
     }
     let texts = Texts::for_request(request, &parameters);
-    let mut page = Page::new(service, texts, branding, (resource, typed));
+    let mut page = Page::new(service, texts, &brand, (resource, typed));
     let filled = client.rate_limit.take(1).map_err(|seconds| RdapError::TooMany { seconds }).and_then(|()| {
         let db = view?;
         let mut lookup = Lookup { db: &db, service, client, page: &mut page };
-        lookup.add_policy_links()?;
+        lookup.add_policy_links(name.as_ref())?;
         match &name {
             _ if resource == Resource::Registrars => lookup.registrars(),
             _ if typed.is_empty() => Ok(()),
@@ -110,15 +110,15 @@ pub(crate) async fn respond<B: Backend>(
     response
 }
 
-fn logo(branding: Branding) -> HttpResponse {
+fn logo(brand: &Brand) -> HttpResponse {
     let mut response = HttpResponse::default();
-    let Some(logo) = branding.logo else {
+    let Some((media_type, bytes)) = &brand.logo else {
         *response.status_mut() = StatusCode::NOT_FOUND;
         return response;
     };
-    response = Response::new(logo.bytes.into());
+    response = Response::new(bytes.clone().into());
     let headers = response.headers_mut();
-    headers.extend(HeaderValue::from_str(&logo.media_type).map(|value| (header::CONTENT_TYPE, value)));
+    headers.extend(HeaderValue::from_str(media_type).map(|value| (header::CONTENT_TYPE, value)));
     // The page's link changes with the logo.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=86400"));
     // An SVG file may contain scripts.
@@ -136,18 +136,25 @@ struct Lookup<'a> {
 }
 
 impl Lookup<'_> {
-    fn tld_names(&self) -> Result<Vec<DomainName>, RdapError> {
-        Ok(tld::all(self.db)?.into_iter().map(|(name, _)| name).take(TLDS_MAX).collect())
+    /// The first TLDs, with those that `name` is in before the others, and whether there are more.
+    fn tld_names(&self, name: Option<&DomainName>) -> Result<(Vec<DomainName>, bool), RdapError> {
+        let mut all: Vec<_> = self.service.cache.tlds(self.db)?.names().map(|(tld, _)| tld).collect();
+        let has_more = all.len() > TLDS_MAX;
+        all.sort_by_key(|tld| !name.is_some_and(|name| name.suffixes().any(|suffix| suffix == *tld)));
+        all.truncate(TLDS_MAX);
+        Ok((all, has_more))
     }
 
-    fn add_policy_links(&mut self) -> Result<(), RdapError> {
-        for tld in self.tld_names()? {
+    fn add_policy_links(&mut self, name: Option<&DomainName>) -> Result<(), RdapError> {
+        let (tlds, has_more) = self.tld_names(name)?;
+        for tld in tlds {
             let shown = format!(".{}", view::unicode_name(tld.as_str()));
             let href = self.service.panel_url.as_ref().map(|panel| format!("{panel}policy/{tld}"));
             let text = self.page.texts.with("link-policy", &[("tld", shown.as_str().into())]);
             self.page.policies.extend(href.map(|href| Link { text, href }));
             self.page.tlds.push(shown);
         }
+        self.page.tlds.extend(has_more.then(|| "…".to_owned()));
         Ok(())
     }
 
@@ -183,7 +190,7 @@ impl Lookup<'_> {
 
     /// Checks a word in each TLD. Each counts as a query.
     fn label(&mut self, label: &DomainName) -> Result<(), RdapError> {
-        let tlds = self.tld_names()?;
+        let (tlds, _) = self.tld_names(None)?;
         let names: Vec<_> =
             tlds.iter().filter_map(|tld| DomainName::parse(&format!("{label}.{tld}")).ok()).collect();
         match &names[..] {

@@ -1,19 +1,24 @@
 //! What `templates/lookup.html` shows. The template escapes every text.
 
+use std::sync::Arc;
+
 use askama::Template;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use hyper::{
     Response,
+    body::Bytes,
     header::{self, HeaderValue},
     http::request::Parts,
 };
 use registry::{
     DomainName, Timestamp,
+    engine::tables::BRANDING,
     tld::branding::Branding,
     types::ds_and_dnskey::hex,
     view::{DasStatus, to_unicode},
 };
 use ring::digest::{SHA256, digest};
+use storage::{Read, StorageError, View};
 use translations::{Arg, Language};
 
 use super::{CATALOG, Resource};
@@ -183,11 +188,36 @@ pub(super) struct Page {
     terms: Vec<String>,
 }
 
+/// The registry's [`Branding`], prepared for pages.
+#[derive(Default)]
+pub(super) struct Brand {
+    name: Option<String>,
+    style: String,
+    logo_url: Option<String>,
+    /// With its media type.
+    pub logo: Option<(String, Bytes)>,
+}
+
+impl Brand {
+    pub(super) fn cached(db: &View) -> Result<Arc<Brand>, StorageError> {
+        db.cached(BRANDING.meta(), |db| {
+            let Branding { name, color, logo } = Branding::load(db)?;
+            let version = |bytes: &[u8]| hex(&digest(&SHA256, bytes).as_ref()[..6]);
+            Ok(Brand {
+                name,
+                style: color.map(|color| format!(":root {{ --brand: {color}; }}")).unwrap_or_default(),
+                logo_url: logo.as_ref().map(|logo| format!("logo?v={}", version(&logo.bytes))),
+                logo: logo.map(|logo| (logo.media_type, logo.bytes.into())),
+            })
+        })
+    }
+}
+
 impl Page {
     pub(super) fn new(
         service: &RdapService,
         texts: Texts,
-        branding: Branding,
+        brand: &Brand,
         (resource, typed): (Resource, &str),
     ) -> Page {
         let is_lookup = resource == Resource::Lookup;
@@ -205,18 +235,15 @@ impl Page {
                 link("link-abuse", format!("{panel}abuse")),
             ]
         });
-        let color = branding.color.map(|color| format!(":root {{ --brand: {color}; }}")).unwrap_or_default();
         Page {
             texts,
             title: texts.get(&format!("{id}-title")),
             heading: texts.get(&format!("{id}-title")),
             lede: texts.get(&format!("{id}-lede")),
             is_lookup,
-            registry: branding.name.unwrap_or_else(|| texts.get("registry")),
-            logo_url: branding
-                .logo
-                .map(|logo| format!("logo?v={}", hex(&digest(&SHA256, &logo.bytes).as_ref()[..6]))),
-            style: format!("{STYLE}{color}"),
+            registry: brand.name.clone().unwrap_or_else(|| texts.get("registry")),
+            logo_url: brand.logo_url.clone(),
+            style: format!("{STYLE}{}", brand.style),
             home: texts.href("./", ""),
             registrars_url: texts.href("registrars", ""),
             languages: CATALOG.all().iter().map(language).collect(),
