@@ -91,6 +91,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
     let day = day.and_then(|day| Timestamp::parse(day.get(..10)?));
     let day = day.ok_or_else(|| invalid(entry, "the entry has no valid booking date"))?;
     let parts: Vec<_> = children(entry, "NtryDtls").flat_map(|details| children(details, "TxDtls")).collect();
+    let account = entry.parent().and_then(|statement| text(statement, &["Acct/Id/IBAN"])).unwrap_or_default();
+    let account = account.chars().filter(char::is_ascii_alphanumeric).take(34).collect::<String>().to_ascii_uppercase();
     let own = |node, path| text(node, &[path]).filter(|text| is_reference(text));
     let line = |units: i64, reference: String, parts: &[Node<'_, '_>]| {
         let payer = ["RltdPties/Dbtr/Nm", "RltdPties/Dbtr/Pty/Nm", "RltdPties/UltmtDbtr/Nm"];
@@ -107,7 +109,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
             text: words.join(" "),
             is_reversal: units < 0
                 && (is_returned || matches!(text(entry, &["RvslInd"]), Some("true" | "1"))),
-            is_repeated: false,
+            is_doubtful: parts.len() > 1,
+            account: account.clone(),
         }
     };
     let share = |part: &Node<'_, '_>| {

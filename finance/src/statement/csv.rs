@@ -124,7 +124,8 @@ fn parse_row(
         payer: row.get("payer").into(),
         text: format!("{} {}", row.get("reference"), row.get("description")),
         is_reversal: false,
-        is_repeated: false,
+        is_doubtful: false,
+        account: String::new(),
     })
 }
 

@@ -43,12 +43,14 @@ pub struct StatementLine {
     /// The bank's reference, or else a digest of the other fields. No two lines of a day have the same.
     pub reference: String,
     pub payer: String,
+    /// The IBAN of the account that the statement is about. Empty if it names none.
+    pub account: String,
     /// What the payer wrote.
     pub text: String,
     /// A debit that returns a payment.
     pub is_reversal: bool,
-    /// An earlier line has the same bank reference, so this may be a copy of it.
-    pub is_repeated: bool,
+    /// Staff must decide: an earlier line has the same bank reference, or this one is the sum of several payments.
+    pub is_doubtful: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -95,7 +97,8 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
         *count += 1;
         if *count > 1 {
             // no reference of a bank has two spaces in a row any more
-            (line.reference, line.is_repeated) = (format!("{}  #{count}", line.reference), has_reference);
+            line.reference = format!("{}  #{count}", line.reference);
+            line.is_doubtful |= has_reference;
         }
     }
     Ok(statement)

@@ -67,7 +67,7 @@ fn equal_rows_without_an_id_are_different_payments_in_every_export() {
     assert_ne!(two[0], two[1]);
     assert_eq!(two, later[1..]);
     let copied = parse_statement(&format!("{CSV}2027-04-06,-5.00,EUR,Bank,fee,A2\n"), None).unwrap();
-    assert!(copied.lines[2].is_repeated && !copied.lines[1].is_repeated);
+    assert!(copied.lines[2].is_doubtful && !copied.lines[1].is_doubtful);
 }
 
 #[test]
@@ -109,4 +109,11 @@ fn damaged_files_are_read_or_refused() {
         }
     }
     assert!(accepted > 50 && refused > 50 && accepted + refused == 600, "{accepted} {refused}");
+}
+
+#[test]
+fn a_batch_that_does_not_add_up_is_left_to_staff() {
+    let lines = parse_statement(&CAMT.replace(">30<", ">29.50<"), None).unwrap().lines;
+    assert_eq!(lines.iter().map(|line| line.is_doubtful).collect::<Vec<_>>(), [false, true, false]);
+    assert_eq!(lines[1].account, "NL91ABNA0417164300");
 }

@@ -66,8 +66,9 @@ impl ImportStatement {
                 .as_deref()
                 .map(|code| parse_currency(&code.to_ascii_uppercase()))
                 .transpose()?;
-            let statement = finance::parse_statement(&self.statement, currency.or(only_currency(view)?))
+            let mut statement = finance::parse_statement(&self.statement, currency.or(only_currency(view)?))
                 .map_err(|error| ApiError::bad_request("statement", error.to_string()))?;
+            mark_other_accounts(view, &mut statement)?;
             let mut result = StatementImported { notices: statement.notices, ..StatementImported::default() };
             let (mut transactions, mut lines) = (Vec::new(), Vec::new());
             for line in statement.lines {
@@ -116,6 +117,24 @@ impl Workflow for ImportStatement {
     }
 }
 
+/// Nothing from an account that is not the seller's is posted by itself. It may be a former one, so it is not refused.
+fn mark_other_accounts(view: &View, statement: &mut finance::BankStatement) -> Result<(), ApiError> {
+    let own = registry::view::seller(view)?.map(|seller| seller.bank_accounts).unwrap_or_default();
+    let mut others = BTreeSet::new();
+    for line in statement.lines.iter_mut().filter(|line| !line.account.is_empty()) {
+        let known = own.iter().find(|account| account.currency == line.money.currency && account.is_iban());
+        if known.is_some_and(|account| account.number != line.account) {
+            // two accounts can have the same references
+            let ending = line.account.get(line.account.len().saturating_sub(4)..).unwrap_or_default();
+            (line.reference, line.is_doubtful) = (format!("{ending}:{}", line.reference), true);
+            others.insert(line.account.clone());
+        }
+    }
+    let notice = |account| format!("{account} is not the account on your invoices, so its payments stay unassigned");
+    statement.notices.extend(others.into_iter().take(10).map(notice));
+    Ok(())
+}
+
 fn only_currency(view: &View) -> Result<Option<Currency>, ApiError> {
     let all: BTreeSet<_> = billing::receivables(view)?.iter().map(|one| one.currency).collect();
     Ok(all.first().copied().filter(|_| all.len() == 1))
@@ -159,7 +178,7 @@ fn new_transaction(
         details.as_bytes(),
     )?;
     // a supplier's invoice can have the number of one of ours, so staff decide about a debit
-    let payer = payer.filter(|_| !is_outgoing && !line.is_repeated);
+    let payer = payer.filter(|_| !is_outgoing && !line.is_doubtful);
     Ok(Some(NewBankTransaction { booking, payer, details }))
 }
 

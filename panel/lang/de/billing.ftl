@@ -91,7 +91,7 @@ billing-transaction-unassigned = Nicht zugeordnet
 billing-transaction-possible-duplicate = Mögliches Duplikat
 billing-transaction-ignored = Ignoriert
 billing-payment-title = Zahlung über { $amount }
-billing-duplicate-text = Eine Zahlung mit dieser Referenz oder mit demselben Betrag am selben Tag ist bereits auf diesem Konto. Ordnen Sie diese nur zu, wenn es eine zweite Zahlung ist.
+billing-duplicate-text = Eine Zahlung über denselben Betrag wurde um diesen Tag manuell gebucht oder steht auf einem anderen Kontoauszug. Ordnen Sie diese nur zu, wenn es eine zweite Zahlung ist.
 billing-assign = Zahlung zuordnen
 billing-assign-to = Rechnung oder Konto
 billing-assign-hint = Eine Zahlung auf ein Konto begleicht zuerst die ältesten Rechnungen.
@@ -129,6 +129,7 @@ billing-missing-tax-rate = Für diesen Monat gilt kein Steuersatz.
 billing-missing-upgrade = Für Rechnungen ohne Steuer muss das Upgrade des Clusters abgeschlossen sein.
 billing-missing-exchange-rate = Geben Sie den Wechselkurs ein.
 billing-missing-seller = Ergänzen Sie Ihre Rechnungsangaben, bevor Sie einen Monat abschließen.
+billing-drafts-changed = Die Rechnungen haben sich seit Ihrer Prüfung geändert. Es wurde nichts ausgestellt.
 billing-rates = Wechselkurse
 billing-rates-hint = Was eine Einheit in Ihrer Steuerwährung kostet, etwa USD=0,9217. Trennen Sie mehrere mit Leerzeichen.
 billing-rates-apply = Entwürfe aktualisieren

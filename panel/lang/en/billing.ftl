@@ -91,7 +91,7 @@ billing-transaction-unassigned = Unassigned
 billing-transaction-possible-duplicate = Possible duplicate
 billing-transaction-ignored = Ignored
 billing-payment-title = Payment of { $amount }
-billing-duplicate-text = A payment with this reference, or with the same amount on the same day, is already on this account. Assign this one only if it is a second payment.
+billing-duplicate-text = A payment with the same amount was posted by hand around this day, or is on another statement. Assign this one only if it is a second payment.
 billing-assign = Assign payment
 billing-assign-to = Invoice or account
 billing-assign-hint = A payment to an account pays its oldest invoices first.
@@ -129,6 +129,7 @@ billing-missing-tax-rate = No VAT rate covers this month.
 billing-missing-upgrade = Invoices without VAT need the cluster upgrade to be finished.
 billing-missing-exchange-rate = Enter the exchange rate.
 billing-missing-seller = Add your invoice details before you close a month.
+billing-drafts-changed = The invoices have changed since you reviewed them. Nothing was issued.
 billing-rates = Exchange rates
 billing-rates-hint = What one unit costs in your tax currency, such as USD=0.9217. Separate several with spaces.
 billing-rates-apply = Update drafts

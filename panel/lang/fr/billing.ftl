@@ -91,7 +91,7 @@ billing-transaction-unassigned = Non affecté
 billing-transaction-possible-duplicate = Doublon possible
 billing-transaction-ignored = Ignoré
 billing-payment-title = Paiement de { $amount }
-billing-duplicate-text = Un paiement avec cette référence, ou du même montant le même jour, figure déjà sur ce compte. Ne l’affectez que s’il s’agit d’un second paiement.
+billing-duplicate-text = Un paiement du même montant a été saisi manuellement vers cette date, ou figure sur un autre relevé. N’affectez celui-ci que s’il s’agit d’un second paiement.
 billing-assign = Affecter le paiement
 billing-assign-to = Facture ou compte
 billing-assign-hint = Un paiement sur un compte règle d’abord les factures les plus anciennes.
@@ -129,6 +129,7 @@ billing-missing-tax-rate = Aucun taux de TVA ne couvre ce mois.
 billing-missing-upgrade = Les factures sans TVA exigent que la mise à niveau du cluster soit terminée.
 billing-missing-exchange-rate = Saisissez le taux de change.
 billing-missing-seller = Complétez vos informations de facturation avant de clôturer un mois.
+billing-drafts-changed = Les factures ont changé depuis votre vérification. Rien n’a été émis.
 billing-rates = Taux de change
 billing-rates-hint = Le prix d’une unité dans votre devise fiscale, par exemple USD=0,9217. Séparez-les par des espaces.
 billing-rates-apply = Actualiser les brouillons

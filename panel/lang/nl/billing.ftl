@@ -91,7 +91,7 @@ billing-transaction-unassigned = Niet toegewezen
 billing-transaction-possible-duplicate = Mogelijk dubbel
 billing-transaction-ignored = Genegeerd
 billing-payment-title = Betaling van { $amount }
-billing-duplicate-text = Een betaling met deze referentie, of met hetzelfde bedrag op dezelfde dag, staat al op deze rekening. Wijs deze alleen toe als het een tweede betaling is.
+billing-duplicate-text = Een betaling van hetzelfde bedrag is rond deze dag handmatig geboekt of staat op een ander afschrift. Wijs deze alleen toe als het een tweede betaling is.
 billing-assign = Betaling toewijzen
 billing-assign-to = Factuur of rekening
 billing-assign-hint = Een betaling op een rekening voldoet eerst de oudste facturen.
@@ -129,6 +129,7 @@ billing-missing-tax-rate = Voor deze maand geldt geen btw-tarief.
 billing-missing-upgrade = Voor facturen zonder btw moet de upgrade van het cluster zijn voltooid.
 billing-missing-exchange-rate = Vul de wisselkoers in.
 billing-missing-seller = Vul uw factuurgegevens aan voordat u een maand afsluit.
+billing-drafts-changed = De facturen zijn gewijzigd sinds uw controle. Er is niets uitgereikt.
 billing-rates = Wisselkoersen
 billing-rates-hint = Wat één eenheid in uw belastingvaluta kost, bijvoorbeeld USD=0,9217. Scheid ze met spaties.
 billing-rates-apply = Concepten bijwerken

@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse},
+    harness::{Harness, TestResponse, hidden_field},
 };
 use registry::{
     Actor, Command,
@@ -112,6 +112,14 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
     let review = harness.post("administrator", &done.location, &[("say", "grant")]).await;
     confirm(&harness, "administrator", &review).await;
     assert_eq!(accounts().len(), 1);
+    for (iban, is_posted) in [("NL91ABNA0417164300", true), ("GB82WEST12345698765432", false)] {
+        let entry = "<Ntry><Amt Ccy=\"EUR\">1</Amt><CdtDbtInd>CRDT</CdtDbtInd><BookgDt><Dt>2026-01-01</Dt></BookgDt>\
+            <AddtlNtryInf>2026-000002</AddtlNtryInf></Ntry>";
+        let camt = format!("<Document><BkToCstmrStmt><Stmt><Acct><Id><IBAN>{iban}</IBAN></Id></Acct>{entry}</Stmt></BkToCstmrStmt></Document>");
+        let review = upload(&harness, "finance", &camt).await;
+        assert_has(&review, &[if is_posted { "/invoices/2026-000002" } else { "is not the account" }]);
+        assert_eq!(review.text.contains("/invoices/2026-000002"), is_posted);
+    }
 
     let page = harness.get("alpha-accountant", "/invoices/2026-000001").await;
     assert_has(&page, &["NL91 ABNA 0417 1643 00", " 2026 0000 01", "<svg"]);
@@ -128,10 +136,15 @@ async fn a_month_is_reviewed_and_closed_once() {
     harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
     advance_days(&harness, 31);
     assert_has(&harness.get("finance", "/").await, &["href=\"/close-month\""]);
-    assert_has(&harness.get("finance", "/close-month").await, &["January 2026", "12.10 EUR"]);
+    let review = harness.get("finance", "/close-month").await;
+    assert_has(&review, &["January 2026", "12.10 EUR"]);
+    let stale = harness.post("finance", "/close-month", &[("month", "2026-01"), ("reviewed", "other")]).await;
+    assert_eq!(stale.status, 422);
+    let reviewed = hidden_field(&review, "reviewed");
+    let form = [("month", "2026-01"), ("reviewed", &*reviewed)];
     assert_eq!(open(&harness), [149_375; 2]);
     for is_issued in [true, false] {
-        let done = harness.post("finance", "/close-month", &[("month", "2026-01")]).await;
+        let done = harness.post("finance", "/close-month", &form).await;
         assert_eq!(
             (done.status, done.text.contains("/invoices/2026-000003")),
             (200, is_issued),

@@ -41,6 +41,10 @@ pub enum DomainStage {
 }
 
 impl DomainStage {
+    pub fn is_pending_create(&self) -> bool {
+        matches!(self, DomainStage::PendingCreate(_))
+    }
+
     pub fn is_deleted(&self) -> bool {
         !matches!(self, DomainStage::Active | DomainStage::OnHold { .. } | DomainStage::PendingCreate(_))
     }

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     DomainName, HostId, RegistrarId, Timestamp, TldId,
-    domain::{self, Domain, DomainPrevious, HostAttribute},
+    domain::{self, Domain, DomainPrevious, DomainStage, HostAttribute},
     engine::{
         event::Event,
         record_with_history::RecordChange,
@@ -27,11 +27,13 @@ struct Holding {
     sponsor: RegistrarId,
     hosts: Vec<HostId>,
     attributes: Vec<HostAttribute>,
+    /// A name that waits for approval doesn't count.
+    is_pending: bool,
 }
 
 impl Holding {
-    fn of(Domain { sponsor, hosts, attributes, .. }: Domain) -> Holding {
-        Holding { sponsor, hosts, attributes }
+    fn of(Domain { sponsor, hosts, attributes, stage, .. }: Domain) -> Holding {
+        Holding { sponsor, hosts, attributes, is_pending: stage.is_pending_create() }
     }
 
     fn undo(self, was: &DomainPrevious) -> Holding {
@@ -39,6 +41,7 @@ impl Holding {
             sponsor: was.sponsor.unwrap_or(self.sponsor),
             hosts: was.hosts.clone().unwrap_or(self.hosts),
             attributes: was.attributes.clone().unwrap_or(self.attributes),
+            is_pending: was.stage.as_ref().map_or(self.is_pending, DomainStage::is_pending_create),
         }
     }
 }
@@ -58,7 +61,7 @@ impl Tally {
     fn add(&mut self, tld: TldId, holding: &Holding, sign: i64) {
         let hosts = holding.hosts.iter().map(|id| Counted::Host(*id));
         let attributes = holding.attributes.iter().map(|host| Counted::Attribute(host.name.clone()));
-        for counted in hosts.chain(attributes).chain([Counted::Domain]) {
+        for counted in hosts.chain(attributes).chain([Counted::Domain]).filter(|_| !holding.is_pending) {
             *self.0.entry((tld, holding.sponsor, counted)).or_default() += sign;
         }
     }
@@ -158,7 +161,7 @@ fn changes_since(
         for event in row.events.iter().rev() {
             let Event::Domain { name, change } = event else { continue };
             if matches!(change, RecordChange::Updated { was, .. }
-                if was.sponsor.is_none() && was.hosts.is_none() && was.attributes.is_none())
+                if was.sponsor.is_none() && was.hosts.is_none() && was.attributes.is_none() && was.stage.is_none())
             {
                 continue;
             }

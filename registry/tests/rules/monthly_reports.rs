@@ -281,3 +281,18 @@ fn the_columns_are_those_of_icann() {
         }
     }
 }
+
+#[test]
+fn a_name_that_waits_for_approval_does_not_count() {
+    let fixture = Fixture::new();
+    let policy = Policy { pending_create_days: 10, ..tld(&fixture).policy };
+    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    register(&fixture, "2026-01-29", 1);
+    fixture.done(&ALPHA, create(domain("never.example")));
+    fixture.advance(4 * DAY);
+    let approve = registry::domain::DomainDecide { name: "a.example".into(), approve: true };
+    fixture.done(&operator(), Command::DomainDecide(approve));
+    go_to(&fixture, "2026-03-01");
+    assert_eq!(cells(&fixture, "2026-01"), [""; 0]);
+    assert_eq!(cells(&fixture, "2026-02"), [HELD, "alpha net-adds-1-yr 1"]);
+}

@@ -122,8 +122,8 @@ fn a_statement_is_posted_once_however_often_it_is_imported() {
 
     // another export names the same payment differently, and one was posted by hand
     pay(&fixture, "1.00");
-    import(&fixture, &[("row 1", "5.00", &january), ("1.00", "1.00", &january)]);
-    for number in [4, 5] {
+    import(&fixture, &[("row 1", "5.00", &january), ("row 2", "1.00", &january), ("row 3", "7.00", "rent")]);
+    for number in 4..=6 {
         let state = bank_transaction(&fixture.view(), number).unwrap().unwrap().state;
         assert!(matches!(state, BankState::PossibleDuplicate(_)), "{state:?}");
     }

@@ -25,7 +25,10 @@ use std::cmp::Reverse;
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     let (mut all, now) = (billing::receivables(&ctx.view)?, ctx.state_time());
-    all.sort_by_key(|one| (Reverse(one.overdue(now)), Reverse(one.open()), one.account.balance));
+    all.sort_by_key(|one| {
+        let (overdue, open) = (one.overdue(now), one.open());
+        (overdue == 0, open == 0, one.currency, Reverse(overdue), Reverse(open), one.account.balance)
+    });
     if ctx.query.get("as") == "csv" {
         return export(&ctx, &all);
     }

@@ -14,9 +14,10 @@ use crate::{
 };
 use operations::{ApiError, CloseMonth, InvoiceView, MonthClosed, Workflow};
 use registry::{
+    auth,
     billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},
     registrar,
-    types::time::Month,
+    types::{ds_and_dnskey::hex, time::Month},
     view,
 };
 
@@ -34,6 +35,12 @@ fn request(month: Month, params: &Params, dry_run: bool) -> CloseMonth {
     let words = params.get("rates").split_whitespace().map(|word| word.replace(',', "."));
     let rates = words.map(|word| rate(word.clone()).unwrap_or((word, String::new()))).collect();
     CloseMonth { month: month.to_string(), rates, dry_run }
+}
+
+/// Tells whether the drafts are still those that the user has seen.
+fn fingerprint(draft: &MonthClosed) -> String {
+    let all: Vec<_> = draft.invoices.iter().map(|one| (&one.registrar, &one.net, &one.total)).collect();
+    hex(&auth::token(format!("{all:?}").as_bytes()))
 }
 
 fn error_page(ctx: &RequestContext, page: Page, error: ApiError) -> PageResult {
@@ -148,7 +155,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let title = ctx.t("billing-drafts");
     let form = Form {
         action: "/close-month".into(),
-        fields: vec![hidden, Field::hidden("rates", rates)],
+        fields: vec![hidden, Field::hidden("rates", rates), Field::hidden("reviewed", fingerprint(&draft))],
         button: ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]),
         hint: ctx.t("billing-issue-hint"),
         back: Some(Button::new("/invoices", ctx.t("back"))),
@@ -164,6 +171,13 @@ pub async fn close(ctx: RequestContext) -> PageResult {
     let month = Month::parse(ctx.form.get("month")).ok_or(PageError::NotFound)?;
     let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
     let mut page = page(&ctx, Some(month));
+    if let Ok(draft) = request(month, &ctx.form, true).execute(&ctx.operation_context()?).await
+        && !draft.invoices.is_empty()
+        && fingerprint(&draft) != ctx.form.get("reviewed")
+    {
+        let page = page.button(Button::new(format!("/close-month?month={month}"), ctx.t("billing-review")));
+        return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
+    }
     let MonthClosed { invoices, held } =
         match request(month, &ctx.form, false).execute(&ctx.operation_context()?).await {
             Ok(closed) => closed,

@@ -9,7 +9,7 @@ use crate::{
     Timestamp,
     billing::{
         Currency, InvoiceNumber, Money, RecordPayment, account, invoice,
-        ledger::payment::{account_owner, invalid, validate_amount},
+        ledger::{entry::{PostedEntry, find_entry}, payment::{account_owner, invalid, validate_amount}},
     },
     crypto::{
         seal::Sealed,
@@ -24,12 +24,15 @@ use crate::{
     registrar,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError};
 
 /// How many new transactions one statement can have.
 pub const BANK_TRANSACTIONS_MAX: usize = 2000;
 /// The longest reference of a bank, in characters.
 pub const BANK_REFERENCE_MAX: usize = 100;
+/// Staff post a payment by hand within ten days of its booking day.
+const BY_HAND_WINDOW_MS: i64 = 10 * 86_400_000;
 
 /// The booking day in ms, the currency, and the bank's reference. Some banks use a reference again on another day.
 pub type BankKey = (i64, Currency, String);
@@ -66,8 +69,8 @@ impl Record for BankTransaction {}
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BankState {
     Unassigned,
-    /// Unassigned although it matches, because it looks like a payment that is posted already.
-    PossibleDuplicate(Payer),
+    /// Unassigned even if it matches, because it looks like a payment that is known already.
+    PossibleDuplicate(Option<Payer>),
     Posted(Payer),
     /// Not a payment of a registrar.
     Ignored,
@@ -80,7 +83,8 @@ impl BankState {
 
     pub fn payer(&self) -> Option<&Payer> {
         match self {
-            BankState::PossibleDuplicate(payer) | BankState::Posted(payer) => Some(payer),
+            BankState::PossibleDuplicate(payer) => payer.as_ref(),
+            BankState::Posted(payer) => Some(payer),
             BankState::Unassigned | BankState::Ignored => None,
         }
     }
@@ -104,16 +108,21 @@ pub struct BankImport {
 impl BankImport {
     /// What becomes of each transaction. `None`: it was imported before.
     pub fn plan(&self, db: &impl Read) -> Result<Vec<Option<BankState>>, StorageError> {
+        let by_hand = self.posted_by_hand(db)?;
         let state = |new: &NewBankTransaction| {
             if db.has(&BANK_REFERENCE, &new.booking.key())? {
                 return Ok(None);
             }
-            let currency = new.booking.money.currency;
-            Ok(Some(match &new.payer {
-                Some(payer) if account(db, payer.registrar, currency)?.is_none() => BankState::Unassigned,
-                Some(payer) if self.resembles_posted(db, &new.booking, payer)? => {
-                    BankState::PossibleDuplicate(payer.clone())
-                }
+            let NewBankTransaction { booking, payer, .. } = new;
+            let is_by_hand = |posted: &PostedEntry| {
+                posted.entry.money == booking.money
+                    && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs() || *posted.entry.reference == booking.reference)
+                    && payer.as_ref().is_none_or(|payer| payer.registrar == posted.entry.registrar)
+            };
+            let is_known = by_hand.iter().any(is_by_hand) || self.resembles_imported(db, new)?;
+            Ok(Some(match payer {
+                Some(payer) if account(db, payer.registrar, booking.money.currency)?.is_none() => BankState::Unassigned,
+                _ if is_known => BankState::PossibleDuplicate(payer.clone()),
                 Some(payer) => BankState::Posted(payer.clone()),
                 None => BankState::Unassigned,
             }))
@@ -121,18 +130,25 @@ impl BankImport {
         self.transactions.iter().map(state).collect()
     }
 
-    /// Whether its reference was posted by hand, or another statement had the same amount from the same registrar on the
-    /// same day. A bank's CSV and camt.053 files often name one transaction differently.
-    fn resembles_posted(
-        &self,
-        db: &impl Read,
-        booking: &BankBooking,
-        payer: &Payer,
-    ) -> Result<bool, StorageError> {
-        let (day, currency) = (booking.day.0, booking.money.currency);
-        if db.has(&PAYMENT, &(currency, booking.reference.clone()))? {
-            return Ok(true);
+    /// The payments that staff have posted since shortly before this statement's first day.
+    fn posted_by_hand(&self, db: &impl Read) -> Result<Vec<PostedEntry>, StorageError> {
+        let Some(first) = self.transactions.iter().map(|new| new.booking.day).min() else { return Ok(Vec::new()) };
+        let rows = db.range(&PAYMENT, ..).map(|item| item.map(|(_, key)| (key.row, key)));
+        let mut found = Vec::new();
+        for key in rows.collect::<Result<BTreeMap<_, _>, _>>()?.into_values().rev() {
+            match find_entry(db, key)? {
+                Some(posted) if posted.at() < first.plus_ms(-BY_HAND_WINDOW_MS) => break,
+                posted => found.extend(posted.filter(|posted| &*posted.row.command == "payment")),
+            }
         }
+        Ok(found)
+    }
+
+    /// Whether another statement had the same amount on the same day, unless from another registrar. A bank's CSV and
+    /// camt.053 files often name one transaction differently.
+    fn resembles_imported(&self, db: &impl Read, new: &NewBankTransaction) -> Result<bool, StorageError> {
+        let (booking, payer) = (&new.booking, new.payer.as_ref());
+        let (day, currency) = (booking.day.0, booking.money.currency);
         for item in db.range(&BANK_REFERENCE, (day, currency, String::new())..) {
             let (key, number) = item?;
             if (key.0, key.1) != (day, currency) {
@@ -140,7 +156,7 @@ impl BankImport {
             }
             let Some(other) = bank_transaction(db, number)? else { continue };
             if other.booking.money == booking.money
-                && other.state.payer().is_some_and(|known| known.registrar == payer.registrar)
+                && other.state.payer().zip(payer).is_none_or(|(known, payer)| known.registrar == payer.registrar)
                 && self.transactions.iter().all(|listed| listed.booking != other.booking)
             {
                 return Ok(true);

@@ -129,7 +129,7 @@ pinned! { counters Counter {
 
 pinned! { bank_states BankState {
     Unassigned = BankState::Unassigned,
-    PossibleDuplicate = BankState::PossibleDuplicate(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
+    PossibleDuplicate = BankState::PossibleDuplicate(None),
     Posted = BankState::Posted(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
     Ignored = BankState::Ignored,
 } }
