@@ -48,7 +48,7 @@ pub fn parse(xml: &str) -> Result<BankStatement, StatementError> {
     let document = Document::parse(xml).map_err(|error| StatementError::Xml(error.to_string()))?;
     let named =
         |name: &'static str| document.descendants().filter(move |node| node.tag_name().name() == name);
-    let message = named("BkToCstmrStmt").next().ok_or(StatementError::NotCamt)?;
+    let message = named("BkToCstmrStmt").find(|message| find(*message, "Stmt").is_some()).ok_or(StatementError::NotCamt)?;
     let (mut statement, mut pending) = (BankStatement::default(), 0);
     for entry in children(message, "Stmt").flat_map(|part| children(part, "Ntry")) {
         if text(entry, &["Sts/Cd", "Sts"]).is_some_and(|status| status != "BOOK") {

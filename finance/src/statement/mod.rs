@@ -23,6 +23,8 @@ const TEXT_MAX: usize = 1000;
 pub enum StatementError {
     #[error("the file is larger than 8 MiB; export a shorter period")]
     TooLarge,
+    #[error("the file is empty; download the statement again")]
+    Empty,
     #[error("the XML is damaged ({0}); download the statement again")]
     Xml(String),
     #[error("this XML is not a bank statement; export it as camt.053")]
@@ -79,6 +81,9 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
         return Err(StatementError::TooLarge);
     }
     let start = text.trim_start_matches('\u{feff}').trim_start();
+    if start.is_empty() {
+        return Err(StatementError::Empty);
+    }
     let mut statement =
         if start.starts_with('<') { camt::parse(start)? } else { csv::parse(text, currency)? };
     statement.lines.retain(|line| line.money.units != 0);
