@@ -38,7 +38,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     assert!(pdf.starts_with(b"%PDF-") && attachment(&mail, "2027-000001.pdf") == pdf, "the same document");
     let xml = String::from_utf8(attachment(&mail, "2027-000001.xml")).unwrap();
     let reference = xml.split_once("<cbc:PaymentID>").unwrap().1.split_once('<').unwrap().0;
-    assert!(xml.contains(">NL91ABNA0417164300<") && mail.contains("NL91 ABNA 0417 1643 00"), "{mail}");
+    assert!(xml.contains(">NL91ABNA0417164300<") && mail.contains(reference), "{xml}");
 
     assert!(run("billing invoices --unpaid").contains("open"));
     run("clock advance 40d");

@@ -24,7 +24,7 @@ fn cells<const N: usize>(csv: &str, columns: [&str; N]) -> [String; N] {
 #[test]
 fn what_all_nodes_have_answered_is_reported() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, START);
-    registry.speedup = "figures=200";
+    registry.speedup = "figures=60";
     assert!(registry.stop());
     registry.restart(1, 1);
     let mut session = registry.session(1, "alpha");
@@ -79,7 +79,8 @@ fn what_all_nodes_have_answered_is_reported() {
     assert_eq!(first, "/report/registrar-transactions/example/2027-03");
     assert_eq!(second, "/report/registry-functions-activity/example/2027-03");
     let columns = ["registrar-name", "total-domains", "net-adds-1-yr", "attempted-adds"];
-    assert_eq!(cells(transactions, columns), ["Totals", "1", "1", "2"]);
+    // a new registry has one domain already
+    assert_eq!(cells(transactions, columns), ["Totals", "2", "2", "2"]);
     let columns = ["srs-dom-check", "srs-dom-create", "srs-dom-info", "whois-43-queries", "rdap-queries"];
     assert_eq!(cells(activity, columns), ["1", "2", "1", "1", "15"]);
     assert_eq!(cells(activity, ["dns-udp-queries-responded", "web-whois-queries"]), ["89", "0"]);

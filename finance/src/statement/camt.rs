@@ -48,7 +48,9 @@ pub fn parse(xml: &str) -> Result<BankStatement, StatementError> {
     let document = Document::parse(xml).map_err(|error| StatementError::Xml(error.to_string()))?;
     let named =
         |name: &'static str| document.descendants().filter(move |node| node.tag_name().name() == name);
-    let message = named("BkToCstmrStmt").find(|message| find(*message, "Stmt").is_some()).ok_or(StatementError::NotCamt)?;
+    let message = named("BkToCstmrStmt")
+        .find(|message| find(*message, "Stmt").is_some())
+        .ok_or(StatementError::NotCamt)?;
     let (mut statement, mut pending) = (BankStatement::default(), 0);
     for entry in children(message, "Stmt").flat_map(|part| children(part, "Ntry")) {
         if text(entry, &["Sts/Cd", "Sts"]).is_some_and(|status| status != "BOOK") {
@@ -92,7 +94,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
     let day = day.ok_or_else(|| invalid(entry, "the entry has no valid booking date"))?;
     let parts: Vec<_> = children(entry, "NtryDtls").flat_map(|details| children(details, "TxDtls")).collect();
     let account = entry.parent().and_then(|statement| text(statement, &["Acct/Id/IBAN"])).unwrap_or_default();
-    let account = account.chars().filter(char::is_ascii_alphanumeric).take(34).collect::<String>().to_ascii_uppercase();
+    let account =
+        account.chars().filter(char::is_ascii_alphanumeric).take(34).collect::<String>().to_ascii_uppercase();
     let own = |node, path| text(node, &[path]).filter(|text| is_reference(text));
     let line = |units: i64, reference: String, parts: &[Node<'_, '_>]| {
         let payer = ["RltdPties/Dbtr/Nm", "RltdPties/Dbtr/Pty/Nm", "RltdPties/UltmtDbtr/Nm"];

@@ -48,7 +48,8 @@ pub fn counters_page(
 impl Jobs {
     /// Runs until the task is dropped.
     pub(super) async fn count_figures(self) {
-        let mut job = self.leader_job("figures", SPEC);
+        let every = self.job_registry.scale("figures", SPEC.every);
+        let mut job = self.leader_job("figures", JobSpec { every, ..SPEC });
         let progress = job.progress();
         loop {
             job.wait().await;

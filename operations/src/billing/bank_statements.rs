@@ -130,7 +130,8 @@ fn mark_other_accounts(view: &View, statement: &mut finance::BankStatement) -> R
             others.insert(line.account.clone());
         }
     }
-    let notice = |account| format!("{account} is not the account on your invoices, so its payments stay unassigned");
+    let notice =
+        |account| format!("{account} is not the account on your invoices, so its payments stay unassigned");
     statement.notices.extend(others.into_iter().take(10).map(notice));
     Ok(())
 }

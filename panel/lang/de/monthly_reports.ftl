@@ -33,7 +33,6 @@ reports-dns = DNS-Zahlen
 reports-dns-hint = Der Bericht enthält die Summen aller Anbieter.
 reports-provider = Anbieter
 reports-provider-hint = Das ersetzt die Zahlen des Anbieters. Lassen Sie sie leer, um ihn zu entfernen.
-reports-queries = Anfragen
 reports-udp = UDP empfangen / beantwortet
 reports-tcp = TCP empfangen / beantwortet
 reports-udp-received = UDP empfangen

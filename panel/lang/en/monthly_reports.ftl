@@ -33,7 +33,6 @@ reports-dns = DNS figures
 reports-dns-hint = The report has the sums of all providers.
 reports-provider = Provider
 reports-provider-hint = This replaces the provider’s figures. Leave them empty to remove the provider.
-reports-queries = Queries
 reports-udp = UDP received / answered
 reports-tcp = TCP received / answered
 reports-udp-received = UDP received

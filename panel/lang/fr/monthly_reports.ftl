@@ -33,7 +33,6 @@ reports-dns = Chiffres DNS
 reports-dns-hint = Le rapport contient les totaux de tous les fournisseurs.
 reports-provider = Fournisseur
 reports-provider-hint = Cela remplace les chiffres du fournisseur. Laissez-les vides pour le retirer.
-reports-queries = Requêtes
 reports-udp = UDP reçues / traitées
 reports-tcp = TCP reçues / traitées
 reports-udp-received = UDP reçues

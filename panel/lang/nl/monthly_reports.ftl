@@ -33,7 +33,6 @@ reports-dns = DNS-cijfers
 reports-dns-hint = Het rapport bevat de totalen van alle providers.
 reports-provider = Provider
 reports-provider-hint = Dit vervangt de cijfers van de provider. Laat ze leeg om de provider te verwijderen.
-reports-queries = Query’s
 reports-udp = UDP ontvangen / beantwoord
 reports-tcp = TCP ontvangen / beantwoord
 reports-udp-received = UDP ontvangen

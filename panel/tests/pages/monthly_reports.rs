@@ -16,7 +16,7 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
         harness.run_ok(&Actor::System, Command::FiguresCount(Box::new(count)));
     }
     let path = "/reports/example/2026-01";
-    assert_has(&harness.get("finance", "/reports").await, &["January 2026", "Names of alpha", path]);
+    assert_has(&harness.get("finance", "/reports").await, &["Jan 2026", "Names of alpha", path]);
     assert_has(&harness.get("finance", "/reports?as=csv").await, &["example,alpha,1,0,1,0,"]);
     assert_has(&harness.get("finance", path).await, &["href=\"#dnsprovider\"", "id=\"dnsprovider\""]);
 

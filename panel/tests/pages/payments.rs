@@ -54,9 +54,9 @@ async fn a_statement_is_reviewed_posted_once_and_its_rest_assigned() {
     assert!(!reviews[0].text.contains("<b>Ada"));
     assert_eq!(open(&harness), [149_375; 2]);
     for review in &reviews {
-        assert!([200, 303].contains(&confirm(&harness, "finance", review).await.status));
+        confirm(&harness, "finance", review).await;
+        assert_eq!(open(&harness), [0, 149_375]);
     }
-    assert_eq!(open(&harness), [0, 149_375]);
     assert!(!upload(&harness, "finance", STATEMENT).await.text.contains("name=\"ticket\""));
     assert_has(&harness.get("finance", "/").await, &["href=\"/payments\""]);
     assert_has(&harness.get("finance", "/payments/2").await, &["Ada", "value=\"beta 2026-000002\""]);
@@ -115,7 +115,9 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
     for (iban, is_posted) in [("NL91ABNA0417164300", true), ("GB82WEST12345698765432", false)] {
         let entry = "<Ntry><Amt Ccy=\"EUR\">1</Amt><CdtDbtInd>CRDT</CdtDbtInd><BookgDt><Dt>2026-01-01</Dt></BookgDt>\
             <AddtlNtryInf>2026-000002</AddtlNtryInf></Ntry>";
-        let camt = format!("<Document><BkToCstmrStmt><Stmt><Acct><Id><IBAN>{iban}</IBAN></Id></Acct>{entry}</Stmt></BkToCstmrStmt></Document>");
+        let camt = format!(
+            "<Document><BkToCstmrStmt><Stmt><Acct><Id><IBAN>{iban}</IBAN></Id></Acct>{entry}</Stmt></BkToCstmrStmt></Document>"
+        );
         let review = upload(&harness, "finance", &camt).await;
         assert_has(&review, &[if is_posted { "/invoices/2026-000002" } else { "is not the account" }]);
         assert_eq!(review.text.contains("/invoices/2026-000002"), is_posted);
@@ -137,7 +139,7 @@ async fn a_month_is_reviewed_and_closed_once() {
     advance_days(&harness, 31);
     assert_has(&harness.get("finance", "/").await, &["href=\"/close-month\""]);
     let review = harness.get("finance", "/close-month").await;
-    assert_has(&review, &["January 2026", "12.10 EUR"]);
+    assert_has(&review, &["Jan 2026", "12.10 EUR"]);
     let stale = harness.post("finance", "/close-month", &[("month", "2026-01"), ("reviewed", "other")]).await;
     assert_eq!(stale.status, 422);
     let reviewed = hidden_field(&review, "reviewed");

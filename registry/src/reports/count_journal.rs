@@ -85,7 +85,9 @@ impl JournalCounter<'_> {
             match event {
                 Event::Charge(payment) => self.count_charge(key, row, *payment, 1)?,
                 Event::Refund { charge, .. } => self.count_refund(*charge)?,
-                Event::Domain { name, change: RecordChange::Deleted { was, .. } } if !was.stage.as_ref().is_some_and(DomainStage::is_pending_create) => {
+                Event::Domain { name, change: RecordChange::Deleted { was, .. } }
+                    if !was.stage.as_ref().is_some_and(DomainStage::is_pending_create) =>
+                {
                     self.count_missed_report(name, row, was)?;
                     let mut graces = was.graces.iter().flatten();
                     let is_new =

@@ -125,12 +125,15 @@ fn a_later_deletion_counts_at_the_purge() {
 #[test]
 fn a_transfer_is_lost_at_once_and_gained_after_its_grace_period() {
     let fixture = Fixture::new();
-    register(&fixture, "2026-01-10", 1);
+    register(&fixture, "2026-03-20", 1);
     go_to(&fixture, "2026-03-30");
     fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     go_to(&fixture, "2026-05-01");
-    assert_eq!(cells(&fixture, "2026-03"), ["alpha transfer-losing-successful 1", "beta total-domains 1"]);
+    assert_eq!(
+        cells(&fixture, "2026-03"),
+        ["alpha net-adds-1-yr 1", "alpha transfer-losing-successful 1", "beta total-domains 1"]
+    );
     assert_eq!(cells(&fixture, "2026-04"), ["beta total-domains 1", "beta transfer-gaining-successful 1"]);
 }
 

@@ -14,7 +14,7 @@ use registry::{
     billing::{
         AccountSet, BankAccount, BankAssign, BankBooking, BankImport, BankState, ExchangeRates, Invoice,
         InvoiceNumber, NewBankTransaction, PaymentReference, Reconciliation, Seller, SellerSet, account,
-        bank_transaction, blocked_invoices, match_payment, open_amount, receivables, totals,
+        bank_transaction, match_payment, open_amount, prepare_month_end, receivables, totals,
         unassigned_count,
     },
     crypto::{
@@ -161,6 +161,7 @@ fn staff_assign_or_ignore_the_rest_and_the_payers_text_is_erased() {
 fn resealing_does_not_bring_back_an_erased_text() {
     let (fixture, _) = with_two_invoices();
     import(&fixture, &[("B1", "1.00", "text"), ("B2", "1.00", "text")]);
+    make_current(&fixture, 1);
     make_current(&fixture, 2);
     let values = ["B1", "B2"].map(|reference| {
         let key = booking(reference, "1.00").sealed_key();
@@ -198,12 +199,16 @@ fn an_empty_month_never_waits() {
     let fixture = Fixture::new();
     fixture.done(&operator(), sell(&fixture, PRICES));
     crate::charges_and_refunds::open(&fixture, "alpha", "EUR");
-    let waiting = |of| blocked_invoices(&fixture.view(), month(of), &ExchangeRates::new()).unwrap().len();
+    let open =
+        || account(&fixture.view(), RegistrarId(3), euro("1.00").currency).unwrap().unwrap().open.len();
+    assert_eq!(open(), 1);
     assert_eq!(end_month(&fixture), []);
-    assert_eq!(waiting("2026-01"), 0);
+    assert_eq!(open(), 0);
     buy(&fixture, "a.example");
-    assert_eq!(end_month(&fixture), []);
-    assert_eq!(waiting("2026-02"), 1);
+    fixture.advance(30 * DAY);
+    fixture.heartbeat();
+    let refusal = refusal_of(prepare_month_end(&fixture.view(), month("2026-02"), &ExchangeRates::new()));
+    assert!(refusal.to_string().contains("seller"), "{refusal}");
 }
 
 #[test]

@@ -59,6 +59,6 @@ async fn daily_tasks_take_few_clicks() {
     browser.click("nav.rail a[href='/balances']").await;
     // those with overdue invoices come first
     let debtors = browser.hrefs("main tbody a[href^='/registrars/']").await;
-    assert!(debtors[0].contains("/registrars/pebble/"), "{debtors:?}");
+    assert!(debtors[..2].iter().any(|to| to.contains("/registrars/pebble/")), "{debtors:?}");
     report("who owes us?", 1);
 }

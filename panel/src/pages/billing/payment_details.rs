@@ -44,6 +44,9 @@ pub fn card(
     properties.push(code("billing-payment-reference", reference.printed()));
     let payload = finance::epc_payload(seller, currency, amount, reference);
     let qr_code = payload.and_then(|payload| QrCode::new(&payload, ctx.t("billing-qr-code")));
-    properties.extend(qr_code.map(|code| Property::new(ctx.t("billing-scan"), code)));
-    Ok(card.section(Section::Properties(properties)).footer(ctx.t("billing-reference-hint")))
+    let mut card = card.section(Section::Properties(properties));
+    if let Some(code) = qr_code {
+        card = card.section(Section::Paragraphs(vec![ctx.t("billing-scan").into(), code.into()]));
+    }
+    Ok(card.footer(ctx.t("billing-reference-hint")))
 }

@@ -49,14 +49,15 @@ fn day(ctx: &RequestContext, one: &BankTransactionView) -> String {
     Timestamp::parse(&one.day).map(|at| ctx.texts.date(at)).unwrap_or_default()
 }
 
-/// The registrar and its invoices, or else the payer's name.
+/// The payer's name while it is known, the registrar, and its invoices.
 fn payer(one: &BankTransactionView) -> Line {
     let Some(handle) = &one.registrar else { return one.payer.clone().into() };
     let links = one
         .invoices
         .iter()
         .filter_map(|text| Some(Inline::link(invoices::path(InvoiceNumber::parse(text)?), text)));
-    links.fold(Inline::link(format!("{}/account", registrars::path(handle)), handle).into(), Line::and)
+    let registrar = Inline::link(format!("{}/account", registrars::path(handle)), handle);
+    links.fold(Line::from(one.payer.clone()).and(registrar), Line::and)
 }
 
 fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> Table {
@@ -77,7 +78,13 @@ fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> 
             payer(one).into(),
             one.text.as_ref().unwrap_or(&one.reference).as_str().into(),
             group_digits(&one.amount).into(),
-            status(ctx, one).into(),
+            match one
+                .number
+                .filter(|_| one.status == "unassigned" && ctx.has_permission(Permission::AccountCredit))
+            {
+                Some(number) => Inline::button(path(number), ctx.t("billing-assign")).into(),
+                None => status(ctx, one).into(),
+            },
         ]
     };
     Table::new(caption, columns).with_rows(all.iter().map(row))

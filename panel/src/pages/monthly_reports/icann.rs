@@ -158,13 +158,9 @@ impl Subject {
             .in_form("dns")
             .hint(ctx.t("reports-provider-hint"))
             .required();
-        let fields = [provider, Field::heading(ctx.t("reports-queries"))].into_iter();
-        self.with_form(
-            ctx,
-            card,
-            "dns",
-            fields.chain(DNS_FIELDS.map(|(name, id)| input(ctx, name, id))).collect(),
-        )
+        let [a, b, c, d] = DNS_FIELDS.map(|(name, id)| input(ctx, name, id));
+        let (udp, tcp) = (Field::heading("UDP".into()), Field::heading("TCP".into()));
+        self.with_form(ctx, card, "dns", vec![provider, udp, a, b, tcp, c, d])
     }
 
     fn exemptions_card(&self, ctx: &RequestContext, registrar: Field) -> Card {

@@ -149,7 +149,9 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
             }
         }
         Err(RuleError::Storage(error)) => return Err(error),
-        Err(_) => report.warnings.push("nobody said yet who sells: namingo-admin billing seller".into()),
+        Err(_) => report
+            .warnings
+            .push("the seller's details are missing: enter them with `namingo-admin billing seller`".into()),
     }
     Ok(report)
 }

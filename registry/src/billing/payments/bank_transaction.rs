@@ -9,7 +9,10 @@ use crate::{
     Timestamp,
     billing::{
         Currency, InvoiceNumber, Money, RecordPayment, account, invoice,
-        ledger::{entry::{PostedEntry, find_entry}, payment::{account_owner, invalid, validate_amount}},
+        ledger::{
+            entry::{PostedEntry, find_entry},
+            payment::{account_owner, invalid, validate_amount},
+        },
     },
     crypto::{
         seal::Sealed,
@@ -116,12 +119,15 @@ impl BankImport {
             let NewBankTransaction { booking, payer, .. } = new;
             let is_by_hand = |posted: &PostedEntry| {
                 posted.entry.money == booking.money
-                    && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs() || *posted.entry.reference == booking.reference)
+                    && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs()
+                        || *posted.entry.reference == booking.reference)
                     && payer.as_ref().is_none_or(|payer| payer.registrar == posted.entry.registrar)
             };
             let is_known = by_hand.iter().any(is_by_hand) || self.resembles_imported(db, new)?;
             Ok(Some(match payer {
-                Some(payer) if account(db, payer.registrar, booking.money.currency)?.is_none() => BankState::Unassigned,
+                Some(payer) if account(db, payer.registrar, booking.money.currency)?.is_none() => {
+                    BankState::Unassigned
+                }
                 _ if is_known => BankState::PossibleDuplicate(payer.clone()),
                 Some(payer) => BankState::Posted(payer.clone()),
                 None => BankState::Unassigned,
@@ -132,7 +138,9 @@ impl BankImport {
 
     /// The payments that staff have posted since shortly before this statement's first day.
     fn posted_by_hand(&self, db: &impl Read) -> Result<Vec<PostedEntry>, StorageError> {
-        let Some(first) = self.transactions.iter().map(|new| new.booking.day).min() else { return Ok(Vec::new()) };
+        let Some(first) = self.transactions.iter().map(|new| new.booking.day).min() else {
+            return Ok(Vec::new());
+        };
         let rows = db.range(&PAYMENT, ..).map(|item| item.map(|(_, key)| (key.row, key)));
         let mut found = Vec::new();
         for key in rows.collect::<Result<BTreeMap<_, _>, _>>()?.into_values().rev() {
@@ -156,7 +164,11 @@ impl BankImport {
             }
             let Some(other) = bank_transaction(db, number)? else { continue };
             if other.booking.money == booking.money
-                && other.state.payer().zip(payer).is_none_or(|(known, payer)| known.registrar == payer.registrar)
+                && other
+                    .state
+                    .payer()
+                    .zip(payer)
+                    .is_none_or(|(known, payer)| known.registrar == payer.registrar)
                 && self.transactions.iter().all(|listed| listed.booking != other.booking)
             {
                 return Ok(true);
