@@ -244,7 +244,8 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         bank_accounts,
     } = seller;
     let rates = rates.into_iter().map(|(from, rate)| {
-        format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
+        let since = ctx.t_args("since", &[("date", ctx.texts.date(from).into())]);
+        if from.0 > 0 { format!("{} {since}", format_rate(rate)) } else { format_rate(rate) }
     });
     let banks = bank_accounts.iter().map(ToString::to_string);
     let due = match vat_at {

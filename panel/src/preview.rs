@@ -469,6 +469,7 @@ fn requires_step_up(ticket: &Ticket) -> bool {
         || matches!(
             ticket.command,
             Command::RegistrarUpdate(_)
+                | Command::SellerSet(_)
                 | Command::RegistrarPassword(_)
                 | Command::RegistrarCreate(_)
                 | Command::UserAdd(_)

@@ -136,6 +136,7 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
     }
     if ctx.has_permission(Permission::AccountRead)
         && let Some(number) = InvoiceNumber::parse(text)
+            .or_else(|| billing::PaymentReference::find_all(text).first()?.invoice())
         && billing::invoice(&ctx.view, number)?.is_some_and(|invoice| tenant.covers(invoice.registrar))
     {
         return Ok(Some(invoices::path(number)));

@@ -156,3 +156,45 @@ async fn a_month_is_reviewed_and_closed_once() {
     }
     assert_eq!(open(&harness), [150_585, 149_375]);
 }
+
+#[tokio::test]
+async fn reviews_show_both_credit_limits_and_the_banks_reference() {
+    let (harness, path) = (Harness::new(), "/registrars/alpha/account");
+    let limit =
+        harness.post("finance", path, &[("currency", "EUR"), ("limit", "2500"), ("reason", "agreed")]).await;
+    assert_has(&limit, &["10,000.00 EUR", "2,500.00 EUR"]);
+    let payment = harness
+        .post("finance", path, &[("currency", "EUR"), ("amount", "5"), ("reference", "WIRE-77")])
+        .await;
+    assert_has(&payment, &["name=\"ticket\"", "WIRE-77"]);
+}
+
+#[tokio::test]
+async fn an_invoice_is_found_by_its_payment_reference() {
+    let harness = Harness::new();
+    let number = billing::InvoiceNumber::parse("2026-000001").unwrap();
+    let path =
+        format!("/search?q={}", billing::PaymentReference::Invoice(number).printed().replace(' ', "+"));
+    assert_eq!(harness.get("finance", &path).await.location, "/invoices/2026-000001");
+    assert_eq!(harness.get("beta-accountant", &path).await.location, "");
+}
+
+#[tokio::test]
+async fn prices_show_only_the_one_in_force_after_a_cut() {
+    let harness = Harness::new();
+    let file = operations::read_policy(
+        r#"zone = "shop"
+currencies = ["EUR"]
+price = [
+  { currency = "EUR", create = "12.34", renew = "9.50", transfer = "9.50", restore = "60.00" },
+  { currency = "EUR", from = 2026-01-02T00:00:00Z, create = "10.11" },
+]"#,
+    );
+    let create =
+        registry::tld::TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: file.policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    assert_has(&harness.get("finance", "/prices").await, &["12.34", "10.11"]);
+    advance_days(&harness, 2);
+    let page = harness.get("finance", "/prices").await.text;
+    assert_eq!(["12.34", "10.11", "60.00"].map(|price| page.matches(price).count()), [0, 1, 1], "{page}");
+}

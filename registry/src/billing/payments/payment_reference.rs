@@ -31,6 +31,10 @@ pub(super) fn mod_97(body: &str, head: &str) -> Option<u32> {
 }
 
 impl PaymentReference {
+    pub fn invoice(self) -> Option<InvoiceNumber> {
+        if let PaymentReference::Invoice(number) = self { Some(number) } else { None }
+    }
+
     /// Without spaces, for machines.
     pub fn electronic(self) -> String {
         let body = match self {
