@@ -31,7 +31,8 @@ domain = read(get("domain/example.test"))
 assert domain["nameservers"] == ["ns1.demo-dns.example", "ns2.demo-dns.example"], domain
 assert domain["expiration_date"] > domain["registration_date"], domain
 assert domain["entities"]["registrar"][0]["name"].startswith("Registrar Alpha"), domain
-assert not domain["entities"]["registrant"][0].get("name"), domain
+assert domain["entities"]["registrant"][0]["organisation"] == "Example Organization", domain
+assert "Robin" not in str(domain), domain
 assert read(get("domain/open.test"))["entities"]["registrant"][0]["name"] == "Olive Open"
 assert "registrant" not in read(get("domain/demo-dns.example"))["entities"]
 assert read(get("entity/9995"))["handle"] == "9995"

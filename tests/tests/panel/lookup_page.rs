@@ -74,7 +74,7 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     browser.devtools("Emulation.setScriptExecutionDisabled", &json!({ "value": true })).await;
     browser.open("/?lang=de").await;
     browser.fill("q", "example.test\u{e007}").await;
-    browser.wait_for_text("Der Name des Inhabers ist nicht öffentlich").await;
+    browser.wait_for_text("Nur diese Angaben sind öffentlich").await;
     assert!(!browser.contains("Robin").await);
     let forms = ["abuse", "message", "disclosure/new"]
         .map(|form| format!("https://{}/{form}?domain=example.test", registry.at(1, 7070)));
