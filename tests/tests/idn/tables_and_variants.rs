@@ -155,3 +155,24 @@ fn tables_and_blocks_survive_a_move() {
     send(&mut alpha, &delete("straße.after"), 1000);
     assert!(alpha.is_free("strasse.after").unwrap());
 }
+
+#[test]
+fn rdap_names_registered_variants_and_their_table() {
+    let registry = TestCluster::start(1, 0);
+    let Some(_) = copy_tables(&registry) else { return };
+    apply(&registry, "shop", "idn = [\"de.xml\"]\nvariants = \"registrant\"");
+    let (mut alpha, get) =
+        (registry.session(1, "alpha"), |path| http(registry.at(1, RDAP), "GET", path).unwrap().1);
+    let variants = || {
+        serde_json::from_str::<serde_json::Value>(&get("/domain/stra%C3%9Fe.shop")).unwrap()["variants"]
+            .take()
+    };
+    send(&mut alpha, &create("straße.shop", "", None), 1000);
+    assert!(variants().is_null());
+    send(&mut alpha, &create("strasse.shop", "", None), 1000);
+    let expected = serde_json::json!([{
+        "relation": ["registered", "conjoined"], "idnTable": "de", "variantNames": [{ "ldhName": "strasse.shop" }],
+    }]);
+    assert_eq!(variants(), expected);
+    assert!(get("/idn/shop/").contains("/idn/shop/de.xml"));
+}
