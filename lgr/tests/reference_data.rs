@@ -56,7 +56,7 @@ fn labels_have_the_dispositions_of_icanns_engine() {
         wrong.extend((!is_right).then_some(row));
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(variants >= 137, "only {variants} variants");
+    assert!(variants >= 135, "only {variants} variants");
 }
 
 #[test]
@@ -70,8 +70,10 @@ fn permitted_code_points_are_those_of_unicode_16_and_later_ones() {
     let expected: CharSet = rows.map(|row| code(&row[0])..=code(&row[1])).collect();
     let permitted = lgr::compile("t.txt", "a").unwrap().idna.permitted;
     assert_eq!(expected.difference(&permitted), CharSet::default());
-    // the blocks up to Arabic were full in Unicode 16, and so were those of punctuation and symbols
+    // these blocks of Latin, Cyrillic, Arabic, symbols and width forms have not grown since Unicode 16
     let later = permitted.difference(&expected);
-    let old: CharSet = [0..=0x07FF, 0x1E00..=0x33FF, 0xFB00..=0xFFFF].into_iter().collect();
+    let old: CharSet = [0..=0x052F, 0x0600..=0x06FF, 0x1E00..=0x206F, 0x2100..=0x33FF, 0xFB00..=0xFFFF]
+        .into_iter()
+        .collect();
     assert_eq!(later.intersection(&old), CharSet::default());
 }

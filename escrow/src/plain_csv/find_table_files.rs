@@ -39,9 +39,10 @@ impl TableFile {
         self.sheet.as_ref().map_or_else(|| file.to_owned(), |sheet| format!("{file}[{}]", sanitize(sheet)))
     }
 
-    /// Exports of 0.2.0 have no column `escaped`, and never write `NULL` for nothing. Their header tells them.
+    /// Exports of 0.2.0 have no columns `escaped` and `identity_*`, and never write `NULL` for nothing. Their header tells them.
     fn is_old_export(&self) -> bool {
-        let names: Vec<_> = columns(self.kind).into_iter().map(|(name, _)| name).collect();
+        let names = columns(self.kind).into_iter().map(|(name, _)| name);
+        let names: Vec<_> = names.filter(|name| !name.starts_with("identity_")).collect();
         let header = names.join(",") + "\n";
         let mut start = vec![0; header.len()];
         File::open(&self.path).and_then(|mut file| file.read_exact(&mut start)).is_ok()

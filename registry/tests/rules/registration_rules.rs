@@ -196,7 +196,7 @@ fn decide(name: &str, approve: bool) -> Command {
     Command::DomainDecide(DomainDecide { name: name.into(), approve })
 }
 
-/// Alpha has asked for `tax.example` for two years at 12.00 EUR, and has 100.00 EUR.
+/// Alpha has asked for `tax.example` for two years at 21.50 EUR, and has 100.00 EUR.
 fn with_pending_create() -> Fixture {
     let fixture = Fixture::new();
     fixture.done(&operator(), sell(&fixture, PRICES));
@@ -212,7 +212,7 @@ fn with_pending_create() -> Fixture {
         matches!(reply, Reply::DomainCreatePending { until, .. } if until == START.plus_days(10)),
         "{reply:?}"
     );
-    assert_eq!(balance_and_held(&fixture), (10_000, 2400));
+    assert_eq!(balance_and_held(&fixture), (10_000, 2150));
     fixture
 }
 
@@ -248,7 +248,7 @@ fn a_pending_create_holds_the_name_and_nothing_else_works() {
     }
     assert_eq!(fixture.refused(&ALPHA, decide("tax.example", true)), Refusal::NotOperator);
     assert_eq!(fixture.refused(&operator(), decide("tax.example", false)), Refusal::ReasonMissing);
-    let too_dear = create(DomainCreate { period: years(7), ..domain("big.example") });
+    let too_dear = create(DomainCreate { period: years(9), ..domain("big.example") });
     assert_eq!(fixture.refused(&ALPHA, too_dear).reason(), "no_funds");
 }
 
@@ -261,7 +261,7 @@ fn an_approval_begins_the_term_at_the_reserved_price() {
     let approved = stored(&fixture, "tax.example").unwrap();
     assert_eq!((approved.created, approved.expiry), (fixture.now(), fixture.now().plus_years(2)));
     assert!(approved.delegation().is_some() && domain::pending_creates(&fixture.view()).next().is_none());
-    assert_eq!(balance_and_held(&fixture), (7600, 0));
+    assert_eq!(balance_and_held(&fixture), (7850, 0));
     assert_eq!(messages(&fixture), ["the registration of tax.example was approved"]);
     // so does the add grace period
     fixture.advance(4 * DAY);

@@ -24,7 +24,7 @@ fn every_label_has_the_disposition_of_icanns_engine() {
                 send(&mut alpha, &command, 1000);
                 send(&mut alpha, &delete(&name(&row[2])), 1000);
             }
-            ("unallocatable", "invalid") => {
+            ("unallocatable", "invalid" | "undecodable") => {
                 let response = alpha.command(&command).unwrap();
                 assert!([2005, 2306].contains(&response.code), "{row:?}: {}", response.xml);
             }

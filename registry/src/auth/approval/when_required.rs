@@ -169,6 +169,8 @@ pub fn requires_approval(
         // otherwise the lock contacts are the second person
         Command::RegistryLockAct(act) => Ok(matches!(act.action, LockAction::Override { .. })),
         Command::PollAck(_) => Ok(false),
+        // the registrar has asked for it, so staff are the second party already
+        Command::DomainDecide(_) => Ok(false),
         // below level 3, a free create or renewal needs approval only above the approval threshold
         Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => Ok(feature_level::current(db)?
             >= 3
