@@ -163,8 +163,18 @@ impl ObjectType {
     }
 
     fn keys<'n>(self, names: impl IntoIterator<Item = &'n str>) -> String {
-        elements(if matches!(self, ObjectType::Contact) { "id" } else { "name" }, names)
+        if matches!(self, ObjectType::Contact) { elements("id", names) } else { name_elements("name", names) }
     }
+}
+
+/// Elements with domain or host names. EPP has only A-labels. Everything else goes as it was typed, for the server to judge.
+fn name_elements<'n>(tag: &str, names: impl IntoIterator<Item = &'n str>) -> String {
+    let on_wire = |name: &'n str| match registry::view::to_ascii(name) {
+        Ok(ascii) if !name.is_ascii() => ascii,
+        _ => name.into(),
+    };
+    let names: Vec<_> = names.into_iter().map(on_wire).collect();
+    elements(tag, names.iter().map(|name| &**name))
 }
 
 impl EppSubcommand {
@@ -185,7 +195,7 @@ impl EppSubcommand {
             EppSubcommand::Transfer { op, name, authinfo_file, fee } => {
                 let authinfo = authinfo_file.as_deref().map(read_authinfo).transpose()?.unwrap_or_default();
                 let op = ["request", "query", "approve", "reject", "cancel"][*op as usize];
-                transfer(op, "domain", &(elements("name", [name.as_str()]) + &authinfo))
+                transfer(op, "domain", &(name_elements("name", [name.as_str()]) + &authinfo))
                     + &fee.extension("transfer")?
             }
             EppSubcommand::Poll { ack: None } => "<poll op=\"req\"/>".to_owned(),
@@ -203,7 +213,7 @@ impl EppCreateArgs {
     fn to_xml(&self) -> String {
         let years =
             self.years.map(|years| format!("<period unit=\"y\">{years}</period>")).unwrap_or_default();
-        let servers = match elements("hostObj", self.ns.iter().map(String::as_str)) {
+        let servers = match name_elements("hostObj", self.ns.iter().map(String::as_str)) {
             none if none.is_empty() => none,
             some => format!("<ns>{some}</ns>"),
         };
@@ -214,7 +224,7 @@ impl EppCreateArgs {
             contact.replacen("<contact>", &format!("<contact type=\"{role}\">"), 1)
         };
         let contacts: String = roles.into_iter().map(role).collect();
-        let name = elements("name", [self.name.as_str()]);
+        let name = name_elements("name", [self.name.as_str()]);
         object(
             "create",
             "domain",
@@ -224,7 +234,7 @@ impl EppCreateArgs {
 }
 
 fn renew(session: &mut Session, name: &str, years: u8) -> Result<String, CliError> {
-    let key = elements("name", [name]);
+    let key = name_elements("name", [name]);
     let known = session.command(&object("info", "domain", &key)).map_err(|e| super::connection_error(&e))?;
     let refused =
         |response: &EppResponse| CliError::Failed(format!("{name}: {} {}", response.code, response.message));
