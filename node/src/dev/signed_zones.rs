@@ -60,6 +60,14 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     } else {
         client.call(&AddProvider { name, servers, key: None, zones: Vec::new() }).await.map_err(failed)?;
     }
+    for _ in 0..ATTEMPTS {
+        // a zone that lacks nothing is about to be published
+        let zones = client.call(&ListZones {}).await.map_err(failed)?;
+        if zones.iter().all(|zone| zone.serial.is_some() || zone.concern.is_some()) {
+            break;
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
     let (provider, directory) = (Some(PROVIDER.to_owned()), Some(dir.display().to_string()));
     let request = GenerateServerConfig { provider, directory, ..GenerateServerConfig::default() };
     let configs = client.call(&request).await.map_err(failed)?;

@@ -100,4 +100,5 @@ delegation-finding-cds-unacceptable = Die CDS-Einträge verlangen zu viele Schl�
 delegation-finding-cds-no-external-server = Ein erster DS-Eintrag braucht einen Nameserver außerhalb der Domain (RFC 9615).
 delegation-finding-cds-signal-missing = { $subject } hat nicht die CDS-Einträge der Domain (RFC 9615).
 delegation-finding-cds-signal-insecure = { $subject } ist nicht durch DNSSEC validiert (RFC 9615).
+delegation-finding-cds-overridden = Die DS-Einträge wurden geändert, nachdem diese CDS-Einträge übernommen waren. Nur andere CDS-Einträge werden übernommen.
 refusal-too-few-hosts = Domains in dieser TLD brauchen mindestens { $min } Nameserver oder gar keine.

@@ -100,4 +100,5 @@ delegation-finding-cds-unacceptable = The CDS records ask for too many keys, or 
 delegation-finding-cds-no-external-server = A first DS record needs a name server outside the domain (RFC 9615).
 delegation-finding-cds-signal-missing = { $subject } doesn’t have the domain’s CDS records (RFC 9615).
 delegation-finding-cds-signal-insecure = { $subject } isn’t validated by DNSSEC (RFC 9615).
+delegation-finding-cds-overridden = The DS records were changed after these CDS records were applied. Only different CDS records will be applied.
 refusal-too-few-hosts = Domains in this TLD need at least { $min } name servers, or none.

@@ -100,4 +100,5 @@ delegation-finding-cds-unacceptable = Les CDS demandent trop de clés, ou un alg
 delegation-finding-cds-no-external-server = Un premier DS nécessite un serveur de noms hors du domaine (RFC 9615).
 delegation-finding-cds-signal-missing = { $subject } n’a pas les CDS du domaine (RFC 9615).
 delegation-finding-cds-signal-insecure = { $subject } n’est pas validé par DNSSEC (RFC 9615).
+delegation-finding-cds-overridden = Les DS ont été modifiés après l’application de ces CDS. Seuls des CDS différents seront appliqués.
 refusal-too-few-hosts = Les domaines de ce TLD doivent avoir au moins { $min } serveurs de noms, ou aucun.

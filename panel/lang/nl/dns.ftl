@@ -100,4 +100,5 @@ delegation-finding-cds-unacceptable = De CDS-records vragen te veel sleutels, of
 delegation-finding-cds-no-external-server = Een eerste DS-record vereist een nameserver buiten het domein (RFC 9615).
 delegation-finding-cds-signal-missing = { $subject } heeft de CDS-records van het domein niet (RFC 9615).
 delegation-finding-cds-signal-insecure = { $subject } is niet gevalideerd met DNSSEC (RFC 9615).
+delegation-finding-cds-overridden = De DS-records zijn gewijzigd nadat deze CDS-records waren toegepast. Alleen andere CDS-records worden toegepast.
 refusal-too-few-hosts = Domeinen in deze TLD hebben ten minste { $min } nameservers nodig, of geen.

@@ -133,6 +133,6 @@ fn server_row(ctx: &RequestContext, server: &SecondaryView) -> Vec<Cell> {
         Inline::Code(server.address.clone()).into(),
         server.provider.clone().into(),
         server.serial.map(|serial| serial.to_string()).unwrap_or_default().into(),
-        Cell::from(state).sub(server.error.clone()),
+        Line::from(state).and(server.error.clone().map(Inline::Muted)).into(),
     ]
 }

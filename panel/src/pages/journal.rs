@@ -30,7 +30,7 @@ fn matches(words: &[String], row: &JournalRow) -> bool {
     let by = row.by.user_name().unwrap_or_default();
     // the statistics jobs write rows every minute
     let is_noise =
-        words.is_empty() && matches!(&*row.command, "usage_count" | "figures_count" | "query_count");
+        words.is_empty() && matches!(&*row.command, "usage_count" | "delegation_report" | "figures_count" | "query_count");
     !is_noise
         && words.iter().all(|word| {
             row.object.to_lowercase().contains(word)

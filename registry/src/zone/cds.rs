@@ -99,11 +99,14 @@ impl CdsApply {
         };
         present.sort_unstable();
         let is_known = accepted.as_ref().map_or(new.ds.is_empty(), |accepted| accepted.ds == new.ds);
+        let is_first = accepted.is_none();
         let is_fresh = accepted.is_none_or(|accepted| new.is_newer_than(&accepted));
         Ok(match lock {
             _ if present == new.ds && (is_known || !is_fresh) => CdsVerdict::Ignore,
             _ if present == new.ds => CdsVerdict::Remember,
             Some(lock) => CdsVerdict::Refuse(FindingKind::CdsLocked.about(lock.as_str())),
+            // a standing request must not undo what the registrar did since, such as preparing a move to another operator
+            None if is_known && !is_first => CdsVerdict::Refuse(FindingKind::CdsOverridden.about("")),
             None if !is_fresh => CdsVerdict::Refuse(FindingKind::CdsReplayed.about("")),
             None if !new.is_acceptable() => CdsVerdict::Refuse(FindingKind::CdsUnacceptable.about("")),
             None => CdsVerdict::Change,

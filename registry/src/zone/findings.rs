@@ -58,6 +58,7 @@ kinds! {
     CdsNoExternalServer "cds_no_external_server" "a first DS record needs a name server outside the domain (RFC 9615)",
     CdsSignalMissing "cds_signal_missing" "{} does not have the domain's CDS records (RFC 9615)",
     CdsSignalInsecure "cds_signal_insecure" "{} is not validated by DNSSEC (RFC 9615)",
+    CdsOverridden "cds_overridden" "the DS records were changed after these CDS records were applied, so only new ones count",
 }
 
 /// One thing that is wrong.

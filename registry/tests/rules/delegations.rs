@@ -8,7 +8,7 @@ use crate::{
 use proptest::prelude::*;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, RegistrarId,
-    domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, SecDns},
+    domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, SecDns, SecDnsUpdate},
     engine::feature_level,
     poll::queue,
     tld::{self, CdsPolicy, DataModel, DnsPolicy, ParentDs, Percent, Policy, ServerCount},
@@ -228,6 +228,9 @@ fn cds_changes_ds_records_and_tells_the_sponsor() {
         assert_eq!(verdict(&[3], 300), CdsVerdict::Refuse(FindingKind::CdsLocked.about(lock)));
         fixture.done(&by, update(hosts(&[]), status(lock)));
     }
+    let secdns = Some(SecDnsUpdate { add: SecDns { ds: vec![ds(5)], ..SecDns::default() }, ..Default::default() });
+    fixture.done(&ALPHA, Command::DomainUpdate(Box::new(DomainUpdate { name: "a.example".into(), secdns, ..Default::default() })));
+    assert_eq!(verdict(&[2], 300), CdsVerdict::Refuse(FindingKind::CdsOverridden.about("")));
     let opt_out = |opts_out| Command::CdsOptOut(CdsOptOut { registrar: "alpha".into(), opts_out });
     assert_eq!(fixture.refused(&BETA, opt_out(true)), Refusal::NotOperator);
     fixture.done(&ALPHA, opt_out(true));

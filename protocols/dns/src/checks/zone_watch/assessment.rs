@@ -132,6 +132,7 @@ fn remember(
 ) {
     let memory = &mut zone.memory;
     let signers = servers.iter().filter(|(role, ..)| *role == Role::Signer);
+    memory.signers = signers.clone().map(|(_, at, _)| *at).collect();
     memory.signer_serial = signers.filter_map(|(_, _, check)| Some(check.as_ref()?.apex.serial)).min();
     memory.signed_since_s = is_signed_everywhere.then_some(memory.signed_since_s.unwrap_or_else(now_s));
     let agreed = parent.first().filter(|first| parent.iter().all(|answer| answer.ds == first.ds));

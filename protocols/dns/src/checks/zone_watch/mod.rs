@@ -40,6 +40,8 @@ struct Memory {
     /// The last name of the sample.
     sampled: Option<DomainName>,
     signer_serial: Option<u32>,
+    /// The servers that signed, so that one is still missed when it stops.
+    signers: Vec<SocketAddr>,
     /// Since when all servers have the signed zone.
     signed_since_s: Option<u64>,
     /// The DS records that all servers of the parent had last, and their TTL.
@@ -180,7 +182,7 @@ impl ZoneWatch {
             let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
             match (*role, result) {
                 (_, Err(QueryError::NoRoute)) => {}
-                (Role::Secondary, result) if is_signed => observations.push((Role::Signer, *at, result.ok())),
+                (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => observations.push((Role::Signer, *at, result.ok())),
                 (Role::Secondary, _) => {}
                 (role, result) => observations.push((role, *at, result.ok())),
             }
