@@ -4,7 +4,9 @@ use super::{DnsProblem, parse_zone};
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow};
 use clap::{ArgAction, Args};
 use registry::{
-    Command, CommandField, Refusal, Timestamp, cluster::restore_hold, domain, registrar,
+    Command, CommandField, Refusal, Timestamp,
+    cluster::restore_hold,
+    domain, registrar,
     zone::{self, CdsOptOut, Finding, ScanProgress},
 };
 use schemars::JsonSchema;
@@ -46,7 +48,8 @@ impl Workflow for CheckDelegation {
         let target = {
             let (view, about, object) = (context.view().await?, CommandField::Object, name.to_string());
             if restore_hold::since(&view)?.is_some() {
-                let message = "a restored registry asks no name servers until `namingo-admin restore-hold resume`";
+                let message =
+                    "a restored registry asks no name servers until `namingo-admin restore-hold resume`";
                 return Err(ApiError::new(ApiErrorKind::Refused, "check_failed", message));
             }
             match domain::by_name(&view, &name)? {

@@ -29,8 +29,8 @@ pub(super) fn parse_key(text: &str) -> Option<JournalKey> {
 fn matches(words: &[String], row: &JournalRow) -> bool {
     let by = row.by.user_name().unwrap_or_default();
     // the statistics jobs write rows every minute
-    let is_noise =
-        words.is_empty() && matches!(&*row.command, "usage_count" | "delegation_report" | "figures_count" | "query_count");
+    let is_noise = words.is_empty()
+        && matches!(&*row.command, "usage_count" | "delegation_report" | "figures_count" | "query_count");
     !is_noise
         && words.iter().all(|word| {
             row.object.to_lowercase().contains(word)

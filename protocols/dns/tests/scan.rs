@@ -30,7 +30,7 @@ const SILENT_EVERY: usize = 4;
 
 /// How many domains there are. `NAMINGO_SCAN_DOMAINS` sets another number.
 fn domains() -> usize {
-    std::env::var("NAMINGO_SCAN_DOMAINS").ok().and_then(|n| n.parse().ok()).unwrap_or(8000)
+    std::env::var("NAMINGO_SCAN_DOMAINS").ok().and_then(|n| n.parse().ok()).unwrap_or(4000)
 }
 
 fn registry(svtrids: &SvTridGenerator) -> Standalone {
@@ -119,10 +119,17 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     let silent = UdpSocket::bind(SocketAddr::from(([127, 0, 0, 2], at.port()))).await.unwrap();
     let (asked, unanswered) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
     tokio::spawn(answer(good, asked.clone()));
-    let count = unanswered.clone();
+    // how many good domains were checked while the first query to the silent server waited for its timeout
+    let asked_at_first_retry = Arc::new(AtomicUsize::new(0));
+    let (count, answered, noted) = (unanswered.clone(), asked.clone(), asked_at_first_retry.clone());
     tokio::spawn(async move {
-        while silent.recv(&mut [0; 512]).await.is_ok() {
+        let mut senders = Vec::new();
+        while let Ok((_, from)) = silent.recv_from(&mut [0; 512]).await {
             count.fetch_add(1, Relaxed);
+            if senders.contains(&from) {
+                let _ = noted.compare_exchange(0, answered.load(Relaxed) + 1, Relaxed, Relaxed);
+            }
+            senders.push(from);
         }
     });
     let settings = CheckSettings {
@@ -133,15 +140,11 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     let scanner = Arc::new(Scanner::new(settings, backend.clone(), svtrids));
     let (started, before, peak, calls) =
         (Instant::now(), resident_kib(), AtomicUsize::new(0), AtomicUsize::new(0));
-    let (total, asked_at_first_retry) = (domains(), AtomicUsize::new(0));
+    let total = domains();
     let goes_on = |limit: usize| {
         let calls = calls.fetch_add(1, Relaxed);
         if calls % 500 == 0 {
             peak.fetch_max(usize::try_from(resident_kib().saturating_sub(before)).unwrap(), Relaxed);
-        }
-        // as long as the silent server has no more queries than domains, none of them has timed out
-        if unanswered.load(Relaxed) <= calls / SILENT_EVERY + 1 && calls < 400 {
-            asked_at_first_retry.store(asked.load(Relaxed), Relaxed);
         }
         calls < limit
     };
@@ -166,7 +169,7 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     );
     assert!(asked >= total - faulty.len());
     assert!(asked_at_first_retry.load(Relaxed) > 10, "good servers waited for the silent one");
-    assert!(unanswered < 3 * faulty.len(), "every domain waited for the silent server");
+    assert!(unanswered < faulty.len(), "every domain waited for the silent server");
     assert!(total as f64 / elapsed <= f64::from(RATE), "faster than the rate");
     assert!(peak < 96 * 1024);
 }

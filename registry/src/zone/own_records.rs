@@ -15,6 +15,9 @@ use storage::{Read, StorageError};
 pub const OWN_RECORDS_MAX: usize = 200;
 /// The longest record, in characters.
 const LINE_MAX: usize = 4096;
+/// How many records of one type a name can have, and how many bytes. Name servers refuse a zone with very large sets.
+const SET_RECORDS_MAX: usize = 50;
+const SET_BYTES_MAX: usize = 16_384;
 /// The longest TTL, in seconds: a week.
 const TTL_MAX: u32 = 604_800;
 
@@ -22,6 +25,8 @@ const A: u16 = 1;
 const CNAME: u16 = 5;
 const AAAA: u16 = 28;
 const DS: u16 = 43;
+const SSHFP: u16 = 44;
+const TLSA: u16 = 52;
 
 /// A field of a record's data.
 #[derive(Clone, Copy)]
@@ -52,8 +57,8 @@ const TYPES: [(&str, u16, &[Field], &str); 10] = {
         ("DS", DS, &[U16, U8, U8, Hex], "12345 13 2 49FD…"),
         ("MX", 15, &[U16, Name], "10 mail.example."),
         ("SRV", 33, &[U16, U16, U16, Name], "0 0 43 whois.example."),
-        ("SSHFP", 44, &[U8, U8, Hex], "4 2 49FD…"),
-        ("TLSA", 52, &[U8, U8, U8, Hex], "3 1 1 49FD…"),
+        ("SSHFP", SSHFP, &[U8, U8, Hex], "4 2 49FD…"),
+        ("TLSA", TLSA, &[U8, U8, U8, Hex], "3 1 1 49FD…"),
         ("TXT", 16, &[Strings], "\"some text\""),
     ]
 };
@@ -81,6 +86,10 @@ pub enum RecordError {
     LongString,
     #[error("{0}")]
     Ds(DsError),
+    #[error("a digest of this type has {0} bytes")]
+    DigestLength(usize),
+    #[error("a name has at most {SET_RECORDS_MAX} records of one type, with {SET_BYTES_MAX} bytes")]
+    LargeSet,
     #[error("it is listed twice")]
     Repeated,
     #[error("a CNAME record must be the only record of its name")]
@@ -143,6 +152,16 @@ impl OwnRecord {
         if !rest.is_empty() {
             return Err(RecordError::Data(example));
         }
+        // BIND refuses the whole zone otherwise
+        let (expected, digest) = match (rtype, data.as_slice()) {
+            (SSHFP, [_, 1, digest @ ..]) => (20, digest.len()),
+            (SSHFP, [_, 2, digest @ ..]) | (TLSA, [_, _, 1, digest @ ..]) => (32, digest.len()),
+            (TLSA, [_, _, 2, digest @ ..]) => (64, digest.len()),
+            _ => (0, 0),
+        };
+        if digest != expected {
+            return Err(RecordError::DigestLength(expected));
+        }
         let record = OwnRecord { owner, ttl_s, rtype, data };
         record.ds().map_or(Ok(()), |ds| ds.validate()).map_err(RecordError::Ds)?;
         Ok(record)
@@ -181,7 +200,7 @@ impl Field {
                 let labels = name.split('.').chain([""]).map(|label| counted(label.into()));
                 Some(labels.collect::<Result<Vec<_>, _>>()?.concat())
             }
-            Field::Tag if word.bytes().all(|b| b.is_ascii_alphanumeric()) => {
+            Field::Tag if word.len() <= 15 && word.bytes().all(|b| b.is_ascii_alphanumeric()) => {
                 Some(counted(word.to_ascii_lowercase().into())?)
             }
             Field::Tag => None,
@@ -316,6 +335,10 @@ impl DnsPolicy {
             || (new.rtype == CNAME && new.owner == zone.as_str())
         {
             Some(RecordError::Cname)
+        } else if of_type().count() >= SET_RECORDS_MAX
+            || of_type().chain([new]).map(|record| record.data.len()).sum::<usize>() > SET_BYTES_MAX
+        {
+            Some(RecordError::LargeSet)
         } else if of_type().any(|record| ttl(record) != ttl(new)) {
             Some(RecordError::TtlDiffers)
         } else if is_server && [A, AAAA, CNAME].contains(&new.rtype) {

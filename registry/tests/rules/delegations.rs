@@ -108,6 +108,7 @@ fn records_are_checked_against_each_other_and_the_delegations() {
         (&["sub NS ns.x.invalid."], "the type NS"),
         (&["w A 192.0.2"], "looks like 192.0.2.1"),
         (&["w TXT \"open"], "not closed"),
+        (&["w SSHFP 4 2 89ab"], "has 32 bytes"),
         (&["w 1h TXT x"], "number of seconds"),
         (&[ds.as_str()], "a TLD directly inside"),
     ] {
@@ -151,7 +152,7 @@ proptest! {
     /// A damaged line is refused or gives a record inside the zone, whose domain then counts as taken.
     #[test]
     fn damaged_records_never_panic(line in 0..4_usize, edits in proptest::collection::vec((0..60_usize, "[ \"\\\\;().@*0-9aé]{0,2}"), 1..4)) {
-        let lines = ["_psl 60 IN TXT \"a \\\"b\\\" \\195\" c ; d", "@ CAA 0 issue \"ca\"", "w.nic.example. MX 1 mx", "t TLSA 3 1 1 ( ab cd )"];
+        let lines = ["_psl 60 IN TXT \"a \\\"b\\\" \\195\" c ; d", "@ CAA 0 issue \"ca\"", "w.nic.example. MX 1 mx", "t TLSA 3 1 0 ( ab cd )"];
         let mut chars: Vec<char> = lines[line].chars().collect();
         for (at, text) in edits {
             let at = at % chars.len();
@@ -228,8 +229,16 @@ fn cds_changes_ds_records_and_tells_the_sponsor() {
         assert_eq!(verdict(&[3], 300), CdsVerdict::Refuse(FindingKind::CdsLocked.about(lock)));
         fixture.done(&by, update(hosts(&[]), status(lock)));
     }
-    let secdns = Some(SecDnsUpdate { add: SecDns { ds: vec![ds(5)], ..SecDns::default() }, ..Default::default() });
-    fixture.done(&ALPHA, Command::DomainUpdate(Box::new(DomainUpdate { name: "a.example".into(), secdns, ..Default::default() })));
+    let secdns =
+        Some(SecDnsUpdate { add: SecDns { ds: vec![ds(5)], ..SecDns::default() }, ..Default::default() });
+    fixture.done(
+        &ALPHA,
+        Command::DomainUpdate(Box::new(DomainUpdate {
+            name: "a.example".into(),
+            secdns,
+            ..Default::default()
+        })),
+    );
     assert_eq!(verdict(&[2], 300), CdsVerdict::Refuse(FindingKind::CdsOverridden.about("")));
     let opt_out = |opts_out| Command::CdsOptOut(CdsOptOut { registrar: "alpha".into(), opts_out });
     assert_eq!(fixture.refused(&BETA, opt_out(true)), Refusal::NotOperator);

@@ -59,8 +59,8 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
         "nic MX 10 mail.nic",
         "whois.nic CNAME www.nic",
         "_nicname._tcp SRV 0 0 43 www.nic",
-        "_443._tcp.www.nic TLSA 3 1 1 ( 0123 4567 )",
-        "www.nic SSHFP 4 2 89ab",
+        "_443._tcp.www.nic TLSA 3 1 0 ( 0123 4567 )",
+        "www.nic SSHFP 4 1 89ab89ab89ab89ab89ab89ab89ab89ab89ab89ab",
         &inner,
     ];
     registry.set_policy("xx", &[("dns", &signed::dns("xx", &records))]);
@@ -71,8 +71,8 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
         ("whois.nic.xx AAAA", "2001:db8::80"),
         ("nic.xx MX", "10 mail.nic.xx."),
         ("_nicname._tcp.xx SRV", "0 0 43 www.nic.xx."),
-        ("_443._tcp.www.nic.xx TLSA", "3 1 1 01234567"),
-        ("www.nic.xx SSHFP", "4 2 89AB"),
+        ("_443._tcp.www.nic.xx TLSA", "3 1 0 01234567"),
+        ("www.nic.xx SSHFP", "4 1 89AB"),
         ("first.com.xx DS", "ABABAB"),
         ("nothing.com.xx A", "NXDOMAIN"),
     ] {

@@ -182,7 +182,9 @@ impl ZoneWatch {
             let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
             match (*role, result) {
                 (_, Err(QueryError::NoRoute)) => {}
-                (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => observations.push((Role::Signer, *at, result.ok())),
+                (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => {
+                    observations.push((Role::Signer, *at, result.ok()))
+                }
                 (Role::Secondary, _) => {}
                 (role, result) => observations.push((role, *at, result.ok())),
             }
