@@ -50,7 +50,7 @@ pub enum SftpError {
     Start(io::Error),
     #[error(
         "the server's host key is not the pinned one, so nothing was sent; confirm the new key with the server's operator, \
-         then set it with `namingo-admin duty set`"
+         then set it as in `namingo-admin duty set escrow --help`"
     )]
     HostKey,
     #[error("sftp: {0}")]

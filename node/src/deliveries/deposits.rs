@@ -280,7 +280,7 @@ impl Depositor {
         let directory = server.directory(&folder);
         let Some(renames) = renames(record, &directory.list().await?) else { return Ok(false) };
         if !renames.is_empty() {
-            directory.rename(&renames).await?;
+            self.while_leading(async { Ok(directory.rename(&renames).await?) }, true).await?;
         }
         let message = Endpoint::Sftp(Box::new(server.sftp.clone())).to_string();
         self.jobs.record(id, record.attempt, DeliveryStep::Deliver { code: None, message }).await?;
@@ -303,8 +303,9 @@ impl Depositor {
             }
         };
         tokio::select! {
-            result = work => result,
+            biased;
             () = deposed => Err(JobError::LostLeadership.into()),
+            result = work => result,
         }
     }
 }

@@ -131,7 +131,8 @@ fn receipt(ctx: &RequestContext, duty: &DutyView) -> Option<Line> {
 
 fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
     let title = ctx.t("duty-destinations");
-    let hint = Line::from(ctx.t("duty-destinations-hint")).and(Inline::Code("namingo-admin duty set".into()));
+    let hint =
+        Line::from(ctx.t("duty-destinations-hint")).and(Inline::Code("namingo-admin duty set --help".into()));
     let card = Card::new("destinations", title.clone()).footer(hint);
     if all.is_empty() {
         return card.section(Line::from(ctx.t("duty-destinations-none")));

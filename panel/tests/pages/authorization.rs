@@ -30,6 +30,8 @@ fn path(route: &Route, registrar: &str) -> String {
         ("{act}", "renew".into()),
         ("{tld}", "test".into()),
         ("{month}", "2025-12".into()),
+        ("{kind}", "deposit".into()),
+        ("{period}", "2025-12-01".into()),
         ("{id}", "999999".into()),
         ("{link}", "r1-1-00".into()),
     ];
@@ -85,6 +87,7 @@ async fn every_page_checks_permission_and_tenant() {
                     let expected: &[u16] = match () {
                         () if !is_allowed(route, role) => &[403],
                         () if is_foreign => &[404],
+                        () if route.path.contains("{period}") => &[404],
                         () if route.path.contains("{id}") || route.path.contains("{link}") => &[404],
                         // there may be nothing to do with the object, or nothing that this role does
                         () if route.path.contains("{act}") || route.path.ends_with("/update") => &[200, 403],

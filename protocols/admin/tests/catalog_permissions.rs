@@ -31,8 +31,9 @@ const WITHOUT_COMMAND: [&str; 6] =
     ["clock/accept", "cluster/transfer-leader", "backup/create", "drill/start", "mail/test", "zone/export"];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, or
-/// members that all answer.
-const NOT_REACHED: [&str; 4] = ["mail/returned", "money/close", "disclosure/approve", "cluster/upgrade"];
+/// members that all answer. `duty/set-sftp` needs OpenPGP keys, and has the command of `duty/set-icann-api`.
+const NOT_REACHED: [&str; 5] =
+    ["duty/set-sftp", "mail/returned", "money/close", "disclosure/approve", "cluster/upgrade"];
 
 /// Commands that only record that a query was made. Their rule does not decide who may send the query.
 const QUERIES: [&str; 2] = ["outcome", "disclosure/show"];
@@ -68,6 +69,11 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "privacy/erase" => vec![json!({"subject": {"contacts": ["ada-1"], "reason": "test"}})],
         "privacy/registrant" => {
             vec![json!({"name": "shop.example", "on": "2020-01-01T00:00:00Z", "reason": "test"})]
+        }
+        "duty/resend" => vec![json!({"kind": "deposit", "tld": "example", "reason": "test"})],
+        "duty/remove" => vec![json!({"kind": "escrow", "tld": "example", "reason": "test"})],
+        "duty/set-icann-api" => {
+            vec![json!({"tld": "example", "url": "https://api.example", "password": "secret"})]
         }
         "import/begin" => vec![json!({"source": digest})],
         "disclosure/account/open" => vec![json!({"kind": "csirt", "email": "desk@example.net"})],

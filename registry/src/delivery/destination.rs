@@ -275,7 +275,7 @@ pub fn destination(
 pub(super) fn load(db: &impl Read, tld: &DomainName, channel: Channel) -> Result<Destination, RuleError> {
     let name = channel.as_str();
     destination(db, tld, channel)?.ok_or_else(|| {
-        invalid(format!("{tld} has no destination {name}: add it with `namingo-admin duty set {name}`"))
+        invalid(format!("{tld} has no destination {name}: see `namingo-admin duty set --help`"))
     })
 }
 

@@ -102,7 +102,7 @@ fn calendar(fixture: &Fixture, kind: DeliveryKind) -> Vec<String> {
 }
 
 pub fn refusals() -> Vec<Case> {
-    let reason = "example has no destination brda: add it with `namingo-admin duty set brda`".into();
+    let reason = "example has no destination brda: see `namingo-admin duty set --help`".into();
     vec![(Fixture::new().refused(&operator(), remove(Channel::Brda)), Refusal::DeliveryInvalid { reason })]
 }
 

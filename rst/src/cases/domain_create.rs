@@ -16,8 +16,9 @@ const PROPERTIES: &str = "EPP_DOMAIN_CREATE_INFO_RESPONSE_MISSING_OBJECT_PROPERT
 pub static REPOSITORIES: LazyLock<BTreeSet<&str>> =
     LazyLock::new(|| include_str!("../../data/repository-ids.csv").lines().skip(1).collect());
 
+/// `ICANNRST` is reserved for these tests.
 pub(crate) fn is_repository_id(id: &str) -> bool {
-    REPOSITORIES.contains(id)
+    id == "ICANNRST" || REPOSITORIES.contains(id)
 }
 
 /// Writes the `<secDNS:dsData>` or `<secDNS:keyData>` of a row, whichever the registry accepts.
@@ -150,9 +151,7 @@ fn expect_domain(
 fn repository(roid: &str) -> TestResult {
     let error = "EPP_DOMAIN_CREATE_INFO_RESPONSE_INVALID_ROID";
     match roid.rsplit_once('-') {
-        // Reserved for these tests.
-        Some((_, "ICANNRST")) => Ok(()),
-        Some((_, id)) if REPOSITORIES.contains(id) => Ok(()),
+        Some((_, id)) if is_repository_id(id) => Ok(()),
         _ => Err(Failure::new(
             error,
             "roid: with a repository ID that is registered with IANA",

@@ -13,7 +13,7 @@ fn duties_at_risk_fire_alerts() {
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     // ICANN's tests want an IANA ID of every registrar
     registry.set_policy("example", &[("icann", "true")]);
-    run(&registry, 1, "registrar create no-id --generate-password --name", &["Without an ID"]);
+    run(&registry, 1, "registrar create no-id --name", &["Without an ID"]);
     set_account(&registry, &icann, "example", "not the password");
     set_destination(&registry, &agent, "escrow example");
     prometheus.wait_firing("DepositFlawed");

@@ -145,7 +145,7 @@ fn restored_copy_sends_no_deposit_until_released_and_overwrites_none() {
     agent.stall_when(|_| true);
     crate::escrow::set_destination(&registry, &agent, "escrow example");
     wait_until(&registry, "the upload waits", || agent.is_stalled());
-    let duty = shell.json("namingo-admin duty show deposit example");
+    let duty = shell.json("namingo-admin --data-dir . duty show deposit example");
     shell.wait_archived(&registry, duty["watermark"].as_str().unwrap());
     assert!(registry.stop());
     agent.resume();

@@ -7,6 +7,7 @@ use std::{collections::BTreeSet, fs};
 use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
 /// Imports domains with everything that a kind of registry can have, and adds a deleted domain and reserved names.
+/// Hosts and contacts bring their ROIDs, because the repository ID of `dev` is not registered with IANA.
 fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
     let contacts = |is_used: bool| if is_used { format!("{tld}-c,{tld}-c,{tld}-c") } else { ",,".to_owned() };
     let (alpha, beta) = (contacts(tld == "maximum"), contacts(["maximum", "registrar"].contains(&tld)));
@@ -28,12 +29,15 @@ fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
                  two.{tld},2035-01-01,alpha,{alpha},,,\ngone.{tld},2035-01-01,alpha,{alpha},,,\n"
             ),
         ),
-        ("hosts.csv", format!("name,registrar,addresses\nns1.one.{tld},beta,192.0.2.1\n")),
+        (
+            "hosts.csv",
+            format!("name,roid,registrar,addresses\nns1.one.{tld},H{tld}-ICANNRST,beta,192.0.2.1\n"),
+        ),
         (
             "contacts.csv",
             format!(
-                "id,registrar,loc_name,loc_street1,loc_city,loc_country,voice,email\n\
-                 {tld}-c,beta,Jürgen & Söhne,1 <Road>,Riga,LV,+371.25550000,j@example.com\n"
+                "id,roid,registrar,loc_name,loc_street1,loc_city,loc_country,voice,email\n\
+                 {tld}-c,C{tld}-ICANNRST,beta,Jürgen & Söhne,1 <Road>,Riga,LV,+371.25550000,j@example.com\n"
             ),
         ),
     ];

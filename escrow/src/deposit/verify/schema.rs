@@ -13,10 +13,10 @@ use std::{collections::HashMap, sync::LazyLock};
 const TYPES: &[(&str, &str, &str, &str)] = &[
     ("rde:deposit", "", "type!:=FULL/INCR/DIFF id!:depositId prevId:depositId resend:u16", "empty"),
     ("rde:watermark", "", "", "dateTime"),
-    ("rde:rdeMenu", "rde", "", "version:=1.0 objURI+:text"),
+    ("rde:rdeMenu", "rde", "", "version:=1.0 objURI+:uri"),
     ("rdeHeader:header", "rdeHeader", "",
         "tld:label|registrar:positive|ppsp:text|reseller:text count+:count contentTag?:text"),
-    ("count", "", "uri!:text rcdn:label registrarId:positive", "i64"),
+    ("count", "", "uri!:uri rcdn:label registrarId:positive", "i64"),
     ("rdeDomain:domain", "rdeDomain", "",
         "name:label roid:roid uName?:label idnTableId?:idnId originalName?:label status+11:domainStatus \
          rgpStatus*:rgpStatus registrant?:clID contact*:domainContact ns?:ns clID:clID crRr?:rr crDate?:dateTime \
@@ -66,18 +66,18 @@ const TYPES: &[(&str, &str, &str, &str)] = &[
     ("boolean", "", "", "=true/false/1/0"),
     ("rdeRegistrar:registrar", "rdeRegistrar", "",
         "id:clID name:line gurid?:positive status?:=ok/readonly/terminated postalInfo*2:registrarPostal voice?:phone \
-         fax?:phone email?:token url?:text whoisInfo?:whoisInfo crDate?:dateTime upDate?:dateTime"),
+         fax?:phone email?:token url?:uri whoisInfo?:whoisInfo crDate?:dateTime upDate?:dateTime"),
     ("registrarPostal", "rdeRegistrar", "type!:=loc/int", "addr:registrarAddress"),
     ("registrarAddress", "rdeRegistrar", "", "street*3:optionalLine city:line sp?:optionalLine pc?:pc cc:cc"),
-    ("whoisInfo", "rdeRegistrar", "", "name?:label url?:text"),
-    ("rdeIDN:idnTableRef", "rdeIDN", "id!:idnId", "url:text urlPolicy:text"),
+    ("whoisInfo", "rdeRegistrar", "", "name?:label url?:uri"),
+    ("rdeIDN:idnTableRef", "rdeIDN", "id!:idnId", "url:uri urlPolicy:uri"),
     ("rdeNNDN:NNDN", "rdeNNDN", "",
         "aName:label uName?:label idnTableId?:idnId originalName?:label nameState:nameState crDate?:dateTime"),
     ("nameState", "", "mirroringNS:boolean", "=withheld/blocked/mirrored"),
-    ("rdePolicy:policy", "", "scope!:text element!:text", "empty"),
+    ("rdePolicy:policy", "", "scope!:text element!:uri", "empty"),
     ("rdeEppParams:eppParams", "rdeEppParams", "",
-        "version+:=1.0 lang+:language objURI+:text svcExtension?:extensions dcp:dcp"),
-    ("extensions", "epp", "", "extURI+:text"),
+        "version+:=1.0 lang+:language objURI+:uri svcExtension?:extensions dcp:dcp"),
+    ("extensions", "epp", "", "extURI+:uri"),
     ("dcp", "epp", "", "access:access statement+:statement expiry?:expiry"),
     ("access", "epp", "", "all:any|none:any|null:any|other:any|personal:any|personalAndOther:any"),
     ("statement", "epp", "", "purpose:purpose recipient:recipient retention:retention"),
@@ -212,6 +212,7 @@ fn is_valid(raw: &str, kind: &str) -> bool {
     }
     match kind {
         "text" => true,
+        "uri" => is_uri(text),
         "empty" => text.is_empty(),
         "token" => !text.is_empty(),
         "label" => (1..=255).contains(&length()),
@@ -249,6 +250,20 @@ fn is_valid(raw: &str, kind: &str) -> bool {
             None => SCHEMA.get(kind).is_some_and(|complex| is_valid(raw, complex.content)),
         },
     }
+}
+
+/// `anyURI` escapes what it can, so only a bad scheme, a bad escape or a second fragment is an error.
+fn is_uri(text: &str) -> bool {
+    let is_scheme = |scheme: &str| {
+        scheme.starts_with(|c: char| c.is_ascii_alphabetic())
+            && scheme.bytes().all(|b| b.is_ascii_alphanumeric() || b"+-.".contains(&b))
+    };
+    let is_escape =
+        |rest: &str| rest.get(..2).is_some_and(|digits| digits.bytes().all(|b| b.is_ascii_hexdigit()));
+    let first = text.split(['/', '?', '#']).next().unwrap_or_default();
+    first.split_once(':').is_none_or(|(scheme, _)| is_scheme(scheme))
+        && text.split('%').skip(1).all(is_escape)
+        && text.matches('#').count() <= 1
 }
 
 fn is_base64(text: &str) -> bool {
