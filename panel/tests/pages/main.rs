@@ -12,6 +12,7 @@ mod cases;
 mod certificate_upload;
 mod contact_reveal_and_cluster;
 mod disclosure_requests;
+mod duties;
 mod email_confirmation_links;
 mod harness;
 mod login;

@@ -1,0 +1,62 @@
+//! The page of duties.
+
+use crate::{bulk_drafts_and_exports::confirm, harness::Harness, payments::assert_has};
+use registry::{
+    Actor, Command, DomainName,
+    delivery::{
+        self, Channel, DeliveredFile, DeliveryId, DeliveryKind, DeliveryRecord, DeliveryStep, DestinationSet,
+        Endpoint, SftpEndpoint,
+    },
+};
+
+#[tokio::test]
+async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
+    let (harness, tld) = (Harness::new(), DomainName::parse("example").unwrap());
+    let sftp = SftpEndpoint {
+        host: "agent.example".into(),
+        port: 22,
+        user: "registry".into(),
+        directory: ".".into(),
+        host_keys: vec!["ssh-ed25519 AAAA".into()],
+        weekday: 7,
+        ..SftpEndpoint::default()
+    };
+    let context = delivery::credentials_context("main", &tld, Channel::Escrow);
+    let credentials = harness.keys.seal(&context, [1; 12], b"{}").unwrap();
+    let set = DestinationSet {
+        tld: tld.clone(),
+        channel: Channel::Escrow,
+        endpoint: Endpoint::Sftp(Box::new(sftp)),
+        credentials,
+    };
+    harness.run_ok(&Actor::System, Command::DestinationSet(Box::new(set)));
+    let id = DeliveryId { tld, kind: DeliveryKind::Deposit, period: delivery::midnight(harness.now()) };
+    let record = |attempt, step| {
+        harness.run_ok(
+            &Actor::System,
+            Command::DeliveryRecord(Box::new(DeliveryRecord { id: id.clone(), attempt, step })),
+        );
+    };
+    let path = format!("/duties/example/deposit/{}", id.period.date());
+
+    record(0, DeliveryStep::Fail { error: "sftp: <b>closed".into() });
+    let page = harness.get("operator", "/duties").await;
+    assert_has(&page, &[&path, "closed", "agent.example"]);
+    assert!(
+        !page.text.contains("<b>closed")
+            && !harness.get("operator", &path).await.text.contains("id=\"resend\"")
+    );
+    assert_has(&harness.get("operator", "/").await, &["Escrow deposit of"]);
+
+    let files = vec![DeliveredFile { name: "deposit.ryde".into(), bytes: 1, sha256: [0xab; 32] }];
+    record(0, DeliveryStep::Start { revision: 0, watermark: harness.now() });
+    record(1, DeliveryStep::Stage { files, report: String::new(), warnings: Vec::new() });
+    record(1, DeliveryStep::Deliver { code: None, message: "at the agent".into() });
+    assert_has(
+        &harness.get("operator", &path).await,
+        &["deposit.ryde", "abababab", "at the agent", "id=\"resend\""],
+    );
+    assert_eq!(harness.post("read-only", &path, &[("reason", "asked for")]).await.status, 403);
+    confirm(&harness, "operator", &harness.post("operator", &path, &[("reason", "asked for")]).await).await;
+    assert_eq!(id.load(&harness.backend.store().view()).unwrap().unwrap().revision, 1);
+}
