@@ -334,7 +334,9 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
     let head = format!("{} can take the zones with this key:", added.key);
     CommandOutput::new(
         added,
-        format!("{head}\n{text}`namingo-admin zone config` writes the configuration for its servers."),
+        format!(
+            "{head}\n{text}`namingo-admin zone config --output DIR` writes the configuration for its servers."
+        ),
     )
 }
 

@@ -1,4 +1,4 @@
-//! `namingo-admin zone config`, and the DNSSEC part of `zone status`.
+//! `zone config`, and the DNSSEC part of `zone status`.
 
 use crate::output::{
     columns::{columns, or_dash},

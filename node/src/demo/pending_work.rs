@@ -115,7 +115,7 @@ async fn report_delegations(seeder: &Seeder<'_>) -> Result<(), JobError> {
     use registry::zone::{self, CheckedDomain, DelegationReport, FindingKind};
     let mut domains = Vec::new();
     for (label, kind) in
-        (0..40).map(fake_names::label).zip([FindingKind::Lame, FindingKind::NoResponse].into_iter().cycle())
+        (0..20).map(fake_names::label).zip([FindingKind::Lame, FindingKind::NoResponse].into_iter().cycle())
     {
         let Ok(name) = registry::DomainName::parse(&format!("{label}.demo")) else { continue };
         let Some(target) = zone::scan_target(&seeder.view(), &name)? else { continue };

@@ -74,10 +74,9 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if let Some(scan) = &found.scan {
         card = card.hint(scan_text(ctx, scan));
     }
-    page = page.block(card);
     let name = Field::new("name", ctx.t("delegation-domain"), ctx.form.get("name")).required();
     let check = check_form(ctx, name).unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
-    page = page.block(Card::new("check", ctx.t("delegation-check-title")).section(check));
+    page = page.block(Card::new("check", ctx.t("delegation-check-title")).section(check)).block(card);
     let is_automated = tld::all(&ctx.view)?.iter().any(|(_, tld)| tld.policy.cds != CdsPolicy::Off);
     Ok(found
         .cds_opt_out

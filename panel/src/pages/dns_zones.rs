@@ -42,7 +42,7 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
             let line = Line::from(ctx.t("dns-stage-unsigned")).and(Inline::Muted(ctx.t("dns-unsigned-hint")));
             properties.push(Property::new(
                 "DNSSEC".into(),
-                line.and(Inline::Code("namingo-admin zone config".into())),
+                line.and(Inline::Code("namingo-admin zone config --output DIR".into())),
             ));
         }
     }

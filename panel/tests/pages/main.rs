@@ -11,6 +11,7 @@ mod bulk_drafts_and_exports;
 mod cases;
 mod certificate_upload;
 mod contact_reveal_and_cluster;
+mod delegations;
 mod disclosure_requests;
 mod duties;
 mod email_confirmation_links;

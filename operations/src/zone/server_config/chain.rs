@@ -206,6 +206,8 @@ impl Server<'_> {
             }
             Role::Public => "A public name server.",
         };
-        format!("# {purpose}\n# Written by `namingo-admin zone config`. This file contains TSIG secrets.\n")
+        format!(
+            "# {purpose}\n# Written by the registry's command `zone config`. This file contains TSIG secrets.\n"
+        )
     }
 }

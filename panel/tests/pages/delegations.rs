@@ -1,0 +1,62 @@
+//! Registrars see and check only their own delegations, and choose whether CDS records count.
+
+use crate::harness::Harness;
+use registry::{
+    Actor, Command, DomainName, domain,
+    tld::{self, CdsPolicy, Policy, PolicySet},
+    zone::{self, CheckedDomain, DelegationReport, FindingKind},
+};
+
+const DOMAIN: &str = "alpha-dns.example";
+
+#[tokio::test]
+async fn a_registrar_sees_and_checks_only_its_own_delegations() {
+    let harness = Harness::new();
+    let (view, name) = (|| harness.backend.store().view(), |text| DomainName::parse(text).unwrap());
+    let server = "ns.lame.invalid";
+    let host = registry::host::HostCreate {
+        name: server.into(),
+        addresses: Vec::new(),
+        sponsor: Some("alpha".into()),
+    };
+    harness.run_ok(&Actor::System, Command::HostCreate(Box::new(host)));
+    let add = domain::DomainAddRem {
+        hosts: domain::NameServers::Objects(vec![server.into()]),
+        ..Default::default()
+    };
+    let update = domain::DomainUpdate { name: DOMAIN.into(), add, ..Default::default() };
+    harness.run_ok(&Actor::System, Command::DomainUpdate(Box::new(update)));
+    let stored = domain::by_name(&view(), &name(DOMAIN)).unwrap().unwrap();
+    let findings = FindingKind::ALL.iter().rev().map(|kind| kind.about("<b>ns</b>")).collect();
+    let domains = vec![CheckedDomain { name: name(DOMAIN), row: stored.row, findings }];
+    harness.run_ok(
+        &Actor::System,
+        Command::DelegationReport(Box::new(DelegationReport { domains, progress: None })),
+    );
+
+    for path in ["/delegations".to_owned(), format!("/domains/{DOMAIN}")] {
+        let page = harness.get("alpha-engineer", &path).await.text;
+        assert!(
+            page.contains(DOMAIN) && page.contains("isn’t authoritative") && !page.contains("<b>ns"),
+            "{page}"
+        );
+    }
+    assert!(!harness.get("beta-owner", "/delegations").await.text.contains(DOMAIN));
+    // the harness has no resolver, so a check that is allowed ends there
+    let own = harness.post("alpha-engineer", "/delegations", &[("name", DOMAIN)]).await.text;
+    let foreign = harness.post("beta-owner", "/delegations", &[("name", DOMAIN)]).await.text;
+    assert!(!own.contains("Domain not found") && foreign.contains("Domain not found"), "{foreign}");
+
+    let old = tld::by_name(&view(), &name("example")).unwrap().unwrap();
+    let policy = Policy { cds: CdsPolicy::Update, ..old.policy };
+    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
+    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+    for (value, next) in [("true", "false"), ("false", "true")] {
+        harness.post("alpha-owner", "/delegations/automation", &[("opt_out", value)]).await;
+        assert_eq!(zone::has_opted_out(&view(), stored.sponsor).unwrap().to_string(), value);
+        assert_eq!(
+            crate::harness::hidden_field(&harness.get("alpha-owner", "/delegations").await, "opt_out"),
+            next
+        );
+    }
+}
