@@ -53,7 +53,7 @@ struct Filters {
 /// The contacts that a search found, oldest first.
 pub struct ContactMatches {
     pub contacts: Vec<(ContactId, Contact, ContactData)>,
-    /// Whether there may be more.
+    /// Whether there may be more: a limit was reached, or this node lacks the key of a contact.
     pub is_partial: bool,
 }
 
@@ -62,7 +62,7 @@ pub struct ContactMatches {
 /// make no difference. The caller checks the permission and writes the audit entry.
 ///
 /// # Errors
-/// The text has no word or is too long, or this node lacks a key.
+/// The text has no word or is too long.
 pub async fn find_contacts(
     context: &Context,
     view: View,
@@ -123,14 +123,14 @@ impl Filters {
                 }
                 for handle in changed {
                     if let Some((id, contact)) = contact::by_handle(view, &handle)? {
-                        self.insert(id, &contact, opener)?;
+                        self.insert(id, &contact, opener);
                     }
                 }
             }
             _ => {
                 for item in view::all_contacts(view) {
                     let (id, contact) = item?;
-                    self.insert(id, &contact, opener)?;
+                    self.insert(id, &contact, opener);
                 }
             }
         }
@@ -138,10 +138,10 @@ impl Filters {
         Ok(())
     }
 
-    fn insert(&mut self, id: ContactId, contact: &Contact, opener: &Opener<'_>) -> Result<(), ApiError> {
-        let filter = self.filter(&opener.open(contact)?.1);
+    /// A contact that can't be opened now matches every filter, so each search tries it again.
+    fn insert(&mut self, id: ContactId, contact: &Contact, opener: &Opener<'_>) {
+        let filter = opener.open(contact).map_or([u64::MAX; 2], |(_, terms)| self.filter(&terms));
         self.contacts.insert(id, (contact.sponsor, filter));
-        Ok(())
     }
 
     /// Each term sets two bits in each half.
@@ -166,14 +166,17 @@ impl Filters {
         let candidates = self.contacts.iter().filter(|(_, (sponsor, filter))| {
             filter[0] & low == low && filter[1] & high == high && is_own(*sponsor)
         });
-        let mut contacts = Vec::new();
+        let (mut contacts, mut is_partial) = (Vec::new(), false);
         for (opened, (id, _)) in candidates.enumerate() {
             if opened == OPENED_MAX {
                 return Ok(ContactMatches { contacts, is_partial: true });
             }
             let found = view::contact_by_id(view, *id)?;
             let Some(contact) = found.filter(|contact| is_own(contact.sponsor)) else { continue };
-            let (data, own) = opener.open(&contact)?;
+            let Ok((data, own)) = opener.open(&contact) else {
+                is_partial = true;
+                continue;
+            };
             if terms.iter().all(|term| own.iter().any(|word| is_match(word, term))) {
                 if contacts.len() == max {
                     return Ok(ContactMatches { contacts, is_partial: true });
@@ -181,7 +184,7 @@ impl Filters {
                 contacts.push((*id, contact, data));
             }
         }
-        Ok(ContactMatches { contacts, is_partial: false })
+        Ok(ContactMatches { contacts, is_partial })
     }
 }
 

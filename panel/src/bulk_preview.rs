@@ -9,7 +9,7 @@ use crate::{
     },
     csv_export::CsvRow,
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
-    effect_cards, encrypted_form_field,
+    effect_cards, encrypted_form_field, field_changes,
     i18n::{Texts, format_count},
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
@@ -101,7 +101,7 @@ pub async fn preview_with_steps(ctx: &RequestContext, batch: BulkProposal, befor
 /// Why the steps of a bulk action would be refused. Ask before the preview, so that the form can show it.
 pub fn check_steps(ctx: &RequestContext, steps: &[Step], reason: &str) -> Result<Option<Alert>, PageError> {
     let previews = DryRun::new(ctx, &ctx.view, reason)?.run_steps(steps)?;
-    Ok(first_refusal(&previews).map(|refusal| preview::refusal_alert(ctx, refusal)))
+    Ok(first_refusal(&previews).map(|refusal| preview::step_alert(ctx, refusal)))
 }
 
 fn preview_page(
@@ -143,6 +143,9 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
     page = page.block(included_card(ctx, &included));
+    if needs_approval && !before.is_empty() {
+        page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
+    }
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
     let ticket = BulkTicket { batch, before, planned, at, needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
@@ -205,10 +208,8 @@ fn skipped_card(ctx: &RequestContext, skipped: Vec<Skipped>) -> Card {
 }
 
 fn describe_change(ctx: &RequestContext, change: &FieldChange) -> String {
-    let field = preview::field_label(ctx, change.field);
-    let value = |value: &Option<String>| {
-        value.as_deref().map_or_else(|| ctx.t("none"), |text| preview::format_timestamps(ctx, text))
-    };
+    let field = field_changes::field_label(ctx, change.field);
+    let value = |value: &Option<String>| field_changes::value_or_none(ctx, change.field, value.as_deref());
     match (&change.before, &change.after) {
         (None, None) => field,
         (None, after) => format!("{field}: {}", value(after)),

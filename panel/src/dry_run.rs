@@ -56,8 +56,9 @@ impl DryRun {
         self.run(command)
     }
 
+    /// An approval holds one command, so a step that needs approval is refused.
     pub fn run_steps(&mut self, steps: &[Step]) -> Result<Vec<CommandPreview>, PageError> {
-        steps.iter().map(|step| Ok(self.run(&step.command)?.0)).collect()
+        steps.iter().map(|step| Ok(self.draft.preview(&self.by, &step.command)?)).collect()
     }
 }
 

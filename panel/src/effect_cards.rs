@@ -3,10 +3,10 @@
 use crate::{
     components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
     dry_run::Step,
+    field_changes,
     i18n::{format_count, group_digits},
     page_error::PageError,
     pages::{account_statement, contacts, policy_drafts, requester_accounts, verification_cases},
-    preview,
     request_context::RequestContext,
 };
 use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
@@ -109,7 +109,7 @@ fn object_card(
         _ => title,
     };
     let title = ctx.t_args(title, &[("name", registry::view::both_forms(&object.name).into_owned().into())]);
-    let table = preview::diff_table(ctx, title.clone(), &changes).diff_style();
+    let table = field_changes::diff_table(ctx, title.clone(), &changes).diff_style();
     Some(Card::new(id, title).section(table))
 }
 

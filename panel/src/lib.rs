@@ -16,6 +16,7 @@ mod done_notice;
 mod dry_run;
 mod effect_cards;
 mod encrypted_form_field;
+mod field_changes;
 mod file_upload;
 pub mod i18n;
 mod layout;

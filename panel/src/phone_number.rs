@@ -4,6 +4,8 @@ use registry::contact::is_e164;
 
 /// Longer texts are not telephone numbers.
 const TEXT_MAX: usize = 64;
+/// No country has shorter numbers.
+const DIGITS_MIN: usize = 4;
 
 /// A number in the form of EPP, `+354.5551234`. A number without a country code is read as one of `country`, a code of
 /// two letters. `None`: the text is not a telephone number.
@@ -24,7 +26,9 @@ pub fn normalize(text: &str, country: &str) -> Option<String> {
         _ => compact,
     };
     let number = phonenumber::parse(country, compact).ok()?;
-    Some(format!("+{}.{}", number.code().value(), number.national())).filter(|number| is_e164(number))
+    let national = number.national().to_string();
+    Some(format!("+{}.{national}", number.code().value()))
+        .filter(|number| national.len() >= DIGITS_MIN && is_e164(number))
 }
 
 #[cfg(test)]
@@ -46,7 +50,8 @@ mod tests {
         ] {
             assert_eq!(normalize(text, country).as_deref(), Some(expected), "{text}");
         }
-        for text in ["call me", "+", "555 1234", "+999 1234567", "+31 20 1234567 1234567 1234567"] {
+        for text in ["call me", "+", "+354 12", "555 1234", "+999 1234567", "+31 20 1234567 1234567 1234567"]
+        {
             assert_eq!(normalize(text, ""), None, "{text}");
         }
     }

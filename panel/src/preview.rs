@@ -8,8 +8,7 @@
 use crate::{
     auth::login,
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Page, Property, Section,
-        Severity, Table,
+        Alert, Block, Button, Card, Field, FieldKind, Form, Inline, Page, Property, Section, Severity,
     },
     done_notice,
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal, lacks_only_approval},
@@ -23,7 +22,7 @@ use crate::{
 use operations::{ApiError, Mutation, Prepared, approval_request};
 use registry::{
     Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
-    audit::history::{CommandPreview, FieldChange},
+    audit::history::CommandPreview,
     auth::{self, required_permission},
     engine::{event::BillableService, journal},
     view,
@@ -178,7 +177,8 @@ pub async fn build(
     let view = ctx.latest_view().await;
     let review = Review::new(ctx, &view, &mut command, &reason, &dialog)?;
     if let Some(refusal) = review.refusal() {
-        return Ok(Err(refusal_alert(ctx, refusal)));
+        let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
+        return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
     }
     let (svtrid, at) = (ctx.panel.services.svtrids.next(), ctx.panel.services.backend.now());
     let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
@@ -257,6 +257,9 @@ async fn preview_page(
         .block(steps_block(ctx, needs_approval))
         .block(Block::Stats(review_summary::stats(ctx, &[&review.main], needs_approval)?));
     page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, &review.main).await?);
+    if needs_approval && !dialog.before.is_empty() {
+        page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
+    }
     let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
     page.blocks.extend(effect_cards::step_cards(ctx, steps)?);
     let mut fields = vec![Field::hidden("ticket", sealed)];
@@ -299,60 +302,9 @@ pub fn service_name(what: BillableService) -> &'static str {
     }
 }
 
-/// The label of a field of the history.
-pub fn field_label(ctx: &RequestContext, field: &str) -> String {
-    let id = format!("field-{}", field.to_lowercase().replace(' ', "-"));
-    refusal_messages::capitalize(&ctx.texts.find(&id, &[]).unwrap_or_else(|| field.to_owned()))
-}
-
 /// Whether a preview is so old that the user must see it again.
 pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
     ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
-}
-
-/// The fields that change, with their values before and after.
-pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
-    if changes.iter().all(|change| change.before.is_none() && change.after.is_some()) {
-        let table =
-            Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
-        let value = |change: &FieldChange| change.after.as_deref().map(|text| format_timestamps(ctx, text));
-        let row =
-            |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
-        return table.with_rows(changes.iter().map(row));
-    }
-    let columns = ["field", "before", "after"].map(|id| ctx.t(id));
-    let [field, before, after] = columns;
-    let table = Table::new(caption, vec![Column::key(field), Column::new(before), Column::new(after)]);
-    let value = |value: &Option<String>| {
-        value.as_deref().map_or_else(|| ctx.t("none"), |text| format_timestamps(ctx, text))
-    };
-    let row = |change: &FieldChange| {
-        let name = field_label(ctx, change.field);
-        let [old, new] = match (&change.before, &change.after) {
-            (None, None) => [Inline::Muted(ctx.t("hidden")), Inline::Strong(ctx.t("changed"))],
-            (old, new) => [Inline::Muted(value(old)), Inline::Strong(value(new))],
-        };
-        vec![Cell::from(name), old.into(), new.into()]
-    };
-    table.with_rows(changes.iter().map(row))
-}
-
-/// Formats the timestamps in a text of the journal.
-pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
-    const INSTANT: usize = "2026-01-01T00:00:00.000Z".len();
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(first) = rest.chars().next() {
-        let instant = rest.get(..INSTANT).filter(|found| found.ends_with('Z')).and_then(Timestamp::parse);
-        if let Some(at) = instant {
-            out.push_str(&ctx.texts.date_time(at));
-            rest = &rest[INSTANT..];
-        } else {
-            out.push(first);
-            rest = &rest[first.len_utf8()..];
-        }
-    }
-    out
 }
 
 /// Shows a preview again, after step-up authentication.
@@ -463,7 +415,7 @@ pub async fn find_outcomes(
     Ok(found)
 }
 
-/// Commands that grant rights or money, or that reveal protected data. The user must enter a code first.
+/// Commands that grant rights, redirect payments or erase data. The user must enter a code first.
 fn requires_step_up(ticket: &Ticket) -> bool {
     ticket.needs_approval
         || matches!(
@@ -558,6 +510,14 @@ pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
         Severity::Error,
         crate::components::Line::from(refusal_messages::refusal_message(ctx.texts, refusal)).and(advice),
     )
+}
+
+/// The alert above a form whose command has steps.
+pub fn step_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
+    match refusal {
+        Refusal::ApprovalRequired => Alert::new(Severity::Error, ctx.t("review-hosts-need-approval")),
+        _ => refusal_alert(ctx, refusal),
+    }
 }
 
 /// The main form of a page.

@@ -55,3 +55,4 @@ connect-certificate-required = Erforderlich: eines der unten genannten
 connect-issuer = Aussteller des Serverzertifikats
 connect-authority = CA-Zertifikat
 connect-authority-hint = Speichern Sie es als ca.crt, falls Ihr Client diesem Aussteller noch nicht vertraut.
+register-alone-first = Ein neuer Nameserver liegt unter { $name }. Registrieren Sie zuerst nur diese Domain und danach die übrigen.

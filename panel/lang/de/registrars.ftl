@@ -95,7 +95,6 @@ abuse-phone = Abuse-Telefon
 epp-password = EPP-Passwort
 epp-password-hint = Mindestens 8 Zeichen. Kopieren Sie es jetzt, es wird nicht noch einmal angezeigt.
 epp-sessions = EPP-Sitzungen
-sessions-max-text = Limit pro Knoten
 registrar-suspend = Registrar sperren
 registrar-suspend-title = { $name } sperren
 registrar-suspend-text = Seine Verbindungen werden getrennt, und er kann bis zum Entsperren nichts registrieren oder ändern. Seine Domains bleiben erreichbar und werden weiter verlängert.

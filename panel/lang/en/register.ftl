@@ -55,3 +55,4 @@ connect-certificate-required = Required: one of those below
 connect-issuer = Server certificate issuer
 connect-authority = CA certificate
 connect-authority-hint = Save it as ca.crt if your client doesn’t already trust this issuer.
+register-alone-first = A new name server is inside { $name }. Register that domain alone first, then the others.

@@ -95,7 +95,6 @@ abuse-phone = Abuse phone
 epp-password = EPP password
 epp-password-hint = At least 8 characters. Copy it now, because it won’t be shown again.
 epp-sessions = EPP sessions
-sessions-max-text = limit per node
 registrar-suspend = Suspend registrar
 registrar-suspend-title = Suspend { $name }
 registrar-suspend-text = Its connections are closed, and it can’t register or change anything until it is reinstated. Its domains keep resolving and renewing.

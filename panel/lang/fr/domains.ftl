@@ -39,7 +39,6 @@ contact-admin = Contact administratif
 contact-tech = Contact technique
 contact-billing = Contact de facturation
 name-servers = Serveurs de noms
-name-servers-hint = Un par ligne, 13 au plus. Sans serveurs de noms, le domaine ne sera pas résolu.
 no-name-servers = aucun : le domaine n’est pas résolu
 hosts-below = Hôtes subordonnés
 dnssec = DNSSEC
@@ -136,7 +135,6 @@ act-code = Nouveau code d’autorisation
 act-code-title = Nouveau code d’autorisation pour { $name }
 act-code-text = Toute personne ayant ce code peut demander un transfert vers un autre bureau d’enregistrement.
 act-code-button = Définir le code
-new-code-hint = Copiez-le maintenant. Il ne sera plus affiché.
 act-hold = Suspendre
 act-hold-title = Suspendre { $name }
 act-hold-text = Son site web et sa messagerie cessent de fonctionner jusqu’à la levée de la suspension.
@@ -206,7 +204,6 @@ names-taken = { $n ->
     [one] { $n } indisponible
    *[other] { $n } indisponibles
 }
-handle-hint = L’identifiant de l’un de vos contacts.
 
 ## Transfers
 
@@ -229,7 +226,6 @@ many-chosen = Modifier la sélection
 many-hint = Séparez-les par des espaces, des virgules ou des retours à la ligne, ou collez un tableau avec une colonne « name ».
 names-unreadable = Impossible de lire le tableau : { $why }.
 many-what = Action
-many-years = Années (pour un renouvellement)
 many-renew = Renouveler
 many-hold = Suspendre
 many-release = Lever la suspension
@@ -306,7 +302,6 @@ contacts-filter = Filtrer les contacts
 contacts-filter-hint = Saisissez le début d’un identifiant de contact.
 contacts-none = Aucun contact trouvé.
 new-contact = Nouveau contact
-new-handle-hint = 3 à 16 lettres, chiffres, points ou tirets. Non modifiable ensuite.
 contact-hint = Le nom et l’adresse sont stockés chiffrés. La politique du TLD détermine ce qui est public.
 contact-create-title = Créer le contact { $name }
 contact-create-button = Créer

@@ -55,3 +55,4 @@ connect-certificate-required = Requis : l’un de ceux ci-dessous
 connect-issuer = Émetteur du certificat serveur
 connect-authority = Certificat de l’AC
 connect-authority-hint = Enregistrez-le sous ca.crt si votre client ne fait pas déjà confiance à cet émetteur.
+register-alone-first = Un nouveau serveur de noms se trouve sous { $name }. Enregistrez d’abord ce domaine seul, puis les autres.

@@ -95,7 +95,6 @@ abuse-phone = Téléphone pour les abus
 epp-password = Mot de passe EPP
 epp-password-hint = 8 caractères au moins. Copiez-le maintenant, il ne sera plus affiché.
 epp-sessions = Sessions EPP
-sessions-max-text = limite par nœud
 registrar-suspend = Suspendre le bureau
 registrar-suspend-title = Suspendre { $name }
 registrar-suspend-text = Ses connexions sont fermées et il ne peut plus rien enregistrer ni modifier avant d’être rétabli. Ses domaines restent actifs et sont renouvelés.

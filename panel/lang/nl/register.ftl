@@ -55,3 +55,4 @@ connect-certificate-required = Vereist: een van de onderstaande
 connect-issuer = Uitgever van het servercertificaat
 connect-authority = CA-certificaat
 connect-authority-hint = Sla het op als ca.crt als uw client deze uitgever nog niet vertrouwt.
+register-alone-first = Een nieuwe nameserver valt onder { $name }. Registreer eerst alleen dat domein en daarna de andere.

@@ -95,7 +95,6 @@ abuse-phone = Telefoon voor misbruik
 epp-password = EPP-wachtwoord
 epp-password-hint = Minstens 8 tekens. Kopieer het nu; het wordt niet opnieuw getoond.
 epp-sessions = EPP-sessies
-sessions-max-text = limiet per node
 registrar-suspend = Registrar schorsen
 registrar-suspend-title = { $name } schorsen
 registrar-suspend-text = De verbindingen worden verbroken en de registrar kan niets registreren of wijzigen tot de schorsing is opgeheven. De domeinen blijven werken en worden verlengd.

@@ -10,7 +10,7 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Search, Section,
         Severity, Table,
     },
-    csv_export,
+    csv_export, field_changes,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -344,7 +344,7 @@ fn open(ctx: &RequestContext, handle: &str, sealed: &Sealed) -> Result<ContactDa
 
 fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
     let property = |(field, value): (&str, Option<String>)| {
-        Some(Property::new(preview::field_label(ctx, field), value?))
+        Some(Property::new(field_changes::field_label(ctx, field), value?))
     };
     let identity =
         data.identity.as_ref().map(|identity| super::identity_number_fields::property(ctx, identity));

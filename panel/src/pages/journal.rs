@@ -3,10 +3,10 @@
 use super::domains::actor_label;
 use crate::{
     components::{Block, Button, Card, Cell, Column, Inline, Line, Page, Search, Severity, Shape, Table},
-    csv_export,
+    csv_export, field_changes,
     page_error::PageError,
     page_response::PageResult,
-    preview, refusal_messages,
+    refusal_messages,
     request_context::RequestContext,
     server::percent_encode,
 };
@@ -116,7 +116,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             ),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Inline::warning(ctx.t("failed")),
         };
-        let object = Line::from(command).and(Inline::Strong(preview::format_timestamps(&ctx, &row.object)));
+        let object =
+            Line::from(command).and(Inline::Strong(field_changes::format_timestamps(&ctx, &row.object)));
         let number = Inline::Muted(format!("{}.{}", key.0, key.1));
         let what =
             Cell::from(object.and((!reason.is_empty()).then_some(Inline::Muted(reason)))).sub(by.as_str());

@@ -2,6 +2,7 @@
 
 use crate::{
     components::{Alert, Button, Card, Field, Form, Inline, Line, Page, Section, Severity},
+    field_changes,
     i18n::format_count,
     page_error::PageError,
     page_response::PageResult,
@@ -30,7 +31,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     for (at, (id, message)) in oldest.into_iter().enumerate() {
         let mut card = Card::new(format!("m{}", at + 1), ctx.texts.date_time(message.at))
             .header_end(Inline::Muted(ctx.t_args("message-number", &[("id", id.to_string().into())])))
-            .section(Line::from(super::super::preview::format_timestamps(&ctx, &message.to_string())));
+            .section(Line::from(field_changes::format_timestamps(&ctx, &message.to_string())));
         // only the oldest message can be acknowledged, as in EPP
         if at == 0 && may {
             card = card.section(Section::Form(Form {

@@ -5,6 +5,7 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
     },
+    field_changes,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     preview::{self, Dialog, with_reason},
@@ -96,7 +97,8 @@ fn label(ctx: &RequestContext, id: &str) -> String {
 
 fn properties(ctx: &RequestContext, fields: &[PersonalField]) -> Vec<Property> {
     let property = |same: &[PersonalField]| {
-        let values: Vec<_> = same.iter().map(|field| preview::format_timestamps(ctx, &field.value)).collect();
+        let values: Vec<_> =
+            same.iter().map(|field| field_changes::format_timestamps(ctx, &field.value)).collect();
         let id = format!("privacy-field-{}", same[0].name);
         Property::new(label(ctx, &id), values.join("; "))
     };

@@ -55,7 +55,7 @@ async fn overruling_a_registrar_needs_approval() {
         let sent = submit_and_confirm(&harness, user_name, path, &fields).await;
         assert!(sent.location.starts_with("/approvals/"), "{path}: {}", sent.text);
         let page = harness.get(user_name, &sent.location).await;
-        assert_shows(&page, &["Before", "After", expected]);
+        assert_shows(&page, &["id=\"change-0", expected]);
         assert!(!page.text.contains("value=\"grant\""), "authors can't approve");
     }
     assert!(
@@ -106,20 +106,20 @@ async fn bulk_action_is_approved_with_one_decision() {
     };
     let all = [("say", "grant"), ("all", "yes")];
     let before = first();
-    assert_shows(&bulk("hold", 101).await, &["101 of 101 names wait"]);
+    assert_shows(&bulk("hold", 101).await, &["101 of 101 domains sent for approval"]);
     assert_eq!(first(), before);
     assert_shows(&harness.get("abuse", "/approvals").await, &["and 100 more"]);
-    assert_shows(&harness.get("abuse", "/approvals/1").await, &["For all 101 names"]);
+    assert_shows(&harness.get("abuse", "/approvals/1").await, &["all 101 domains"]);
     assert_shows(&harness.post("support", "/approvals/1", &all).await, &["101 domains will be skipped"]);
     let preview = harness.post("abuse", "/approvals/1", &all).await;
     assert_shows(&preview, &["spam-100.example", "serverHold"]);
-    assert_shows(&confirm(&harness, "abuse", &preview).await, &["101 of 101 names are done"]);
-    assert_shows(&bulk("release", 100).await, &["100 of 100 names are done"]);
-    assert_shows(&bulk("delete", 2).await, &["2 of 2 names wait"]);
+    assert_shows(&confirm(&harness, "abuse", &preview).await, &["101 of 101 domains completed"]);
+    assert_shows(&bulk("release", 100).await, &["100 of 100 domains completed"]);
+    assert_shows(&bulk("delete", 2).await, &["2 of 2 domains sent for approval"]);
     assert!(first().is_some());
     assert_shows(
         &submit_and_confirm(&harness, "administrator", "/approvals/102", &all).await,
-        &["2 of 2 names are done"],
+        &["2 of 2 domains completed"],
     );
     assert!(first().is_none());
 }
@@ -233,6 +233,6 @@ async fn bulk_holds_count_towards_the_daily_limit() {
         submit_and_confirm(&harness, "support", "/bulk", &[("names", &names.join(" ")), ("act", "hold")])
             .await
     };
-    assert_shows(&hold(&names[..60]).await, &["60 of 60 names are done"]);
-    assert_shows(&hold(&names[60..]).await, &["41 of 41 names wait"]);
+    assert_shows(&hold(&names[..60]).await, &["60 of 60 domains completed"]);
+    assert_shows(&hold(&names[60..]).await, &["41 of 41 domains sent for approval"]);
 }

@@ -38,7 +38,7 @@ async fn registers_many_domains_with_one_preview() {
     for wait in [0, 1000, 400_000] {
         harness.advance(wait);
         let done = confirm(&harness, user_name, &preview).await;
-        assert!(done.text.contains("3 of 3 names are done"), "{wait}: {}", done.text);
+        assert!(done.text.contains("3 of 3 domains completed"), "{wait}: {}", done.text);
     }
     assert!(picks[..3].iter().all(|name| exists(&harness, name)));
     let other =
@@ -57,7 +57,7 @@ async fn domain_changed_after_preview_is_skipped() {
         .await;
     assert_eq!(confirm(&harness, user_name, &one).await.status, 303);
     let done = confirm(&harness, user_name, &preview).await;
-    assert!(done.text.contains("1 of 2 names are done"), "{}", done.text);
+    assert!(done.text.contains("1 of 2 domains completed"), "{}", done.text);
 }
 
 #[tokio::test]
@@ -69,7 +69,7 @@ async fn a_pasted_table_gives_only_its_column_of_names() {
     for text in [table, "\u{feff}\"alpha-name.test\"\n# alpha-dns.example"] {
         let page = preview(text).await.text;
         assert!(page.contains("alpha-name.test") && !page.contains("alpha-dns.example"), "{page}");
-        assert!(!page.contains("is not registered"), "{page}");
+        assert!(!page.contains("isn’t registered"), "{page}");
     }
     let page = preview("name,note\nalpha-name.test,\"open\nalpha-dns.example,x").await.text;
     assert!(page.contains("line 2: the quote in this line is never closed"), "{page}");
@@ -100,7 +100,7 @@ async fn price_is_drafted_previewed_and_approved() {
         .unwrap()
         .unwrap();
     assert_eq!(zone.policy.price.len(), 1);
-    assert!(harness.get(user_name, &saved.location).await.text.contains("in force"));
+    assert!(harness.get(user_name, &saved.location).await.text.contains("have been applied"));
     // the same prices once more are no change
     let again = harness.post(user_name, "/zones/example/prices", &fields).await;
     assert!(again.status == 422 && again.text.contains("First prices"), "{}", again.status);
@@ -197,7 +197,7 @@ async fn bulk_renewal_on_a_lagging_node_never_deletes() {
     let young =
         domain::by_name(&harness.backend.store().view(), &DomainName::parse("young.example").unwrap());
     assert_eq!(young.unwrap().unwrap().expiry.date(), "2028-01-01");
-    assert!(preview.text.contains("is not registered"), "{}", preview.text);
+    assert!(preview.text.contains("isn’t registered"), "{}", preview.text);
 }
 
 #[tokio::test]
@@ -208,7 +208,7 @@ async fn suspended_domain_is_not_shown_as_delegated() {
         domain::NameServers::Objects(vec!["ns1.alpha-dns.example".into(), "ns1.beta-dns.example".into()]);
     harness.run_ok(&Actor::operator("test").with_reason("test"), Command::DomainUpdate(Box::new(update)));
     let is_in =
-        async || harness.get("abuse", "/domains/alpha-asked.secure").await.text.contains(">in the DNS");
+        async || !harness.get("abuse", "/domains/alpha-asked.secure").await.text.contains(">not published");
     assert!(is_in().await);
     let preview = harness
         .post("abuse", "/contacts/alpha-owner/case", &[("decision", "hold"), ("reason", "fraud")])

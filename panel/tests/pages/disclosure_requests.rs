@@ -172,7 +172,7 @@ async fn registrant_can_object_before_the_decision() {
     harness.post("", &link(&harness), &[("say", "confirm")]).await;
     let (number, path) = (newest(&harness).0, format!("/disclosure/{}", newest(&harness).0));
     let early = harness.post("desk", &format!("{path}/propose"), &[("reason", "a")]).await;
-    assert!(early.status == 422 && early.text.contains("The holder can answer first"), "{}", early.text);
+    assert!(early.status == 422 && early.text.contains("can object until"), "{}", early.text);
     let page =
         format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number.0, EMAIL).unwrap());
     let form = harness.get("", &page).await;
@@ -219,7 +219,7 @@ async fn requests_are_rate_limited_by_source() {
         assert_eq!(page.status, if n < 10 { 200 } else { 429 });
         if n >= 10 {
             let wait_s: u64 = page.headers["retry-after"].parse().unwrap();
-            let sentence = format!("try again in {} minutes.", wait_s.div_ceil(60));
+            let sentence = format!("Try again in {} minutes.", wait_s.div_ceil(60));
             assert!(
                 (61..=3600).contains(&wait_s) && page.text.contains(&sentence),
                 "{wait_s}: {}",
@@ -281,7 +281,7 @@ async fn account_submits_json_with_its_token() {
 async fn the_policy_is_published_with_its_earlier_versions() {
     let harness = setup();
     let page = harness.get("", "/policy/test").await;
-    for text in ["Authority", "infringement of your rights", "2 people", "All versions"] {
+    for text in ["Authority", "infringement of your rights", "2 staff members", "All versions"] {
         assert!(page.status == 200 && page.text.contains(text), "no {text} in {}", page.text);
     }
     let json = harness.get("", "/policy/test?as=json").await;

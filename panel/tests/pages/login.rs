@@ -147,7 +147,7 @@ async fn staff_need_step_up_for_bulk_actions() {
     let done = harness
         .request("", "POST", "/apply-all", format!("ticket={}", hidden_field(&back, "ticket")), &headers)
         .await;
-    assert!(done.text.contains("1 of 1 names are done"), "{}", done.text);
+    assert!(done.text.contains("1 of 1 domains completed"), "{}", done.text);
 }
 
 #[tokio::test]

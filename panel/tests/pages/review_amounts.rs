@@ -5,14 +5,18 @@ use crate::{
     harness::{Harness, TestResponse, add_user},
 };
 use registry::{
-    Actor, Command, DomainName,
-    auth::{self, Role, SessionBegin},
+    Actor, Command, DomainName, Timestamp,
+    auth::{
+        self, Role, SessionBegin,
+        approval::{self, ApprovalGrant},
+    },
     billing::{self, Currency},
     domain::{self, Domain},
     registrar,
     tld::{SetPremiumClass, TldCreate},
 };
 use std::collections::BTreeMap;
+use storage::Read;
 
 const SEEDS: u64 = 4;
 const STEPS: usize = 70;
@@ -69,6 +73,14 @@ fn sign_in(harness: &Harness, period: usize) {
         let actor = auth::user_by_name(&harness.backend.store().view(), &user).unwrap().unwrap().actor("");
         let token = auth::token(&auth::token(user.as_bytes()));
         harness.run_ok(&actor, Command::SessionBegin(SessionBegin { user, token, code: 1 }));
+    }
+}
+
+/// What staff do to a registrar's domains waits for a second user.
+fn approve_pending(harness: &Harness) {
+    let view = harness.backend.store().view();
+    for (number, _) in approval::pending(&view, Timestamp(view.header().state_time)).unwrap() {
+        harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant { number }));
     }
 }
 
@@ -156,6 +168,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
             }
             let before = funds(&harness, who);
             let done = confirm(&harness, &user, &review).await;
+            approve_pending(&harness);
             let after = funds(&harness, who);
             let booked = figure(&review, "refunded") - figure(&review, "charged");
             let reserved = figure(&review, "reserved") - figure(&review, "released");

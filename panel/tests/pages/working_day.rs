@@ -103,13 +103,16 @@ async fn mistakes_in_the_registration_keep_the_form() {
 #[tokio::test]
 async fn staff_register_a_name_create_a_tld_and_change_access() {
     let harness = Harness::new();
-    let fields = [
-        ("names", "ministry.test"),
-        ("sponsor", "beta"),
-        ("reason", "decree 7"),
-        ("servers", "ns.gov.example.net"),
-    ];
-    complete(&harness, "support", "/domains/new", &[&fields[..], &PERSON[..]].concat()).await;
+    let fields = |servers| {
+        let own =
+            [("names", "ministry.test"), ("sponsor", "beta"), ("reason", "decree 7"), ("servers", servers)];
+        [&own[..], &PERSON[..]].concat()
+    };
+    let refused = harness.post("support", "/domains/new", &fields("ns.gov.example.net")).await;
+    assert!(refused.status == 422 && refused.text.contains("existing name servers"), "{}", refused.text);
+    complete(&harness, "support", "/domains/new", &fields("ns1.beta-dns.example")).await;
+    assert!(find(&harness, "ministry.test").is_none(), "a second user must approve it");
+    complete(&harness, "administrator", "/approvals/1", &[("say", "grant")]).await;
     assert_eq!(harness.get("beta-owner", "/domains/ministry.test").await.status, 200);
     for (path, fields) in [
         (

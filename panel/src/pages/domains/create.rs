@@ -208,6 +208,10 @@ async fn details(
         uses_objects |= tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.hosts == HostModel::Objects);
     }
     let missing = if uses_objects { new_hosts::missing(ctx, &servers)? } else { Vec::new() };
+    let has_own_host = |(_, name): &&(String, String)| missing.iter().any(|server| server.is_below(name));
+    if let Some((name, _)) = names.iter().find(has_own_host).filter(|_| names.len() > 1) {
+        return Ok(Err(ctx.t_args("register-alone-first", &[("name", name.as_str().into())]).into()));
+    }
     let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
     let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
     before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);

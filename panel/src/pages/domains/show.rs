@@ -3,9 +3,9 @@
 use super::{super::verification_cases, actions, charges_card, lifecycle_timeline, path, status, unicode};
 use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Page, Property, Section, Severity, Shape, Table},
+    field_changes,
     page_error::PageError,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
     server::percent_encode,
 };
@@ -248,7 +248,8 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
     let row = |entry: &HistoryEntry| {
         let author = actor_label(ctx, &entry.by);
         let id = match entry.change_kind {
-            ChangeKind::Created => "did-created".to_owned(),
+            ChangeKind::Created if entry.command == "domain_create" => "did-created".to_owned(),
+            ChangeKind::Created => "change-created".to_owned(),
             ChangeKind::Deleted => "did-deleted".to_owned(),
             ChangeKind::Changed => format!("did-{}", entry.command.replace('_', "-")),
         };
@@ -258,9 +259,11 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
         if !entry.reason.is_empty() {
             hint = hint.and(ctx.t_args("reason-was", &[("reason", entry.reason.as_str().into())]));
         }
-        let table = preview::diff_table(ctx, title.clone(), &entry.changes).compact();
+        let table = field_changes::diff_table(ctx, title.clone(), &entry.changes).compact();
         let more = Inline::Details { summary: ctx.t("what-changed"), table: Box::new(table), hint };
-        let cell = Cell::from(Line::from(title).and((!entry.changes.is_empty()).then_some(more)));
+        // a TLD's first policy has every key
+        let has_details = !entry.changes.is_empty() && entry.command != "tld_create";
+        let cell = Cell::from(Line::from(title).and(has_details.then_some(more)));
         vec![Cell::from(ctx.texts.date_time(effective_time(entry))), cell.sub(author.as_str()), author.into()]
     };
     Table::new(ctx.t("history"), columns).with_rows(entries.iter().map(row))

@@ -1,0 +1,102 @@
+//! Shows the changed fields of histories and reviews in the user's language. The registry describes them in English.
+
+use crate::{
+    components::{Cell, Column, Inline, Table},
+    refusal_messages::capitalize,
+    request_context::RequestContext,
+};
+use registry::{Timestamp, audit::history::FieldChange};
+
+/// How the registry's descriptions of a domain's stage and of a transfer begin, and the ids of their texts.
+const STAGES: [(&str, &str); 6] = [
+    ("active", "life-active"),
+    ("waits for approval", "life-approval"),
+    ("expired", "life-expired"),
+    ("redemption", "life-restorable"),
+    ("waits for a restore report", "life-report"),
+    ("pending delete", "life-leaving"),
+];
+const TRANSFERS: [(&str, &str); 5] = [
+    ("to be answered", "change-transfer-pending"),
+    ("approved", "change-transfer-completed"),
+    ("completed", "change-transfer-completed"),
+    ("rejected", "change-transfer-rejected"),
+    ("cancelled", "change-transfer-cancelled"),
+];
+
+/// The label of a field or a policy key.
+pub fn field_label(ctx: &RequestContext, field: &str) -> String {
+    let word = field.to_lowercase().replace([' ', '_'], "-");
+    let own =
+        ctx.texts.find(&format!("field-{word}"), &[]).or_else(|| ctx.texts.find(&format!("key-{word}"), &[]));
+    capitalize(&own.unwrap_or_else(|| field.to_owned()))
+}
+
+fn value_text(ctx: &RequestContext, field: &str, text: &str) -> String {
+    let id_of = |all: &[(&str, &'static str)], text: &str| {
+        all.iter().find(|(start, _)| text.starts_with(start)).map(|(_, id)| *id)
+    };
+    let date = text.rsplit(' ').next().and_then(Timestamp::parse).map(|at| ctx.texts.date_time(at));
+    let translated = match (field, date) {
+        ("stage", None) => id_of(&STAGES, text).map(|id| ctx.t(id)),
+        ("stage", Some(date)) => id_of(&STAGES, text).map(|id| {
+            ctx.t_args("change-stage-until", &[("stage", ctx.t(id).into()), ("date", date.into())])
+        }),
+        ("transfer", Some(date)) => {
+            text.strip_prefix("to ").and_then(|rest| rest.rsplit_once(", ")).and_then(|(to, how)| {
+                Some(ctx.t_args(id_of(&TRANSFERS, how)?, &[("registrar", to.into()), ("date", date.into())]))
+            })
+        }
+        ("maximum data" | "verifies holders", _) => ctx.texts.find(&format!("key-is-{text}"), &[]),
+        _ => None,
+    };
+    translated.unwrap_or_else(|| format_timestamps(ctx, text))
+}
+
+pub fn value_or_none(ctx: &RequestContext, field: &str, text: Option<&str>) -> String {
+    text.map_or_else(|| ctx.t("none"), |text| value_text(ctx, field, text))
+}
+
+/// The fields that change, with their values before and after.
+pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
+    if changes.iter().all(|change| change.before.is_none() && change.after.is_some()) {
+        let table =
+            Table::new(caption, vec![Column::key(ctx.t("field")), Column::new(ctx.t("review-new-value"))]);
+        let value =
+            |change: &FieldChange| change.after.as_deref().map(|text| value_text(ctx, change.field, text));
+        let row =
+            |change: &FieldChange| vec![Cell::from(field_label(ctx, change.field)), value(change).into()];
+        return table.with_rows(changes.iter().map(row));
+    }
+    let columns = ["field", "before", "after"].map(|id| ctx.t(id));
+    let [field, before, after] = columns;
+    let table = Table::new(caption, vec![Column::key(field), Column::new(before), Column::new(after)]);
+    let row = |change: &FieldChange| {
+        let name = field_label(ctx, change.field);
+        let value = |value: &Option<String>| value_or_none(ctx, change.field, value.as_deref());
+        let [old, new] = match (&change.before, &change.after) {
+            (None, None) => [Inline::Muted(ctx.t("hidden")), Inline::Strong(ctx.t("changed"))],
+            (old, new) => [Inline::Muted(value(old)), Inline::Strong(value(new))],
+        };
+        vec![Cell::from(name), old.into(), new.into()]
+    };
+    table.with_rows(changes.iter().map(row))
+}
+
+/// Formats the timestamps in a text of the journal.
+pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
+    const INSTANT: usize = "2026-01-01T00:00:00.000Z".len();
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some(first) = rest.chars().next() {
+        let instant = rest.get(..INSTANT).filter(|found| found.ends_with('Z')).and_then(Timestamp::parse);
+        if let Some(at) = instant {
+            out.push_str(&ctx.texts.date_time(at));
+            rest = &rest[INSTANT..];
+        } else {
+            out.push(first);
+            rest = &rest[first.len_utf8()..];
+        }
+    }
+    out
+}
