@@ -115,6 +115,10 @@ pub fn recovery_codes(ctx: &RequestContext, user: &str, to: &str) -> (Vec<Recove
         .wide()
         .subtitle(ctx.t("accounts-recovery-codes-text"))
         .block(Alert::new(Severity::Warn, ctx.t("accounts-shown-once")))
-        .block(Card::untitled().section(list).section(Section::Buttons(buttons)));
+        .block(
+            Card::new("codes", ctx.t("accounts-recovery-codes"))
+                .section(list)
+                .section(Section::Buttons(buttons)),
+        );
     (codes.iter().map(|code| RecoveryCode::hash(user, code)).collect(), page)
 }
