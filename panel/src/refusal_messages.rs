@@ -1,7 +1,7 @@
 //! Messages for refusals: what was wrong, and what to do. They come from `lang/`, or else from the refusal itself.
 
 use crate::i18n::{Arg, Texts, group_digits};
-use registry::{Refusal, Unavailable, billing::Money};
+use registry::{Refusal, Unavailable, billing::Money, idn::TableError, view::unicode_name};
 use serde_json::Value;
 
 /// Says what was wrong.
@@ -10,6 +10,7 @@ pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
     let fields = serde_json::to_value(refusal).unwrap_or_default();
     let fields = fields.as_object().and_then(|variant| variant.values().next()?.as_object());
     let plain = VARIABLES.iter().filter_map(|name| match fields?.get(*name)? {
+        Value::String(text) if ["name", "variant"].contains(name) => Some((*name, unicode_name(text).into())),
         Value::String(text) => Some((*name, text.clone())),
         Value::Number(number) => Some((*name, number.to_string())),
         _ => None,
@@ -31,6 +32,7 @@ fn english_sentence(refusal: &Refusal) -> String {
 /// The fields of refusals that their texts can use as they are.
 const VARIABLES: &[&str] = &[
     "address",
+    "countries",
     "currencies",
     "domain",
     "domains",
@@ -43,16 +45,19 @@ const VARIABLES: &[&str] = &[
     "name",
     "number",
     "object",
+    "pattern",
     "permission",
     "phase",
     "registrant",
     "registrar",
     "role",
     "status",
+    "table",
+    "variant",
     "what",
 ];
 
-/// Amounts and times, in the user's language.
+/// Amounts, times and characters, in the user's language.
 fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, String)> {
     let money = |amount: &Money| group_digits(&amount.to_string());
     match refusal {
@@ -61,6 +66,10 @@ fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, Strin
         }
         Refusal::PriceNotice { was, is, first, .. } => {
             vec![("was", money(was)), ("is", money(is)), ("first", texts.date_time(*first))]
+        }
+        // the names of a table's rules have no translation
+        Refusal::NotInIdnTable { fault: TableError::NotListed(c), .. } => {
+            vec![("character", format!("{c} (U+{:04X})", u32::from(*c)))]
         }
         Refusal::RefundTooLarge { left } => vec![("left", money(left))],
         Refusal::PhaseClosed { opens, .. } => vec![("opens", texts.date_time(*opens))],

@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Ausstehende Registrierungen
+menu-pending-creates = Anträge
 pending-create-waiting = Warten auf Genehmigung
 pending-create-hint = Diese Domains sind noch nicht im DNS. Ihr Preis ist reserviert.
 pending-create-none = Keine Domain wartet auf eine Genehmigung.
@@ -38,3 +38,11 @@ identity-number = Identifikationsnummer
 identity-hint = Manche TLDs verlangen sie von Inhabern. Sie wird verschlüsselt gespeichert und nie veröffentlicht.
 advice-identity-missing = Tragen Sie die Nummer beim Kontakt ein und versuchen Sie es erneut.
 advice-identity-invalid = Korrigieren Sie die Nummer des Kontakts und versuchen Sie es erneut.
+refusal-not-in-idn-table = { $name } kann nicht registriert werden, weil die IDN-Tabelle { $table } das Zeichen { $character } nicht enthält.
+refusal-idn-required = { $name } kann nicht registriert werden, weil diese TLD nur internationalisierte Namen anbietet.
+refusal-variant-blocked = { $name } ist blockiert, weil die Variante { $variant } registriert ist.
+refusal-label-length = Namen in dieser TLD haben { $min } bis { $max } Zeichen.
+refusal-registrant-country = Der Inhaber { $handle } braucht eine Anschrift in einem dieser Länder: { $countries }.
+refusal-identity-missing = Der Inhaber { $handle } hat keine Identifikationsnummer einer Art, die diese TLD akzeptiert.
+refusal-identity-invalid = Die Identifikationsnummer des Inhabers { $handle } muss dem Muster { $pattern } entsprechen.
+refusal-not-pending-create = { $name } wartet nicht auf eine Genehmigung.

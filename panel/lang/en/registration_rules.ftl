@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Pending registrations
+menu-pending-creates = Applications
 pending-create-waiting = Waiting for approval
 pending-create-hint = These domains are not in the DNS yet. Their price is reserved.
 pending-create-none = No domain is waiting for approval.
@@ -38,3 +38,11 @@ identity-number = Identity number
 identity-hint = Some TLDs require it from registrants. It’s stored encrypted and never published.
 advice-identity-missing = Add the number to the contact, then try again.
 advice-identity-invalid = Correct the contact’s number, then try again.
+refusal-not-in-idn-table = { $name } can’t be registered, because the IDN table { $table } doesn’t have the character { $character }.
+refusal-idn-required = { $name } can’t be registered, because this TLD only offers internationalized names.
+refusal-variant-blocked = { $name } is blocked, because its variant { $variant } is registered.
+refusal-label-length = Names in this TLD have { $min } to { $max } characters.
+refusal-registrant-country = The registrant { $handle } needs an address in one of these countries: { $countries }.
+refusal-identity-missing = The registrant { $handle } has no identity number of a type that this TLD accepts.
+refusal-identity-invalid = The identity number of the registrant { $handle } must match the pattern { $pattern }.
+refusal-not-pending-create = { $name } isn’t waiting for approval.

@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Enregistrements en attente
+menu-pending-creates = Noms à valider
 pending-create-waiting = En attente d’approbation
 pending-create-hint = Ces domaines ne sont pas encore dans le DNS. Leur prix est réservé.
 pending-create-none = Aucun domaine n’est en attente d’approbation.
@@ -38,3 +38,11 @@ identity-number = Numéro d’identification
 identity-hint = Certains TLD l’exigent des titulaires. Il est chiffré et n’est jamais publié.
 advice-identity-missing = Ajoutez le numéro au contact, puis réessayez.
 advice-identity-invalid = Corrigez le numéro du contact, puis réessayez.
+refusal-not-in-idn-table = { $name } ne peut pas être enregistré, car la table IDN { $table } ne contient pas le caractère { $character }.
+refusal-idn-required = { $name } ne peut pas être enregistré, car ce TLD ne propose que des noms internationalisés.
+refusal-variant-blocked = { $name } est bloqué, car sa variante { $variant } est enregistrée.
+refusal-label-length = Les noms de ce TLD comptent de { $min } à { $max } caractères.
+refusal-registrant-country = Le titulaire { $handle } doit avoir une adresse dans l’un de ces pays : { $countries }.
+refusal-identity-missing = Le titulaire { $handle } n’a pas de numéro d’identification d’un type accepté par ce TLD.
+refusal-identity-invalid = Le numéro d’identification du titulaire { $handle } doit correspondre au modèle { $pattern }.
+refusal-not-pending-create = { $name } n’est pas en attente d’approbation.

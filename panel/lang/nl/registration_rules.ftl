@@ -1,6 +1,6 @@
 # Internationalized names, identity numbers, and registrations that need approval.
 
-menu-pending-creates = Registraties in afwachting
+menu-pending-creates = Aanvragen
 pending-create-waiting = Wachten op goedkeuring
 pending-create-hint = Deze domeinen staan nog niet in het DNS. Hun prijs is gereserveerd.
 pending-create-none = Er wacht geen domein op goedkeuring.
@@ -38,3 +38,11 @@ identity-number = Identificatienummer
 identity-hint = Sommige TLD’s vragen dit van houders. Het wordt versleuteld opgeslagen en nooit gepubliceerd.
 advice-identity-missing = Voeg het nummer toe aan het contact en probeer het opnieuw.
 advice-identity-invalid = Corrigeer het nummer van het contact en probeer het opnieuw.
+refusal-not-in-idn-table = { $name } kan niet worden geregistreerd, omdat de IDN-tabel { $table } het teken { $character } niet bevat.
+refusal-idn-required = { $name } kan niet worden geregistreerd, omdat deze TLD alleen geïnternationaliseerde namen aanbiedt.
+refusal-variant-blocked = { $name } is geblokkeerd, omdat de variant { $variant } is geregistreerd.
+refusal-label-length = Namen in deze TLD hebben { $min } tot { $max } tekens.
+refusal-registrant-country = De houder { $handle } moet een adres hebben in een van deze landen: { $countries }.
+refusal-identity-missing = De houder { $handle } heeft geen identificatienummer van een soort die deze TLD accepteert.
+refusal-identity-invalid = Het identificatienummer van de houder { $handle } moet overeenkomen met het patroon { $pattern }.
+refusal-not-pending-create = { $name } wacht niet op goedkeuring.
