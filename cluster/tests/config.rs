@@ -68,9 +68,8 @@ fn missing_keys_have_their_documented_default() {
     assert_eq!(file.epp_identity(2), None);
 }
 
-#[test]
-fn a_written_file_reads_back() {
-    let addresses = |offset: u16| NodeAddresses {
+fn addresses(offset: u16) -> NodeAddresses {
+    NodeAddresses {
         raft: format!("node-{offset}.example:7001").parse().unwrap(),
         admin: NodeAddress::Ip(([127, 0, 0, 1], 7091 + offset).into()),
         metrics: Some(([127, 0, 0, 1], 7090 + offset).into()),
@@ -81,7 +80,11 @@ fn a_written_file_reads_back() {
         dns: Some(([127, 0, 0, 1], 7053 + offset).into()),
         panel: None,
         rdap_url: Some("https://rdap.example/base/".into()),
-    };
+    }
+}
+
+#[test]
+fn a_written_file_reads_back() {
     let own = NodeSection {
         role: ConfiguredRole::Voter,
         addresses: addresses(0),

@@ -75,6 +75,12 @@ fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions 
     }
 }
 
+fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
+    let mut registry = Registry::default();
+    let (node, services) = (NodeMetrics::register(&mut registry), net::Metrics::register(&mut registry));
+    (registry, node, services)
+}
+
 /// Publishes the node's addresses and when its certificates expire.
 fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBundle, metrics: &NodeMetrics) {
     cluster.set_service_addresses(
@@ -139,9 +145,7 @@ async fn serve(
     let section = &file.nodes[&bundle.node];
     open_files_and_huge_pages::prepare(&file.limits);
     let hangups = certificates::listen_for_sighup(demo)?;
-    let mut registry = Registry::default();
-    let node_metrics = NodeMetrics::register(&mut registry);
-    let service_metrics = net::Metrics::register(&mut registry);
+    let (mut registry, node_metrics, service_metrics) = register_metrics();
     let (error_sender, mut errors) = mpsc::unbounded_channel();
 
     // Bind the ports for peers and operators first, so that a second process for the same node ends here.
@@ -217,9 +221,7 @@ async fn serve(
     if let Some(servers) = open {
         servers.join().await;
     }
-    step_down(&cluster).await;
-    tasks.shutdown().await;
-    let closed = close(&cluster, data).await;
+    let closed = step_down_and_close(&cluster, tasks, data).await;
     result.and_then(|then| closed.map(|()| then))
 }
 
@@ -320,7 +322,9 @@ fn open_command_log(bundle: &NodeBundle, serves_epp: bool) -> Option<CommandLog>
         .ok()
 }
 
-async fn close(cluster: &RaftNode, data: NodeData) -> NodeResult {
+async fn step_down_and_close(cluster: &RaftNode, mut tasks: JoinSet<()>, data: NodeData) -> NodeResult {
+    step_down(cluster).await;
+    tasks.shutdown().await;
     if cluster.disk_is_full() {
         // Consensus may be waiting for this write and would not notice that it must stop.
         cluster.store().space().give_up();

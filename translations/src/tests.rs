@@ -13,19 +13,15 @@ const BUILT_IN: &[BuiltIn] = &[
     ),
 ];
 
-fn load(files: &[(&str, &[u8])]) -> (Catalog, Result<Vec<String>, String>) {
+fn load(files: &[(&str, &[u8])]) -> (Catalog, Result<Vec<String>, LoadError>) {
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir(dir.path().join("test")).unwrap();
     for (name, bytes) in files {
         fs::write(dir.path().join("test").join(name), bytes).unwrap();
     }
     let catalog = Catalog::new("test", BUILT_IN);
-    let short = |text: String| text.replace(&format!("{}/test/", dir.path().display()), "");
     let result = catalog.load(dir.path());
-    (
-        catalog,
-        result.map(|all| all.into_iter().map(short).collect()).map_err(|error| short(error.to_string())),
-    )
+    (catalog, result)
 }
 
 #[test]
@@ -55,7 +51,11 @@ fn operator_files_change_texts_and_add_languages() {
         ("._is.ftl", b"\0\x05"),
         ("notes.txt", b"{"),
     ]);
-    assert_eq!(warnings.unwrap(), ["en.ftl: this version has no text old"]);
+    let warnings = warnings.unwrap();
+    assert!(
+        warnings.len() == 1 && warnings[0].ends_with("en.ftl: this version has no text old"),
+        "{warnings:?}"
+    );
     let names: Vec<String> = catalog.all().iter().map(Language::name).collect();
     assert_eq!(names, ["English", "Deutsch", "Deutsch", "Íslenska"]);
     let text = |tag, id| catalog.find(tag).unwrap().format(id, None, &[("name", "A".into())]).unwrap();
@@ -75,7 +75,7 @@ fn mistakes_name_the_file_and_the_line() {
     ];
     for (name, bytes, expected) in cases {
         let (catalog, result) = load(&[(name, bytes)]);
-        assert!(result.as_ref().unwrap_err().starts_with(expected), "{result:?}");
+        assert!(result.as_ref().unwrap_err().to_string().contains(expected), "{result:?}");
         assert_eq!(catalog.all().len(), 2);
     }
 }

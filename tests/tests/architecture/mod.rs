@@ -24,11 +24,13 @@ const FILE_LINES: usize = 600;
 /// Maximum lines in a function.
 const FUNCTION_LINES: usize = 90;
 /// Longer files and functions, as `path` or `path: function`, with the reason.
-const LENGTH_EXCEPTIONS: [(&str, &str); 4] = [
+const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
     ("cluster/tests/config.rs: each_error_names_file_line_and_key", "a table of errors, one after the other"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
     ("registry/src/auth/permissions_and_builtin_roles.rs: permissions", "a list for each role"),
+    ("registry/src/poll/message.rs: fmt", "a sentence for each message"),
+    ("registry/tests/rules/enum_order.rs", "a line for each variant"),
 ];
 
 /// External crates that only these crates may use.
