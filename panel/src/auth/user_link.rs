@@ -45,7 +45,7 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>
             let app = Authenticator::new(ctx, name);
             let mut page = Page::new("door", ctx.t("accounts-set-up")).subtitle(text("accounts-set-up-text"));
             page.subtitle.extend(app.instructions());
-            let fields = app.fields()?.into_iter().chain(new_credentials::password_fields(ctx)).collect();
+            let fields = new_credentials::password_fields(ctx).into_iter().chain(app.fields()?).collect();
             (page, fields, "accounts-create-account")
         }
         UserLinkKind::PasswordReset => {
