@@ -64,6 +64,7 @@
   const bytes = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
   const base64 = (data) => data && btoa(String.fromCharCode(...new Uint8Array(data))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
   for (const form of window.PublicKeyCredential ? document.querySelectorAll("form[data-passkey]") : []) {
+    document.querySelector("[data-no-passkeys]")?.remove();
     form.hidden = false;
     form.addEventListener("submit", async (event) => {
       event.preventDefault();

@@ -68,7 +68,7 @@ fn with_challenge(
     let sealed = encrypted_form_field::seal(ctx, (&format!("passkey {method}"), user), &challenge).ok()?;
     form.fields.push(Field::hidden("challenge", sealed));
     let options = serde_json::to_string(options).ok()?;
-    Some(PasskeyForm { form, method, options, error: ctx.t("accounts-passkey-failed") })
+    Some(PasskeyForm { form, method, options, error: ctx.t("accounts-passkey-failed"), unsupported: None })
 }
 
 fn sent_challenge(ctx: &RequestContext, method: &str, user: &str) -> Option<Challenge> {

@@ -127,7 +127,7 @@ fn passkeys_card(ctx: &RequestContext, found: &SignIn) -> Card {
     }
     let columns = vec![
         Column::key(ctx.t("accounts-passkey-name")),
-        Column::new(ctx.t("created")).secondary(),
+        Column::new(ctx.t("privacy-field-created")).secondary(),
         Column::new(ctx.t("last-used")).secondary(),
         Column::new(ctx.t("accounts-action")).narrow().untitled(),
     ];

@@ -7,7 +7,7 @@ use crate::{
         new_credentials::{self, Authenticator, FieldError},
         passkey,
     },
-    components::{Alert, Block, Button, Card, Field, FieldKind, Form, Page, Section, Severity},
+    components::{Alert, Block, Button, Card, Field, FieldKind, Form, Page, PasskeyForm, Section, Severity},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -182,9 +182,10 @@ fn passkey_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let form = form(ctx, "/me/passkeys", vec![label], ctx.t("accounts-add-passkey"));
     let page = page(ctx, ctx.t("accounts-add-passkey")).subtitle(ctx.t("accounts-passkeys-text"));
     Ok(match passkey::creation_form(ctx, name, &sign_in::load(&ctx.view, name)?.passkeys, form) {
-        Some(form) => page
-            .block(Alert::new(Severity::Info, ctx.t("accounts-passkey-browser")))
-            .block(Block::Passkey(form)),
+        Some(form) => {
+            let unsupported = Some(ctx.t("accounts-passkey-browser"));
+            page.block(Block::Passkey(PasskeyForm { unsupported, ..form }))
+        }
         None => page.block(Alert::new(Severity::Warn, ctx.t("accounts-passkey-needs-name"))),
     })
 }

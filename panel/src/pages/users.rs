@@ -150,7 +150,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("accounts-email"), email_state(&ctx, &user.name, &found)),
         Property::new(ctx.t("accounts-passkeys"), found.passkeys.len().to_string()),
         Property::new(ctx.t("accounts-recovery-codes"), found.recovery_codes.len().to_string()),
-        Property::new(ctx.t("created"), ctx.texts.date_time(user.created)),
+        Property::new(ctx.t("privacy-field-created"), ctx.texts.date_time(user.created)),
     ];
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
     let history_page = history(&ctx.view, ObjectKind::User, &user.name, None, 10)?;

@@ -226,7 +226,7 @@ test =
 
 user-invitation =
     .subject = You're invited to the registry's control panel
-    .text = You're invited to the registry's control panel. Your user name is { $user }. Open this link within 7 days to choose your password and set up an authenticator app. It works once.
+    .text = You're invited to the registry's control panel. Your username is { $user }. Open this link within 7 days to choose your password and set up an authenticator app. It works once.
 user-password-reset =
     .subject = Reset your password
     .text = Someone asked to reset the password of { $user }. If it wasn't you, ignore this e-mail. Otherwise open this link within an hour. It works once, and your second factor stays as it is.
