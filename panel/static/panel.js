@@ -6,6 +6,10 @@
     : { createHTML: (text) => text };
   const say = (text) => { const place = document.getElementById("said"); if (place) place.textContent = text; };
 
+  // The menu can be longer than the window.
+  const [rail, current] = [document.getElementById("rail"), document.querySelector("#rail [aria-current]")];
+  if (current && current.offsetTop + current.offsetHeight > rail.clientHeight) rail.scrollTop = rail.scrollHeight;
+
   // Puts the same part of another page in the place of a part of this one.
   let under = null;
   async function swap(id, url) {

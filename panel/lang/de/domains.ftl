@@ -6,7 +6,7 @@ expiry = Ablauf
 time-to-expiry = Restlaufzeit
 registrar = Registrar
 domains-filter = Domains filtern
-domains-filter-hint = Geben Sie den Anfang einer Domain ein, oder nutzen Sie *salz*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test oder registrar:ID.
+domains-filter-hint = Geben Sie den Anfang einer Domain ein, oder nutzen Sie *salz*, ns:ns1.example.net, expires<30d, status:clientHold, tld:test oder registrar:ID.
 domains-caption = { $n ->
     [one] { $n } Domain, nach Name sortiert
    *[other] { $n } Domains, nach Name sortiert

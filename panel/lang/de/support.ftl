@@ -1,6 +1,5 @@
 did-contact-search = Kontakte durchsucht
 search-show-all = Alle anzeigen
-search-by-registrar-hint = Mit registrar:ID filtern Sie nach Registrar.
 search-contacts-own-hint = Geben Sie einen Namen, eine Organisation, eine E-Mail-Adresse oder den Anfang einer Kontakt-ID ein.
 search-contacts-staff-hint = Namen und E-Mail-Adressen finden Sie mit der Suche oben.
 search-people-more = Es kann weitere Treffer geben. Grenzen Sie die Suche mit einem weiteren Wort ein.

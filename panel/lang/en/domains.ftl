@@ -6,7 +6,7 @@ expiry = Expires
 time-to-expiry = Time remaining
 registrar = Registrar
 domains-filter = Filter domains
-domains-filter-hint = Enter the start of a domain, or use *salt*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test or registrar:ID.
+domains-filter-hint = Enter the start of a domain, or use *salt*, ns:ns1.example.net, expires<30d, status:clientHold, tld:test or registrar:ID.
 domains-caption = { $n ->
     [one] { $n } domain, sorted by name
    *[other] { $n } domains, sorted by name

@@ -1,6 +1,5 @@
 did-contact-search = Contacts searched
 search-show-all = Show all
-search-by-registrar-hint = Filter by registrar with registrar:ID.
 search-contacts-own-hint = Enter a name, an organisation, an e-mail address or the start of a contact ID.
 search-contacts-staff-hint = To find a name or an e-mail address, use the search at the top.
 search-people-more = There may be more results. Add a word to narrow the search.

@@ -6,7 +6,7 @@ expiry = Expiration
 time-to-expiry = Temps restant
 registrar = Bureau d’enregistrement
 domains-filter = Filtrer les domaines
-domains-filter-hint = Saisissez le début d’un domaine, ou utilisez *sel*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test ou registrar:ID.
+domains-filter-hint = Saisissez le début d’un domaine, ou utilisez *sel*, ns:ns1.example.net, expires<30d, status:clientHold, tld:test ou registrar:ID.
 domains-caption = { $n ->
     [one] { $n } domaine, par nom
    *[other] { $n } domaines, par nom

@@ -1,6 +1,5 @@
 did-contact-search = Recherche de contacts
 search-show-all = Tout afficher
-search-by-registrar-hint = Filtrez par bureau d’enregistrement avec registrar:ID.
 search-contacts-own-hint = Saisissez un nom, une organisation, une adresse e-mail ou le début d’un identifiant de contact.
 search-contacts-staff-hint = Pour trouver un nom ou une adresse e-mail, utilisez la recherche en haut de la page.
 search-people-more = Il peut y avoir d’autres résultats. Ajoutez un mot pour affiner la recherche.

@@ -6,7 +6,7 @@ expiry = Verloopt
 time-to-expiry = Resterende tijd
 registrar = Registrar
 domains-filter = Domeinen filteren
-domains-filter-hint = Typ het begin van een domein, of gebruik *zout*, ns:ns1.example.net, expires<30d, status:clientHold, zone:test of registrar:ID.
+domains-filter-hint = Typ het begin van een domein, of gebruik *zout*, ns:ns1.example.net, expires<30d, status:clientHold, tld:test of registrar:ID.
 domains-caption = { $n ->
     [one] { $n } domein, op naam
    *[other] { $n } domeinen, op naam

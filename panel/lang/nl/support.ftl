@@ -1,6 +1,5 @@
 did-contact-search = Contacten doorzocht
 search-show-all = Alles tonen
-search-by-registrar-hint = Filter op registrar met registrar:ID.
 search-contacts-own-hint = Voer een naam, organisatie, e-mailadres of het begin van een contact-ID in.
 search-contacts-staff-hint = Gebruik de zoekbalk bovenaan om een naam of e-mailadres te vinden.
 search-people-more = Er kunnen meer resultaten zijn. Voeg een woord toe om de zoekopdracht te verfijnen.

@@ -76,7 +76,7 @@ async fn raise_renewal_price(browser: &Browser, colleague: &Browser) {
 
 async fn launch_promotion(browser: &Browser, colleague: &Browser) {
     browser.follow("Prices").await;
-    browser.follow("Promotion").await;
+    browser.click("main a[href$='/promotion']").await;
     browser.fill("name", "spring").await;
     browser.fill("percent", "25").await;
     browser.fill("title", "for the fair").await;
@@ -87,7 +87,7 @@ async fn launch_promotion(browser: &Browser, colleague: &Browser) {
 }
 
 async fn compare_invoice_with_statement(browser: &Browser) {
-    browser.follow("Account").await;
+    browser.follow("Balance").await;
     browser.follow("Older").await;
     browser.wait_for_text("−36.00").await;
     let statement = browser.download("Export CSV", "account-alpha-EUR-2027-03.csv").await;

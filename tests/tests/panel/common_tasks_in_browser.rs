@@ -92,7 +92,7 @@ async fn accredit_registrar(browser: &Browser) {
     browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Send for approval").await;
-    browser.wait_for_text("waits").await;
+    browser.wait_for_text("Sent for approval").await;
     assert!(browser.steps() <= 6);
 }
 
@@ -121,7 +121,7 @@ async fn change_policy_with_approval(browser: &Browser) {
     browser.press("Review changes").await;
     browser.wait_for_text("a second user must approve this").await;
     browser.press("Send for approval").await;
-    browser.wait_for_text("waits").await;
+    browser.wait_for_text("Sent for approval").await;
     assert!(browser.steps() <= 5);
     browser.log_out().await;
 
@@ -130,7 +130,7 @@ async fn change_policy_with_approval(browser: &Browser) {
     browser.reload_until("/registrars", "Names & Sons").await;
     browser.approve("Policy updated").await;
     browser.open("/zones/example").await;
-    browser.wait_for_text("The old registrar has 7 days to answer").await;
+    browser.wait_for_text("has 7 days to respond").await;
 }
 
 async fn register_domains(browser: &Browser) {
@@ -148,7 +148,7 @@ async fn register_domains(browser: &Browser) {
     browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register").await;
-    browser.wait_for_text("2 of 2 names are done").await;
+    browser.wait_for_text("2 of 2 domains completed").await;
 }
 
 async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {
@@ -176,7 +176,7 @@ async fn rotate_certificate(browser: &Browser) {
         browser.press("Save").await;
         browser.wait_for_done().await;
     }
-    browser.press("Withdraw").await;
+    browser.press("Revoke").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Save").await;
     browser.wait_for_done().await;

@@ -128,8 +128,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         swap: "names",
         label: ctx.t("domains-filter"),
         value: text.clone(),
-        hint: Line::from(ctx.t("domains-filter-hint"))
-            .and(ctx.is_staff().then(|| ctx.t("search-by-registrar-hint"))),
+        hint: ctx.t("domains-filter-hint").into(),
         button: ctx.t("find"),
     };
     let mut card = Card::untitled().section(search);
