@@ -10,7 +10,7 @@ use clap::{Args, ValueEnum};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use registry::{
     Command, DomainName,
-    crypto::seal::Keys,
+    crypto::{seal::Keys, sealed_values},
     delivery::{
         self, ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
     },
@@ -18,6 +18,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::io;
+use storage::View;
 use zeroize::Zeroizing;
 
 /// The largest private key or password, in bytes.
@@ -76,15 +77,14 @@ pub struct DestinationCredentials {
 }
 
 impl DestinationCredentials {
+    /// They are empty if the destination is not set.
+    ///
     /// # Errors
     /// This node can't decrypt them.
-    pub fn open(
-        (keys, repository): (&Keys, &str),
-        (tld, channel): (&DomainName, Channel),
-        destination: &Destination,
-    ) -> Result<DestinationCredentials, ApiError> {
-        let context = delivery::credentials_context(repository, tld, channel);
-        let json = Zeroizing::new(keys.open(&context, &destination.credentials).map_err(|_| no_keys())?);
+    pub fn load(view: &View, keys: (&Keys, &str), tld: &DomainName, channel: Channel) -> Result<DestinationCredentials, ApiError> {
+        let key = delivery::credentials_key(tld, channel);
+        let Some(sealed) = sealed_values::get(view, &key)? else { return Ok(DestinationCredentials::default()) };
+        let json = Zeroizing::new(sealed_values::open(keys, &key, &sealed).map_err(|_| no_keys())?);
         serde_json::from_slice(&json).map_err(|_| no_keys())
     }
 }
@@ -101,16 +101,9 @@ impl Draft {
     async fn load(context: &Context, tld: &str, channel: Channel) -> Result<Draft, ApiError> {
         let (view, services) = (context.view().await?, context.services());
         let (tld, _) = find_tld(&view, tld)?;
-        let old = delivery::destination(&view, &tld, channel)?;
-        let keys = (&*services.keys, services.repository.as_str());
-        let credentials =
-            old.as_ref().map(|old| DestinationCredentials::open(keys, (&tld, channel), old)).transpose()?;
-        Ok(Draft {
-            tld,
-            channel,
-            endpoint: old.map(|old| old.endpoint),
-            credentials: credentials.unwrap_or_default(),
-        })
+        let endpoint = delivery::destination(&view, &tld, channel)?.map(|old| old.endpoint);
+        let credentials = DestinationCredentials::load(&view, (&services.keys, &services.repository), &tld, channel)?;
+        Ok(Draft { tld, channel, endpoint, credentials })
     }
 
     fn prepare(self, context: &Context, endpoint: Endpoint) -> Result<Prepared, ApiError> {
@@ -120,11 +113,8 @@ impl Draft {
             return Err(ApiError::bad_request("too_large", "the private keys are larger than 64 KiB"));
         }
         let services = context.services();
-        let sealed = services.keys.seal(
-            &delivery::credentials_context(&services.repository, &tld, channel),
-            random()?,
-            &json,
-        );
+        let key = delivery::credentials_key(&tld, channel);
+        let sealed = sealed_values::seal((&services.keys, &services.repository), &key, random()?, &json);
         let set = DestinationSet { tld, channel, endpoint, credentials: sealed.map_err(|_| no_keys())? };
         Ok(Prepared::new(Command::DestinationSet(Box::new(set))))
     }

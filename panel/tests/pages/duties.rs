@@ -21,8 +21,8 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
         weekday: 7,
         ..SftpEndpoint::default()
     };
-    let context = delivery::credentials_context("main", &tld, Channel::Escrow);
-    let credentials = harness.keys.seal(&context, [1; 12], b"{}").unwrap();
+    let key = delivery::credentials_key(&tld, Channel::Escrow);
+    let credentials = registry::crypto::sealed_values::seal((&*harness.keys, "main"), &key, [1; 12], b"{}").unwrap();
     let set = DestinationSet {
         tld: tld.clone(),
         channel: Channel::Escrow,

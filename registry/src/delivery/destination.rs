@@ -3,7 +3,7 @@
 use super::{invalid, midnight, queue_deposit_report};
 use crate::{
     CommandField, DomainName, Refusal, Reply, RuleError, Timestamp,
-    crypto::seal::{SealContext, Sealed},
+    crypto::{seal::Sealed, sealed_values::{self, SealedKey}},
     engine::{
         rule_and_context::{Rule, RuleContext},
         tables::{DESTINATION, TLD},
@@ -57,8 +57,6 @@ pub struct Destination {
     /// When it was first set. Nothing is due for earlier periods.
     pub since: Timestamp,
     pub endpoint: Endpoint,
-    /// The private keys, or the password.
-    pub credentials: Sealed,
 }
 
 impl Record for Destination {}
@@ -200,12 +198,12 @@ impl Rule for DestinationSet {
         let new = Destination {
             since: old.as_ref().map_or(ctx.at, |old| old.since),
             endpoint: self.endpoint.clone(),
-            credentials: self.credentials.clone(),
         };
         match old {
             Some(old) => ctx.replace(&DESTINATION, &key, &old, &new)?,
             None => ctx.insert(&DESTINATION, &key, &new)?,
         }
+        sealed_values::set(ctx, &credentials_key(&self.tld, self.channel), Some(&self.credentials))?;
         queue_deposit_report(ctx, &self.tld, midnight(ctx.at))?;
         Ok(Reply::Ok)
     }
@@ -227,41 +225,14 @@ impl Rule for DestinationRemove {
         ctx.by.ensure_operator()?;
         let old = load(ctx, &self.tld, self.channel)?;
         ctx.remove(&DESTINATION, &(self.tld.clone(), self.channel), &old)?;
+        sealed_values::set(ctx, &credentials_key(&self.tld, self.channel), None)?;
         Ok(Reply::Ok)
     }
 }
 
-/// A destination's credentials, sealed with a newer key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ResealedDestination {
-    pub tld: DomainName,
-    pub channel: Channel,
-    pub old: Sealed,
-    pub sealed: Sealed,
-}
-
-impl ResealedDestination {
-    pub(crate) fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
-        let key = (self.tld.clone(), self.channel);
-        let Some(old) = ctx.get(&DESTINATION, &key)?.filter(|it| it.credentials == self.old) else {
-            return Ok(());
-        };
-        ctx.replace(
-            &DESTINATION,
-            &key,
-            &old,
-            &Destination { credentials: self.sealed.clone(), ..old.clone() },
-        )
-    }
-}
-
-/// What a destination's credentials are bound to.
-pub fn credentials_context<'a>(
-    repository: &'a str,
-    tld: &'a DomainName,
-    channel: Channel,
-) -> SealContext<'a> {
-    SealContext { repository, kind: channel.as_str(), handle: tld.as_str() }
+/// Where a destination's private keys or password are among the [`sealed_values`].
+pub fn credentials_key(tld: &DomainName, channel: Channel) -> SealedKey {
+    (format!("destination {}", channel.as_str()), tld.to_string())
 }
 
 pub fn destination(

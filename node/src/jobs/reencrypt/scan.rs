@@ -16,7 +16,6 @@ use registry::{
         seal::{Keys, SealError, Sealed},
         sealed_values::{self, SealedKey},
     },
-    delivery::{self, ResealedDestination},
     disclosure,
     engine::{
         journal,
@@ -97,7 +96,6 @@ pub(super) struct Batch {
     pub(super) former_contacts: Vec<(VersionKey, Sealed)>,
     pub(super) sign_ins: Vec<(String, SignIn, SignIn)>,
     pub(super) providers: Vec<ResealedProvider>,
-    pub(super) destinations: Vec<ResealedDestination>,
     pub(super) requests: Vec<ResealedDisclosure>,
     pub(super) requesters: Vec<ResealedRequester>,
     pub(super) values: Vec<ResealedValue>,
@@ -113,7 +111,7 @@ impl Batch {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
-        let others = others + self.destinations.len() + self.values.len();
+        let others = others + self.values.len();
         let others = others + self.former_contacts.len() + self.sign_ins.len();
         self.contacts.len() + self.passwords.len() + others + unset
     }
@@ -132,7 +130,6 @@ impl Batch {
             providers,
             requests,
             requesters,
-            destinations,
             values,
             ..
         } = self;
@@ -147,7 +144,6 @@ impl Batch {
             providers,
             requests,
             requesters,
-            destinations,
             values,
         };
         (is_needed.then_some(reseal), self.unset)
@@ -269,18 +265,6 @@ fn scan_users(
                 batch.users.push(ResealedUser { name, row: found.row, password, totp_secret: code_secret });
             }
             Err(error) => batch.record_failure(&format!("what lets {name} log in"), error),
-        }
-    }
-    for (tld, channel, found) in delivery::destinations(view)? {
-        if found.credentials.epoch == goal.current || batch.object_count() >= BATCH {
-            continue;
-        }
-        let old = found.credentials;
-        match keys.reseal(&delivery::credentials_context(repository, &tld, channel), random(), &old) {
-            Ok(sealed) => batch.destinations.push(ResealedDestination { tld, channel, old, sealed }),
-            Err(error) => {
-                batch.record_failure(&format!("the destination {} of {tld}", channel.as_str()), error)
-            }
         }
     }
     for item in view.range(&USER_SIGN_IN, ..) {

@@ -10,7 +10,6 @@ use crate::{
         seal::Sealed,
         sealed_values::{self, SealedKey},
     },
-    delivery::ResealedDestination,
     disclosure::{DisclosureDocuments, DisclosureRequest, RequesterAccount},
     engine::{
         journal::JournalKey,
@@ -43,8 +42,6 @@ pub struct Reseal {
     pub providers: Vec<ResealedProvider>,
     pub requests: Vec<ResealedDisclosure>,
     pub requesters: Vec<ResealedRequester>,
-    #[serde(with = "storage::Since::<3>")]
-    pub destinations: Vec<ResealedDestination>,
     #[serde(with = "storage::Since::<3>")]
     pub values: Vec<ResealedValue>,
     /// Former versions of contacts. Their content never changes.
@@ -130,7 +127,7 @@ impl Rule for Reseal {
         ctx.by.ensure_operator()?;
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
-        let others = others + self.destinations.len() + self.values.len();
+        let others = others + self.values.len();
         let others = others + self.former_contacts.len() + self.sign_ins.len();
         ensure_batch_size(self.epoch, self.contacts.len() + self.passwords.len() + others)?;
         if current(ctx)? != Some(self.epoch) {
@@ -154,7 +151,6 @@ impl Rule for Reseal {
             let (password, totp_secret) = (password.clone(), totp_secret.clone());
             ctx.replace(&USER, name, &old, &User { password, totp_secret, ..old.clone() })?;
         }
-        self.destinations.iter().try_for_each(|resealed| resealed.apply(ctx))?;
         for (key, sealed) in &self.former_contacts {
             let Some(old) = ctx.get(&FORMER_CONTACT, key)? else { continue };
             ctx.replace(
