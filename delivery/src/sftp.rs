@@ -53,8 +53,8 @@ pub enum SftpError {
          then set it as in `namingo-admin duty set escrow --help`"
     )]
     HostKey,
-    #[error("sftp: {0}")]
-    Failed(String),
+    #[error("sftp to {target}: {output}")]
+    Failed { target: String, output: String },
     #[error("sftp did not finish within {} s", .0.as_secs())]
     Timeout(Duration),
     #[error("{0:?} can't be used in an SFTP command")]
@@ -160,8 +160,14 @@ impl SftpDirectory<'_> {
             {
                 Err(SftpError::HostKey)
             }
-            "" => Err(SftpError::Failed(status.to_string())),
-            errors => Err(SftpError::Failed(errors.chars().take(400).collect())),
+            errors => Err(SftpError::Failed {
+                target: format!("{host}, directory {}", self.directory),
+                output: if errors.is_empty() {
+                    status.to_string()
+                } else {
+                    errors.chars().take(400).collect()
+                },
+            }),
         }
     }
 }

@@ -23,6 +23,11 @@ impl fmt::Debug for SecretKey {
 
 /// The only key in a file, binary or armored. With several, any choice could be the wrong one.
 fn only<K: Deserializable>(bytes: &[u8]) -> Option<K> {
+    // a key that was copied from a mail or a page has white space around its lines
+    let lines =
+        str::from_utf8(bytes).map(|text| text.lines().flat_map(|line| line.split('\r')).map(str::trim));
+    let trimmed = lines.map(|lines| lines.collect::<Vec<_>>().join("\n") + "\n");
+    let bytes = trimmed.as_ref().map_or(bytes, String::as_bytes);
     let (mut keys, _) = K::from_reader_many(bytes).ok()?;
     let blocks = bytes.windows(14).filter(|window| *window == b"-----BEGIN PGP").count();
     keys.next()?.ok().filter(|_| blocks <= 1 && keys.next().is_none())

@@ -72,15 +72,24 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     Ok(())
 }
 
-/// The account makes the monthly reports due. Its address can't exist (RFC 6761), so nothing can be sent.
+/// The account makes the monthly reports due. Its URL is that of the demonstration's own RDAP, which takes no reports, so
+/// nothing leaves this machine.
 async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
+    let Some(own) = seeder.jobs.rdap_url.as_ref().filter(|url| url.starts_with("http://127.0.0.1:")) else {
+        return Ok(());
+    };
     let (tld, channel) =
         (CommandField::Object.parse_name("town").map_err(RuleError::from)?, Channel::IcannApi);
-    let context = delivery::credentials_context(&seeder.repository.name, &tld, channel);
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
-    let credentials = seeder.keys().seal(&context, random(), json)?;
+    let keys = (seeder.keys(), seeder.repository.name.as_str());
+    let credentials = registry::crypto::sealed_values::seal(
+        keys,
+        &delivery::credentials_key(&tld, channel),
+        random(),
+        json,
+    )?;
     let endpoint =
-        Endpoint::Api(ApiEndpoint { url: "https://reports.icann.invalid".into(), user: "town_ry".into() });
+        Endpoint::Api(ApiEndpoint { url: format!("{own}stand-in-for-icann"), user: "town_ry".into() });
     let set = DestinationSet { tld, channel, endpoint, credentials };
     seeder.execute(Command::DestinationSet(Box::new(set)), Actor::System).await.map(drop)
 }

@@ -81,9 +81,16 @@ impl DestinationCredentials {
     ///
     /// # Errors
     /// This node can't decrypt them.
-    pub fn load(view: &View, keys: (&Keys, &str), tld: &DomainName, channel: Channel) -> Result<DestinationCredentials, ApiError> {
+    pub fn load(
+        view: &View,
+        keys: (&Keys, &str),
+        tld: &DomainName,
+        channel: Channel,
+    ) -> Result<DestinationCredentials, ApiError> {
         let key = delivery::credentials_key(tld, channel);
-        let Some(sealed) = sealed_values::get(view, &key)? else { return Ok(DestinationCredentials::default()) };
+        let Some(sealed) = sealed_values::get(view, &key)? else {
+            return Ok(DestinationCredentials::default());
+        };
         let json = Zeroizing::new(sealed_values::open(keys, &key, &sealed).map_err(|_| no_keys())?);
         serde_json::from_slice(&json).map_err(|_| no_keys())
     }
@@ -102,7 +109,8 @@ impl Draft {
         let (view, services) = (context.view().await?, context.services());
         let (tld, _) = find_tld(&view, tld)?;
         let endpoint = delivery::destination(&view, &tld, channel)?.map(|old| old.endpoint);
-        let credentials = DestinationCredentials::load(&view, (&services.keys, &services.repository), &tld, channel)?;
+        let credentials =
+            DestinationCredentials::load(&view, (&services.keys, &services.repository), &tld, channel)?;
         Ok(Draft { tld, channel, endpoint, credentials })
     }
 

@@ -68,10 +68,12 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         page = page.alert(Alert::new(Severity::Error, ctx.t_args("duty-at-risk", &[("n", at_risk.into())])));
     }
     let range = |other: u16| {
-        let text = ctx.t_args("duty-days", &[("n", other.into())]);
+        let text = ctx.t(&format!("duty-days-{other}"));
         if other == days { Inline::Strong(text) } else { Inline::link(format!("{PATH}?days={other}"), text) }
     };
-    let ranges = DAYS.into_iter().fold(Line::default(), |line, other| line.and(range(other)));
+    let ranges = DAYS[1..].iter().fold(Line::from(range(DAYS[0])), |line, other| {
+        line.and(Inline::Muted("·".into())).and(range(*other))
+    });
     Ok(page
         .block(card(&ctx, "open", &open))
         .block(card(&ctx, "past", &sent).header_end(ranges))

@@ -3,7 +3,10 @@
 use super::{invalid, midnight, queue_deposit_report};
 use crate::{
     CommandField, DomainName, Refusal, Reply, RuleError, Timestamp,
-    crypto::{seal::Sealed, sealed_values::{self, SealedKey}},
+    crypto::{
+        seal::Sealed,
+        sealed_values::{self, SealedKey},
+    },
     engine::{
         rule_and_context::{Rule, RuleContext},
         tables::{DESTINATION, TLD},

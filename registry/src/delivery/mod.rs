@@ -10,8 +10,8 @@ mod record_step;
 mod resend;
 
 pub use destination::{
-    ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint,
-    SftpEndpoint, credentials_key, destination, destinations,
+    ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
+    credentials_key, destination, destinations,
 };
 pub use duties::{Duty, DutyStatus, duties, missing_destinations};
 pub use midnight_state::{midnight_in, settled};

@@ -120,7 +120,7 @@ fn only_the_pinned_server_gets_files_and_a_thin_deposit_has_only_domains_and_reg
     wait_for(&registry, 1, "brda test", "delivered");
     let before = agent.files();
 
-    // the credentials outlast their encryption key, and a restart
+    // the credentials outlast a key rotation and a restart
     run(&registry, 1, "keys rotate", &[]);
     agent.change_host_key();
     assert!(registry.stop());

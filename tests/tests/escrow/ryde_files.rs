@@ -58,6 +58,8 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     );
     assert!(output.contains("not encrypted to the key"), "{output}");
 
+    agent.shell("sed 's/.*/  & \\r/' agent.asc >pasted.asc");
+    run(&old, 1, "duty set escrow moved --recipient-key", &[&agent.path("pasted.asc")]);
     // wrong keys show when they are set
     agent.shell(
         "gpg --batch --faked-system-time 20200101T000000 --passphrase '' --quick-generate-key old@agent.example future-default default 1y
