@@ -321,7 +321,7 @@ pub(super) fn lift_all(
     Ok(())
 }
 
-/// Undoes measures for one domain, and returns its sponsor.
+/// Undoes measures for one domain, and returns its sponsor at the last measure. A later one gets only the poll message.
 fn undo(
     ctx: &mut RuleContext<'_>,
     (number, case): (u64, &mut DomainCase),
@@ -337,9 +337,8 @@ fn undo(
     let left = Some(own).filter(|own| !own.statuses().is_empty());
     let new = restriction::set(ctx, &name, &old, Origin::Case(number), left)?;
     case.domains[place].measures.retain(|kind| !kinds.contains(kind));
-    case.domains[place].sponsor = new.sponsor;
     if let Some(kind) = kinds.last() {
         notices::domain_changed(ctx, (number, case), (&name, &new), (*kind, false))?;
     }
-    Ok(new.sponsor)
+    Ok(case.domains[place].sponsor)
 }

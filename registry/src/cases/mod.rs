@@ -36,7 +36,7 @@ use storage::{Read, Record, StorageError};
 
 /// How many domains a case can have. A measure on all of them is one command.
 pub const DOMAINS_MAX: usize = 1000;
-/// How many entries the history of a case can have before only closing it is left.
+/// How many entries the history of a case can have before staff can only lift measures and close it.
 pub const HISTORY_MAX: usize = 500;
 pub const HOUR_MS: i64 = 3_600_000;
 /// The time that staff have for a new case, unless they set another deadline. URS orders have the same.

@@ -5,7 +5,7 @@ use super::{
     HOUR_MS, MeasureOrder, invalid, newest, of_domain, queued, write,
 };
 use crate::{
-    Actor, DomainName, Timestamp,
+    Actor, Timestamp,
     contact::ValueHash,
     crypto::document::Document,
     domain,
@@ -19,9 +19,10 @@ use crate::{
     types::unsafe_chars::is_unprintable,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// How many public reports can wait for staff, in all and about one domain.
-const REPORTS_MAX: u16 = 2000;
+const REPORTS_MAX: u16 = 20_000;
 const REPORTS_PER_DOMAIN_MAX: u16 = 10;
 /// The longest reference, in characters.
 const REFERENCE_MAX: usize = 64;
@@ -70,7 +71,7 @@ impl Rule for DomainCaseOpen {
         case.set_deadline(ctx, self.due.unwrap_or(received.plus_ms(i64::from(ACTION_HOURS) * HOUR_MS)));
         case.add_domains(ctx, &self.names)?;
         if case.source == CaseSource::Public {
-            case.domains.iter().try_for_each(|it| ensure_below_limits(ctx, &it.name))?;
+            ensure_below_limits(ctx, &case)?;
         }
         let number = newest(ctx)? + 1;
         if let Some(reporter) = &self.reporter {
@@ -168,15 +169,17 @@ impl DomainCase {
     }
 }
 
-fn ensure_below_limits(ctx: &RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+fn ensure_below_limits(ctx: &RuleContext<'_>, case: &DomainCase) -> Result<(), RuleError> {
     let waiting = queued(ctx, CaseQueue::Reports).map(|row| row.map(|(_, number)| number));
-    let waiting: Vec<u64> = waiting.take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
+    let waiting: BTreeSet<u64> = waiting.take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
     if waiting.len() >= usize::from(REPORTS_MAX) {
         return Err(Refusal::TooManyRequests { max: REPORTS_MAX }.into());
     }
-    let own: Vec<u64> = of_domain(ctx, name).take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
-    if own.iter().filter(|number| waiting.contains(number)).count() >= usize::from(REPORTS_PER_DOMAIN_MAX) {
-        return Err(Refusal::TooManyRequests { max: REPORTS_PER_DOMAIN_MAX }.into());
+    for domain in &case.domains {
+        let own: Vec<u64> = of_domain(ctx, &domain.name).take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
+        if own.iter().filter(|number| waiting.contains(number)).count() >= usize::from(REPORTS_PER_DOMAIN_MAX) {
+            return Err(Refusal::TooManyRequests { max: REPORTS_PER_DOMAIN_MAX }.into());
+        }
     }
     Ok(())
 }

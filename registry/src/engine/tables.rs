@@ -290,6 +290,8 @@ pub const DOMAIN_CASE_REGISTRAR: Index<(RegistrarId, u64)> = Index::new(174, "do
 pub const DOMAIN_CASE_QUEUE: Index<(u8, i64, u64)> = Index::new(175, "domain_case_queue");
 /// (feed, domain) → the registration that the feed has reported.
 pub const FEED_LISTED: Table<(String, DomainName), crate::DomainId> = Table::new(176, "feed_listed");
+/// Registrar → a day since 1970, and how many requests about registry locks it made on it.
+pub const LOCK_REQUEST_COUNT: Table<RegistrarId, (u64, u16)> = Table::new(178, "lock_request_count");
 /// Registry locks and requests for them, by domain.
 pub const REGISTRY_LOCK: Table<DomainName, crate::registry_lock::RegistryLock> =
     Table::new(177, "registry_lock");
@@ -416,6 +418,7 @@ pub const ALL: &[TableMeta] = &[
     DOMAIN_CASE_REGISTRAR.meta(),
     DOMAIN_CASE_QUEUE.meta(),
     FEED_LISTED.meta(),
+    LOCK_REQUEST_COUNT.meta(),
     REGISTRY_LOCK.meta(),
     JOURNAL.meta(),
     OUTCOME.meta(),

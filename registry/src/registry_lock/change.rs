@@ -5,6 +5,7 @@ use super::{
 };
 use crate::{
     Actor, DomainName,
+    audit::daily_usage_counts::day_of,
     crypto::document::Document,
     domain,
     domain::Domain,
@@ -12,15 +13,18 @@ use crate::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
+        tables::LOCK_REQUEST_COUNT,
     },
     mail,
     mail::{MailNotice, MailNoticeKind, MailRecipient},
 };
 use serde::{Deserialize, Serialize};
+use storage::Read;
 
 /// How long contacts have to confirm a new lock, and any change of it.
 const LOCK_REQUEST_DAYS: u16 = 7;
 const CHANGE_REQUEST_DAYS: u16 = 1;
+const REQUESTS_PER_DAY: u16 = 100;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistryLockAct {
@@ -82,7 +86,7 @@ impl Rule for RegistryLockAct {
                     new.request = Some(pending);
                     None
                 } else {
-                    Some(carry_out(ctx, (&name, &found), &mut new, pending.change)?)
+                    Some(carry_out(ctx, (&name, &found), &mut new, pending)?)
                 }
             }
             LockAction::Override { request } => {
@@ -99,7 +103,7 @@ impl Rule for RegistryLockAct {
                 {
                     return Err(Refusal::TwoUsersRequired.into());
                 }
-                Some(carry_out(ctx, (&name, &found), &mut new, pending.change)?)
+                Some(carry_out(ctx, (&name, &found), &mut new, pending)?)
             }
             LockAction::Cancel => {
                 new.request.take().ok_or_else(|| self.refuse("no request waits"))?;
@@ -152,6 +156,7 @@ impl RegistryLockAct {
             }
             (NewLockChange::Remove, _) => LockChange::Remove,
         };
+        self.count_request(ctx)?;
         let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
         let (number, until) = (ctx.row.0, ctx.at.plus_days(days));
         for contact in &lock.contacts {
@@ -161,8 +166,19 @@ impl RegistryLockAct {
             // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
             mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
         }
-        lock.request = Some(LockRequest { number, change, by: ctx.by.clone(), until, confirmed: Vec::new() });
+        lock.request = Some(LockRequest { sponsor: found.sponsor, number, change, by: ctx.by.clone(), until, confirmed: Vec::new() });
         Ok(())
+    }
+
+    /// Each request sends mail to addresses that a registrar has chosen, so it can't make any number of them.
+    fn count_request(&self, ctx: &mut RuleContext<'_>) -> Result<(), RuleError> {
+        let Some(id) = ctx.by.registrar() else { return Ok(()) };
+        let (old, today) = (ctx.get(&LOCK_REQUEST_COUNT, &id)?, day_of(ctx.at).unsigned_abs());
+        let count = old.filter(|(day, _)| *day == today).map_or(0, |(_, count)| count);
+        if count >= REQUESTS_PER_DAY {
+            return Err(self.refuse(&format!("a registrar can make {REQUESTS_PER_DAY} requests a day: ask the registry")));
+        }
+        Ok(ctx.set_row(&LOCK_REQUEST_COUNT, &id, old.as_ref(), Some(&(today, count + 1)))?)
     }
 
     fn store_contacts(
@@ -181,9 +197,12 @@ fn carry_out(
     ctx: &mut RuleContext<'_>,
     (name, found): (&DomainName, &Domain),
     lock: &mut RegistryLock,
-    change: LockChange,
+    request: LockRequest,
 ) -> Result<LockEvent, RuleError> {
-    Ok(match change {
+    if request.sponsor != found.sponsor || request.change == LockChange::Lock && found.stage.is_deleted() {
+        return Err(Refusal::LinkInvalid.into());
+    }
+    Ok(match request.change {
         LockChange::Lock => {
             (lock.since, lock.renews) = (Some(ctx.at), Some(fee::charge(ctx, name, found)?));
             LockEvent::Locked

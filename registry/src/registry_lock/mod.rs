@@ -59,6 +59,8 @@ pub struct LockRequest {
     pub number: u64,
     pub change: LockChange,
     pub by: Actor,
+    /// The sponsor at that time. The request ends with a transfer.
+    pub sponsor: crate::RegistrarId,
     pub until: Timestamp,
     /// The contacts who have confirmed. A new lock needs all of them, anything else one.
     pub confirmed: Vec<u64>,

@@ -160,3 +160,21 @@ fn the_fee_is_charged_at_the_start_and_every_year() {
     assert_eq!((balance(), causes(&fixture, "a.example").len()), (before - 8000, 3));
     assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), [""; 0]);
 }
+
+#[test]
+fn a_request_ends_with_a_transfer_and_their_number_is_limited() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), add("eve", Role::Owner));
+    fixture.done(&ALPHA, create(domain("a.example")));
+    let request = || request_lock("a.example", NewLockChange::Lock(people(1)));
+    for _ in 0..100 {
+        fixture.done(&user(), request());
+        fixture.done(&user(), lock_act("a.example", LockAction::Cancel));
+    }
+    assert_eq!(fixture.refused(&user(), request()).reason(), "lock_state");
+    fixture.advance(DAY);
+    fixture.done(&user(), request());
+    let to_beta = registry::domain::DomainMove { name: "a.example".into(), to: "beta".into() };
+    fixture.done(&operator(), Command::DomainMove(to_beta));
+    assert_eq!(fixture.refused(&Actor::System, respond(&fixture, "a.example", 0, true)), Refusal::LinkInvalid);
+}

@@ -43,7 +43,7 @@ struct World {
 impl World {
     /// The domain has glue and a DS record.
     fn new(client_hold: bool) -> World {
-        let fixture = verifying(PendingState::None);
+        let fixture = verifying(PendingState::In);
         let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
         fixture.done(&operator(), set_policy(&fixture, "test", Policy { dns: dns("test"), ..old }));
         let secdns = SecDns { ds: vec![ds(7)], ..SecDns::default() };
