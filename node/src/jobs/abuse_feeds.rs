@@ -8,7 +8,7 @@ use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
     Actor, Command, Outcome,
-    cases::{Category, Evidence, FEED_BATCH_MAX, FeedReport},
+    cases::{self, CaseQueue, Category, Evidence, FEED_BATCH_MAX, FeedReport},
     crypto::document::Document,
     engine::feature_level,
     tld::repository_settings,
@@ -22,6 +22,8 @@ use tokio::task::JoinSet;
 const BYTES_MAX: usize = 1 << 30;
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_mins(30);
 const RETRY: Duration = Duration::from_mins(1);
+/// With more cases than this waiting for staff, feeds open no more.
+const WAITING_MAX: usize = 10_000;
 
 #[derive(Debug, thiserror::Error)]
 enum FeedError {
@@ -33,6 +35,8 @@ enum FeedError {
     TooLarge,
     #[error("{}: it must be readable, and have one line such as `Auth-Key: secret`", .0.display())]
     HeaderFile(PathBuf),
+    #[error("more than {WAITING_MAX} cases wait for staff; feeds are read again when there are fewer")]
+    QueueFull,
     #[error("feeds need feature level 3: run `cluster upgrade`")]
     Level,
     #[error(transparent)]
@@ -94,6 +98,9 @@ impl Jobs {
     ) -> Result<bool, FeedError> {
         if feature_level::current(&self.cluster.store().view())? < 3 {
             return Err(FeedError::Level);
+        }
+        if cases::queued(&self.cluster.store().view(), CaseQueue::Staff).nth(WAITING_MAX).is_some() {
+            return Err(FeedError::QueueFull);
         }
         let mut response = request(config)?.send().await?;
         if response.status() != reqwest::StatusCode::OK {

@@ -52,7 +52,7 @@ impl FeedScanner {
     /// Reads the next bytes. They may end anywhere.
     pub fn push(&mut self, db: &impl Read, bytes: &[u8]) -> Result<(), StorageError> {
         for part in bytes.split_inclusive(|byte| matches!(byte, b'\n' | b'\r')) {
-            self.line.extend(part.iter().take(LINE_BYTES_MAX - self.line.len()));
+            self.line.extend_from_slice(&part[..part.len().min(LINE_BYTES_MAX - self.line.len())]);
             if matches!(part.last(), Some(b'\n' | b'\r')) {
                 self.end_line(db)?;
             }
