@@ -9,7 +9,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use memchr::memmem;
 
 /// The routes that take a file.
-const ROUTES: &[&str] = &["/payments/import"];
+const ROUTES: &[&str] = &["/cases/new", "/cases/{id}/act", "/payments/import"];
 /// More than any route accepts, so that its page can say that a file is too large.
 const BYTES_MAX: usize = 16 << 20;
 const FIELDS_MAX: usize = 16;

@@ -93,21 +93,6 @@
     });
   }
 
-  // A file that is chosen in the field NAME-file fills the text area NAME.
-  document.addEventListener("change", async ({ target }) => {
-    const area = target.type === "file" && target.name.endsWith("-file") && target.form.elements[target.name.slice(0, -5)];
-    const file = area && target.files[0];
-    if (!file) return;
-    const bytes = new Uint8Array(await file.slice(0, 100001).arrayBuffer());
-    const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-    const text = new TextDecoder(encoding).decode(bytes);
-    const isUsable = file.size <= 100000 && !text.includes("\0");
-    target.setCustomValidity(isUsable ? "" : document.getElementById(`${target.id}-hint`).textContent);
-    if (isUsable) area.value = text; else target.reportValidity();
-    target.value = "";
-    area.addEventListener("input", () => target.setCustomValidity(""), { once: true });
-  });
-
   // A form is sent once.
   document.addEventListener("submit", (event) => {
     const form = event.target;

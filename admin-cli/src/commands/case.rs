@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 use operations::{
     AddCaseDomains, AddCaseNote, CASES_LISTED_MAX, CaseEntryView, CaseStatistics, CaseStatisticsRow,
     CloseDomainCase, CountDomainCases, DomainCaseDetails, DomainCaseView, LiftMeasure, ListDomainCases,
-    OpenDomainCase, SetCaseDeadline, ShowDomainCase, TakeMeasure, label_list_columns,
+    OpenDomainCase, SetCaseDeadline, ShowDomainCase, TakeMeasure,
 };
 use std::path::PathBuf;
 
@@ -90,12 +90,9 @@ impl NameFile {
         let Some(file) = &self.file else { return Ok(Vec::new()) };
         let invalid =
             |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
-        let layout = label_list_columns::layout([label_list_columns::LABEL]);
         let bytes = input::read_bytes(file, input::SMALL_FILE_MAX)?;
-        let (text, _) = table::to_text(&bytes, &layout).map_err(|error| invalid(&error))?;
-        Some(operations::listed_names(&text))
-            .filter(|names| !names.is_empty())
-            .ok_or_else(|| invalid(&"it has no names"))
+        let names = operations::names_in_file(&bytes).map_err(|error| invalid(&error))?;
+        if names.is_empty() { Err(invalid(&"it has no names")) } else { Ok(names) }
     }
 }
 

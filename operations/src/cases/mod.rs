@@ -61,7 +61,7 @@ impl Services {
 
     /// Checks and seals a reporter or a lock contact.
     pub fn seal_person(&self, person: &Person) -> Result<Document, ApiError> {
-        if !is_email(&person.email) {
+        if !is_email(&registry::view::ascii_email(&person.email)) {
             return Err(ApiError::bad_request("email", "an email address looks like ada@example.com"));
         }
         if person.name.chars().count() > PERSON_NAME_MAX || person.name.chars().any(is_unprintable) {

@@ -1,5 +1,6 @@
 //! Finds domains in what people and feeds report, and makes URLs harmless for display. Nothing here fetches anything.
 
+use crate::label_list_columns;
 use registry::{DomainName, tld, tld::NameLocation, types::unsafe_chars::is_unprintable, view};
 use storage::{Read, StorageError};
 
@@ -102,6 +103,12 @@ pub fn listed_names(text: &str) -> Vec<String> {
         }
     }
     names
+}
+
+/// Like [`listed_names`], for a text file in any usual encoding, or a workbook.
+pub fn names_in_file(bytes: &[u8]) -> Result<Vec<String>, table::Error> {
+    let (text, _) = table::to_text(bytes, &label_list_columns::layout([label_list_columns::LABEL]))?;
+    Ok(listed_names(&text))
 }
 
 /// The cells of a row. A separator inside quotes is part of its cell.

@@ -3,6 +3,7 @@
 use super::{category_field, label, number, options, path, review, title};
 use crate::{
     components::{Button, Field, FieldKind, Form, Line, Page},
+    file_upload,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -10,13 +11,14 @@ use crate::{
 };
 use operations::{
     AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, MeasureOptions, Mutation,
-    OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure, listed_names,
+    OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure, listed_names, names_in_file,
 };
 use registry::{
     Timestamp,
     cases::{self, CaseOutcome, MeasureKind},
 };
 
+const FILE_BYTES_MAX: usize = 1 << 20;
 /// What staff can do besides the measures.
 const OTHER_ACTIONS: [&str; 4] = ["lift", "add", "deadline", "close"];
 
@@ -29,7 +31,20 @@ fn names_fields(ctx: &RequestContext) -> [Field; 2] {
     let names =
         field(ctx, "names", "abuse-names").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-names-hint"));
     let file = Field::new("names-file", ctx.t("abuse-file"), "").kind(FieldKind::Input("file"));
-    [names.required(), file.hint(ctx.t("abuse-file-hint"))]
+    [names, file.hint(ctx.t("abuse-file-hint"))]
+}
+
+/// Adds the names of an uploaded file to those that were typed. A form that is shown again then has them all.
+fn merge_upload(ctx: &mut RequestContext) -> Result<(), Line> {
+    let Some(bytes) = file_upload::content(&ctx.form, "names-file") else { return Ok(()) };
+    if bytes.len() > FILE_BYTES_MAX {
+        return Err(ctx.t("abuse-file-hint").into());
+    }
+    let unreadable = |why: String| Line::from(ctx.t_args("names-unreadable", &[("why", why.into())]));
+    let uploaded = names_in_file(&bytes).map_err(|error| unreadable(error.to_string()))?;
+    let all = [listed_names(ctx.form.get("names")), uploaded].concat().join("\n");
+    ctx.form.0.insert(0, ("names".into(), all));
+    Ok(())
 }
 
 fn time_field(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
@@ -81,8 +96,8 @@ pub async fn new(ctx: RequestContext) -> PageResult {
     Ok(new_page(&ctx).into())
 }
 
-pub async fn open(ctx: RequestContext) -> PageResult {
-    let received = match time(&ctx, "received") {
+pub async fn open(mut ctx: RequestContext) -> PageResult {
+    let received = match merge_upload(&mut ctx).and_then(|()| time(&ctx, "received")) {
         Ok(received) => received,
         Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
     };
@@ -183,10 +198,11 @@ fn measure_options(ctx: &RequestContext) -> Result<MeasureOptions, Line> {
     })
 }
 
-pub async fn act(ctx: RequestContext) -> PageResult {
+pub async fn act(mut ctx: RequestContext) -> PageResult {
+    let upload = merge_upload(&mut ctx);
     let (number, word) = chosen(&ctx)?;
     let (form, context) = (action_page(&ctx, number, word), ctx.operation_context()?);
-    let (options, due) = match measure_options(&ctx).and_then(|options| Ok((options, time(&ctx, "due")?))) {
+    let (options, due) = match upload.and_then(|()| measure_options(&ctx)).and_then(|options| Ok((options, time(&ctx, "due")?))) {
         Ok(parsed) => parsed,
         Err(message) => return Ok(PageResponse::form_error(form, message)),
     };

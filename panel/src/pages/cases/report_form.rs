@@ -72,7 +72,7 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     let (name, email) = (ctx.form.get("name").to_owned(), ctx.form.get("email").to_owned());
     // a name is kept only together with an address
     let is_anonymous = name.is_empty() && email.is_empty();
-    if !is_anonymous && !is_email(&email) {
+    if !is_anonymous && !is_email(&registry::view::ascii_email(&email)) {
         return invalid("email");
     }
     let (services, person) = (&ctx.panel.services, Person { name, email, language: ctx.texts.tag().into() });
