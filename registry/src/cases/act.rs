@@ -109,7 +109,9 @@ impl DomainCaseAct {
         if self.note.is_none() && matches!(self.action, CaseAction::Note | CaseAction::Answer) {
             return Err(invalid("the text is missing"));
         }
-        if case.history.len() >= HISTORY_MAX && !matches!(self.action, CaseAction::Close { .. } | CaseAction::Lift { .. }) {
+        if case.history.len() >= HISTORY_MAX
+            && !matches!(self.action, CaseAction::Close { .. } | CaseAction::Lift { .. })
+        {
             return Err(invalid(format!("the history has {HISTORY_MAX} entries: continue in a new case")));
         }
         Ok(())

@@ -176,8 +176,10 @@ fn ensure_below_limits(ctx: &RuleContext<'_>, case: &DomainCase) -> Result<(), R
         return Err(Refusal::TooManyRequests { max: REPORTS_MAX }.into());
     }
     for domain in &case.domains {
-        let own: Vec<u64> = of_domain(ctx, &domain.name).take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
-        if own.iter().filter(|number| waiting.contains(number)).count() >= usize::from(REPORTS_PER_DOMAIN_MAX) {
+        let own: Vec<u64> =
+            of_domain(ctx, &domain.name).take(REPORTS_MAX.into()).collect::<Result<_, _>>()?;
+        if own.iter().filter(|number| waiting.contains(number)).count() >= usize::from(REPORTS_PER_DOMAIN_MAX)
+        {
             return Err(Refusal::TooManyRequests { max: REPORTS_PER_DOMAIN_MAX }.into());
         }
     }

@@ -166,7 +166,14 @@ impl RegistryLockAct {
             // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
             mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
         }
-        lock.request = Some(LockRequest { sponsor: found.sponsor, number, change, by: ctx.by.clone(), until, confirmed: Vec::new() });
+        lock.request = Some(LockRequest {
+            sponsor: found.sponsor,
+            number,
+            change,
+            by: ctx.by.clone(),
+            until,
+            confirmed: Vec::new(),
+        });
         Ok(())
     }
 
@@ -176,7 +183,9 @@ impl RegistryLockAct {
         let (old, today) = (ctx.get(&LOCK_REQUEST_COUNT, &id)?, day_of(ctx.at).unsigned_abs());
         let count = old.filter(|(day, _)| *day == today).map_or(0, |(_, count)| count);
         if count >= REQUESTS_PER_DAY {
-            return Err(self.refuse(&format!("a registrar can make {REQUESTS_PER_DAY} requests a day: ask the registry")));
+            return Err(self.refuse(&format!(
+                "a registrar can make {REQUESTS_PER_DAY} requests a day: ask the registry"
+            )));
         }
         Ok(ctx.set_row(&LOCK_REQUEST_COUNT, &id, old.as_ref(), Some(&(today, count + 1)))?)
     }

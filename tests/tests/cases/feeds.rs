@@ -13,6 +13,9 @@ use std::{
 };
 use tests::test_cluster::TestCluster;
 
+/// The length of one line of the long feed.
+const LONG_LINE: usize = 48 << 20;
+
 /// Answers every request with `respond`. Returns the feed's section of `cluster.toml`.
 fn serve(
     name: &str,
@@ -53,16 +56,20 @@ fn with_feeds(sections: &[String], speedup: &'static str) -> TestCluster {
 /// `FEED_LINES` sets the length.
 #[test]
 fn a_long_feed_opens_one_case_in_bounded_memory() {
-    let lines: usize = std::env::var("FEED_LINES").map_or(60_000, |text| text.parse().unwrap());
-    let (path, requests) =
-        ("x".repeat(if lines > 100_000 { 100 } else { 1500 }), Arc::new(AtomicUsize::new(0)));
-    let (bytes, counter) = (lines * path.len(), requests.clone());
+    let lines: usize = std::env::var("FEED_LINES").map_or(5_000, |text| text.parse().unwrap());
+    let requests = Arc::new(AtomicUsize::new(0));
+    let counter = requests.clone();
     // the first answer is short, so that the memory before the long one is known
     let feed = serve("long", move |out| {
         let is_long = counter.load(Ordering::Relaxed) == 1;
         out.write_all(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n# a list\n")?;
         for n in 0..if is_long { lines } else { 1 } {
-            writeln!(out, "https://www.name-{n}.{}/{path}", ["test", "invalid"][n % 2])?;
+            writeln!(out, "https://www.name-{n}.{}/account/login?id={n}", ["test", "invalid"][n % 2])?;
+        }
+        if is_long {
+            out.write_all(b"# ")?;
+            (0..LONG_LINE >> 20).try_for_each(|_| out.write_all(&vec![b'x'; 1 << 20]))?;
+            out.write_all(b"\n")?;
         }
         if counter.load(Ordering::Relaxed) > 0 {
             out.write_all(b"https://www.example.test/login\nEXAMPLE.test\n")?;
@@ -70,15 +77,18 @@ fn a_long_feed_opens_one_case_in_bounded_memory() {
         counter.fetch_add(usize::from(counter.load(Ordering::Relaxed) > 0), Ordering::Relaxed);
         Ok(())
     });
-    let registry = with_feeds(&[feed], "feed-long=10");
+    let registry = with_feeds(&[feed], "feed-long=5");
     registry.wait_logged("an abuse feed was read");
     let before = peak_memory(registry.pid(1));
+    let readings = registry.log().matches("an abuse feed was read").count();
     requests.store(1, Ordering::Relaxed);
-    registry.wait_until("two more readings", || requests.load(Ordering::Relaxed) > 3);
+    registry.wait_until("another reading", || {
+        registry.log().matches("an abuse feed was read").count() >= readings + 2
+    });
     assert!(registry.log().contains(&(lines + 2).to_string()), "{}", registry.log());
     let growth = peak_memory(registry.pid(1)) - before;
-    println!("{lines} lines, {bytes} bytes: the peak memory grew by {growth} bytes");
-    assert!(growth < 30 << 20 && bytes > 80 << 20, "{growth} of {bytes}");
+    println!("{lines} lines: the peak memory grew by {growth} bytes");
+    assert!(growth < LONG_LINE / 2, "{growth}");
 
     let all: Vec<serde_json::Value> =
         serde_json::from_str(&admin(&registry, "--json case list --queue all")).unwrap();

@@ -28,10 +28,7 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     let Some(server) = MailServer::serve(&mut registry) else { return };
     let Some(browser) = Browser::start(&registry, false).await else { return };
     serve_zone(&registry, "test");
-    crate::cases::admin(
-        &registry,
-        "registrar update alpha --abuse-email abuse@alpha.example --reason contact",
-    );
+    crate::cases::admin(&registry, "registrar update alpha --abuse-email abuse@alpha.example");
     wait_in_zone(&registry, "test", "example.test", true);
 
     browser.open("/abuse").await;

@@ -202,7 +202,10 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
     let upload = merge_upload(&mut ctx);
     let (number, word) = chosen(&ctx)?;
     let (form, context) = (action_page(&ctx, number, word), ctx.operation_context()?);
-    let (options, due) = match upload.and_then(|()| measure_options(&ctx)).and_then(|options| Ok((options, time(&ctx, "due")?))) {
+    let (options, due) = match upload
+        .and_then(|()| measure_options(&ctx))
+        .and_then(|options| Ok((options, time(&ctx, "due")?)))
+    {
         Ok(parsed) => parsed,
         Err(message) => return Ok(PageResponse::form_error(form, message)),
     };

@@ -176,5 +176,8 @@ fn a_request_ends_with_a_transfer_and_their_number_is_limited() {
     fixture.done(&user(), request());
     let to_beta = registry::domain::DomainMove { name: "a.example".into(), to: "beta".into() };
     fixture.done(&operator(), Command::DomainMove(to_beta));
-    assert_eq!(fixture.refused(&Actor::System, respond(&fixture, "a.example", 0, true)), Refusal::LinkInvalid);
+    assert_eq!(
+        fixture.refused(&Actor::System, respond(&fixture, "a.example", 0, true)),
+        Refusal::LinkInvalid
+    );
 }

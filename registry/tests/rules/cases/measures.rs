@@ -63,7 +63,8 @@ fn staff_lift_only_their_own_statuses() {
 fn unhold_names_a_cause_that_is_not_stored() {
     let fixture = with_domains();
     let policy = registry::tld::Policy {
-        at_expiry: registry::tld::AtExpiry::Hold, auto_renew_grace_days: 0,
+        at_expiry: registry::tld::AtExpiry::Hold,
+        auto_renew_grace_days: 0,
         expired_hold_days: 30,
         ..Default::default()
     };
@@ -101,7 +102,11 @@ fn replaced_name_servers_stay_linked_and_return() {
 #[test]
 fn a_saved_host_that_is_purged_does_not_return() {
     let fixture = Fixture::new();
-    let policy = registry::tld::Policy { at_expiry: registry::tld::AtExpiry::Hold, auto_renew_grace_days: 0, ..Default::default() };
+    let policy = registry::tld::Policy {
+        at_expiry: registry::tld::AtExpiry::Hold,
+        auto_renew_grace_days: 0,
+        ..Default::default()
+    };
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
     fixture.done(&BETA, create(domain("farm.example")));
     fixture.done(&BETA, create_host("ns.farm.example", &["208.77.190.196"]));
