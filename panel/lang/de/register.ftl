@@ -4,7 +4,7 @@ register-check = Verfügbarkeit und Preis prüfen
 register-availability = Verfügbarkeit
 register-none-chosen = Wählen Sie mindestens eine verfügbare Domain aus.
 register-choose-registrar = Registrar auswählen
-register-servers-hint = Einer pro Zeile. Neue Hosts werden automatisch angelegt. Braucht ein Host Glue-Records, geben Sie seine IP-Adressen hinter dem Namen an.
+register-servers-hint = Einer pro Zeile. Braucht ein Host Glue-Records, geben Sie seine IP-Adressen hinter dem Namen an.
 register-server-invalid = „{ $text }“ ist weder ein Hostname noch eine IP-Adresse. Geben Sie pro Zeile einen Nameserver und dahinter seine Adressen ein.
 register-servers-too-many = Eine Domain kann höchstens { $n } Nameserver haben.
 register-registrant-hint = Geben Sie einen neuen Kontakt ein oder verwenden Sie unten einen vorhandenen.
@@ -22,7 +22,7 @@ many-servers-title = { $n ->
     [one] Nameserver von { $n } Domain ersetzen
    *[other] Nameserver von { $n } Domains ersetzen
 }
-many-servers-hint = Einer pro Zeile. Sie ersetzen alle bisherigen Nameserver. Neue Hosts werden automatisch angelegt.
+many-servers-hint = Einer pro Zeile. Sie ersetzen alle bisherigen Nameserver.
 many-servers-missing = Geben Sie mindestens einen Nameserver ein.
 many-contacts = Kontakte ändern
 many-contacts-title = { $n ->
@@ -56,3 +56,4 @@ connect-issuer = Aussteller des Serverzertifikats
 connect-authority = CA-Zertifikat
 connect-authority-hint = Speichern Sie es als ca.crt, falls Ihr Client diesem Aussteller noch nicht vertraut.
 register-alone-first = Ein neuer Nameserver liegt unter { $name }. Registrieren Sie zuerst nur diese Domain und danach die übrigen.
+register-new-hosts-hint = Neue Hosts werden automatisch angelegt.

@@ -4,7 +4,7 @@ register-check = Check availability and price
 register-availability = Availability
 register-none-chosen = Select at least one available domain.
 register-choose-registrar = Select a registrar
-register-servers-hint = One per line. New hosts are created for you. If a host needs glue, add its IP addresses after its name.
+register-servers-hint = One per line. If a host needs glue, add its IP addresses after its name.
 register-server-invalid = “{ $text }” is not a host name or an IP address. Enter one name server per line, followed by its addresses.
 register-servers-too-many = A domain can have at most { $n } name servers.
 register-registrant-hint = Enter a new contact, or use an existing one below.
@@ -22,7 +22,7 @@ many-servers-title = { $n ->
     [one] Replace the name servers of { $n } domain
    *[other] Replace the name servers of { $n } domains
 }
-many-servers-hint = One per line. They replace all current name servers. New hosts are created for you.
+many-servers-hint = One per line. They replace all current name servers.
 many-servers-missing = Enter at least one name server.
 many-contacts = Change contacts
 many-contacts-title = { $n ->
@@ -56,3 +56,4 @@ connect-issuer = Server certificate issuer
 connect-authority = CA certificate
 connect-authority-hint = Save it as ca.crt if your client doesn’t already trust this issuer.
 register-alone-first = A new name server is inside { $name }. Register that domain alone first, then the others.
+register-new-hosts-hint = New hosts are created for you.

@@ -4,7 +4,7 @@ register-check = Vérifier la disponibilité et le prix
 register-availability = Disponibilité
 register-none-chosen = Sélectionnez au moins un domaine disponible.
 register-choose-registrar = Choisir un bureau d’enregistrement
-register-servers-hint = Un par ligne. Les nouveaux hôtes sont créés automatiquement. Si un hôte a besoin d’enregistrements glue, ajoutez ses adresses IP après son nom.
+register-servers-hint = Un par ligne. Si un hôte a besoin d’enregistrements glue, ajoutez ses adresses IP après son nom.
 register-server-invalid = « { $text } » n’est ni un nom d’hôte ni une adresse IP. Saisissez un serveur de noms par ligne, suivi de ses adresses.
 register-servers-too-many = Un domaine peut avoir au maximum { $n } serveurs de noms.
 register-registrant-hint = Saisissez un nouveau contact ou utilisez un contact existant ci-dessous.
@@ -22,7 +22,7 @@ many-servers-title = { $n ->
     [one] Remplacer les serveurs de noms de { $n } domaine
    *[other] Remplacer les serveurs de noms de { $n } domaines
 }
-many-servers-hint = Un par ligne. Ils remplacent tous les serveurs de noms actuels. Les nouveaux hôtes sont créés automatiquement.
+many-servers-hint = Un par ligne. Ils remplacent tous les serveurs de noms actuels.
 many-servers-missing = Saisissez au moins un serveur de noms.
 many-contacts = Modifier les contacts
 many-contacts-title = { $n ->
@@ -56,3 +56,4 @@ connect-issuer = Émetteur du certificat serveur
 connect-authority = Certificat de l’AC
 connect-authority-hint = Enregistrez-le sous ca.crt si votre client ne fait pas déjà confiance à cet émetteur.
 register-alone-first = Un nouveau serveur de noms se trouve sous { $name }. Enregistrez d’abord ce domaine seul, puis les autres.
+register-new-hosts-hint = Les nouveaux hôtes sont créés automatiquement.

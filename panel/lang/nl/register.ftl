@@ -4,7 +4,7 @@ register-check = Beschikbaarheid en prijs controleren
 register-availability = Beschikbaarheid
 register-none-chosen = Selecteer ten minste één beschikbaar domein.
 register-choose-registrar = Kies een registrar
-register-servers-hint = Eén per regel. Nieuwe hosts worden automatisch aangemaakt. Heeft een host glue nodig, zet dan de IP-adressen achter de naam.
+register-servers-hint = Eén per regel. Heeft een host glue nodig, zet dan de IP-adressen achter de naam.
 register-server-invalid = ‘{ $text }’ is geen hostnaam of IP-adres. Voer per regel één nameserver in, gevolgd door de adressen.
 register-servers-too-many = Een domein kan maximaal { $n } nameservers hebben.
 register-registrant-hint = Voer een nieuw contact in of gebruik hieronder een bestaand contact.
@@ -22,7 +22,7 @@ many-servers-title = { $n ->
     [one] Nameservers van { $n } domein vervangen
    *[other] Nameservers van { $n } domeinen vervangen
 }
-many-servers-hint = Eén per regel. Ze vervangen alle huidige nameservers. Nieuwe hosts worden automatisch aangemaakt.
+many-servers-hint = Eén per regel. Ze vervangen alle huidige nameservers.
 many-servers-missing = Voer ten minste één nameserver in.
 many-contacts = Contacten wijzigen
 many-contacts-title = { $n ->
@@ -56,3 +56,4 @@ connect-issuer = Uitgever van het servercertificaat
 connect-authority = CA-certificaat
 connect-authority-hint = Sla het op als ca.crt als uw client deze uitgever nog niet vertrouwt.
 register-alone-first = Een nieuwe nameserver valt onder { $name }. Registreer eerst alleen dat domein en daarna de andere.
+register-new-hosts-hint = Nieuwe hosts worden automatisch aangemaakt.

@@ -108,7 +108,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
 fn elections_card(ctx: &RequestContext, health: &ClusterStatus, elections: &[ElectionRecord]) -> Card {
     let columns = vec![
         Column::key(ctx.t("election-winner")),
-        Column::new(ctx.t("since-when")),
+        Column::new(ctx.t("field-since")),
         Column::new(ctx.t("election-led")),
         Column::number(ctx.t("election-term")).secondary(),
     ];

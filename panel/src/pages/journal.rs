@@ -100,7 +100,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::key(ctx.t("what")),
         Column::new(ctx.t("who")).secondary(),
         Column::new(ctx.t("outcome")).secondary(),
-        Column::number(ctx.t("entry")).tertiary(),
+        Column::number(ctx.t("log-entry")).tertiary(),
     ];
     let row = |(key, row): &(JournalKey, JournalRow)| {
         let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
@@ -116,8 +116,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             ),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Inline::warning(ctx.t("failed")),
         };
-        let object =
-            Line::from(command).and(Inline::Strong(field_changes::format_timestamps(&ctx, &row.object)));
+        let object = Line::from(command).and(Inline::Strong(field_changes::format_timestamps(
+            &ctx,
+            &registry::view::unicode_name(&row.object),
+        )));
         let number = Inline::Muted(format!("{}.{}", key.0, key.1));
         let what =
             Cell::from(object.and((!reason.is_empty()).then_some(Inline::Muted(reason)))).sub(by.as_str());

@@ -109,7 +109,7 @@ fn sessions_card(ctx: &RequestContext, handle: &str, sessions: &[EppSessions], u
     let columns = vec![
         Column::key(ctx.t("epp-client-address")),
         Column::new(ctx.t("node")).secondary(),
-        Column::new(ctx.t("since-when")),
+        Column::new(ctx.t("field-since")),
         Column::number(ctx.t("epp-sessions")),
     ];
     let row = |some: &EppSessions| {

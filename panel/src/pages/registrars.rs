@@ -113,13 +113,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let history_page =
         Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries));
     let cards = [Some(access_card(&ctx, &registrar)), sessions, Some(profile_card(&ctx, &registrar.profile))];
-    let left = cards.into_iter().flatten().chain([history_page]).map(Block::Card).collect();
+    let mut left: Vec<Block> = cards.into_iter().flatten().chain([history_page]).map(Block::Card).collect();
     let mut right = Vec::new();
     if ctx.has_permission(Permission::UserRead) {
         right.push(super::users::registrar_card(&ctx, id, &registrar.handle)?.into());
     }
     if super::verification_cases::is_enabled(&ctx) {
-        right.push(attestation_card(&ctx, &registrar).into());
+        left.push(attestation_card(&ctx, &registrar).into());
     }
     right.push(tolerance_card(&ctx, &registrar).into());
     right.extend(suspension_card(&ctx, &registrar).map(Block::Card));

@@ -326,7 +326,9 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
             let old = editable_fields(ctx, domain)?;
             let servers =
                 Field::new("servers", ctx.t("name-servers"), input("servers", old.name_servers.join("\n")));
-            let mut fields = vec![servers.kind(FieldKind::TextArea(3)).hint(ctx.t("register-servers-hint"))];
+            let mut fields = vec![
+                servers.kind(FieldKind::TextArea(3)).hint(new_hosts::hint(ctx, "register-servers-hint")),
+            ];
             if !old.registrant.is_empty() || !old.contacts.is_empty() {
                 fields.push(Field::new("owner", ctx.t("owner"), input("owner", old.registrant.clone())));
                 for (role, word) in ROLES {

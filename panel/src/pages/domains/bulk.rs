@@ -60,7 +60,7 @@ fn page(ctx: &RequestContext) -> Page {
         let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), sent(name));
         fields.push(input("years", "renew-for").kind(FieldKind::Select(years)).only_for("renew"));
         let servers = input("servers", "name-servers").kind(FieldKind::TextArea(3));
-        fields.push(servers.hint(ctx.t("many-servers-hint")).only_for("servers"));
+        fields.push(servers.hint(super::new_hosts::hint(ctx, "many-servers-hint")).only_for("servers"));
         let roles = ROLES.map(|(_, role)| input(role, &format!("contact-{role}")));
         let contacts = [input("owner", "owner")].into_iter().chain(roles);
         fields.extend(contacts.map(|field| field.hint(ctx.t("many-contacts-hint")).only_for("contacts")));

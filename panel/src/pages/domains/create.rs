@@ -94,7 +94,9 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
         fields.push(input("reason", "reason").hint(ctx.t("reason-hint")).required());
     }
     fields.push(
-        input("servers", "name-servers").kind(FieldKind::TextArea(2)).hint(ctx.t("register-servers-hint")),
+        input("servers", "name-servers")
+            .kind(FieldKind::TextArea(2))
+            .hint(new_hosts::hint(ctx, "register-servers-hint")),
     );
     if has_contacts(ctx, checked)? {
         fields.extend(contact_fields(ctx)?);

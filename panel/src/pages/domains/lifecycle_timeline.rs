@@ -110,12 +110,9 @@ pub fn upcoming_events(
     case: Option<&VerificationCase>,
 ) -> Vec<TodoItem> {
     let now = ctx.state_time();
-    let task = |id: &str, severity, shape, at: Timestamp| TodoItem {
-        severity,
-        shape,
-        title: ctx.t(&format!("next-{id}")).into(),
-        text: ctx.t(&format!("next-{id}-text")),
-        when: ctx.texts.relative_time(now, at).into(),
+    let task = |id: &str, severity, shape, at: Timestamp| {
+        let (title, text) = (ctx.t(&format!("next-{id}")).into(), ctx.t(&format!("next-{id}-text")));
+        (at, TodoItem { severity, shape, title, text, when: ctx.texts.relative_time(now, at).into() })
     };
     let neutral = |id, at| task(id, Severity::Neutral, Shape::Ring, at);
     let mut all = Vec::new();
@@ -148,7 +145,8 @@ pub fn upcoming_events(
         }
         DomainStage::PendingDelete { until, .. } => all.push(neutral("free", *until)),
     }
-    all
+    all.sort_by_key(|(at, _)| *at);
+    all.into_iter().map(|(_, item)| item).collect()
 }
 
 #[cfg(test)]

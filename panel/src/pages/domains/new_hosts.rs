@@ -65,6 +65,11 @@ pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, Problem> {
     parse(&ctx.form.words("servers"))
 }
 
+/// The hint below the field. The hosts that staff create may need approval, so it promises them nothing.
+pub fn hint(ctx: &RequestContext, id: &str) -> String {
+    if ctx.is_staff() { ctx.t(id) } else { format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint")) }
+}
+
 /// The name servers that are no host objects yet.
 pub fn missing(ctx: &RequestContext, servers: &[NameServer]) -> Result<Vec<NameServer>, PageError> {
     let mut missing: Vec<NameServer> = Vec::new();

@@ -84,14 +84,14 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         history_card = history_card
             .header_end(Inline::link(format!("{}/history", path(name.as_str())), ctx.t("all-entries")));
     }
-    let left =
+    let mut left =
         vec![details_card(&ctx, &info).into(), history_card.section(history_table(&ctx, latest)).into()];
     let mut right =
         vec![public_services_card(&ctx, &name, &domain, &tld, &public.statuses)?.into(), next.into()];
     right.extend(super::idn_card::card(&ctx, &name, &tld)?.map(Block::Card));
     right.extend(crate::pages::delegations::domain_card(&ctx, &name, &domain)?);
     right.insert(0, crate::pages::cases::domain_card::card(&ctx, &name, &domain, &tld.policy).await?.into());
-    right.extend(verification_cases::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
+    left.extend(verification_cases::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
     right.extend(charges_card::card(&ctx, (&name, &domain), &entries)?.map(Block::Card));
     Ok(page.block(lifecycle_card).block(Block::Columns("aside", left, right)).into())
 }

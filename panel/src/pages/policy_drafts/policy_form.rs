@@ -8,7 +8,6 @@ use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     page_response::{PageResponse, PageResult},
     preview,
-    refusal_messages::to_sentence,
     request_context::RequestContext,
 };
 use registry::tld::{KEYS, Policy, PolicyKey};
@@ -77,25 +76,23 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
     let options = |words: &[&str], quote: &str| {
         words.iter().map(|word| (format!("{quote}{word}{quote}"), value_label(ctx, key.name, word))).collect()
     };
-    let (kind, value, explains) = match policy_keys::kind(key) {
-        ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value, false),
-        ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value, false),
+    let (kind, value) = match policy_keys::kind(key) {
+        ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value),
+        ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value),
         ValueKind::SomeOf(all) => {
             // without a checked box, the browser would not send the key at all
             fields.push(Field::hidden(key.name, ""));
-            (FieldKind::Choices(options(&all, "")), words(&value).join(","), false)
+            (FieldKind::Choices(options(&all, "")), words(&value).join(","))
         }
-        ValueKind::Number => (FieldKind::Input("number"), value, true),
-        ValueKind::List | ValueKind::Word => (FieldKind::Input("text"), words(&value).join(", "), true),
+        ValueKind::Number => (FieldKind::Input("number"), value),
+        ValueKind::List | ValueKind::Word => (FieldKind::Input("text"), words(&value).join(", ")),
         ValueKind::Toml => {
             let rows = u8::try_from(value.lines().count()).unwrap_or(u8::MAX).clamp(1, 16);
             let hint = ctx.t_args("key-toml-hint", &[("key", key.name.into())]);
             return vec![input(ctx, key.name, label, value).kind(FieldKind::TextArea(rows)).hint(hint)];
         }
     };
-    // the remarks of policy files exist in English only
-    let hint =
-        if explains && ctx.texts.tag() == "en" { to_sentence(key.remark.trim()) } else { String::new() };
+    let hint = ctx.texts.find(&format!("key-{}-hint", key.name.replace('_', "-")), &[]).unwrap_or_default();
     fields.push(input(ctx, key.name, label, value).kind(kind).hint(hint));
     fields
 }

@@ -35,7 +35,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ("expiry", &["at_expiry", "expired_", "redemption_", "restore_", "pending_delete"]),
     ("grace", &["add_grace", "auto_renew_grace", "renew_grace", "transfer_grace", "agp_"]),
     ("transfers", &["transfer_", "authinfo_", "lock_after"]),
-    ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock"]),
+    ("billing", &["currencies", "notice_days", "fee_", "token_", "registry_lock", "early_access"]),
     ("dns", &["dns", "cds", "delegation", "parent_ds"]),
     ("verification", &["verify", "risk", "home"]),
     ("privacy", &["publish", "disclosure", "rdap_", "contact_form"]),
