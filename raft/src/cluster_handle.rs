@@ -54,7 +54,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) digests: DigestChecker<C, N>,
     pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
     pub(crate) handler: Handler,
-    pub(crate) counters: registry::reports::QueryCounters,
+    pub(crate) counters: registry::QueryCounters,
 }
 
 impl<C: TypeConfig, N: Network> Cluster<C, N> {

@@ -41,7 +41,7 @@ const OUTCOMES_BYTES_MAX: usize = 512 << 20;
 const CLOCK_MAX_MS: i64 = 10_000;
 
 impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
-    fn counters(&self) -> Option<&registry::reports::QueryCounters> {
+    fn counters(&self) -> Option<&registry::QueryCounters> {
         Some(&self.inner.counters)
     }
 

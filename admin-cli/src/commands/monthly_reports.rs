@@ -41,7 +41,7 @@ pub enum ReportCommand {
     /// The request is reported in the month of the decision. A large refund needs four-eyes approval.
     #[command(
         after_long_help = "Example:\n  namingo-admin report exemption example 2027-03 alpha --requested 10 \
-        --granted 10 --reason \"fault in the registrar's shop\""
+        --granted 10 --reason \"a faulty script\""
     )]
     Exemption(DecideExemption),
     /// Send a month's reports to ICANN, or replace those that have changed since.

@@ -6,9 +6,9 @@ use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
 use raft::RaftRole;
 use registry::{
-    Actor, Backend, Command, Outcome, SvTridGenerator,
+    Actor, Backend, Command, Outcome, QueryCounters, SvTridGenerator,
     engine::feature_level,
-    reports::{self, QueryCount, QueryCounters, RunningTotal},
+    reports::{self, QueryCount, RunningTotal},
 };
 use std::time::Duration;
 use storage::{View, codec};

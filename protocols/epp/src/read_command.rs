@@ -39,7 +39,7 @@ pub(crate) struct ReadContext<'a> {
     pub view: &'a View,
     pub service: &'a EppService,
     pub client: &'a LoggedInClient,
-    pub counters: Option<&'a registry::reports::QueryCounters>,
+    pub counters: Option<&'a registry::QueryCounters>,
     subject: &'a CommandSubject,
 }
 

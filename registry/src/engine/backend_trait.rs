@@ -3,12 +3,12 @@
 use crate::{
     Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
-    reports::{Counter, QueryCounters},
+    reports::{Counter, RunningTotal, RunningTotals},
 };
 use std::{
     fmt,
     future::{Future, ready},
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use storage::{Read, StorageError, Store, View};
 
@@ -142,6 +142,39 @@ async fn precheck<B: Backend>(
 
 /// The wall clock, as a value that tests can replace.
 pub type Clock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
+
+/// What this process has answered, for the monthly reports. No rule reads it. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub struct QueryCounters(Arc<Mutex<RunningTotals>>);
+
+impl QueryCounters {
+    fn lock(&self) -> MutexGuard<'_, RunningTotals> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Says that this process offers a service. It then has 0 in a month without queries, and not an empty column.
+    pub fn offer(&self, counter: Counter) {
+        self.lock().offered.insert(counter);
+    }
+
+    /// Counts a query or command once in each TLD that it names.
+    pub fn count<'n>(
+        &self,
+        (db, at): (&impl Read, Timestamp),
+        counter: Counter,
+        registrar: RegistrarId,
+        names: impl IntoIterator<Item = &'n str>,
+    ) {
+        for tld in counter.tlds(db, names) {
+            self.lock().add(at, tld, counter, registrar);
+        }
+    }
+
+    /// The totals of this month and the one before.
+    pub fn totals(&self, now: Timestamp) -> Vec<RunningTotal> {
+        self.lock().recent(now)
+    }
+}
 
 /// A single-process registry without consensus, for tests and measurements. Nothing is durable before a flush.
 #[derive(Clone)]

@@ -18,7 +18,8 @@ pub use figures::{
 };
 pub use icann_csv::{IcannReport, MissingReportData, activity_report, transactions_report};
 pub use month_end_totals::next_counts;
-pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, QueryCounters, RunningTotal, query_totals};
+pub(crate) use query_counts::RunningTotals;
+pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, RunningTotal, query_totals};
 pub use send_report::ReportsSend;
 pub use staff_figures::{
     DisputeCounts, DnsCounts, StaffFigures, StaffFiguresChange, StaffFiguresSet, staff_figures,

@@ -16,10 +16,7 @@ use crate::{
     types::time::Month,
 };
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, PoisonError},
-};
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, Record, StorageError};
 
 /// More queries of one kind in a second than any node answers.
@@ -118,52 +115,41 @@ type TotalKey = (Month, TldId, Counter, RegistrarId);
 /// How often a process has answered something since it started.
 pub type RunningTotal = (TotalKey, u64);
 
-/// The running totals of this process. Clones share them.
-#[derive(Clone, Debug, Default)]
-pub struct QueryCounters {
-    totals: Arc<Mutex<BTreeMap<TotalKey, u64>>>,
-    offered: Arc<Mutex<BTreeSet<Counter>>>,
+/// The running totals of a process.
+#[derive(Debug, Default)]
+pub(crate) struct RunningTotals {
+    totals: BTreeMap<TotalKey, u64>,
+    pub offered: BTreeSet<Counter>,
 }
 
-impl QueryCounters {
-    /// Says that this process offers a service. It then has 0 in a month without queries, and not an empty column.
-    pub fn offer(&self, counter: Counter) {
-        self.offered.lock().unwrap_or_else(PoisonError::into_inner).insert(counter);
-    }
-
-    fn add(&self, at: Timestamp, tld: TldId, counter: Counter, registrar: RegistrarId, count: u64) {
+impl RunningTotals {
+    pub fn add(&mut self, at: Timestamp, tld: TldId, counter: Counter, registrar: RegistrarId) {
         let registrar = if counter == Counter::DomainCreate { registrar } else { RegistrarId::NONE };
-        let key = (Month::of(at), tld, counter, registrar);
-        *self.totals.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default() += count;
+        *self.totals.entry((Month::of(at), tld, counter, registrar)).or_default() += 1;
     }
 
-    /// Counts a query or command once in each TLD that it names. One about a domain of no TLD is in no report.
-    pub fn count<'n>(
-        &self,
-        (db, at): (&impl Read, Timestamp),
-        counter: Counter,
-        registrar: RegistrarId,
+    /// Those of this month and the one before. Older ones are forgotten.
+    pub fn recent(&mut self, now: Timestamp) -> Vec<RunningTotal> {
+        for counter in &self.offered {
+            self.totals.entry((Month::of(now), TldId::NONE, *counter, RegistrarId::NONE)).or_default();
+        }
+        self.totals.retain(|(month, ..), _| month.next() >= Month::of(now));
+        self.totals.iter().map(|(key, count)| (*key, *count)).collect()
+    }
+}
+
+impl Counter {
+    /// The TLDs in which a query or command about these names counts. One about a domain of no TLD is in no report.
+    pub(crate) fn tlds<'n>(
+        self,
+        db: &impl Read,
         names: impl IntoIterator<Item = &'n str>,
-    ) {
+    ) -> BTreeSet<TldId> {
         let parents: BTreeSet<&str> =
             names.into_iter().filter_map(|name| Some(name.split_once('.')?.1)).collect();
-        let mut tlds: Vec<_> = parents.into_iter().filter_map(|parent| tld_below(db, parent)).collect();
-        if counter > Counter::DomainUpdate || tlds.is_empty() && !counter.is_about_domains() {
-            tlds = vec![TldId::NONE];
-        }
-        tlds.sort_unstable();
-        tlds.dedup();
-        tlds.into_iter().for_each(|tld| self.add(at, tld, counter, registrar, 1));
-    }
-
-    /// The totals of this month and the one before. Older ones are forgotten.
-    pub fn totals(&self, now: Timestamp) -> Vec<RunningTotal> {
-        for counter in self.offered.lock().unwrap_or_else(PoisonError::into_inner).iter() {
-            self.add(now, TldId::NONE, *counter, RegistrarId::NONE, 0);
-        }
-        let mut totals = self.totals.lock().unwrap_or_else(PoisonError::into_inner);
-        totals.retain(|(month, ..), _| month.next() >= Month::of(now));
-        totals.iter().map(|(key, count)| (*key, *count)).collect()
+        let tlds: BTreeSet<_> = parents.into_iter().filter_map(|parent| tld_below(db, parent)).collect();
+        let has_no_tld = self > Counter::DomainUpdate || tlds.is_empty() && !self.is_about_domains();
+        if has_no_tld { BTreeSet::from([TldId::NONE]) } else { tlds }
     }
 }
 

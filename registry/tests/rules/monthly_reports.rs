@@ -8,15 +8,15 @@ use crate::{
     refusals::domain_lifecycle::{delete, transfer, valid_proof},
 };
 use registry::{
-    Actor, Command, DomainName, RegistrarId, Timestamp,
+    Actor, Command, DomainName, QueryCounters, RegistrarId, Timestamp,
     billing::{AccountSet, Reconciliation, account},
     delivery::{self, Channel, DeliveryKind},
     domain::{DomainCreate, TransferOp},
     registrar::RegistrarUpdate,
     reports::{
         AgpExempt, Counter, DisputeCounts, DnsCounts, IcannReport, MissingReportData, QueryCount,
-        QueryCounters, ReportsSend, RunningTotal, StaffFiguresChange, StaffFiguresSet, activity_report,
-        exemptable_charges, load_tld, next_counts, transactions_report,
+        ReportsSend, RunningTotal, StaffFiguresChange, StaffFiguresSet, activity_report, exemptable_charges,
+        load_tld, next_counts, transactions_report,
     },
     tld::{Policy, Tld},
     types::authinfo::AuthProof,
