@@ -25,7 +25,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
         "billing seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21 {bank}"
     ));
     run(&format!("registrar update alpha {seat} --email billing@alpha.example"));
-    run("billing account alpha EUR");
+    run("billing account alpha EUR --limit 500.00");
     admin(&registry, &["billing", "book", "alpha", "-100.00 EUR", "--reason", "fee"]);
     run("clock advance 32d");
     run("billing close 2027-03");

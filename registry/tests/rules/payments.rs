@@ -199,6 +199,8 @@ fn an_empty_month_never_waits() {
     let fixture = Fixture::new();
     fixture.done(&operator(), sell(&fixture, PRICES));
     crate::charges_and_refunds::open(&fixture, "alpha", "EUR");
+    buy(&fixture, "typo.example");
+    fixture.done(&ALPHA, crate::refusals::domain_lifecycle::delete("typo.example"));
     let open =
         || account(&fixture.view(), RegistrarId(3), euro("1.00").currency).unwrap().unwrap().open.len();
     assert_eq!(open(), 1);
