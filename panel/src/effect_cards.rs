@@ -123,9 +123,10 @@ fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
         let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
         let shown: Vec<String> = ['-', '~', '+'].into_iter().flat_map(with_sign).cloned().collect();
         not_shown += (rows.len() - shown.len()) as u64 + omitted.values().sum::<u64>();
+        let label = ctx.texts.find(&format!("key-{}", key.replace('_', "-")), &[]);
         let shown = (!shown.is_empty()).then_some(Inline::Codes(shown));
         table.push(vec![
-            Cell::from(Inline::Code(key.clone())),
+            Cell::from(Line::from(label).and(Inline::Code(key.clone()))),
             Inline::Muted(old.clone()).into(),
             Line::from(Inline::Strong(new.clone())).and(shown).into(),
             effect.as_str().into(),

@@ -152,17 +152,18 @@ fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>
     let has_registrar = ctx.is_staff() && selected.is_none();
     let mut columns = vec![Column::key(ctx.t("name-and-reason"))];
     columns.extend(has_registrar.then(|| Column::new(ctx.t("registrar")).secondary()));
-    columns.extend([Column::new(ctx.t("time")), Column::number(ctx.t("result-code"))]);
+    columns.extend([Column::new(ctx.t("time")).secondary(), Column::number(ctx.t("result-code"))]);
     let row = |record: &CommandRecord| {
         let name = if record.object.is_empty() { record.verb.clone() } else { record.object.clone() };
         let to = format!("{here}&id={}", percent_encode(&record.svtrid));
-        let brief = summary(ctx, record);
-        let mut cells = vec![Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)))];
+        let (brief, time) = (summary(ctx, record), ctx.texts.date_time(Timestamp(record.at)));
+        let first = Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)));
+        let mut cells = vec![first.sub(time.as_str())];
         if has_registrar {
             let handle = handle_of(ctx, record);
             cells.push((!handle.is_empty()).then(|| registrar_link(ctx, &handle)).into());
         }
-        cells.extend([Cell::from(ctx.texts.date_time(Timestamp(record.at))), record.code.to_string().into()]);
+        cells.extend([Cell::from(time), record.code.to_string().into()]);
         let row = crate::components::Row::from(cells);
         if selected == Some(record.svtrid.as_str()) { row.class("on") } else { row }
     };

@@ -50,7 +50,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let sees_money = ctx.has_permission(Permission::AccountRead);
     let mut columns = vec![
         Column::key(ctx.t("registrar")),
-        Column::new(ctx.t("client-id")),
+        Column::new(ctx.t("client-id")).secondary(),
         Column::new(ctx.t("state")),
         Column::number(ctx.t("reports-domains")).secondary(),
         Column::number(ctx.t("messages")).tertiary(),
@@ -61,7 +61,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let waiting = ctx.panel.cache.poll_head(&ctx.view, *id)?.map_or(0, |waiting| waiting.count);
         let domains = registry::audit::daily_usage_counts::domain_count(&ctx.view, Some(id.0))?;
         let mut cells = vec![
-            Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str())),
+            Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str()))
+                .sub(registrar.handle.as_str()),
             Inline::Code(registrar.handle.clone()).into(),
             status(&ctx, registrar).into(),
             domains.map(format_count).into(),

@@ -47,7 +47,7 @@ async fn daily_tasks_take_few_clicks() {
     }
 
     let refused =
-        Session::open(registry.at(1, 7000)).try_login("tulip", "old-Pass-2025").expect("a response");
+        Session::open(registry.at(1, 7700)).try_login("tulip", "old-Pass-2025").expect("a response");
     assert_eq!(refused.code, 2200);
     browser.open(&client.login_link("staff")).await;
     browser.click("nav.rail a[href='/registrars']").await;

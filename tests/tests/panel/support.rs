@@ -18,7 +18,7 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
         ("nobody", WRONG_PASSWORD, 2200),
         ("gamma", "much-too-long-for-the-schema", 2001),
     ] {
-        let response = Session::open(registry.at(3, 7000)).try_login(handle, password).expect("a response");
+        let response = Session::open(registry.at(3, 7700)).try_login(handle, password).expect("a response");
         assert_eq!(response.code, code, "{handle}");
     }
     let mut wait_for = |path: &str, part: &str| {
@@ -52,7 +52,7 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     assert!(own.contains("example.test") && !own.contains("wrong password"), "{own}");
     let access = client.get("/access").text;
     assert!(
-        access.contains(&format!(">{}<", registry.at(1, 7000).port()))
+        access.contains(&format!(">{}<", registry.at(1, 7700).port()))
             && access.contains("BEGIN CERTIFICATE"),
         "{access}"
     );
