@@ -54,6 +54,8 @@ pub(super) fn ensure_unblocked(
         && variants
             .iter()
             .all(|(_, it)| is_owner(it) && !it.stage.is_deleted() && it.pending_transfer().is_none())
+        // or a hold for abuse could be evaded with a twin
+        && variants.iter().all(|(_, it)| !it.statuses.has(Status::ServerHold))
         && idn::is_allocatable(db, tld, original.label(), name.label())?;
     if is_open {
         return Ok(());

@@ -11,7 +11,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::{Key, Read, Record, StorageError, Table};
+use storage::{Read, Record, StorageError};
 
 /// What is kept about an A-label.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,24 +84,9 @@ pub(super) fn index(
             true => set.0.insert(label.to_owned()),
             false => set.0.remove(label),
         };
-        put(ctx, &VARIANT_SET, &set_key, old_set.as_ref(), Some(&set).filter(|set| !set.0.is_empty()))?;
+        ctx.set_row(&VARIANT_SET, &set_key, old_set.as_ref(), Some(&set).filter(|set| !set.0.is_empty()))?;
     }
-    put(ctx, &IDN_LABEL, &key, old.as_ref(), new.as_ref())
-}
-
-pub(super) fn put<K: Key, V: Record + PartialEq>(
-    ctx: &mut RuleContext<'_>,
-    table: &Table<K, V>,
-    key: &K,
-    old: Option<&V>,
-    new: Option<&V>,
-) -> Result<(), StorageError> {
-    match (old, new) {
-        (None, Some(new)) => ctx.insert(table, key, new),
-        (Some(old), Some(new)) if old != new => ctx.replace(table, key, old, new),
-        (Some(old), None) => ctx.remove(table, key, old),
-        _ => Ok(()),
-    }
+    ctx.set_row(&IDN_LABEL, &key, old.as_ref(), new.as_ref())
 }
 
 /// The other labels with the same index label that may be registered or on the TLD's lists. For an ASCII label without

@@ -118,7 +118,7 @@ pub(crate) fn remove_tld(ctx: &mut RuleContext<'_>, tld: &Tld) -> Result<(), Sto
 
 fn write(ctx: &mut RuleContext<'_>, tld: TldId, new: Option<&IdnState>) -> Result<(), StorageError> {
     let old = ctx.get(&IDN_STATE, &tld)?;
-    label_rows::put(ctx, &IDN_STATE, &tld, old.as_ref(), new)?;
+    ctx.set_row(&IDN_STATE, &tld, old.as_ref(), new)?;
     let (old, new) = (old.and_then(|old| old.next_task()), new.and_then(IdnState::next_task));
     scheduler::reschedule(ctx, &TaskTarget::IdnIndex(tld), old, new)
 }

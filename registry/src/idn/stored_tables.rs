@@ -10,11 +10,8 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, PoisonError},
-};
-use storage::{Read, Record, StorageError, codec};
+use std::sync::Arc;
+use storage::{Memo, Read, Record, StorageError, codec};
 
 /// The largest file of a table.
 pub const SOURCE_BYTES_MAX: usize = 4 << 20;
@@ -185,18 +182,8 @@ fn load(db: &impl Read, names: &[IdnTableRef]) -> Result<Result<TableSet, Refusa
 /// # Errors
 /// Tables that no policy could name mean corruption.
 pub fn table_set(db: &impl Read, tables: &[IdnTableRef]) -> Result<Arc<TableSet>, StorageError> {
-    type Cache = Mutex<BTreeMap<Vec<(Box<str>, Digest)>, Arc<TableSet>>>;
-    let cache = db.cached(IDN_TABLE.meta(), |_| Ok(Cache::default()))?;
-    let lock = || cache.lock().unwrap_or_else(PoisonError::into_inner);
-    let key: Vec<_> = tables.iter().map(|table| (table.file.clone(), table.digest)).collect();
-    if let Some(set) = lock().get(&key) {
-        return Ok(set.clone());
-    }
-    let set = Arc::new(load(db, tables)?.map_err(|error| StorageError::corrupt(error.to_string()))?);
-    let mut sets = lock();
-    if sets.len() >= CACHED_MAX {
-        sets.pop_first();
-    }
-    sets.insert(key, set.clone());
-    Ok(set)
+    let cache = db.cached(IDN_TABLE.meta(), |_| Ok(Memo::new(CACHED_MAX)))?;
+    let key: Vec<(Box<str>, Digest)> =
+        tables.iter().map(|table| (table.file.clone(), table.digest)).collect();
+    cache.get(key, || load(db, tables)?.map_err(|error| StorageError::corrupt(error.to_string())))
 }

@@ -67,6 +67,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
         &[
             "finance",
             "command-log",
+            "lgr",
             "mail",
             "net",
             "operations",
