@@ -215,7 +215,7 @@ fn each_error_names_file_line_and_key() {
         (
             "name = \"example\"",
             "colour = \"a\"",
-            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, translations_dir, epp_public_address",
+            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, panel_url, translations_dir, epp_public_address",
         ),
         (
             "data_dir = \"data\"",

@@ -100,18 +100,6 @@ impl Servers {
         }
         let certificates = Certificates::load(file, node, &deps.node_metrics)?;
         open_rdap(&mut open, (file, cluster), &certificates, &deps, shutdown).await?;
-        for address in &file.nodes[&node].https.acme_http {
-            let (listener, names) =
-                (bind(Service::Rdap, *address).await?, certificates::web_authorities(file, node).into());
-            let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
-            open.spawn(acme::serve(
-                listener,
-                deps.challenges.answers.clone(),
-                names,
-                metrics,
-                shutdown.clone(),
-            ));
-        }
         certificates.start_renewals(&mut open, file, (cluster, frame), &deps.challenges, shutdown)?;
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
             let context = Arc::new(epp_context(file, cluster, epp_sessions, &deps));
@@ -202,6 +190,11 @@ async fn open_rdap(
     shutdown: &Shutdown,
 ) -> Result<(), FatalError> {
     let (section, limits) = (&file.nodes[&cluster.id()], file.limits.rdap);
+    let bind = async |address| {
+        let listener =
+            Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
+        Ok::<_, BindError>(listener.with_access(Arc::new(access(&file.access)), query_limits(limits)))
+    };
     let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
     let (mut rate_limiter, mut services) = (None, std::collections::BTreeMap::new());
     for (address, certificate) in secure.chain(section.addresses.rdap.map(|at| (at, None))) {
@@ -215,9 +208,7 @@ async fn open_rdap(
                 Arc::new(rdap_service(file, cluster, &base, section.role.holds_keys(), deps)?),
             );
         }
-        let listener =
-            Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
-        let listener = listener.with_access(Arc::new(access(&file.access)), query_limits(limits));
+        let listener = bind(address).await?;
         let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
         let (listener, service) = (listener.with_rate_limiter(shared), Arc::clone(&services[&base]));
         match certificate {
@@ -226,6 +217,12 @@ async fn open_rdap(
             }
             None => open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), service, shutdown.clone())),
         };
+    }
+    for address in &section.https.acme_http {
+        let (answers, names) =
+            (deps.challenges.answers.clone(), certificates::web_authorities(file, cluster.id()));
+        let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
+        open.spawn(acme::serve(bind(*address).await?, answers, names.into(), metrics, shutdown.clone()));
     }
     Ok(())
 }

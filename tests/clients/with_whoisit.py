@@ -49,5 +49,5 @@ for path, error in [("domain/free.test", ResourceDoesNotExist), ("autnum/64496",
         continue
     raise AssertionError(path)
 session.headers["Authorization"] = token.removeprefix("Authorization: ")
-assert read(get("domain/example.test?ground=crime"))["entities"]["registrant"][0]["name"] == "Robin Holder"
+assert read(get("domain/example.test?ground=crime"))["entities"]["registrant"][0]["person"] == "Robin Holder"
 print("passed")

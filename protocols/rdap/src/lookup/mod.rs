@@ -122,7 +122,7 @@ fn logo(brand: &Brand) -> HttpResponse {
     // The page's link changes with the logo.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=86400"));
     // An SVG file may contain scripts.
-    let policy = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+    let policy = "sandbox; script-src 'none'; object-src 'none'; frame-src 'none'";
     headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(policy));
     response
 }
