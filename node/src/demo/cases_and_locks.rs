@@ -66,7 +66,11 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
 
 async fn lock(seeder: &Seeder<'_>, by: Actor) -> Result<(), JobError> {
     let is_plain = |(name, found): &(DomainName, Domain)| {
-        name.as_str().ends_with(".demo") && !name.label().starts_with("xn--") && found.delegation().is_some() && found.statuses.is_empty() && found.transfer.is_none()
+        name.as_str().ends_with(".demo")
+            && !name.label().starts_with("xn--")
+            && found.delegation().is_some()
+            && found.statuses.is_empty()
+            && found.transfer.is_none()
     };
     let last = seeder.view().range_rev(&DOMAIN, ..).map_while(Result::ok).find(is_plain);
     let Some((name, _)) = last else { return Ok(()) };
