@@ -97,11 +97,15 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     let catalog = transfer(registry.at(1, 7053), "main.catalog.invalid");
     assert!(catalog.contains("com.xx.") && catalog.matches("PTR").count() == 1, "{catalog}");
 
-    // the files for Debian's directories, as each program checks them
+    check_system_files(&registry);
+}
+
+/// Has each program check the files for Debian's directories.
+fn check_system_files(registry: &TestCluster) {
     let dir = registry.data_dir.join("system");
     for (signer, public) in [("knot", "nsd"), ("bind", "bind")] {
         admin(
-            &registry,
+            registry,
             1,
             &format!("zone config --output {} --signer {signer} --public {public}", dir.display()),
         );

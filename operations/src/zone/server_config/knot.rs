@@ -41,11 +41,9 @@ impl fmt::Display for KnotConfig<'_> {
             server.heading(),
             address(server.at)
         )?;
-        writeln!(
-            f,
-            "\nlog:\n  - target: {}\n    any: info",
-            if own.is_some() { "stderr" } else { "syslog" }
-        )?;
+        if own.is_none() {
+            writeln!(f, "\nlog:\n  - target: syslog\n    any: info")?;
+        }
         writeln!(f, "\ndatabase:\n    storage: \"{storage}\"\n\nkey:")?;
         for key in server.keys() {
             writeln!(
