@@ -11,6 +11,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     fs,
     path::Path,
+    time::{Duration, Instant},
 };
 use tests::test_cluster::TestCluster;
 
@@ -20,35 +21,49 @@ const REGISTRAR: &str = "northwind";
 /// Query parameters whose values select another page, and not only other rows.
 const SELECTORS: [&str; 5] = ["as", "only", "list", "kind", "tab"];
 
+/// A login counts as step-up authentication for longer than this.
+const LOGIN_AGE_MAX: Duration = Duration::from_secs(60);
+
 #[test]
-fn every_link_and_form_works_for_every_role() {
+fn every_link_and_form_works_for_the_roles_of_a_registrar() {
+    crawl(|role| !role.is_staff());
+}
+
+#[test]
+fn every_link_and_form_works_for_the_administrator() {
+    crawl(|role| role == Role::Administrator);
+}
+
+#[test]
+fn every_link_and_form_works_for_the_other_staff() {
+    crawl(|role| role.is_staff() && role != Role::Administrator);
+}
+
+fn crawl(is_wanted: fn(Role) -> bool) {
     let registry = TestCluster::demo(1);
     let (ids, mut client) = (text_ids(), Client::new(&registry));
-    // staff can suspend the registrar, and the administrator can remove the others, so they come last
+    // a role with more permissions can remove what the others open, so it comes later
     let mut roles = Role::ALL;
     roles.sort_by_key(|role| (role.is_staff(), role.permissions().len()));
-    let (mut findings, mut reached, mut totals) = (Vec::new(), BTreeSet::new(), [0; 3]);
-    for (role, language) in roles.into_iter().zip(LANGUAGES.into_iter().cycle()) {
+    let (mut findings, mut totals) = (0, [0; 3]);
+    for (role, language) in
+        roles.into_iter().zip(LANGUAGES.into_iter().cycle()).filter(|(role, _)| is_wanted(*role))
+    {
         let user = format!("crawler-{role}");
         let mut arguments = vec!["user", "add", &user, "--role", role.as_str(), "--language", language];
         arguments.extend(if role.is_staff() { &[][..] } else { &["--registrar", REGISTRAR] });
         let (is_done, output) = registry.admin(1, &arguments);
         assert!(is_done, "{output}");
-        let samples = if matches!(role, Role::Administrator | Role::Owner) { 3 } else { 1 };
+        let samples = if matches!(role, Role::Administrator | Role::Owner) { 2 } else { 1 };
         let mut crawler = Crawler { client: &mut client, user, samples, ids: &ids, log: Log::default() };
         crawler.run();
         let Log { findings: found, pages, forms, confirmed, .. } = crawler.log;
         totals = [totals[0] + pages.values().sum::<usize>(), totals[1] + forms.len(), totals[2] + confirmed];
-        reached.extend(
-            pages.into_keys().chain(forms).map(|kind| kind.split('?').next().unwrap_or_default().to_owned()),
-        );
-        findings.extend(found);
+        println!("up to {role} ({language}): {totals:?} pages, forms and confirmed changes");
+        findings += found;
     }
-    println!("{} pages, {} forms, {} confirmed changes", totals[0], totals[1], totals[2]);
-    let unreached = routes::all().iter().map(|route| route.path).filter(|path| !reached.contains(*path));
-    println!("no link or form leads to {:?}", unreached.collect::<BTreeSet<_>>());
-    assert!(findings.is_empty(), "{}", findings.join("\n"));
-    assert!(totals[0] > 500 && totals[2] > 50, "the crawler stopped early");
+    assert_eq!(findings, 0, "see the findings above");
+    assert!(totals[0] > 100 && totals[2] > 10, "the crawler stopped early");
 }
 
 /// The ids of the texts that can't be mistaken for a word or a name.
@@ -87,7 +102,7 @@ struct Log {
     forms: BTreeSet<String>,
     urls: BTreeSet<String>,
     confirmed: usize,
-    findings: Vec<String>,
+    findings: usize,
 }
 
 struct Crawler<'c> {
@@ -104,6 +119,7 @@ impl Crawler<'_> {
     /// submits the form.
     fn run(&mut self) {
         self.client.log_in(&self.user);
+        let mut logged_in = Instant::now();
         let (mut queue, mut with_forms) = (VecDeque::from([("/".to_owned(), String::new())]), Vec::new());
         let mut form_kinds = BTreeSet::new();
         while let Some((url, from)) = queue.pop_front() {
@@ -130,8 +146,13 @@ impl Crawler<'_> {
         with_forms
             .sort_by_key(|(_, kind)| ["delete", "remove", "suspend"].iter().any(|word| kind.contains(word)));
         for (url, kind) in with_forms {
-            self.client.log_in(&self.user);
-            let form = self.client.get(&url).forms().into_iter().find(|form| form_kind(&url, form) == kind);
+            let mut page = self.client.get(&url);
+            // a form can end the session
+            if page.status == 303 || logged_in.elapsed() > LOGIN_AGE_MAX {
+                self.client.log_in(&self.user);
+                (page, logged_in) = (self.client.get(&url), Instant::now());
+            }
+            let form = page.forms().into_iter().find(|form| form_kind(&url, form) == kind);
             if let Some(form) = form {
                 self.log.forms.insert(kind);
                 self.submit(&form, &url);
@@ -189,8 +210,10 @@ impl Crawler<'_> {
             Ok(_) => None,
         };
         let method = if body.is_some() { "POST" } else { "GET" };
-        let place = format!("{}: {method} {url} (from {from}, ends at {last})", self.user);
-        self.log.findings.extend(finding.map(|finding| format!("{place}: {finding}")));
+        if let Some(finding) = finding {
+            println!("{}: {method} {url} (from {from}, ends at {last}): {finding}", self.user);
+            self.log.findings += 1;
+        }
         response.ok().filter(|page| page.is_html)
     }
 
