@@ -111,8 +111,8 @@ fn each_of_the_fourteen_malformed_frames_is_2001() {
     assert_eq!(codes, ["2001"; 14]);
 }
 
-/// Refusals that no transcript shows, and why. All but the last four are answers to the operator's API.
-const NOT_SHOWN: [(&str, &str); 49] = [
+/// Refusals that no transcript shows, and why. Most are answers to the operator's API.
+const NOT_SHOWN: &[(&str, &str)] = &[
     ("role_invalid", "people use the operator's API and the control panel"),
     ("draft_invalid", "policies are changed by the operator"),
     ("person_invalid", "people use the operator's API and the control panel"),
@@ -161,6 +161,21 @@ const NOT_SHOWN: [(&str, &str); 49] = [
     ("claim_false", "staff or the holder say that data are false"),
     ("case_missing", "staff decide about cases"),
     ("case_invalid", "staff decide about cases"),
+    ("not_pending_create", "staff decide about pending creates"),
+    ("delivery_invalid", "the operator says where deposits and reports go"),
+    ("lock_state", "registry locks are not in EPP"),
+    ("status_held", "only staff remove server statuses"),
+    ("idn_required", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
+    ("idn_table_unknown", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
+    ("idna_invalid", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
+    ("not_in_idn_table", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
+    ("variant_blocked", "it needs IDN tables; registry/tests/rules/idn_variants.rs shows it"),
+    ("label_length", "registry/tests/rules/registration_rules.rs shows it"),
+    ("registrant_country", "registry/tests/rules/registration_rules.rs shows it"),
+    ("identity_missing", "registry/tests/rules/registration_rules.rs shows it"),
+    ("identity_invalid", "registry/tests/rules/registration_rules.rs shows it"),
+    ("name_has_records", "registry/tests/rules/delegations.rs shows it"),
+    ("too_few_hosts", "registry/tests/rules/delegations.rs shows it"),
     (
         "authinfo_spent",
         "ten guesses take a minute; protocols/epp/tests/wire/session.rs shows it with a clock of its own",

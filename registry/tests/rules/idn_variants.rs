@@ -230,6 +230,10 @@ fn only_the_registrant_gets_an_allocatable_variant() {
         domain::check::availability(&fixture.view(), &ViewCache::default(), by, &variant).unwrap()
     };
     assert_eq!((check(&ALPHA), check(&BETA)), (None, Some(blocked_by(&variant, &original))));
+    let mut hold = DomainUpdate { name: original.clone(), ..DomainUpdate::default() };
+    hold.add.statuses.push("serverHold".into());
+    fixture.done(&operator().with_reason("phishing"), update(hold));
+    assert_eq!(fixture.refused(&ALPHA, create(thick(&variant))), blocked_by(&variant, &original));
     // allocatable has a direction
     fixture.done(&ALPHA, create(thick("masse.test")));
     assert_eq!(

@@ -285,8 +285,8 @@ fn every_other_end_frees_the_name_and_the_money() {
     ] {
         let fixture = with_pending_create();
         fixture.advance(days * DAY);
-        fixture.done(&by, command);
-        assert_eq!(availability(&fixture, "tax.example"), DasStatus::Free);
+        while matches!(fixture.done(&by, command.clone()), Reply::RegistrarMoved { more: true, .. }) {}
+        assert_eq!(availability(&fixture, "tax.example"), DasStatus::Free, "{command:?}");
         assert_eq!(balance_and_held(&fixture), (10_000, 0));
         assert_eq!(messages(&fixture), expected);
         assert!(domain::pending_creates(&fixture.view()).next().is_none());
