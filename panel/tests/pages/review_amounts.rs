@@ -143,6 +143,8 @@ async fn the_review_shows_what_is_booked_or_reserved() {
             if step % (STEPS / 2) == 0 {
                 // a year later there are automatic renewals, which a delete or a transfer refunds
                 harness.advance(period as i64 * 370 * DAY_MS);
+                // the leader's scheduler does this as soon as something is due
+                harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
                 sign_in(&harness, period);
             }
             let (name, years) = (random.name(), (1 + random.below(2)).to_string());

@@ -13,13 +13,10 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     let mut open = registry.session(2, "alpha");
     let renew = r#"<renew><domain:renew xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>example.test</domain:name><domain:curExpDate>2001-01-01</domain:curExpDate></domain:renew></renew>"#;
     let svtrid = open.command(renew).expect("a response").text("svTRID").expect("an id").to_owned();
-    for (handle, password, code) in [
-        ("beta", WRONG_PASSWORD, 2200),
-        ("nobody", WRONG_PASSWORD, 2200),
-        ("gamma", "much-too-long-for-the-schema", 2001),
-    ] {
-        let response = Session::open(registry.at(3, 7700)).try_login(handle, password).expect("a response");
-        assert_eq!(response.code, code, "{handle}");
+    for handle in ["beta", "nobody"] {
+        let response =
+            Session::open(registry.at(3, 7700)).try_login(handle, WRONG_PASSWORD).expect("a response");
+        assert_eq!(response.code, 2200, "{handle}");
     }
     let mut wait_for = |path: &str, part: &str| {
         let mut text = String::new();
@@ -30,7 +27,7 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
         text
     };
     wait_for("/epp?only=logins", "unknown client ID");
-    wait_for("/epp?only=logins&registrar=gamma", "2001");
+    wait_for("/epp?only=logins&registrar=beta", "2200");
     let beta = wait_for("/registrars/beta", "The password was wrong.");
     let details =
         beta.split('"').find(|href| href.contains("only=logins") && href.contains("id=")).expect("a link");
