@@ -49,7 +49,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     let cluster = TestCluster::demo(1);
     assert_history_then_present(&cluster);
     json(&cluster, "billing reconcile");
-    for command in ["domain_renew", "domain_transfer", "domain_delete", "payment"] {
+    for command in ["domain_renew", "domain_transfer", "domain_delete", "bank_import"] {
         let rows = &json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
         assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
     }
