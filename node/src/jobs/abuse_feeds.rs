@@ -67,14 +67,15 @@ impl Jobs {
     /// Runs until the task is dropped.
     async fn follow_feed(self, name: String, config: FeedConfig) {
         let every = Duration::from_mins(config.every_minutes.into());
+        let job_name = format!("feed-{name}");
         let spec = JobSpec {
-            every,
+            every: self.job_registry.scale(&job_name, every),
             retry: RETRY,
             retry_max: every,
             grace: every.max(RETRY * 10),
             ..JobSpec::DEFAULT
         };
-        let mut job = self.outgoing_job(&format!("feed-{name}"), spec);
+        let mut job = self.outgoing_job(&job_name, spec);
         let progress = job.progress();
         // a leader that changes more often than the feed is read would otherwise never read it
         while !crate::raft_startup::may_act_externally(&self.cluster) {

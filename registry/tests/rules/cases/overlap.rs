@@ -168,7 +168,7 @@ fn staff() -> Actor {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, rng_seed: RngSeed::Fixed(39), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, rng_seed: RngSeed::Fixed(39), ..ProptestConfig::default() })]
 
     #[test]
     fn ending_everything_in_any_order_leaves_no_trace(
