@@ -27,7 +27,7 @@ fn path(route: &Route, registrar: &str) -> String {
                 () => format!("{registrar}-name.test"),
             },
         ),
-        ("{act}", "renew".into()),
+        ("{act}", if route.path.starts_with("/pending-creates") { "approve" } else { "renew" }.into()),
         ("{tld}", "test".into()),
         ("{month}", "2025-12".into()),
         ("{kind}", "deposit".into()),
