@@ -50,6 +50,10 @@ impl Session {
             self.registry.restart(1, 0);
             return Ok(());
         }
+        if line.contains("admin clock advance") {
+            // on a slow machine, the leader's job would close the month before the session does
+            self.shell("admin billing seller --invoice-day 0");
+        }
         let (expected, rest) = line.split_once(' ').ok_or("this line is not understood")?;
         let (status, output, name) = match rest.splitn(3, ' ').collect::<Vec<_>>()[..] {
             [method @ ("GET" | "POST"), path, body] => {
