@@ -67,11 +67,14 @@ impl Rule for DomainCaseAct {
             CaseAction::Note => new.log(ctx, CaseStep::Note, note, Vec::new()),
             CaseAction::AddDomains { names } => {
                 let domains = new.add_domains(ctx, names)?;
+                if domains > 0 && new.due.is_none() {
+                    new.return_to_staff(ctx, old.state);
+                }
                 new.log(ctx, CaseStep::DomainsAdded { domains }, note, Vec::new());
             }
             CaseAction::Measure(order) => order.carry_out(ctx, number, &mut new, note)?,
             CaseAction::Lift { kind, names } => {
-                measures::lift(ctx, (number, &mut new), (*kind, names), note)?
+                measures::lift(ctx, (number, &mut new), (*kind, names), note)?;
             }
             CaseAction::Deadline { due } => {
                 let is_referred = new.state == CaseState::Referred;

@@ -174,7 +174,13 @@ impl MeasureOrder {
             (case.state, case.alert) = (CaseState::Referred, None);
             case.due = Some(ctx.at.plus_ms(i64::from(hours) * HOUR_MS));
         } else if !is_referred {
-            (case.state, case.due, case.alert) = (CaseState::Actioned, None, None);
+            case.state = CaseState::Actioned;
+            // an order is for all of its domains, while staff may find a part of a report unfounded
+            let is_partial =
+                !self.names.is_empty() && case.domains.iter().any(|it| it.first_measure.is_none());
+            if case.category.is_abuse() || !is_partial {
+                (case.due, case.alert) = (None, None);
+            }
         }
     }
 
@@ -202,6 +208,12 @@ impl MeasureOrder {
             }
             _ if is_full => {
                 return Err(invalid(format!("{RESTRICTIONS_MAX} cases restrict {name} already: close some")));
+            }
+            // no status stops the purge, so an order to preserve the name would only seem carried out
+            Measure::Lock | Measure::Redirect { .. }
+                if old.stage.is_deleted() && !case.category.is_abuse() =>
+            {
+                return Err(invalid(format!("{name} is deleted and will be purged: restore it first")));
             }
             Measure::Hold => own.hold = true,
             Measure::Lock => own.lock = true,

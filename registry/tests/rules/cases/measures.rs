@@ -202,6 +202,36 @@ fn an_open_urs_order_alerts_after_12_and_24_hours() {
 }
 
 #[test]
+fn an_order_waits_for_staff_until_each_domain_has_a_measure() {
+    let fixture = with_domains();
+    let waiting = || cases::queued(&fixture.view(), CaseQueue::UrsOrders).count();
+    let lock = |name: &str| {
+        let order =
+            cases::MeasureOrder { measure: Measure::Lock, names: vec![name.into()], approves_shrink: false };
+        act(1, CaseAction::Measure(order))
+    };
+    fixture.done(&operator(), open_case(new_case(Category::Urs, &["a.example"], Some(Measure::Lock))));
+    assert_eq!(waiting(), 0);
+    fixture.done(&GAMMA, create(domain("added.example")));
+    let names = vec!["b.example".into(), "added.example".into()];
+    fixture.done(&operator(), act(1, CaseAction::AddDomains { names }));
+    for name in ["b.example", "added.example"] {
+        assert_eq!(waiting(), 1);
+        fixture.done(&operator(), lock(name));
+    }
+    assert_eq!(waiting(), 0);
+}
+
+#[test]
+fn an_order_cannot_lock_a_deleted_domain() {
+    let fixture = with_domains();
+    pass(&fixture, 30 * DAY);
+    fixture.done(&ALPHA, delete("a.example"));
+    fixture.done(&operator(), open_case(new_case(Category::CourtOrder, &["a.example"], None)));
+    assert!(fixture.refused(&operator(), measure(1, Measure::Lock)).to_string().contains("restore it first"));
+}
+
+#[test]
 fn a_feed_reports_a_registration_once_and_holds_nothing() {
     let fixture = with_domains();
     fixture.done(&Actor::System, feed("one", &["a.example", "a.example", "free.example"]));
