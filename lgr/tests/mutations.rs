@@ -68,7 +68,7 @@ impl Random {
                     |c: char| c.is_ascii_digit(),
                     &self.below(10).to_string(),
                     1 + self.below(4),
-                )
+                );
             }
             _ => {
                 let mut bytes = std::mem::take(&mut parts[at]).into_bytes();

@@ -55,7 +55,8 @@ pub fn holdings(
     name: &DomainName,
     period: &Range<Timestamp>,
 ) -> Result<Vec<Holding>, StorageError> {
-    let mut owners: Vec<(Range<Timestamp>, (RegistrarId, Option<ContactId>))> = Vec::new();
+    type Owner = (RegistrarId, Option<ContactId>);
+    let mut owners: Vec<(Range<Timestamp>, Owner)> = Vec::new();
     let mut end = period.end;
     for change in
         history::changes_since::<Domain>(view, name.as_str(), domain::by_name(view, name)?, period.start)?

@@ -80,7 +80,7 @@ impl PublicDomainContact {
             match field {
                 Claim::Name if has_organization => items.extend(kinds.map(DiscloseItem::Org)),
                 Claim::Name => {
-                    items.extend(kinds.flat_map(|kind| [DiscloseItem::Name(kind), DiscloseItem::Org(kind)]))
+                    items.extend(kinds.flat_map(|kind| [DiscloseItem::Name(kind), DiscloseItem::Org(kind)]));
                 }
                 Claim::Address => items.extend(kinds.map(DiscloseItem::Address)),
                 Claim::Email => items.push(DiscloseItem::Email),

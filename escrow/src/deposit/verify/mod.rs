@@ -281,7 +281,7 @@ impl Verifier<'_> {
             }
             match object(kind, element, Diagnostics::default().at(location)) {
                 Ok(record) => {
-                    self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings)
+                    self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings);
                 }
                 Err(error) if is_valid => self.findings.invalid(location, error),
                 Err(_) => {}
@@ -290,7 +290,7 @@ impl Verifier<'_> {
         }
         match (element.namespace.as_str(), element.name.as_str()) {
             ("rde", "watermark") => {
-                self.verdict.watermark = element.text().and_then(|it| RecordTime::parse(&it))
+                self.verdict.watermark = element.text().and_then(|it| RecordTime::parse(&it));
             }
             ("rde", "rdeMenu") => self.manifest.menu = texts(element, "objURI"),
             ("rdeHeader", "header") => self.header(element),
@@ -304,7 +304,7 @@ impl Verifier<'_> {
                 self.manifest.epp_extensions = extensions.map(|all| texts(all, "extURI")).unwrap_or_default();
             }
             ("rdeIDN", "idnTableRef") => {
-                self.idn_table("rdeIDN", &attribute("id"), [element.get("url"), element.get("urlPolicy")]);
+                self.idn_table("rdeIDN", &attribute("id"), &[element.get("url"), element.get("urlPolicy")]);
             }
             _ if has_tables(element) => self.csv_definitions(element, location, file),
             _ => {}
@@ -334,7 +334,7 @@ impl Verifier<'_> {
         self.verdict.tld = tld;
     }
 
-    fn idn_table(&mut self, namespace: &str, id: &str, urls: [Option<String>; 2]) {
+    fn idn_table(&mut self, namespace: &str, id: &str, urls: &[Option<String>; 2]) {
         self.count(namespace);
         let is_url = |url: &String| {
             let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
@@ -385,7 +385,7 @@ impl Verifier<'_> {
         for table in tables.iter().filter(|table| table.is("idnLanguage")) {
             rows::<SourceError>(table, &log, |row| {
                 let id = row.get("rdeCsv:fIdnTableId").unwrap_or_default();
-                self.idn_table("csvIDN", &id, [row.get("rdeCsv:fUrl"), None]);
+                self.idn_table("csvIDN", &id, &[row.get("rdeCsv:fUrl"), None]);
                 Ok(())
             })?;
         }
@@ -396,10 +396,14 @@ impl Verifier<'_> {
                 self.count(&namespace);
                 match parsed.object {
                     Ok(record) => {
-                        self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings)
+                        self.objects.add(
+                            &record,
+                            (self.expected, self.verdict.watermark),
+                            &mut self.findings,
+                        );
                     }
                     Err(error) => {
-                        self.findings.fatal(4, "RDE_INVALID_CSV", || format!("{}: {error}", parsed.location))
+                        self.findings.fatal(4, "RDE_INVALID_CSV", || format!("{}: {error}", parsed.location));
                     }
                 }
                 Ok(())

@@ -70,7 +70,7 @@ impl Rule for CredentialsUpdate {
                 panel_session::end_others(ctx, &self.user, &self.session)?;
             }
             CredentialEdit::RecoveryCodes(codes) => {
-                sign_in.recovery_codes = second_factor::checked_codes(codes)?
+                sign_in.recovery_codes = second_factor::checked_codes(codes)?;
             }
             CredentialEdit::AddPasskey(passkey) => {
                 validate_passkey(passkey, &sign_in.passkeys)?;
