@@ -48,6 +48,6 @@ fn contact_fields(data: &ContactData) -> Vec<PersonalField> {
         }));
     }
     fields.push(field("email", &data.email));
-    fields.extend(data.identity.iter().map(|identity| field("identity number", &identity.number)));
+    fields.extend(data.identity.iter().map(|identity| field("identity_number", &identity.number)));
     fields
 }

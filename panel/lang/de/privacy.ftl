@@ -43,6 +43,7 @@ privacy-field-organization = Organisation
 privacy-field-address = Anschrift
 privacy-field-phone = Telefon
 privacy-field-fax = Fax
+privacy-field-identity-number = Identifikationsnummer
 privacy-field-email = E-Mail-Adresse
 privacy-field-unconfirmed-email = Unbestätigte E-Mail-Adresse
 privacy-field-registrar = Registrar

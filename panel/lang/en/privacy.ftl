@@ -45,6 +45,7 @@ privacy-field-organization = Organization
 privacy-field-address = Address
 privacy-field-phone = Phone
 privacy-field-fax = Fax
+privacy-field-identity-number = Identity number
 privacy-field-email = E-mail address
 privacy-field-unconfirmed-email = Unconfirmed e-mail address
 privacy-field-registrar = Registrar

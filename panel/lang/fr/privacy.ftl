@@ -43,6 +43,7 @@ privacy-field-organization = Organisation
 privacy-field-address = Adresse
 privacy-field-phone = Téléphone
 privacy-field-fax = Fax
+privacy-field-identity-number = Numéro d’identification
 privacy-field-email = Adresse e-mail
 privacy-field-unconfirmed-email = Adresse e-mail non confirmée
 privacy-field-registrar = Bureau d’enregistrement

@@ -43,6 +43,7 @@ privacy-field-organization = Organisatie
 privacy-field-address = Adres
 privacy-field-phone = Telefoon
 privacy-field-fax = Fax
+privacy-field-identity-number = Identificatienummer
 privacy-field-email = E-mailadres
 privacy-field-unconfirmed-email = Onbevestigd e-mailadres
 privacy-field-registrar = Registrar
