@@ -29,7 +29,7 @@ impl IdnLabels {
                 "tag" => labels.tag = unquoted(value).into(),
                 "allocatableLabels" | "unallocatableLabels" => is_unallocatable = key.starts_with("un"),
                 _ if is_unallocatable => {
-                    labels.unallocatable.extend(key.strip_prefix("- ").map(|it| unquoted(it).into()))
+                    labels.unallocatable.extend(key.strip_prefix("- ").map(|it| unquoted(it).into()));
                 }
                 "- label" if indent <= *outer_indent.get_or_insert(indent) => {
                     labels

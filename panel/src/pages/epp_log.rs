@@ -17,9 +17,11 @@ use registry::{RegistrarId, Timestamp, registrar};
 
 const ROWS: usize = 40;
 
+type LogFilter = (Vec<String>, Option<(RegistrarId, String)>);
+
 /// The words of the filter, and the registrar. Staff name one in the field `registrar`, or among the words: by its clID,
 /// alone or as `registrar:CLID`.
-fn parse_filter(ctx: &RequestContext) -> Result<(Vec<String>, Option<(RegistrarId, String)>), PageError> {
+fn parse_filter(ctx: &RequestContext) -> Result<LogFilter, PageError> {
     let mut words: Vec<String> = ctx.query.get("q").split_whitespace().map(str::to_owned).collect();
     if let Some(own) = ctx.registrar() {
         return Ok((words, Some((own, String::new()))));

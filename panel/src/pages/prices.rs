@@ -112,7 +112,7 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
         match end {
             None => shown.push(row.clone()),
             Some(Some(end)) if row.until.is_none_or(|until| until > end) => {
-                shown.push(PriceRow { from: Some(end), ..row.clone() })
+                shown.push(PriceRow { from: Some(end), ..row.clone() });
             }
             Some(_) => {}
         }

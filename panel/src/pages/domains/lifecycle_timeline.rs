@@ -133,7 +133,7 @@ pub fn upcoming_events(
         }
         DomainStage::Active => all.push(task("expired", Severity::Warn, Shape::Half, domain.expiry)),
         DomainStage::PendingCreate(pending) => {
-            all.push(task("not-approved", Severity::Warn, Shape::Half, pending.until))
+            all.push(task("not-approved", Severity::Warn, Shape::Half, pending.until));
         }
         DomainStage::OnHold { until } => all.push(task("deleted", Severity::Error, Shape::Square, *until)),
         DomainStage::PendingRestore { until, .. } => {

@@ -55,10 +55,8 @@ fn requested(name: &DomainName, apex: &Apex, needs_keys: bool) -> Result<(Vec<Ds
     }
     let has_key = |ds: &Ds, keys: &[DnsKey]| keys.iter().any(|key| refers_to(ds, &apex.zone, key));
     let has_ds = |key: &DnsKey| ds.iter().any(|ds| refers_to(ds, &apex.zone, key));
-    if !ds.is_empty()
-        && !keys.is_empty()
-        && !(ds.iter().all(|ds| has_key(ds, &keys)) && keys.iter().all(has_ds))
-    {
+    let has_both = !ds.is_empty() && !keys.is_empty();
+    if has_both && !(ds.iter().all(|ds| has_key(ds, &keys)) && keys.iter().all(has_ds)) {
         return Err(FindingKind::CdsMismatch.about(""));
     }
     ds.retain(|ds| ds.digest_type != SHA_1);

@@ -59,7 +59,7 @@ impl RrSet {
         for record in section.iter().filter(|record| record.owner().name_eq(owner)) {
             match record.data() {
                 Data::Rrsig(signature) if signature.type_covered() == rtype => {
-                    set.signatures.push(signature.clone())
+                    set.signatures.push(signature.clone());
                 }
                 _ if record.rtype() == rtype => set.records.push(record.clone()),
                 _ => {}

@@ -58,7 +58,7 @@ impl Client {
         for set in [&check.apex.dnskey, &check.apex.soa].into_iter().chain(&sets) {
             match set.signed_by(&name, &keys) {
                 Some(valid) => {
-                    check.expiration = Some(valid.expiration.min(check.expiration.unwrap_or(u32::MAX)))
+                    check.expiration = Some(valid.expiration.min(check.expiration.unwrap_or(u32::MAX)));
                 }
                 None => check.is_valid = false,
             }

@@ -98,7 +98,7 @@ pub(crate) async fn respond<B: Backend>(
     match (&filled, wait_s) {
         (Ok(()), _) => {}
         (Err(_), Some(seconds)) => {
-            page.error = Some(texts.with("error-limited", &[("seconds", seconds.into())]))
+            page.error = Some(texts.with("error-limited", &[("seconds", seconds.into())]));
         }
         (Err(_), None) => page.error = Some(texts.get("error-unavailable")),
     }

@@ -74,7 +74,7 @@ impl ResponseContext<'_> {
                     encode_onto(&mut body, &self.host_object(host, link));
                 }
                 SearchResult::Registrar(registrar) => {
-                    encode_onto(&mut body, &self.inner_registrar(registrar))
+                    encode_onto(&mut body, &self.inner_registrar(registrar));
                 }
                 SearchResult::Contact(found) => {
                     let redacted = redaction::for_entity(found, EntitySelector::SearchResult(index));

@@ -183,7 +183,7 @@ impl ZoneWatch {
             match (*role, result) {
                 (_, Err(QueryError::NoRoute)) => {}
                 (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => {
-                    observations.push((Role::Signer, *at, result.ok()))
+                    observations.push((Role::Signer, *at, result.ok()));
                 }
                 (Role::Secondary, _) => {}
                 (role, result) => observations.push((role, *at, result.ok())),
