@@ -17,7 +17,7 @@ impl Jobs {
         let (progress, mut client) = (job.progress(), None);
         loop {
             job.wait().await;
-            job.run(self.send_queued(&mut client, &progress)).await;
+            job.run(Box::pin(self.send_queued(&mut client, &progress))).await;
         }
     }
 

@@ -64,7 +64,7 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
             () = wait_until_seeded(&jobs) => return registry_clock::return_to_present(),
             _ = job.wait() => {}
         }
-        job.run(fill(&jobs, command_log.as_ref(), &data_dir, &progress)).await;
+        job.run(Box::pin(fill(&jobs, command_log.as_ref(), &data_dir, &progress))).await;
     }
 }
 

@@ -15,7 +15,8 @@ fn after_a_failover_the_agent_has_one_complete_deposit() {
     register_many(&registry, 80);
     set_destination(&registry, &agent, "escrow example --part-kib 1");
     wait_for(&registry, 1, "deposit example", "delivered");
-    let stalls: [(&str, fn(&[String]) -> bool); 2] = [
+    type IsReached = fn(&[String]) -> bool;
+    let stalls: [(&str, IsReached); 2] = [
         // while it uploads
         ("2027-03-07", |files| files.iter().filter(|name| name.ends_with(".part")).count() >= 2),
         // while it renames

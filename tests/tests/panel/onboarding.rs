@@ -34,7 +34,7 @@ async fn scan(browser: &Browser, registry: &TestCluster) -> TotpSecret {
             assert_eq!(uri.trim(), format!("otpauth://totp/Registry:olga?secret={key}&issuer=Registry"));
         }
         Err(_) => {
-            println!("SKIPPED: zbar-tools is not installed, so the QR code was not read; run tests/run")
+            println!("SKIPPED: zbar-tools is not installed, so the QR code was not read; run tests/run");
         }
     }
     TotpSecret::parse(&key).unwrap()

@@ -93,6 +93,7 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     let forwarded =
         to_registrant().into_iter().find(|mail| mail.contains("> Rita <rita@rights.example>:")).unwrap();
     assert!(forwarded.lines().any(|line| line == "> The registry"), "{forwarded}");
-    assert_eq!((0..10).map(|_| send().0).last().unwrap(), "429");
+    let statuses: Vec<_> = (0..10).map(|_| send().0).collect();
+    assert_eq!(statuses[9], "429");
     assert!(!registry.log().contains("rita@"));
 }

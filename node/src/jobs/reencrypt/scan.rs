@@ -185,7 +185,7 @@ pub(super) fn scan(
             batch.next = Some(ScanCursor::FormerContacts { after: None });
         }
         ScanCursor::FormerContacts { after } => {
-            scan_former_contacts(view, (keys, repository), goal, after, &mut batch)?
+            scan_former_contacts(view, (keys, repository), goal, after, &mut batch)?;
         }
         ScanCursor::Registrars => scan_passwords(view, (keys, repository), goal, &mut batch)?,
         ScanCursor::Users => scan_users(view, (keys, repository), goal, &mut batch)?,

@@ -68,7 +68,7 @@ impl fmt::Display for KnotConfig<'_> {
         )?;
         match server.role {
             Role::Signer | Role::Standby => {
-                writeln!(f, "    dnssec-signing: on\n    serial-policy: unixtime")?
+                writeln!(f, "    dnssec-signing: on\n    serial-policy: unixtime")?;
             }
             Role::Validator => writeln!(f, "    dnssec-validation: on")?,
             Role::Public => {}
