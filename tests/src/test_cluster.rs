@@ -18,7 +18,6 @@ use std::{
 use tempfile::TempDir;
 
 /// How long a registry may take to become ready on a busy machine.
-/// On a busy machine, the demonstration takes more than a minute to write its history.
 const READY_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// The program of a node.
