@@ -80,8 +80,11 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
     replace_a_lost_node(&mut deployment);
     deployment.follow("Make and verify a backup");
     let mut names = backed_up(&mut deployment, "cluster.toml", load);
-    let digest = deployment.json(&format!("{ADMIN} cluster status --digest"))["majority"].clone();
-    let moment = Timestamp(now_ms());
+    // Background jobs write now and then. The digest is that of the moment only if it is the same afterwards.
+    let mut current_digest =
+        || deployment.json(&format!("{ADMIN} cluster status --digest"))["majority"].clone();
+    let mut tries = (0..10).map(|_| (current_digest(), Timestamp(now_ms()), current_digest()));
+    let (digest, moment, _) = tries.find(|(before, _, after)| before == after).expect("a quiet moment");
 
     leave_a_stale_section(&deployment);
     let output = deployment.follow("Practice a restore").concat();
