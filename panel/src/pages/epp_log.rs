@@ -49,7 +49,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         only if only == "all" || is_id => "all",
         _ => "refused",
     };
-    words.extend((only == "logins").then(|| "login".to_owned()));
+    words.extend((only == "logins").then(|| "command:login".to_owned()));
     let query = CommandQuery {
         registrar: chosen.as_ref().map(|(id, _)| id.0),
         words,
@@ -224,7 +224,7 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
     let mut properties = vec![
         Property::new(
             ctx.t("sent-at"),
-            Line::from(Timestamp(record.at).to_string()).and(Inline::Muted(time)),
+            Line::from(Inline::Code(Timestamp(record.at).to_string())).and(Inline::Muted(time)),
         ),
         Property::new(ctx.t("client-trid"), Inline::Code(record.cltrid.clone())),
         Property::new(ctx.t("server-trid"), Inline::Code(record.svtrid.clone())),

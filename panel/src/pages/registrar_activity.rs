@@ -74,7 +74,7 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
     }
     let query = CommandQuery {
         registrar: Some(id.0),
-        words: vec!["login".into()],
+        words: vec!["command:login".into()],
         most: 10,
         ..CommandQuery::default()
     };

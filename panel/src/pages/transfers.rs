@@ -91,7 +91,7 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
         Column::new(ctx.t("from")).secondary(),
         Column::new(ctx.t("to")).secondary(),
         Column::new(ctx.t("outcome")),
-        Column::new(ctx.t("time")),
+        Column::new(ctx.t("time")).secondary(),
     ];
     let row = |transfer: &TransferInfo| {
         let outcome = match transfer.status {
@@ -102,7 +102,7 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
             _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("transfer-cancelled")),
         };
         vec![
-            Cell::from(domains::link_if_visible(ctx, &transfer.object)),
+            Cell::from(domains::link_if_visible(ctx, &transfer.object)).sub(ctx.texts.date(transfer.action)),
             registrar_link(ctx, &transfer.losing).into(),
             registrar_link(ctx, &transfer.gaining).into(),
             outcome.into(),

@@ -14,7 +14,7 @@ const RESULTS_MAX: usize = 200;
 pub struct CommandQuery {
     /// The number of a registrar; `None`: all of them.
     pub registrar: Option<u64>,
-    /// Each word must be in the object, the command, the code or an identifier.
+    /// Each word must be in the object, the command, the code or an identifier. `command:login` matches only the command.
     pub words: Vec<String>,
     pub refused: bool,
     /// Only commands answered before this instant.
@@ -27,7 +27,8 @@ pub struct CommandQuery {
 impl CommandQuery {
     fn matches(&self, record: &CommandRecord) -> bool {
         let has = |word: &String| {
-            record.object.contains(word.as_str())
+            word.strip_prefix("command:") == Some(record.verb.as_str())
+                || record.object.contains(word.as_str())
                 || record.verb.contains(word.as_str())
                 || record.cltrid.eq_ignore_ascii_case(word)
                 || record.svtrid == *word

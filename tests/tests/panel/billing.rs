@@ -56,7 +56,7 @@ async fn run_tasks(has_scripts: bool) {
     browser.log_in("alpha").await;
     compare_invoice_with_statement(&browser).await;
     browser.follow("Prices").await;
-    for text in ["11.00", "1 Oct 2027", "spring", "25 %"] {
+    for text in ["11.00", "1 Oct 2027", "spring", "25% off"] {
         browser.wait_for_text(text).await;
     }
 }

@@ -13,6 +13,7 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     let mut open = registry.session(2, "alpha");
     let renew = r#"<renew><domain:renew xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>example.test</domain:name><domain:curExpDate>2001-01-01</domain:curExpDate></domain:renew></renew>"#;
     let svtrid = open.command(renew).expect("a response").text("svTRID").expect("an id").to_owned();
+    assert_eq!(open.create("login.example").expect("a response").code, 1000);
     for handle in ["beta", "nobody"] {
         let response =
             Session::open(registry.at(3, 7700)).try_login(handle, WRONG_PASSWORD).expect("a response");
@@ -26,7 +27,8 @@ fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
         });
         text
     };
-    wait_for("/epp?only=logins", "unknown client ID");
+    wait_for("/epp?only=all", "login.example");
+    assert!(!wait_for("/epp?only=logins", "unknown client ID").contains("login.example"));
     wait_for("/epp?only=logins&registrar=beta", "2200");
     let beta = wait_for("/registrars/beta", "The password was wrong.");
     let details =
