@@ -104,8 +104,7 @@ impl Rule for RetentionSweep {
             registrant_message::erase(ctx, number)?;
         }
         for key in &self.versions {
-            if let Some(old) = former_data::erasable(ctx, *key, settings, ctx.at)?
-            {
+            if let Some(old) = former_data::erasable(ctx, *key, settings, ctx.at)? {
                 former_data::erase(ctx, *key, &old)?;
             }
         }

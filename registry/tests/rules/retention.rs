@@ -184,7 +184,8 @@ fn a_lock_keeps_former_versions_beyond_their_period() {
         let update = ContactUpdate { handle: "reg-1".into(), add, rem, ..Default::default() };
         fixture.done(&operator().with_reason("court order"), Command::ContactUpdate(Box::new(update)));
     };
-    let versions = || fixture.view().keys(&FORMER_CONTACT_END, ..).map(|key| key.unwrap().1).collect::<Vec<_>>();
+    let versions =
+        || fixture.view().keys(&FORMER_CONTACT_END, ..).map(|key| key.unwrap().1).collect::<Vec<_>>();
     change(vec!["serverDeleteProhibited".into()], vec![]);
     sweep_after(&fixture, 11);
     // the lock may come between the scan and its command
