@@ -88,13 +88,16 @@ pub fn stats(
         registrars.insert(registrar);
         *net.entry(money.currency).or_default() += money.units;
     }
+    let mut changes = previews.iter().flat_map(|preview| &preview.objects).flat_map(|object| &object.changes);
+    let is_transfer = changes.any(|change| change.field == "transfer");
     let mut all = Vec::new();
     for ((movement, currency), (sum, registrars)) in sums {
         let (key, units) = (movement.as_str(), if movement == Movement::Posted { sum } else { sum.abs() });
         let mut about = match movement {
             Movement::Charged => services(ctx, previews.iter().flat_map(|preview| &preview.charges)),
             Movement::Refunded => services(ctx, previews.iter().flat_map(|preview| &preview.refunds)),
-            Movement::Reserved => vec![ctx.t("review-reserved-text")],
+            Movement::Reserved if is_transfer => vec![ctx.t("review-reserved-text")],
+            Movement::Reserved => vec![ctx.t("review-reserved-other-text")],
             Movement::Released => vec![ctx.t("review-released-text")],
             Movement::Posted => Vec::new(),
         };

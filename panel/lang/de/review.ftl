@@ -83,3 +83,5 @@ field-one-time-codes = Authenticator-App
 field-mark = Art
 field-since = Seit
 field-note = Notiz
+review-reserved-other-text = Wird belastet, sobald der Antrag freigegeben ist
+review-lock-fee = Die Sperre beginnt, sobald alle Kontakte per E-Mail bestätigt haben. Dann und in jedem weiteren Jahr werden { $amount } belastet.

@@ -83,3 +83,5 @@ field-one-time-codes = Authenticator app
 field-mark = Type
 field-since = Since
 field-note = Note
+review-reserved-other-text = Charged when the request is approved
+review-lock-fee = The lock begins when every contact has confirmed by e-mail. { $amount } is charged then, and every year after.

@@ -83,3 +83,5 @@ field-one-time-codes = Application d’authentification
 field-mark = Type
 field-since = Depuis
 field-note = Note
+review-reserved-other-text = Débité lorsque la demande est approuvée
+review-lock-fee = Le verrouillage commence lorsque tous les contacts ont confirmé par e-mail. Un montant de { $amount } est alors débité, puis chaque année.

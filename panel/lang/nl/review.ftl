@@ -83,3 +83,5 @@ field-one-time-codes = Authenticator-app
 field-mark = Soort
 field-since = Sinds
 field-note = Notitie
+review-reserved-other-text = Wordt afgeschreven zodra het verzoek is goedgekeurd
+review-lock-fee = De vergrendeling begint zodra alle contacten per e-mail hebben bevestigd. Dan en elk jaar daarna wordt { $amount } afgeschreven.

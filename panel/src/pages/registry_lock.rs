@@ -182,6 +182,7 @@ fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> C
 
 pub async fn act(ctx: RequestContext) -> PageResult {
     let (name, form) = page(&ctx).await?;
+    let fee = fee_notice(&ctx, &name)?;
     let (to, name, context) = (path(name.as_str()), name.to_string(), ctx.operation_context()?);
     let (contacts, language) = (ctx.form.lines("people"), Some(ctx.texts.tag().to_owned()));
     let (word, shown) = (ctx.form.get("do"), view::unicode_name(&name).into_owned());
@@ -202,6 +203,18 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     };
     let button = ctx.t(&format!("registry-lock-do-{word}"));
     let dialog = Dialog::new(format!("{button}: {shown}"), button, to);
-    preview::show(&ctx, prepared, dialog.explain(ctx.t(&format!("registry-lock-about-{word}"))), Some(form))
-        .await
+    let about =
+        fee.filter(|_| word == "request").unwrap_or_else(|| ctx.t(&format!("registry-lock-about-{word}")));
+    preview::show(&ctx, prepared, dialog.explain(about), Some(form)).await
+}
+
+/// What a lock will cost. A request books nothing, so its review has no other amount.
+fn fee_notice(ctx: &RequestContext, name: &DomainName) -> Result<Option<String>, PageError> {
+    let Some(found) = registry::domain::by_name(&ctx.view, name)? else { return Ok(None) };
+    let Some((_, tld)) = registry::tld::all(&ctx.view)?.into_iter().find(|(tld, _)| name.is_child_of(tld))
+    else {
+        return Ok(None);
+    };
+    let fee = registry_lock::yearly_fee(&ctx.view, &tld.policy, found.sponsor)?;
+    Ok(fee.map(|fee| ctx.t_args("review-lock-fee", &[("amount", group_digits(&fee.to_string()).into())])))
 }

@@ -18,7 +18,7 @@ use registry::{
 use std::collections::BTreeMap;
 use storage::Read;
 
-const SEEDS: u64 = 4;
+const SEEDS: u64 = 5;
 const STEPS: usize = 70;
 const NAMES: u64 = 12;
 const REGISTRARS: [&str; 2] = ["alpha", "beta"];
@@ -46,11 +46,13 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
     let mut price = || format!("\"{}.{:02}\"", 1 + random.below(20), random.below(100));
     let file = format!(
         "zone = \"shop\"\ncurrencies = [\"EUR\"]\nadd_grace_days = {}\ntransfer_pending_days = {}\nrestore_report_days = 0\n\
+         pending_create_days = {}\nregistry_lock_fee = {{ EUR = \"41.50\" }}\n\
          price = [{{ currency = \"EUR\", create = {}, renew = {}, transfer = {}, restore = {} }},\n\
          {{ currency = \"EUR\", class = \"gold\", create = \"310.00\", renew = \"120.00\", transfer = \"120.00\", restore = \"standard\" }}]\n\
          promotion = [{{ name = \"launch\", on = [\"create\", \"renew\"], percent = 35, from = 2026-01-01T00:00:00Z, until = 2026-12-01T00:00:00Z, limit = 2 }}]\n",
         5 * (seed % 2),
         if seed % 4 == 3 { 0 } else { 5 },
+        if seed == 4 { 10 } else { 0 },
         price(),
         price(),
         price(),
@@ -118,6 +120,7 @@ fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, 
         return (who, if random.below(3) == 0 { "bulk create" } else { "create" }, "/domains/new".into());
     };
     let kinds: &[&str] = match () {
+        () if domain.pending_create().is_some() => &["approve create", "approve create", "reject create"],
         () if domain.stage.is_deleted() => &["restore"],
         () if domain.pending_transfer().is_some() => &["approve", "approve", "reject", "cancel"],
         () => &["renew", "bulk renew", "delete", "transfer", "transfer"],
@@ -126,6 +129,8 @@ fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, 
     match kind {
         "transfer" => (other, kind, "/transfers".into()),
         "cancel" => (other, kind, format!("/domains/{name}/cancel")),
+        "approve create" => ("staff", kind, format!("/pending-creates/{name}/approve")),
+        "reject create" => ("staff", kind, format!("/pending-creates/{name}/reject")),
         "bulk renew" => (sponsor, kind, "/bulk".into()),
         _ => (if random.below(4) == 0 { "staff" } else { sponsor }, kind, format!("/domains/{name}/{kind}")),
     }
@@ -181,12 +186,33 @@ async fn the_review_shows_what_is_booked_or_reserved() {
         }
     }
     println!("actions that moved money: {with_money:?}");
-    for kind in
-        ["create", "bulk create", "renew", "bulk renew", "delete", "restore", "transfer", "approve", "cancel"]
-    {
+    for kind in [
+        "create",
+        "bulk create",
+        "renew",
+        "bulk renew",
+        "delete",
+        "restore",
+        "transfer",
+        "approve",
+        "cancel",
+        "approve create",
+    ] {
         assert!(
             with_money.get(kind).is_some_and(|count| *count > 0),
             "no {kind} moved money: {with_money:?}"
         );
     }
+}
+
+/// The fee is booked only when the lock contacts have confirmed.
+#[tokio::test]
+async fn the_review_of_a_registry_lock_names_its_fee() {
+    let harness = Harness::new();
+    create_tld(&harness, 0, &mut Random(1));
+    let review = harness.post("alpha-owner", "/domains/new", &[("names", "n1.shop")]).await;
+    confirm(&harness, "alpha-owner", &review).await;
+    let fields = [("do", "request"), ("people", "Ada Keyholder <ada@security.example>")];
+    let review = harness.post("alpha-owner", "/domains/n1.shop/registry-lock", &fields).await;
+    assert!(review.text.contains("name=\"ticket\"") && review.text.contains("41.50 EUR"), "{}", review.text);
 }
