@@ -14,6 +14,7 @@ use operations::{
     CloseDomainCase, CountDomainCases, DomainCaseDetails, DomainCaseView, LiftMeasure, ListDomainCases,
     OpenDomainCase, SetCaseDeadline, ShowDomainCase, TakeMeasure,
 };
+use registry::view::both_forms;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -157,7 +158,7 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
         [
             case.number.to_string(),
             case.category.clone(),
-            format!("{}{more}", case.domain),
+            format!("{}{more}", both_forms(&case.domain)),
             source(case),
             state(case),
             due,
@@ -190,7 +191,7 @@ fn render_case(details: &DomainCaseDetails) -> String {
     let case = &details.case;
     let domains = details.domains.iter().map(|it| {
         let measures = if it.is_registered { it.measures.join(", ") } else { "purged".into() };
-        format!("{} ({}) {measures}", it.name, it.registrar).trim_end().to_owned()
+        format!("{} ({}) {measures}", both_forms(&it.name), it.registrar).trim_end().to_owned()
     });
     KeyValues::default()
         .with("case", &case.number)

@@ -13,6 +13,7 @@ use operations::{
     RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
     RequestUnlock, ShowRegistryLock,
 };
+use registry::view::both_forms;
 
 #[derive(Debug, Subcommand)]
 pub enum RegistryLockCommand {
@@ -91,7 +92,7 @@ fn render_list(locks: &[RegistryLockView]) -> String {
     let Some(last) = locks.last() else { return "there are no registry locks".into() };
     let row = |lock: &RegistryLockView| {
         let request = lock.request.as_ref().map_or_else(|| "-".into(), render_request);
-        [lock.name.clone(), lock.registrar.clone(), state(lock), request]
+        [both_forms(&lock.name).into_owned(), lock.registrar.clone(), state(lock), request]
     };
     let table =
         columns(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks.iter().map(row).collect::<Vec<_>>());
@@ -103,7 +104,7 @@ fn render_list(locks: &[RegistryLockView]) -> String {
 
 fn render_lock(lock: &RegistryLockView) -> String {
     KeyValues::default()
-        .with("domain", &lock.name)
+        .with("domain", &both_forms(&lock.name))
         .with("registrar", &lock.registrar)
         .with("state", &state(lock))
         .with_optional("since", lock.since)
