@@ -331,11 +331,13 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
         .with("secret", added.secret.expose())
         .with("catalog zone", &added.catalog)
         .text();
-    let head = format!("{} can take the zones with this key:", added.key);
+    // a key that the registry makes has the provider's name
+    let name = &added.key;
+    let head = format!("{name} can take the zones with this key:");
     CommandOutput::new(
         added,
         format!(
-            "{head}\n{text}`namingo-admin zone config --output DIR` writes the configuration for its servers."
+            "{head}\n{text}`namingo-admin zone config --provider {name} --output DIR` writes the configuration for its servers."
         ),
     )
 }
