@@ -98,7 +98,7 @@ impl Texts {
     /// `in 11 days`, `3 hours ago`
     pub fn relative_time(self, now: Timestamp, at: Timestamp) -> String {
         let away = at.0.saturating_sub(now.0);
-        let id = if away < 0 { "ago" } else { "ahead" };
+        let id = if away <= 0 { "ago" } else { "ahead" };
         self.t_args(id, &[("span", self.duration(away.abs()).into())])
     }
 
@@ -152,6 +152,7 @@ mod tests {
         assert_eq!(from(11 * DAY_MS), "in 11 days");
         assert_eq!(from(-3 * HOUR_MS), "3 hours ago");
         assert_eq!(from(1000), "in 1 second");
+        assert_eq!(from(0), "0 seconds ago");
         assert_eq!(from(-800 * DAY_MS), "2 years ago");
     }
 }
