@@ -80,7 +80,7 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.wait_for_text("colleague").await;
     browser.log_out().await;
 
-    let path = link(&server, "answer");
+    let path = link(&server, "responded");
     browser.open(&path).await;
     browser.wait_for_text("The trademark is registered").await;
     assert!(!browser.contains(GRANTED).await, "data is shown without the code");

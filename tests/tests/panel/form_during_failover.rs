@@ -31,7 +31,7 @@ async fn form_survives_leader_failure() {
     };
     browser.in_new_tab(read).await;
     browser.press("Continue").await;
-    browser.wait_for_text("3 years").await;
+    browser.wait_for_text(&format!(" {}, ", before + 3)).await;
     browser.press("Renew domain").await;
     browser.wait_for_text("Your input is still here").await;
     assert_eq!(year_of_expiry(&registry), before);
