@@ -1,5 +1,5 @@
-//! Follows every link and submits every form of the demonstration, as each role and in every language. No page may be
-//! missing, forbidden or broken, or lack a text.
+//! Follows every link and submits every form of the demonstration, as each role. Each role has one of the languages. No
+//! page may be missing, forbidden or broken, or lack a text. A form that refuses the crawler's input passes.
 //!
 //! The demonstration has thousands of objects, so the crawler opens a few pages of each kind. It fills in forms, confirms
 //! their reviews, and opens the pages to which they lead.
