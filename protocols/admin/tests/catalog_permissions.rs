@@ -30,10 +30,18 @@ use storage::View;
 const WITHOUT_COMMAND: [&str; 6] =
     ["clock/accept", "cluster/transfer-leader", "backup/create", "drill/start", "mail/test", "zone/export"];
 
-/// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, or
-/// members that all answer. `duty/set-sftp` needs OpenPGP keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 5] =
-    ["duty/set-sftp", "mail/returned", "money/close", "disclosure/approve", "cluster/upgrade"];
+/// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
+/// that all answer, a published delegation, or a bank statement. `duty/set-sftp` needs OpenPGP keys, and has
+/// the command of `duty/set-icann-api`.
+const NOT_REACHED: [&str; 7] = [
+    "delegation/check",
+    "duty/set-sftp",
+    "mail/returned",
+    "money/close",
+    "money/import",
+    "disclosure/approve",
+    "cluster/upgrade",
+];
 
 /// Commands that only record that a query was made. Their rule does not decide who may send the query.
 const QUERIES: [&str; 2] = ["outcome", "disclosure/show"];
