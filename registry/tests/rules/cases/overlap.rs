@@ -77,7 +77,7 @@ impl World {
                 commands.push(decide("reg-1", CaseDecision::Hold));
             }
             Party::RegistryLock => {
-                self.confirm(if ends { NewLockChange::Remove } else { NewLockChange::Lock(people(1)) })
+                self.confirm(if ends { NewLockChange::Remove } else { NewLockChange::Lock(people(1)) });
             }
             Party::Case(number) => commands.push(close(number)),
         }
