@@ -31,10 +31,12 @@ const WITHOUT_COMMAND: [&str; 6] =
     ["clock/accept", "cluster/transfer-leader", "backup/create", "drill/start", "mail/test", "zone/export"];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
-/// that all answer, a published delegation, or a bank statement. `duty/set-sftp` needs OpenPGP keys, and has
-/// the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 7] = [
+/// that all answer, a published delegation, a confirmed registry lock, or a bank statement. `duty/set-sftp` needs OpenPGP
+/// keys, and has the command of `duty/set-icann-api`.
+const NOT_REACHED: [&str; 9] = [
     "delegation/check",
+    "registry-lock/override",
+    "report/send",
     "duty/set-sftp",
     "mail/returned",
     "money/close",
@@ -78,6 +80,13 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "privacy/registrant" => {
             vec![json!({"name": "shop.example", "on": "2020-01-01T00:00:00Z", "reason": "test"})]
         }
+        "report/dns" => vec![json!({"tld": "example", "month": "2020-01", "remove": true})],
+        "report/disputes" | "report/exemption" => {
+            vec![json!({"tld": "example", "month": "2020-01", "registrar": "alpha"})]
+        }
+        "case/open" => vec![json!({"category": "phishing", "names": ["shop.example"]})],
+        "case/measure" | "case/lift" => vec![json!({"measure": "hold", "text": "test"})],
+        "case/close" => vec![json!({"outcome": "resolved", "text": "test"})],
         "duty/resend" => vec![json!({"kind": "deposit", "tld": "example", "reason": "test"})],
         "duty/remove" => vec![json!({"kind": "escrow", "tld": "example", "reason": "test"})],
         "duty/set-icann-api" => {
