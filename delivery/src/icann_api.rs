@@ -8,7 +8,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const RESPONSE_BYTES_MAX: usize = 64 << 10;
 const NAMESPACE: &str = "urn:ietf:params:xml:ns:iirdea-1.0";
 const ACCEPTED: u16 = 1000;
-/// The interface is switched off for the TLD, for now.
+/// ICANN has disabled the interface for the TLD.
 const DISABLED: u16 = 2007;
 
 /// A failure after which the same report may succeed.

@@ -94,7 +94,7 @@ impl Rule for RegistryLockAct {
                 ctx.by.ensure_reason()?;
                 let pending = new.request.take().filter(|it| it.number == *request);
                 let pending = pending.ok_or_else(|| self.refuse("this request no longer waits"))?;
-                // a node's owner has no name, so nobody could tell whether it is a second person
+                // a node's owner has no name, so nobody could tell whether it is a second user
                 if pending
                     .by
                     .user_name()

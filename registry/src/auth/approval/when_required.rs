@@ -166,7 +166,7 @@ pub fn requires_approval(
             CaseAction::Measure(order) => is_critical_measure(db, by, Some(order)),
             _ => Ok(false),
         },
-        // otherwise the lock contacts are the second person
+        // otherwise the lock contacts give the second approval
         Command::RegistryLockAct(act) => Ok(matches!(act.action, LockAction::Override { .. })),
         Command::PollAck(_) => Ok(false),
         // the registrar has asked for it, so staff are the second party already
