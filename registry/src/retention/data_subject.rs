@@ -67,7 +67,7 @@ pub struct SubjectErase {
     pub versions: Vec<VersionKey>,
 }
 
-/// Why a contact's former versions can't be erased on request: somebody may still need them as evidence.
+/// Why a contact's former versions can't be erased: somebody may still need them as evidence.
 pub fn legal_hold(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
     let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
     for (seen, link) in db.keys(&DOMAIN_CONTACT, id.name_keys()).enumerate() {

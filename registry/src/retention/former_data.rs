@@ -1,7 +1,7 @@
 //! Former versions of contacts. They stay sealed as they were, in a table of their own. The journal is kept for ever, so
 //! it only refers to them.
 
-use super::RetentionSettings;
+use super::{RetentionSettings, data_subject::legal_hold};
 use crate::{
     ContactId, Timestamp,
     contact::{self, Contact, ContactData},
@@ -38,7 +38,7 @@ pub struct FormerVersion {
 impl Record for FormerVersion {}
 
 impl FormerVersion {
-    /// When it is erased.
+    /// When it is erased, unless a case or a lock needs it then.
     pub fn kept_until(&self, settings: RetentionSettings) -> Timestamp {
         self.ended.plus_days(settings.former_contact_days.max(if self.has_mail { MAIL_DAYS } else { 0 }))
     }
@@ -130,9 +130,20 @@ pub fn expired(db: &impl Read, at: Timestamp, limit: usize) -> Result<Vec<Versio
         if found.len() == limit || at < Timestamp(ended).plus_days(settings.former_contact_days) {
             break;
         }
-        if db.get(&FORMER_CONTACT, &key)?.is_some_and(|version| version.kept_until(settings) <= at) {
+        if erasable(db, key, settings, at)?.is_some() {
             found.push(key);
         }
     }
     Ok(found)
+}
+
+/// The version, if its time is over and no case or lock needs it.
+pub(super) fn erasable(
+    db: &impl Read,
+    key: VersionKey,
+    settings: RetentionSettings,
+    at: Timestamp,
+) -> Result<Option<FormerVersion>, StorageError> {
+    let version = db.get(&FORMER_CONTACT, &key)?.filter(|version| version.kept_until(settings) <= at);
+    Ok(if version.is_some() && legal_hold(db, key.0)?.is_some() { None } else { version })
 }

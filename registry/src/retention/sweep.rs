@@ -14,7 +14,7 @@ use crate::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::{CONTACT, FORMER_CONTACT, HOST, UNUSED},
+        tables::{CONTACT, HOST, UNUSED},
     },
     host,
     mail::registrant_message,
@@ -104,8 +104,7 @@ impl Rule for RetentionSweep {
             registrant_message::erase(ctx, number)?;
         }
         for key in &self.versions {
-            if let Some(old) = ctx.get(&FORMER_CONTACT, key)?.filter(|old| old.kept_until(settings) <= ctx.at)
-            {
+            if let Some(old) = former_data::erasable(ctx, *key, settings, ctx.at)? {
                 former_data::erase(ctx, *key, &old)?;
             }
         }

@@ -176,6 +176,28 @@ fn says_who_held_a_name_on_a_day_and_never_guesses() {
 }
 
 #[test]
+fn a_lock_keeps_former_versions_beyond_their_period() {
+    let fixture = Fixture::new().with_contacts();
+    fixture.done(&operator(), settings(0, 10));
+    fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Bo")));
+    let change = |add, rem| {
+        let update = ContactUpdate { handle: "reg-1".into(), add, rem, ..Default::default() };
+        fixture.done(&operator().with_reason("court order"), Command::ContactUpdate(Box::new(update)));
+    };
+    let versions =
+        || fixture.view().keys(&FORMER_CONTACT_END, ..).map(|key| key.unwrap().1).collect::<Vec<_>>();
+    change(vec!["serverDeleteProhibited".into()], vec![]);
+    sweep_after(&fixture, 11);
+    // the lock may come between the scan and its command
+    let late = retention::RetentionSweep { versions: versions(), ..Default::default() };
+    fixture.done(&Actor::System, Command::RetentionSweep(Box::new(late)));
+    assert_eq!(versions().len(), 1);
+    change(vec![], vec!["serverDeleteProhibited".into()]);
+    sweep_after(&fixture, 1);
+    assert!(versions().is_empty());
+}
+
+#[test]
 fn an_erasure_needs_a_reason_and_spares_what_is_in_use() {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&operator(), settings(0, 100));

@@ -215,6 +215,19 @@ fn the_address_of_a_colleague_needs_approval_and_confirmation() {
 }
 
 #[test]
+fn staff_need_approval_to_invite_a_user_again_who_has_a_second_factor() {
+    let fixture = with_ada(Role::Owner);
+    for name in ["max", "kim"] {
+        fixture.done(&operator(), add(name, Role::Administrator));
+    }
+    assert_eq!(fixture.refused(&staff("max"), invite("ada", None, None)), Refusal::ApprovalRequired);
+    fixture.done(&staff("max"), request(invite("ada", None, None)));
+    fixture.done(&staff("kim"), grant(1));
+    // now only a link is replaced
+    fixture.done(&staff("max"), invite("ada", None, None));
+}
+
+#[test]
 fn links_to_unconfirmed_addresses_are_limited() {
     let fixture = with_ada(Role::Owner);
     let change = || set_email("ada", "stranger@example.com");

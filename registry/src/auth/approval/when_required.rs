@@ -183,7 +183,10 @@ pub fn requires_approval(
         Command::UserAdd(add) => Ok(add.registrar.is_none()),
         Command::UserInvite(invite) => match &invite.add {
             Some(add) => Ok(add.registrar.is_none()),
-            None => is_staff(&invite.name),
+            // it replaces the second factor
+            None => Ok(user_by_name(db, &invite.name)?.is_some_and(|user| {
+                user.registrar.is_none() || by.is_operator() && user.totp_secret.is_some()
+            })),
         },
         // whoever reads the new address can reset the password
         Command::UserEmailSet(set) => Ok(by.is_operator() && by.user_name() != Some(&set.name)),
