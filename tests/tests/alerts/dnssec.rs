@@ -18,7 +18,7 @@ fn dnssec_alerts_fire_before_resolvers_fail() {
     signed::create_tld(&registry, "xx", &[]);
     let root = signed::start_root_and_provider(&registry, &["xx"]);
     let [standby, validator, public] = [STANDBY, VALIDATOR, PUBLIC].map(|host| at(&registry, host));
-    let files = signed::write_configs(&registry, 1, &format!("--rehearsal --standby {standby}"));
+    let files = signed::write_configs(&registry, 1, &format!("--short-timings --standby {standby}"));
     let [signer, _validator, public_server] =
         [at(&registry, SIGNER), validator, public].map(|at| signed::start_server(&files[&at]));
     let ds = signed::wanted_ds(&registry, 1, "xx");

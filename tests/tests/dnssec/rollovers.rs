@@ -63,7 +63,7 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
         signed::create_domain(&registry, 1, &format!("first.{zone}"), &["ns.host.invalid"], &[&ds]);
     }
     let root = signed::start_root_and_provider(&registry, &ZONES);
-    let files = signed::write_configs(&registry, 1, "--rehearsal");
+    let files = signed::write_configs(&registry, 1, "--short-timings");
     let [signer, _validator, _public] =
         [SIGNER, VALIDATOR, PUBLIC].map(|host| signed::start_server(&files[&at(&registry, host)]));
     let [xx, yy] = ["xx", "yy"].map(|zone| wanted_ds(&registry, 1, zone));
@@ -81,7 +81,7 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
     let prober = thread::spawn(move || probe(resolver, &stopped));
 
     // xx replaces its KSK, yy its algorithm, and com.xx its ZSK
-    signed::write_configs(&registry, 1, "--rehearsal --algorithm yy=ed25519");
+    signed::write_configs(&registry, 1, "--short-timings --algorithm yy=ed25519");
     signer.knotc("reload");
     signer.knotc("zone-key-rollover xx ksk");
     signer.knotc("zone-key-rollover com.xx zsk");

@@ -89,7 +89,7 @@ pub(super) struct Server<'c> {
     pub key: &'c TsigKey,
     pub primaries: Vec<SocketAddr>,
     pub zones: Vec<ServedZone<'c>>,
-    pub is_rehearsal: bool,
+    pub short_timings: bool,
     base_directory: Option<&'c str>,
 }
 
@@ -106,7 +106,7 @@ impl Chain {
         !self.own.behind_signer.is_empty()
     }
 
-    pub fn servers<'c>(&'c self, base_directory: Option<&'c str>, is_rehearsal: bool) -> Vec<Server<'c>> {
+    pub fn servers<'c>(&'c self, base_directory: Option<&'c str>, short_timings: bool) -> Vec<Server<'c>> {
         let server = |role: Role, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
             role,
             at,
@@ -118,7 +118,7 @@ impl Chain {
                 .filter(|zone| party.serves(&zone.name))
                 .map(|zone| self.served(role, zone))
                 .collect(),
-            is_rehearsal,
+            short_timings,
             base_directory,
         };
         let Some((validator, public)) = self.own.behind_signer.split_first() else {

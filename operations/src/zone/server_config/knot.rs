@@ -12,7 +12,7 @@ const TIMINGS: &str = "    dnskey-ttl: 1h
     propagation-delay: 1h
     rrsig-lifetime: 21d
     rrsig-refresh: 14d";
-const REHEARSAL_TIMINGS: &str = "    dnskey-ttl: 3
+const SHORT_TIMINGS: &str = "    dnskey-ttl: 3
     propagation-delay: 5
     rrsig-lifetime: 120
     rrsig-refresh: 100
@@ -115,9 +115,9 @@ impl KnotConfig<'_> {
     }
 
     fn write_policy(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
-        let (name, is_rehearsal) = (&served.zone.name, self.0.is_rehearsal);
+        let (name, short_timings) = (&served.zone.name, self.0.short_timings);
         if !served.parents.is_empty() {
-            let (interval, delay) = if is_rehearsal { ("1", "5") } else { ("10m", "1h") };
+            let (interval, delay) = if short_timings { ("1", "5") } else { ("10m", "1h") };
             writeln!(
                 f,
                 "\n# An old KSK is retired after these servers have the new DS record, and its TTL has passed."
@@ -132,7 +132,7 @@ impl KnotConfig<'_> {
         writeln!(f, "\npolicy:\n  - id: \"{name}\"\n    algorithm: {}", served.zone.algorithm.name)?;
         writeln!(f, "    ksk-lifetime: 0\n    zsk-lifetime: 90d\n    cds-cdnskey-publish: always")?;
         writeln!(f, "    nsec3: on\n    nsec3-iterations: 0\n    nsec3-salt-length: 0")?;
-        writeln!(f, "{}", if is_rehearsal { REHEARSAL_TIMINGS } else { TIMINGS })?;
+        writeln!(f, "{}", if short_timings { SHORT_TIMINGS } else { TIMINGS })?;
         if served.parents.is_empty() { Ok(()) } else { writeln!(f, "    ksk-submission: \"{name}\"") }
     }
 }

@@ -21,7 +21,7 @@ use std::net::SocketAddr;
 use storage::View;
 
 /// The longest TTL with which timings of seconds are safe.
-const REHEARSAL_TTL_MAX: u32 = 30;
+const SHORT_TIMINGS_TTL_MAX: u32 = 30;
 
 /// A name server program.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -57,7 +57,7 @@ pub struct GenerateServerConfig {
     pub primaries: Vec<String>,
     /// Use timings of seconds, to rehearse rollovers on a test registry
     #[arg(long)]
-    pub rehearsal: bool,
+    pub short_timings: bool,
     /// An absolute path below which each server keeps its data; default: the directories of Debian's packages
     #[arg(skip)]
     pub directory: Option<String>,
@@ -128,7 +128,7 @@ impl Query for GenerateServerConfig {
                 "{name} has no servers behind a signer, so these files serve the zones unsigned"
             ));
         }
-        let files = chain.servers(self.directory.as_deref(), self.rehearsal);
+        let files = chain.servers(self.directory.as_deref(), self.short_timings);
         Ok(ServerConfigs { files: files.iter().map(|server| self.file(server, signer)).collect(), warnings })
     }
 }
@@ -140,8 +140,8 @@ impl GenerateServerConfig {
         };
         match signer {
             NameServerSoftware::Nsd => Err(invalid("NSD can't sign; choose knot or bind as the signer")),
-            NameServerSoftware::Bind if self.rehearsal => {
-                Err(invalid("a rehearsal needs knot as the signer"))
+            NameServerSoftware::Bind if self.short_timings => {
+                Err(invalid("short timings need knot as the signer"))
             }
             _ if !self.directory.as_deref().is_none_or(is_plain) => Err(invalid(
                 "the directory must be an absolute path without quotation marks, backslashes or %",
@@ -224,9 +224,9 @@ impl GenerateServerConfig {
             let ttls =
                 own.iter().filter_map(|record| record.ttl_s).chain([ttl.ns, ttl.ds, ttl.glue, ttl.negative]);
             let max_ttl_s = ttls.max().unwrap_or_default();
-            if self.rehearsal && max_ttl_s > REHEARSAL_TTL_MAX {
+            if self.short_timings && max_ttl_s > SHORT_TIMINGS_TTL_MAX {
                 return Err(invalid(format!(
-                    "a rehearsal needs TTLs of at most {REHEARSAL_TTL_MAX} s, and {name} has {max_ttl_s} s"
+                    "short timings need TTLs of at most {SHORT_TIMINGS_TTL_MAX} s, and {name} has {max_ttl_s} s"
                 )));
             }
             let status = statuses.iter().find(|status| status.zone == name);
