@@ -101,7 +101,8 @@ pub fn causes(
     Ok(all)
 }
 
-/// Applies the status lists of an update, and returns the domain's statuses. Staff add and remove only their own.
+/// Applies the status lists of an update, and returns the domain's statuses. Staff add and remove only their own. If
+/// they remove any, the list may name absent ones too, so a lock can be lifted of which only a part is set.
 ///
 /// # Errors
 /// [`Refusal::StatusHeld`] if the update only removes statuses that have other causes; those of
@@ -121,7 +122,12 @@ pub(crate) fn update_staff_statuses(
     };
     // they are sorted, and staff come first
     let is_of_others = |word: &&String| causes_of(word).first().is_some_and(|cause| *cause != Cause::Staff);
-    let own: Vec<String> = rem.iter().filter(|word| !is_of_others(word)).cloned().collect();
+    let lifts_any = rem.iter().any(|word| causes_of(word).contains(&Cause::Staff));
+    let is_absent = |word: &str| {
+        Status::parse(word).is_some_and(|status| !status.is_client_status()) && causes_of(word).is_empty()
+    };
+    let is_skipped = |word: &&String| is_of_others(word) || (lifts_any && is_absent(word));
+    let own: Vec<String> = rem.iter().filter(|word| !is_skipped(word)).cloned().collect();
     if let Some(status) = rem.first().filter(|_| own.is_empty() && add.is_empty()) {
         let causes: Vec<String> = causes_of(status).iter().map(ToString::to_string).collect();
         return Err(Refusal::StatusHeld {

@@ -60,6 +60,18 @@ fn staff_lift_only_their_own_statuses() {
 }
 
 #[test]
+fn staff_lift_a_lock_of_which_they_set_only_a_part() {
+    let fixture = with_domains();
+    let unlock = || statuses("a.example", &[], &LOCK);
+    fixture.done(&operator(), statuses("a.example", &["serverHold", LOCK[1]], &[]));
+    let misspelt = statuses("a.example", &[], &[LOCK[1], "serverUpdateProhibitted"]);
+    assert_eq!(fixture.refused(&operator(), misspelt).reason(), "absent");
+    fixture.done(&operator(), unlock());
+    assert_eq!(causes(&fixture, "a.example"), ["serverHold staff"]);
+    assert_eq!(fixture.refused(&operator(), unlock()).reason(), "absent");
+}
+
+#[test]
 fn unhold_names_a_cause_that_is_not_stored() {
     let fixture = with_domains();
     let policy = registry::tld::Policy {
