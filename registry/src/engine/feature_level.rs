@@ -116,6 +116,9 @@ impl Rule for LevelRaise {
         if self.to <= level {
             return Err(Refusal::LevelNotHigher { level, to: self.to }.into());
         }
+        if level < 3 && self.to >= 3 {
+            crate::billing::ledger::payment::index_earlier_payments(ctx)?;
+        }
         match ctx.get(&LEVEL, &0)? {
             Some(old) => ctx.replace(&LEVEL, &0, &old, &u64::from(self.to))?,
             None => ctx.insert(&LEVEL, &0, &u64::from(self.to))?,

@@ -181,6 +181,8 @@ pub const ADD_GRACE_DELETED: Table<(RegistrarId, TldId, Month, u32), AgpRefund> 
 pub const TOKEN: Table<[u8; 32], billing::AllocationToken> = Table::new(55, "token");
 /// (currency, the bank's reference) → the entry of a payment.
 pub const PAYMENT: Table<(Currency, String), EventKey> = Table::new(56, "payment");
+/// (log index, step, event) of every payment, from feature level 3.
+pub const PAYMENT_ORDER: Index<(u64, u16, u16)> = Index::new(130, "payment_order");
 
 /// Disclosure requests, by number.
 pub const DISCLOSURE: Table<DisclosureId, DisclosureRequest> = Table::new(80, "request");
@@ -363,6 +365,7 @@ pub const ALL: &[TableMeta] = &[
     ADD_GRACE_DELETED.meta(),
     TOKEN.meta(),
     PAYMENT.meta(),
+    PAYMENT_ORDER.meta(),
     ZONE.meta(),
     ZONE_NODE.meta(),
     ZONE_DIFFERENCE.meta(),

@@ -21,6 +21,7 @@ use registry::{
         keys::{Reseal, ResealedValue},
         sealed_values,
     },
+    engine::feature_level::LevelRaise,
     mail::outbox::{self, MailKey},
     registrar::RegistrarUpdate,
 };
@@ -131,6 +132,22 @@ fn a_statement_is_posted_once_however_often_it_is_imported() {
     assert!(fixture.refused(&operator(), changed).to_string().contains("was imported as 5.00 EUR"));
     assert_eq!(balance(&fixture), -1804);
     assert_eq!(fixture.refused(&ALPHA, statement(&fixture, &lines)), Refusal::NotOperator);
+}
+
+#[test]
+fn a_recent_manual_payment_is_a_possible_duplicate_even_from_before_the_upgrade() {
+    let fixture = on_credit(Fixture::at_second_level(), seller());
+    for (day, amount) in [("2026-02-19", "1.00"), ("2026-02-21", "2.00")] {
+        fixture.set(Timestamp::parse(day).unwrap());
+        pay(&fixture, amount);
+    }
+    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 3 }));
+    fixture.set(Timestamp::parse("2026-03-02").unwrap());
+    pay(&fixture, "3.00");
+    import(&fixture, &[("B1", "1.00", "a"), ("B2", "2.00", "b"), ("B3", "3.00", "c")]);
+    let states = [1, 2, 3].map(|number| bank_transaction(&fixture.view(), number).unwrap().unwrap().state);
+    let duplicate = BankState::PossibleDuplicate(None);
+    assert_eq!(states, [BankState::Unassigned, duplicate.clone(), duplicate]);
 }
 
 #[test]

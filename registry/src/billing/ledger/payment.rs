@@ -11,15 +11,16 @@ use crate::{
     },
     engine::{
         event::EventKey,
+        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::{ACCOUNT, PAYMENT},
+        tables::{ACCOUNT, PAYMENT, PAYMENT_ORDER},
     },
     registrar,
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// The maximum length of a reference, in characters.
 const REFERENCE_MAX: usize = 140;
@@ -79,6 +80,9 @@ impl Rule for RecordPayment {
         }
         let position = EventKey { row: ctx.row, n: u16::try_from(ctx.events.len()).unwrap_or(u16::MAX) };
         ctx.insert(&PAYMENT, &key, &position)?;
+        if feature_level::current(ctx)? >= 3 {
+            add_to_order(ctx, position)?;
+        }
         let mut accounts = AccountChanges::default();
         if self.money.units > 0 {
             accounts.get_mut(ctx, AccountOwner::Registrar(registrar), key.0)?.warned = BalanceAlert::None;
@@ -92,4 +96,14 @@ impl Rule for RecordPayment {
         accounts.write(ctx)?;
         Ok(Reply::Ok)
     }
+}
+
+fn add_to_order(ctx: &mut RuleContext<'_>, payment: EventKey) -> Result<(), StorageError> {
+    ctx.add(&PAYMENT_ORDER, &(payment.row.0, payment.row.1, payment.n))
+}
+
+/// Fills [`PAYMENT_ORDER`] when the cluster reaches feature level 3.
+pub(crate) fn index_earlier_payments(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    let all: Vec<_> = ctx.range(&PAYMENT, ..).map(|item| Ok(item?.1)).collect::<Result<_, StorageError>>()?;
+    all.into_iter().try_for_each(|payment| add_to_order(ctx, payment))
 }

@@ -19,15 +19,15 @@ use crate::{
         sealed_values::{self, SealedKey},
     },
     engine::{
+        event::EventKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT},
+        tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT, PAYMENT_ORDER},
     },
     registrar,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError};
 
 /// How many new transactions one statement can have.
@@ -141,10 +141,10 @@ impl BankImport {
         let Some(first) = self.transactions.iter().map(|new| new.booking.day).min() else {
             return Ok(Vec::new());
         };
-        let rows = db.range(&PAYMENT, ..).map(|item| item.map(|(_, key)| (key.row, key)));
         let mut found = Vec::new();
-        for key in rows.collect::<Result<BTreeMap<_, _>, _>>()?.into_values().rev() {
-            match find_entry(db, key)? {
+        for key in db.keys_rev(&PAYMENT_ORDER, ..) {
+            let (index, step, n) = key?;
+            match find_entry(db, EventKey { row: (index, step), n })? {
                 Some(posted) if posted.at() < first.plus_ms(-BY_HAND_WINDOW_MS) => break,
                 posted => found.extend(posted.filter(|posted| &*posted.row.command == "payment")),
             }
