@@ -9,6 +9,7 @@ use std::{
     fs::{self, File},
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
+    sync::OnceLock,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -19,18 +20,24 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 const KILL_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
+/// The directory of `--programs`.
+pub static PROGRAMS: OnceLock<PathBuf> = OnceLock::new();
+
 /// A running program.
 pub struct ChildProcess {
     child: Child,
     log: PathBuf,
 }
 
-/// The path of another program of this project, which is in the same directory as this one.
+/// The path of another program of this project, in [`PROGRAMS`] or else in the same directory as this one.
 ///
 /// # Errors
 /// It was not built. The message tells how to build it.
 pub fn sibling_binary(name: &str) -> Result<PathBuf, Box<dyn Error>> {
-    let path = env::current_exe()?.with_file_name(name);
+    let path = match PROGRAMS.get() {
+        Some(dir) => dir.join(name),
+        None => env::current_exe()?.with_file_name(name),
+    };
     if path.is_file() {
         return Ok(path);
     }

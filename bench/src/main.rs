@@ -13,6 +13,7 @@ mod dns_propagation;
 mod endpoints;
 mod etcd_cluster;
 mod failover;
+mod growth;
 mod http_client;
 mod idn_checks;
 mod import;
@@ -26,6 +27,7 @@ mod panel;
 mod pricing_overhead;
 mod process_stats;
 mod reads_under_writes;
+mod real_registry;
 mod reference_servers;
 mod regions;
 mod report;
@@ -39,7 +41,7 @@ mod zone_transfer;
 
 use clap::{Parser, Subcommand};
 use load_subcommands::BenchResult;
-use std::process::ExitCode;
+use std::{path::PathBuf, process::ExitCode};
 use tokio::{
     runtime,
     signal::unix::{SignalKind, signal},
@@ -54,6 +56,9 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 struct Arguments {
     #[command(subcommand)]
     what: Benchmark,
+    /// Directory with the namingo-node and namingo-admin to measure [default: that of this program]
+    #[arg(long, global = true, value_name = "DIR")]
+    programs: Option<PathBuf>,
 }
 
 #[derive(Subcommand)]
@@ -88,6 +93,9 @@ enum Benchmark {
     /// Compares the registry with a reference; starts both
     #[command(after_help = "Example:\n  bench pair whois --names 1000000 --seconds 3")]
     Pair(compare::Settings),
+    /// The rate of real creates as the registry grows, its memory, and the disk space of a name
+    #[command(after_help = "Example:\n  bench grow --names 3000000 --nodes 1")]
+    Grow(growth::Settings),
     /// Public queries, on an idle registry and during creates
     #[command(after_help = "Example:\n  bench under-write --seconds 4")]
     UnderWrite(reads_under_writes::Settings),
@@ -131,7 +139,11 @@ enum Benchmark {
 }
 
 fn main() -> ExitCode {
-    let done = match Arguments::parse().what {
+    let Arguments { what, programs } = Arguments::parse();
+    if let Some(dir) = programs {
+        child_process::PROGRAMS.get_or_init(|| dir);
+    }
+    let done = match what {
         Benchmark::Log(settings) => log_fsync::run(&settings),
         Benchmark::Epp(load) => on_one_thread(load.run()),
         Benchmark::Whois(load) => on_one_thread(load.whois()),
@@ -142,6 +154,7 @@ fn main() -> ExitCode {
         Benchmark::Seed(settings) => on_one_thread(settings.run()),
         Benchmark::Registrars(settings) => settings.run(),
         Benchmark::Pair(settings) => on_one_thread(settings.run()),
+        Benchmark::Grow(settings) => on_one_thread(settings.run()),
         Benchmark::UnderWrite(settings) => on_one_thread(settings.run()),
         Benchmark::NoisyNeighbour(settings) => on_one_thread(settings.run()),
         Benchmark::Start(settings) => on_one_thread(settings.run()),

@@ -7,7 +7,7 @@
 
 use crate::{
     clients::epp::{self, Accounts, Epp, EppWorkload, Frame, Session},
-    create_registrars::{self, admin},
+    create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::EPP,
     idn_checks::TableArgs,
@@ -15,7 +15,7 @@ use crate::{
     name_generator::label,
     process_stats,
     report::grouped,
-    tld_setup,
+    tld_setup::{self, PRICE},
 };
 use serde_json::json;
 use std::{
@@ -32,10 +32,6 @@ use tempfile::TempDir;
 use tokio::task::JoinSet;
 
 const TLD: &str = "shop";
-/// The price of a create in EUR.
-const PRICE: &str = "12.00";
-/// How much a registrar may spend: enough for any run.
-const LIMIT: &str = "10000000000.00";
 /// Creates in one turn.
 const TURN: u64 = 2500;
 /// Turns between two progress messages.
@@ -146,15 +142,11 @@ impl Side {
         let dev = DevCluster::start(&folder, settings.nodes, port_offset).await?;
         let accounts = create_registrars::ensure(&settings.accounts, &folder)?;
         let zone = format!("{TLD:?}");
-        let price = format!(
-            r#"[{{ currency = "EUR", create = "{PRICE}", renew = "9.50", transfer = "9.50", restore = "60.00" }}]"#
-        );
+        let price = tld_setup::price_list();
         let mut keys = vec![("zone", &*zone), ("roid_suffix", r#""SHOP""#)];
         if matches!(with, Feature::Prices | Feature::Fees) {
             keys.extend([("currencies", r#"["EUR"]"#), ("price", &*price)]);
-            for account in &accounts {
-                admin(&folder, &["money", "account", &account.registrar, "EUR", "--limit", LIMIT], "")?;
-            }
+            tld_setup::open_accounts(&folder, &accounts)?;
         }
         tld_setup::change(&folder, epp::tld(false), &keys)?;
         if with == Feature::Tables {

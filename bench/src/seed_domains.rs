@@ -4,7 +4,7 @@
 use crate::{
     clients::{
         das,
-        epp::{Account, Accounts, Epp, EppWorkload, Frame, Session, create_own},
+        epp::{Account, Accounts, Epp, EppWorkload, Frame, create_own},
     },
     endpoints::{DAS, EPP, Endpoints},
     name_generator::{Label, label},
@@ -25,9 +25,6 @@ use tokio::{task::JoinSet, time};
 const SESSIONS: usize = 128;
 /// Time between two progress messages.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
-/// How often a create is repeated if the registry is overloaded, and the pause before each attempt.
-const ATTEMPTS: u32 = 50;
-const PAUSE: Duration = Duration::from_millis(200);
 
 /// Which names to register.
 #[derive(Clone, Copy, Debug, clap::Args)]
@@ -77,11 +74,7 @@ pub async fn seed(
     let epp =
         Arc::new(Epp::new(endpoints.addresses(EPP).await?, accounts, seeds.thick, &EppWorkload::Create)?);
     epp.create_fixtures().await?;
-    let labels: Vec<Label> = (0..seeds.names).map(label).collect();
-    let das = endpoints.node(1, DAS)?;
-    let free =
-        das::find_available(das, epp.tld(), &labels).await.map_err(|e| format!("DAS at {das}: {e}"))?;
-    let missing: Arc<[Label]> = free.into_iter().map(|endpoints| labels[endpoints]).collect();
+    let missing: Arc<[Label]> = missing_labels(endpoints, epp.tld(), seeds.names).await?.into();
     if missing.is_empty() {
         return Ok(0);
     }
@@ -108,6 +101,21 @@ pub async fn seed(
     }
 }
 
+/// Those of the first `names` labels that are not registered in a TLD.
+///
+/// # Errors
+/// DAS doesn't answer.
+pub async fn missing_labels(
+    endpoints: &Endpoints,
+    tld: &'static str,
+    names: u64,
+) -> Result<Vec<Label>, Box<dyn Error>> {
+    let labels: Vec<Label> = (0..names).map(label).collect();
+    let das = endpoints.node(1, DAS)?;
+    let free = das::find_available(das, tld, &labels).await.map_err(|e| format!("DAS at {das}: {e}"))?;
+    Ok(free.into_iter().map(|position| labels[position]).collect())
+}
+
 struct Missing {
     labels: Arc<[Label]>,
     next: AtomicUsize,
@@ -128,28 +136,9 @@ async fn fill(epp: Arc<Epp>, work: Arc<Missing>, number: usize, mut creates: Vec
     let mut session = epp.session(number).await?;
     while let Some(label) = work.labels.get(work.next.fetch_add(1, Ordering::Relaxed)) {
         for create in &mut creates {
-            create_with_retries(&mut session, create.with_label(label)).await?;
+            session.create_with_retries(create.with_label(label)).await?;
         }
         work.done.fetch_add(1, Ordering::Relaxed);
     }
     Ok(())
-}
-
-/// Sends a create until the object exists.
-async fn create_with_retries(session: &mut Session, create: &[u8]) -> io::Result<()> {
-    let mut attempts = 0;
-    loop {
-        match session.command(create).await? {
-            // 2302: the object exists because of an earlier attempt whose outcome was unknown
-            1000 | 2302 => return Ok(()),
-            2400 if attempts < ATTEMPTS => {
-                attempts += 1;
-                time::sleep(PAUSE).await;
-            }
-            code => {
-                let what = String::from_utf8_lossy(&create[4..]);
-                return Err(io::Error::other(format!("answered {code}: {what}")));
-            }
-        }
-    }
 }

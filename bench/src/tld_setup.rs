@@ -1,11 +1,39 @@
 //! Changes TLDs as an operator does, with `namingo-admin`: their policies, and their DNS providers.
 
-use crate::create_registrars::admin;
+use crate::{clients::epp::Account, create_registrars::admin};
 use serde_json::Value;
 use std::{error::Error, fs, net::SocketAddr, path::Path};
 
 /// The provider that takes the zones. Its key has the same name.
 pub const PROVIDER: &str = "bench";
+/// The price of a create, in EUR and in cents.
+pub const PRICE: &str = "12.00";
+pub const PRICE_CENTS: u64 = 1200;
+/// How much a registrar may spend: enough for any run.
+const CREDIT_LIMIT: &str = "10000000000.00";
+
+/// A value for the policy key `price`.
+pub fn price_list() -> String {
+    format!(
+        r#"[{{ currency = "EUR", create = "{PRICE}", renew = "9.50", transfer = "9.50", restore = "60.00" }}]"#
+    )
+}
+
+/// A value for the policy key `dns`, with which the zone is published.
+pub fn dns(zone: &str) -> String {
+    format!(r#"{{ servers = ["ns1.nic.{zone} 127.0.0.1", "ns.elsewhere.invalid"] }}"#)
+}
+
+/// Gives each registrar an account in EUR.
+///
+/// # Errors
+/// `namingo-admin` reports an error.
+pub fn open_accounts(data_dir: &Path, accounts: &[Account]) -> Result<(), Box<dyn Error>> {
+    for account in accounts {
+        admin(data_dir, &["billing", "account", &account.registrar, "EUR", "--limit", CREDIT_LIMIT], "")?;
+    }
+    Ok(())
+}
 
 /// Gives keys of a TLD's policy other values. If "zone" is one of the keys, creates that TLD with the same policy.
 ///
@@ -61,8 +89,7 @@ fn edited(file: &str, keys: &[(&str, &str)]) -> String {
 /// # Errors
 /// `namingo-admin` reports an error.
 pub fn publish(data_dir: &Path, zone: &str) -> Result<(), Box<dyn Error>> {
-    let dns = format!(r#"{{ servers = ["ns1.nic.{zone} 127.0.0.1", "ns.elsewhere.invalid"] }}"#);
-    change(data_dir, zone, &[("dns", &dns)])
+    change(data_dir, zone, &[("dns", &dns(zone))])
 }
 
 /// Lets servers take the zones, and tells them of changes. Returns the secret of [`PROVIDER`]'s key in base64.

@@ -7,13 +7,14 @@ mod rdap_under_search;
 mod reference_server_process;
 
 use crate::{
-    clients::epp::Accounts,
+    clients::epp::{Accounts, SharedObjects},
     create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     load::{self, LoadPlan, Measurement, Target},
     load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::Processes,
+    real_registry,
     report::{self, ReportRow, ReportTable, grouped},
     seed_domains::{Seeds, seed},
 };
@@ -38,7 +39,8 @@ pub enum Comparison {
     EppCheck,
     /// EPP info, in the same way
     EppInfo,
-    /// EPP create on three voters, compared with puts into three members of etcd
+    /// EPP create with contacts, name servers, a price and a published zone on three voters, compared with puts into
+    /// three members of etcd
     EppCreate,
 }
 
@@ -49,11 +51,17 @@ pub struct Settings {
     home: DevClusterArgs,
     #[command(flatten)]
     population: Population,
+    /// Number of registrars that share the sessions [default: 32 for real creates, otherwise 3]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=99))]
+    registrars: Option<u16>,
     #[command(flatten)]
-    accounts: Accounts,
+    objects: SharedObjects,
     /// Use names in .test with three contacts and two name servers, instead of .example without any
     #[arg(long)]
     thick: bool,
+    /// For creates: use names in .example without contacts, name servers and price, instead of real ones
+    #[arg(long, conflicts_with = "thick")]
+    thin: bool,
     /// Connections; can be repeated for several comparisons [default: 32, for creates also 128]
     #[arg(long)]
     connections: Vec<u32>,
@@ -83,9 +91,13 @@ impl Settings {
     pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, self.nodes(), self.home.port_offset).await?;
-        let accounts = create_registrars::ensure(&self.accounts, &dev.data_dir)?;
-        let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
-        seed(&dev.endpoints, seeds, accounts.clone()).await?;
+        let usual = if self.is_real_create() { real_registry::REGISTRARS } else { 3 };
+        let registrars = self.registrars.unwrap_or(usual);
+        let accounts = create_registrars::ensure(&Accounts { registrars }, &dev.data_dir)?;
+        if !self.is_real_create() {
+            let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
+            seed(&dev.endpoints, seeds, accounts.clone()).await?;
+        }
         let term = dev.endpoints.term().await?;
         let mut tables = match self.what {
             Comparison::EppCreate => creates_against_etcd::compare(&self, &dev, accounts).await?,
@@ -98,6 +110,10 @@ impl Settings {
         tables.iter_mut().for_each(|table| table.notes.push(note.clone()));
         report::print(&tables, self.json)?;
         dev.stop()
+    }
+
+    fn is_real_create(&self) -> bool {
+        self.what == Comparison::EppCreate && !self.thick && !self.thin
     }
 
     /// The number of voters. A single node answers public queries; EPP needs a cluster.

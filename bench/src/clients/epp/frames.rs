@@ -102,13 +102,22 @@ pub fn create_own(account: usize) -> [Frame; 3] {
     [Frame::new(&create_contact(&contact)), Frame::new(&create_host(SERVER)), domain]
 }
 
-fn thick([registrant, admin, tech]: &[String; 3], servers: &[&str]) -> Frame {
+/// A create for one label only.
+pub(super) fn create_once(label: &Label, tld: &str, contacts: &[String; 3], servers: &[&str]) -> Vec<u8> {
+    frame(&create_with_objects(tld, contacts, servers).replacen("{}", &String::from_utf8_lossy(label), 1))
+}
+
+fn thick(contacts: &[String; 3], servers: &[&str]) -> Frame {
+    Frame::new(&create_with_objects(THICK_TLD, contacts, servers))
+}
+
+fn create_with_objects(tld: &str, [registrant, admin, tech]: &[String; 3], servers: &[&str]) -> String {
     let servers: String =
         servers.iter().map(|host| format!("<domain:hostObj>{host}</domain:hostObj>")).collect();
     let contacts = format!(
         r#"<domain:registrant>{registrant}</domain:registrant><domain:contact type="admin">{admin}</domain:contact><domain:contact type="tech">{tech}</domain:contact>"#
     );
-    Frame::new(&create(THICK_TLD, &format!("<domain:ns>{servers}</domain:ns>"), &contacts))
+    create(tld, &format!("<domain:ns>{servers}</domain:ns>"), &contacts)
 }
 
 fn create(tld: &str, name_servers: &str, contacts: &str) -> String {
@@ -131,7 +140,7 @@ pub fn hosts() -> Vec<Vec<u8>> {
     NAME_SERVERS.iter().map(|name| frame(&create_host(name))).collect()
 }
 
-fn create_contact(id: &str) -> String {
+pub(super) fn create_contact(id: &str) -> String {
     format!(
         r#"<create><contact:create xmlns:contact="{CONTACT}"><contact:id>{id}</contact:id><contact:postalInfo type="int"><contact:name>Benchmark Holder</contact:name><contact:org>Example Organization</contact:org><contact:addr><contact:street>1 Example Street</contact:street><contact:city>Exampleton</contact:city><contact:pc>00000</contact:pc><contact:cc>NL</contact:cc></contact:addr></contact:postalInfo><contact:voice>+31.201234567</contact:voice><contact:email>holder@bench-dns.net</contact:email><contact:authInfo><contact:pw/></contact:authInfo></contact:create></create>"#
     )

@@ -2,10 +2,12 @@
 
 mod expensive_commands;
 mod frames;
+mod real_creates;
 mod session;
 
 pub use expensive_commands::{ExpensiveCommand, RepeatedCommand, create_fixtures};
 pub use frames::{Frame, create_own};
+pub use real_creates::{REAL_TLD, RealCreates, SharedObjects};
 pub use session::{Account, Session};
 
 use super::insecure_tls::Connector;

@@ -1,10 +1,11 @@
 //! A logged-in EPP session.
 
 use super::{super::insecure_tls::Connector, frames};
-use std::{io, net::SocketAddr};
+use std::{io, net::SocketAddr, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
+    time::sleep,
 };
 use tokio_rustls::client::TlsStream;
 
@@ -14,6 +15,9 @@ const HEADER: usize = 4;
 const READ_BYTES: usize = 16 * 1024;
 /// The longest response in bytes.
 const RESPONSE_MAX: usize = 1 << 20;
+/// How often a create is repeated if the registry is overloaded, and the pause before each attempt.
+const ATTEMPTS: u32 = 50;
+const PAUSE: Duration = Duration::from_millis(200);
 
 /// A registrar and its password.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,6 +61,28 @@ impl Session {
     pub async fn command(&mut self, frame: &[u8]) -> io::Result<u16> {
         self.stream.write_all(frame).await?;
         Ok(frames::code(self.receive().await?))
+    }
+
+    /// Sends a create until the object exists.
+    ///
+    /// # Errors
+    /// The connection fails, or the create is refused for another reason than that the object exists.
+    pub async fn create_with_retries(&mut self, create: &[u8]) -> io::Result<()> {
+        let mut attempts = 0;
+        loop {
+            match self.command(create).await? {
+                // 2302: the object exists because of an earlier attempt whose outcome was unknown
+                1000 | 2302 => return Ok(()),
+                2400 if attempts < ATTEMPTS => {
+                    attempts += 1;
+                    sleep(PAUSE).await;
+                }
+                code => {
+                    let what = String::from_utf8_lossy(&create[HEADER..]);
+                    return Err(io::Error::other(format!("answered {code}: {what}")));
+                }
+            }
+        }
     }
 
     /// Sends a frame, waits for the response and returns its document.
