@@ -8,6 +8,7 @@ use std::{
 pub const CONFIG: &str = "NAMINGO_CONFIG";
 pub const DATA_DIR: &str = "NAMINGO_DATA_DIR";
 pub const NODE: &str = "NAMINGO_NODE";
+pub const PARTITIONS: &str = "NAMINGO_PARTITIONS";
 pub const SOCKET_DIR: &str = "NAMINGO_SOCKET_DIR";
 pub const ENDPOINT: &str = "NAMINGO_ENDPOINT";
 pub const ADMIN_CERT_DIR: &str = "NAMINGO_ADMIN_CERT_DIR";

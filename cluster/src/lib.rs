@@ -31,7 +31,7 @@ pub use crate::{
         dns_checks::DnsChecksConfig,
         file::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-            FeedConfig, NodeSection, TermsOfUse,
+            FeedConfig, NodeSection, PARTITIONS_MAX, PartitionSection, PartitionsFile, TermsOfUse,
         },
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},

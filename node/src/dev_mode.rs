@@ -26,6 +26,8 @@ pub struct DevSettings {
 
 /// The name of every cluster that `dev` makes.
 pub const CLUSTER_NAME: &str = "dev";
+/// `dev` names its partitions part1, part2 and so on. All but the first give their repository that name too.
+pub const PARTITION_PREFIX: &str = "part";
 /// The TLD of the history that verifies its registrants. They don't exist, so it needs no mail server.
 pub const VERIFYING_TLD: &str = "town";
 

@@ -44,7 +44,11 @@ const HTTP_LIMITS: HttpLimits = HttpLimits {
     close_timeout: Duration::from_secs(10),
 };
 
-const PLAIN: &str = "text/plain; charset=utf-8";
+pub const PLAIN: &str = "text/plain; charset=utf-8";
+
+pub type StatusResponse = Response<Full<Bytes>>;
+/// Answers every path but `/metrics` and `/healthz`.
+pub type StatusPages = Box<dyn Fn(&str) -> StatusResponse + Send + Sync>;
 
 /// The state behind `/readyz`.
 #[derive(Debug, Default)]
@@ -148,12 +152,37 @@ impl StatusServer {
             log_lines_lost: logging::dropped_lines(),
         };
         self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
-        let listener = Listener::bind(address, Service::Status, LIMITS, self.metrics.clone()).await?;
-        Ok(serve(listener, Arc::new(self)))
+        let readiness = self.readiness;
+        let pages = Box::new(move |path: &str| match (path, readiness.check()) {
+            ("/readyz", Ok(())) => plain(StatusCode::OK, "ready\n"),
+            ("/readyz", Err(reason)) => with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into()),
+            _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
+        });
+        open(address, self.registry, self.metrics, pages).await
     }
 }
 
-async fn serve(listener: Listener, server: Arc<StatusServer>) {
+struct Endpoint {
+    registry: Registry,
+    metrics: Metrics,
+    pages: StatusPages,
+}
+
+/// Binds a status port. The returned future serves until it is dropped.
+///
+/// # Errors
+/// The port can't be bound.
+pub async fn open(
+    address: SocketAddr,
+    registry: Registry,
+    metrics: Metrics,
+    pages: StatusPages,
+) -> Result<impl Future<Output = ()> + use<>, BindError> {
+    let listener = Listener::bind(address, Service::Status, LIMITS, metrics.clone()).await?;
+    Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages })))
+}
+
+async fn serve(listener: Listener, server: Arc<Endpoint>) {
     let (_kept, never) = net::shutdown();
     let connection = move |stream, _peer, shutdown| {
         let server = server.clone();
@@ -169,8 +198,8 @@ async fn serve(listener: Listener, server: Arc<StatusServer>) {
     listener.serve(PlainTcp, never, connection).await;
 }
 
-impl StatusServer {
-    fn respond(&self, request: &Request<Incoming>) -> Response<Full<Bytes>> {
+impl Endpoint {
+    fn respond(&self, request: &Request<Incoming>) -> StatusResponse {
         if !matches!(*request.method(), Method::GET | Method::HEAD) {
             return plain(StatusCode::METHOD_NOT_ALLOWED, "GET or HEAD\n");
         }
@@ -183,22 +212,16 @@ impl StatusServer {
                 }
             },
             "/healthz" => plain(StatusCode::OK, "alive\n"),
-            "/readyz" => match self.readiness.check() {
-                Ok(()) => plain(StatusCode::OK, "ready\n"),
-                Err(reason) => {
-                    with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into())
-                }
-            },
-            _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
+            path => (self.pages)(path),
         }
     }
 }
 
-fn plain(status: StatusCode, text: &'static str) -> Response<Full<Bytes>> {
+fn plain(status: StatusCode, text: &'static str) -> StatusResponse {
     with_type(status, PLAIN, text.into())
 }
 
-fn with_type(status: StatusCode, media: &'static str, body: Bytes) -> Response<Full<Bytes>> {
+pub fn with_type(status: StatusCode, media: &'static str, body: Bytes) -> StatusResponse {
     let mut response = Response::new(Full::new(body));
     *response.status_mut() = status;
     response.headers_mut().insert(header::CONTENT_TYPE, header::HeaderValue::from_static(media));

@@ -31,6 +31,8 @@ mod node_control;
 mod open_files_and_huge_pages;
 #[cfg(feature = "otlp")]
 mod otlp;
+mod partition_member;
+mod partitioned_edge;
 mod peer_request_dispatch;
 mod pending_create_metrics;
 mod public_servers;
@@ -91,6 +93,12 @@ struct DevArgs {
     /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=5))]
     edges: u64,
+    /// Number of clusters, each with its own TLDs: 1 to 3. Every edge answers for all of them, and there is at least one.
+    ///
+    /// The second has the TLDs test2 and example2, its data in DIR/partition-2, and all ports plus 3; the third plus 6.
+    /// The first edge shows its partitions on port 7399, at /partitions.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=3))]
+    partitions: u16,
     /// Directory for the data [env: NAMINGO_DATA_DIR] [default: data/dev]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
@@ -122,11 +130,20 @@ impl RunArgs {
         id.ok_or_else(|| FatalError::new("say with --id which node this is"))
     }
 
+    /// The file of an edge that follows several clusters. `--id` and `--config` win over the variable.
+    fn partitions(&self) -> Option<PathBuf> {
+        let is_one_node = self.id.is_some() || self.config.is_some();
+        self.partitions.clone().or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
+    }
+
     fn run(self) -> fatal_error::NodeResult {
+        let socket_dir = self.socket_dir.clone().or_else(|| environment::path(environment::SOCKET_DIR));
+        let demo = dev_mode::DevMode::from_environment();
+        if let Some(partitions) = self.partitions() {
+            return partitioned_edge::run(&partitions, socket_dir.as_deref(), demo);
+        }
         let id = self.id()?;
-        let config = self.config.unwrap_or_else(environment::config);
-        let socket_dir = self.socket_dir.or_else(|| environment::path(environment::SOCKET_DIR));
-        start_and_stop::run(&config, id, socket_dir.as_deref(), dev_mode::DevMode::from_environment())
+        start_and_stop::run(&self.config.unwrap_or_else(environment::config), id, socket_dir.as_deref(), demo)
     }
 }
 
@@ -136,11 +153,15 @@ struct RunArgs {
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Number of this node, as in [node.N] [env: NAMINGO_NODE]
-    #[arg(long, value_name = "N", required = environment::path(environment::NODE).is_none())]
+    #[arg(long, value_name = "N", required = [environment::NODE, environment::PARTITIONS].into_iter().all(|name| environment::path(name).is_none()))]
     id: Option<u64>,
+    /// Run an edge that follows the clusters in this file, instead of one node [env: NAMINGO_PARTITIONS]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["config", "id"])]
+    partitions: Option<PathBuf>,
     /// Directory for a second administration socket, node-N.sock [env: NAMINGO_SOCKET_DIR]
     ///
     /// For users who may not enter the data directory. Only Unix accounts that are linked to a user can use it.
+    /// With --partitions, each socket is in a directory with the name of its partition.
     #[arg(long, value_name = "DIR")]
     socket_dir: Option<PathBuf>,
 }
@@ -161,7 +182,7 @@ fn parse_instant(text: &str) -> Result<Timestamp, &'static str> {
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let (node, is_quiet) = match &cli.command {
-        Command::Run(args) => (args.id().ok(), false),
+        Command::Run(args) => (args.id().ok().filter(|_| args.partitions().is_none()), false),
         Command::Dev(args) => (None, !args.is_minimal()),
         Command::Translations(_) => (None, true),
     };
@@ -174,7 +195,8 @@ pub fn main() -> ExitCode {
             is_minimal: args.is_minimal(),
             is_signed: args.signed,
             voters: args.nodes,
-            edges: args.edges,
+            edges: args.edges.max((args.partitions > 1).into()),
+            partitions: args.partitions,
             data_dir: args
                 .data_dir
                 .or_else(|| environment::path(environment::DATA_DIR))

@@ -8,15 +8,15 @@ use crate::{
     metrics::NodeMetrics,
     raft_startup::RaftNode,
 };
-use cluster::{ClusterFile, ServiceLimits, TlsService};
+use cluster::{ClusterFile, NodeBundle, NodeSection, ServiceLimits, TlsService};
 use command_log::CommandLog;
 use net::{
-    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, Shutdown,
+    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Partitions, PlainTcp, QueryRates, Service, Shutdown,
     http_connection::ConnectionMetrics,
 };
 use operations::Services;
 use registry::{Backend, reports::Counter, view::ViewCache};
-use std::{sync::Arc, thread::available_parallelism, time::Duration};
+use std::{net::SocketAddr, sync::Arc, thread::available_parallelism, time::Duration};
 use tokio::{
     net::{TcpListener, UdpSocket},
     signal::unix::Signal,
@@ -49,8 +49,6 @@ pub struct ServerDependencies {
     /// The signals that reload the certificate, if they are handled.
     pub hangups: Option<Signal>,
     pub challenges: ChallengeExchange,
-    /// Known to all nodes, edges too, and to staff, but not to the public. It encrypts the cursors of RDAP searches,
-    /// which hold a domain's name and nothing personal.
     pub cursor_secret: String,
     /// The state of the providers' name servers.
     pub watch: Arc<dns::SecondaryMonitor>,
@@ -59,6 +57,39 @@ pub struct ServerDependencies {
     pub verification_provider: Option<mail::VerificationProvider>,
     /// Opens the control panel's login links. Only `dev` has one.
     pub login_key: Option<String>,
+}
+
+/// What WHOIS, DAS and RDAP need.
+pub struct QueryDependencies<'a> {
+    pub partitions: Partitions<RaftNode>,
+    /// The file of each partition. The first also has the addresses, limits and certificates.
+    pub files: &'a [ClusterFile],
+    /// This node's number in the first file.
+    pub node: u64,
+    pub metrics: Metrics,
+    pub node_metrics: NodeMetrics,
+    pub job_registry: job::JobRegistry,
+    pub hangups: Option<Signal>,
+    pub challenges: ChallengeExchange,
+    pub cursor_secret: String,
+    /// `None` without keys. RDAP then accepts no tokens.
+    pub services: Option<&'a Services>,
+}
+
+/// Known to all nodes, edges too, and to staff, but not to the public. It encrypts the cursors of RDAP searches, which
+/// hold a domain's name and nothing personal.
+pub fn cursor_secret(bundle: &NodeBundle) -> String {
+    format!("{} {:?}", bundle.manifest.cluster_id, bundle.manifest.operator)
+}
+
+/// Tells a cluster's monthly reports which services answer for it here.
+pub fn offer_counters(cluster: &RaftNode, NodeSection { addresses, https, .. }: &NodeSection) {
+    let has_rdap = addresses.rdap.is_some() || !https.rdap_https.is_empty();
+    for (counter, is_offered) in [(Counter::Whois, addresses.whois.is_some()), (Counter::WebWhois, has_rdap)] {
+        if let Some(counters) = cluster.counters().filter(|_| is_offered) {
+            counters.offer(counter);
+        }
+    }
 }
 
 pub struct Servers(JoinSet<()>);
@@ -72,35 +103,26 @@ impl Servers {
         file: &ClusterFile,
         node: u64,
         Jobs { cluster, job_registry: frame, epp_sessions, .. }: &Jobs,
-        deps: ServerDependencies,
+        mut deps: ServerDependencies,
         shutdown: &Shutdown,
     ) -> Result<Servers, FatalError> {
-        let addresses = &file.nodes[&node].addresses;
-        let mut open = JoinSet::new();
-        let access = Arc::new(access(&file.access));
-        let bind = async |service, address| {
-            let (own, metrics) = (service_limits(&file.limits, service), deps.metrics.clone());
-            let listener = Listener::bind(address, service, listener_limits(own), metrics).await?;
-            Ok::<_, BindError>(listener.with_access(Arc::clone(&access), query_limits(own)))
+        let section = &file.nodes[&node];
+        offer_counters(cluster, section);
+        let queries = QueryDependencies {
+            partitions: Partitions::single(cluster.clone()),
+            files: std::slice::from_ref(file),
+            node,
+            metrics: deps.metrics.clone(),
+            node_metrics: deps.node_metrics.clone(),
+            job_registry: frame.clone(),
+            hangups: deps.hangups.take(),
+            challenges: deps.challenges.clone(),
+            cursor_secret: deps.cursor_secret.clone(),
+            services: section.role.holds_keys().then_some(&*deps.services),
         };
-        if let Some(address) = addresses.whois {
-            let context = Arc::new(whois::WhoisContext::new(whois_terms(file), deps.metrics.clone()));
-            open.spawn(whois::serve(
-                bind(Service::Whois, address).await?,
-                cluster.clone(),
-                context,
-                shutdown.clone(),
-            ));
-        }
-        if let Some(address) = addresses.das {
-            let (listener, metrics) = (bind(Service::Das, address).await?, deps.metrics.clone());
-            let format =
-                if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
-            open.spawn(das::serve(listener, cluster.clone(), format, metrics, shutdown.clone()));
-        }
-        let certificates = Certificates::load(file, node, &deps.node_metrics)?;
-        open_rdap(&mut open, (file, cluster), &certificates, &deps, shutdown).await?;
-        certificates.start_renewals(&mut open, file, (cluster, frame), &deps.challenges, shutdown)?;
+        let (Servers(mut open), certificates) = Servers::open_queries(queries, shutdown).await?;
+        let addresses = &section.addresses;
+        let bind = |service, address| listen(file, service, address, deps.metrics.clone());
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
             let context = Arc::new(epp_context(file, cluster, epp_sessions, &deps));
             let listener = bind(Service::Epp, address).await?;
@@ -141,11 +163,40 @@ impl Servers {
             };
             open.spawn(panel::serve(listener, certificate.panel.clone(), shutdown.clone(), context, metrics));
         }
+        Ok(Servers(open))
+    }
+
+    /// Starts WHOIS, DAS and RDAP, and keeps the certificates up to date.
+    ///
+    /// # Errors
+    /// As [`Servers::open`].
+    pub async fn open_queries(
+        deps: QueryDependencies<'_>,
+        shutdown: &Shutdown,
+    ) -> Result<(Servers, Certificates), FatalError> {
+        let (file, node, partitions, mut open) = (&deps.files[0], deps.node, &deps.partitions, JoinSet::new());
+        let addresses = &file.nodes[&node].addresses;
+        let bind = |service, address| listen(file, service, address, deps.metrics.clone());
+        if let Some(address) = addresses.whois {
+            let context = Arc::new(whois::WhoisContext::new(deps.files.iter().map(whois_terms), deps.metrics.clone()));
+            let listener = bind(Service::Whois, address).await?;
+            open.spawn(whois::serve(listener, partitions.clone(), context, shutdown.clone()));
+        }
+        if let Some(address) = addresses.das {
+            let (listener, metrics) = (bind(Service::Das, address).await?, deps.metrics.clone());
+            let format =
+                if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
+            open.spawn(das::serve(listener, partitions.clone(), format, metrics, shutdown.clone()));
+        }
+        let certificates = Certificates::load(file, node, &deps.node_metrics)?;
+        open_rdap(&mut open, &certificates, &deps, shutdown).await?;
+        let renewer = (node, partitions, &deps.job_registry);
+        certificates.start_renewals(&mut open, file, renewer, &deps.challenges, shutdown)?;
         if let Some(hangups) = deps.hangups {
-            let reload = Reloader { file: file.clone(), node, certificates };
+            let reload = Reloader { file: file.clone(), node, certificates: certificates.clone() };
             open.spawn(reload.run(hangups, shutdown.clone()));
         }
-        Ok(Servers(open))
+        Ok((Servers(open), certificates))
     }
 
     /// Completes when a service has ended, which must not happen before the shutdown. The node would report ready
@@ -181,20 +232,23 @@ pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> 
     Ok(())
 }
 
+/// Binds the port of a service, with the file's limits and access lists.
+async fn listen(file: &ClusterFile, service: Service, address: SocketAddr, metrics: Metrics) -> Result<Listener, BindError> {
+    let own = service_limits(&file.limits, service);
+    let listener = Listener::bind(address, service, listener_limits(own), metrics).await?;
+    Ok(listener.with_access(Arc::new(access(&file.access)), query_limits(own)))
+}
+
 /// Starts RDAP on all its addresses. They share the limits on queries.
 async fn open_rdap(
     open: &mut JoinSet<()>,
-    (file, cluster): (&ClusterFile, &RaftNode),
     certificates: &Certificates,
-    deps: &ServerDependencies,
+    deps: &QueryDependencies<'_>,
     shutdown: &Shutdown,
 ) -> Result<(), FatalError> {
-    let (section, limits) = (&file.nodes[&cluster.id()], file.limits.rdap);
-    let bind = async |address| {
-        let listener =
-            Listener::bind(address, Service::Rdap, listener_limits(limits), deps.metrics.clone()).await?;
-        Ok::<_, BindError>(listener.with_access(Arc::new(access(&file.access)), query_limits(limits)))
-    };
+    let file = &deps.files[0];
+    let section = &file.nodes[&deps.node];
+    let bind = |address| listen(file, Service::Rdap, address, deps.metrics.clone());
     let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
     let (mut rate_limiter, mut services) = (None, std::collections::BTreeMap::new());
     for (address, certificate) in secure.chain(section.addresses.rdap.map(|at| (at, None))) {
@@ -203,48 +257,42 @@ async fn open_rdap(
             None => format!("http://{address}/"),
         });
         if !services.contains_key(&base) {
-            services.insert(
-                base.clone(),
-                Arc::new(rdap_service(file, cluster, &base, section.role.holds_keys(), deps)?),
-            );
+            let each = (0..deps.files.len()).map(|index| rdap_service(index, &base, deps).map(Arc::new));
+            services.insert(base.clone(), each.collect::<Result<Vec<_>, _>>()?);
         }
         let listener = bind(address).await?;
         let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
-        let (listener, service) = (listener.with_rate_limiter(shared), Arc::clone(&services[&base]));
+        let (listener, services) = (listener.with_rate_limiter(shared), services[&base].clone());
+        let partitions = deps.partitions.clone();
         match certificate {
             Some(it) => {
-                open.spawn(rdap::serve(listener, it.rdap.clone(), cluster.clone(), service, shutdown.clone()))
+                open.spawn(rdap::serve(listener, it.rdap.clone(), partitions, services, shutdown.clone()))
             }
-            None => open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), service, shutdown.clone())),
+            None => open.spawn(rdap::serve(listener, PlainTcp, partitions, services, shutdown.clone())),
         };
     }
     for address in &section.https.acme_http {
         let (answers, names) =
-            (deps.challenges.answers.clone(), certificates::web_authorities(file, cluster.id()));
+            (deps.challenges.answers.clone(), certificates::web_authorities(file, deps.node));
         let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
         open.spawn(acme::serve(bind(*address).await?, answers, names.into(), metrics, shutdown.clone()));
     }
     Ok(())
 }
 
-fn rdap_service(
-    file: &ClusterFile,
-    cluster: &RaftNode,
-    base: &str,
-    has_keys: bool,
-    deps: &ServerDependencies,
-) -> Result<rdap::RdapService, FatalError> {
+/// The settings of one partition.
+fn rdap_service(index: usize, base: &str, deps: &QueryDependencies<'_>) -> Result<rdap::RdapService, FatalError> {
+    let (file, partitions) = (&deps.files[index], deps.partitions.clone());
     let service = rdap::RdapService::new(base, terms_url(file, base), terms(file), deps.metrics.clone());
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
-    let Services { keys, svtrids, .. } = &*deps.services;
-    let disclosure = has_keys.then(|| rdap::DisclosureKeys { keys: keys.clone(), svtrids: svtrids.clone() });
-    let (counters, cluster) = (cluster.counters().cloned().unwrap_or_default(), cluster.clone());
-    counters.offer(Counter::WebWhois);
+    let disclosure =
+        deps.services.map(|services| rdap::DisclosureKeys { keys: services.keys.clone(), svtrids: services.svtrids.clone() });
     let count = move |kind, name: Option<&registry::DomainName>| {
+        let Some(cluster) = partitions.get(index) else { return };
         let counter = if kind == rdap::QueryKind::Page { Counter::WebWhois } else { Counter::Rdap };
         // a name server can serve domains of any TLD
         let name = name.filter(|_| kind != rdap::QueryKind::NameServer).map(registry::DomainName::as_str);
-        counters.count((&cluster.store().view(), cluster.now()), counter, registry::RegistrarId::NONE, name);
+        cluster.count(&cluster.store().view(), counter, registry::RegistrarId::NONE, name.as_slice());
     };
     Ok(service
         .with_panel_url(file.panel_url())

@@ -1,6 +1,6 @@
 //! Runs a node: opens files, starts consensus, servers and jobs, and later stops them in reverse order.
 //!
-//! Only `main` and `dev` use this module.
+//! Only `main`, `dev` and `partitioned_edge` use this module.
 
 use crate::{
     admin_listeners::serve_admin,
@@ -21,21 +21,22 @@ use crate::{
     mail_settings_and_job,
     metrics::NodeMetrics,
     node_control::NodeController,
-    open_files_and_huge_pages, peer_request_dispatch,
+    open_files_and_huge_pages, partition_member::PartitionMember, peer_request_dispatch,
     pending_create_metrics::PendingCreateCollector,
     public_servers::{self, Servers},
     quarantine_on_divergence,
     raft_startup::{self, RaftNode},
     random::random_u64,
     self_restart, stop_signal,
-    tokio_runtimes::Runtimes,
+    tokio_runtimes,
     zone_metrics::ZoneCollector,
 };
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
 use command_log::CommandLog;
+use futures_util::future::OptionFuture;
 use operations::Services;
 use prometheus_client::registry::Registry;
-use registry::SvTridGenerator;
+use registry::{SvTridGenerator, view::ViewCache};
 use std::{path::Path, sync::Arc, time::Duration};
 use tokio::{runtime, sync::mpsc, task::JoinSet};
 
@@ -47,20 +48,21 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> 
     demo.exit_with_parent()?;
     let file = ClusterFile::load(config)?;
     hint_options(&file, id).install();
+    load_translations(&file)?;
+    let bundle = load_bundle(&file, id)?;
+    open_files_and_huge_pages::prepare(&file.limits);
+    let (threads, consensus) = (tokio_runtimes::serve()?, tokio_runtimes::consensus()?);
+    let result = threads.block_on(serve((&file, &bundle), socket_dir, demo, consensus.handle(), None));
+    tokio_runtimes::shutdown(threads);
+    tokio_runtimes::shutdown(consensus);
+    result?.finish()
+}
+
+pub fn load_translations(file: &ClusterFile) -> NodeResult {
     if let Some(dir) = file.translations_dir() {
         crate::translation_files::load(&dir)?.iter().for_each(|warning| tracing::warn!("{warning}"));
     }
-    let bundle = load_bundle(&file, id)?;
-    let threads = Runtimes::start()?;
-    let result = threads.serve.block_on(serve(&file, &bundle, socket_dir, demo, threads.consensus.handle()));
-    threads.shutdown();
-    match result? {
-        AfterStop::Exit => Ok(()),
-        AfterStop::Restart => Err(FatalError::with_context(
-            "this node can't start again",
-            self_restart::restart(Duration::ZERO),
-        )),
-    }
+    Ok(())
 }
 
 /// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
@@ -75,17 +77,25 @@ fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions 
     }
 }
 
-fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
+pub fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
     let mut registry = Registry::default();
     let (node, services) = (NodeMetrics::register(&mut registry), net::Metrics::register(&mut registry));
     (registry, node, services)
 }
 
-/// Publishes the node's addresses and when its certificates expire.
-fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBundle, metrics: &NodeMetrics) {
-    cluster.set_service_addresses(
-        section.listeners().map(|(service, at)| (service.to_owned(), at.to_string())).collect(),
-    );
+/// Publishes the node's addresses and when its certificates expire. A partition also publishes its TLDs.
+fn publish_node_info(
+    cluster: &RaftNode,
+    (section, partition): (&NodeSection, Option<&PartitionMember>),
+    bundle: &NodeBundle,
+    metrics: &NodeMetrics,
+) {
+    let shared = partition.iter().flat_map(|member| member.public.listeners());
+    let listeners = shared.filter(|(service, _)| *service != "metrics").chain(section.listeners());
+    cluster.set_service_addresses(listeners.map(|(service, at)| (service.to_owned(), at.to_string())).collect());
+    if let Some(member) = partition {
+        member.read_tlds(cluster, &ViewCache::default());
+    }
     for (name, certificate) in
         [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
     {
@@ -95,13 +105,25 @@ fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBun
 
 /// What to do after a graceful stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum AfterStop {
+pub enum AfterStop {
     Exit,
     Restart,
 }
 
+impl AfterStop {
+    pub fn finish(self) -> NodeResult {
+        match self {
+            AfterStop::Exit => Ok(()),
+            AfterStop::Restart => Err(FatalError::with_context(
+                "this node can't start again",
+                self_restart::restart(Duration::ZERO),
+            )),
+        }
+    }
+}
+
 /// Loads the node's bundle and checks that the node may start with it.
-fn load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
+pub fn load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
     if !file.nodes.contains_key(&id) {
         let known: Vec<String> = file.nodes.keys().map(u64::to_string).collect();
         let reason = format!("there is no [node.{id}]; known are {}", known.join(", "));
@@ -135,16 +157,19 @@ fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(
     }
 }
 
-async fn serve(
-    file: &ClusterFile,
-    bundle: &NodeBundle,
+/// Runs a node until it stops. With `partition`, the process has other nodes too, and handles the signals.
+///
+/// # Errors
+/// As [`run`].
+pub async fn serve(
+    (file, bundle): (&ClusterFile, &NodeBundle),
     socket_dir: Option<&Path>,
     demo: DevMode,
     raft_threads: &runtime::Handle,
+    partition: Option<&PartitionMember>,
 ) -> Result<AfterStop, FatalError> {
     let section = &file.nodes[&bundle.node];
-    open_files_and_huge_pages::prepare(&file.limits);
-    let hangups = certificates::listen_for_sighup(demo)?;
+    let hangups = certificates::listen_for_sighup(demo)?.filter(|_| partition.is_none());
     let (mut registry, node_metrics, service_metrics) = register_metrics();
     let (error_sender, mut errors) = mpsc::unbounded_channel();
 
@@ -160,7 +185,7 @@ async fn serve(
     let injector = FaultInjector::default();
     let cluster =
         raft_startup::start(file, bundle, demo, &data, &injector, (&node_metrics, raft_threads)).await?;
-    publish_node_info(&cluster, section, bundle, &node_metrics);
+    publish_node_info(&cluster, (section, partition), bundle, &node_metrics);
     let mut tasks = JoinSet::new();
     tasks.spawn(cluster.serve_reads());
     let for_peers = (&service_metrics, raft_threads);
@@ -173,7 +198,8 @@ async fn serve(
     }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;
-    let challenges = ChallengeExchange::new(file, bundle.node);
+    let shared = partition.and_then(|member| member.challenges.clone());
+    let challenges = shared.unwrap_or_else(|| ChallengeExchange::new(file, bundle.node));
     peer_request_dispatch::register_handler(&jobs, &drills, challenges.clone(), command_log.clone());
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
@@ -188,7 +214,7 @@ async fn serve(
         tasks.spawn(page.open(address, cluster.clone()).await?);
     }
 
-    let mut open = None;
+    let (mut open, stop) = (None, partition.map(|member| member.stop.clone()));
     let serving = async {
         become_ready(&jobs, bundle, section, demo).await?;
         let parts = public_servers::ServerDependencies {
@@ -197,7 +223,7 @@ async fn serve(
             node_metrics,
             hangups,
             challenges,
-            cursor_secret: format!("{} {:?}", bundle.manifest.cluster_id, bundle.manifest.operator),
+            cursor_secret: public_servers::cursor_secret(bundle),
             watch,
             command_log,
             verification_provider: mail_settings.and_then(|settings| settings.provider),
@@ -206,23 +232,29 @@ async fn serve(
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
         jobs.readiness.set_serving(true);
         tracing::info!(node = bundle.node, "ready");
+        OptionFuture::from(partition.map(|member| member.follow(&cluster))).await;
         Err(servers.wait_for_failure().await)
     };
     let result = tokio::select! {
         biased;
-        result = stop_signal::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks) => result.map(|()| AfterStop::Exit),
+        result = stop_signal::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks, stop) => result.map(|()| AfterStop::Exit),
         Some(()) = restarts.recv() => Ok(AfterStop::Restart),
         result = serving => result,
     };
-    tracing::info!(node = bundle.node, "stopping");
-    jobs.readiness.set_serving(false);
-    cluster.begin_shutdown();
-    trigger.request();
-    if let Some(servers) = open {
-        servers.join().await;
+    if let (Some(member), Err(reason)) = (partition, &result) {
+        member.table.fail(member.index, reason);
     }
+    stop_serving(&jobs, &trigger, open).await;
     let closed = step_down_and_close(&cluster, tasks, data).await;
     result.and_then(|then| closed.map(|()| then))
+}
+
+async fn stop_serving(jobs: &Jobs, trigger: &net::ShutdownTrigger, servers: Option<Servers>) {
+    tracing::info!(node = jobs.cluster.id(), "stopping");
+    jobs.readiness.set_serving(false);
+    jobs.cluster.begin_shutdown();
+    trigger.request();
+    OptionFuture::from(servers.map(Servers::join)).await;
 }
 
 /// Joins the cluster, and waits until this node has all that it needs to serve clients.

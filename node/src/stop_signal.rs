@@ -5,6 +5,7 @@ use crate::{
     quarantine_on_divergence,
     raft_startup::RaftNode,
 };
+use net::Shutdown;
 use std::{future::pending, path::Path};
 use tokio::{
     signal::unix::{SignalKind, signal},
@@ -14,6 +15,7 @@ use tokio::{
 
 /// Waits for SIGTERM or SIGINT (`Ok`) or for a failure (`Err`). A failure is an error of consensus or storage, a panic
 /// in a task, a state that differs from the cluster's, or the removal of this node. `dir` is the node's directory.
+/// A node that is one partition of an edge waits for `stop` instead of the signals.
 ///
 /// # Errors
 /// The failure, or that signals can't be handled.
@@ -22,7 +24,29 @@ pub async fn wait_for_stop(
     errors: &mut mpsc::UnboundedReceiver<String>,
     dir: &Path,
     tasks: &mut JoinSet<()>,
+    stop: Option<Shutdown>,
 ) -> NodeResult {
+    let requested = async {
+        let Some(mut stop) = stop else { return wait_for_signal().await };
+        stop.requested().await;
+        Ok(())
+    };
+    tokio::select! {
+        biased;
+        result = requested => result,
+        Some(reason) = errors.recv() => Err(FatalError::with_context("storage failed; this node stops", reason)),
+        reason = cluster.quarantined() => Err(quarantine_on_divergence::record(dir, &reason)),
+        reason = cluster.removed() => Err(FatalError::new(reason)),
+        reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
+        failure = wait_for_panic(tasks) => Err(failure),
+    }
+}
+
+/// Waits for SIGTERM or SIGINT.
+///
+/// # Errors
+/// Signals can't be handled.
+pub async fn wait_for_signal() -> NodeResult {
     let listen =
         |kind| signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e));
     let (mut term, mut int) = (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?);
@@ -30,11 +54,6 @@ pub async fn wait_for_stop(
         biased;
         _ = term.recv() => Ok(()),
         _ = int.recv() => Ok(()),
-        Some(reason) = errors.recv() => Err(FatalError::with_context("storage failed; this node stops", reason)),
-        reason = cluster.quarantined() => Err(quarantine_on_divergence::record(dir, &reason)),
-        reason = cluster.removed() => Err(FatalError::new(reason)),
-        reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
-        failure = wait_for_panic(tasks) => Err(failure),
     }
 }
 

@@ -15,26 +15,23 @@ const SPARE: usize = 1;
 /// How long tasks may take to end when the node stops.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub struct Runtimes {
-    pub consensus: Runtime,
-    /// For connections, queries and jobs.
-    pub serve: Runtime,
+/// For connections, queries and jobs.
+pub fn serve() -> Result<Runtime, FatalError> {
+    runtime(SERVE_THREAD, cores() + SPARE)
 }
 
-impl Runtimes {
-    pub fn start() -> Result<Runtimes, FatalError> {
-        let cores = available_parallelism().map_or(1, usize::from);
-        Ok(Runtimes {
-            consensus: runtime("raft", (cores / 2).clamp(1, CONSENSUS_MAX))?,
-            serve: runtime(SERVE_THREAD, cores + SPARE)?,
-        })
-    }
+/// For the consensus of one cluster.
+pub fn consensus() -> Result<Runtime, FatalError> {
+    runtime("raft", (cores() / 2).clamp(1, CONSENSUS_MAX))
+}
 
-    /// Stops the threads and drops the tasks that still run.
-    pub fn shutdown(self) {
-        self.serve.shutdown_timeout(SHUTDOWN_TIMEOUT);
-        self.consensus.shutdown_timeout(SHUTDOWN_TIMEOUT);
-    }
+/// Stops the threads and drops the tasks that still run.
+pub fn shutdown(runtime: Runtime) {
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
+}
+
+fn cores() -> usize {
+    available_parallelism().map_or(1, usize::from)
 }
 
 fn runtime(name: &str, threads: usize) -> Result<Runtime, FatalError> {

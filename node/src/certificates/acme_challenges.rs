@@ -33,10 +33,12 @@ impl ChallengeExchange {
         ChallengeExchange { answers: Arc::default(), edge_names: super::rdap_only_names(file, node).into() }
     }
 
-    /// Makes every member answer a challenge. One that is down or has other names doesn't stop the order.
-    pub(super) async fn publish(&self, cluster: &RaftNode, challenge: Challenge) {
+    /// Makes every member answer a challenge. One that is down or has other names doesn't stop the order. Without
+    /// `cluster`, only this node answers.
+    pub(super) async fn publish(&self, node: u64, cluster: Option<&RaftNode>, challenge: Challenge) {
         let request = [vec![EDGE_REQUEST], codec::encode(&challenge)].concat();
-        self.answers.insert(cluster.id(), challenge);
+        self.answers.insert(node, challenge);
+        let Some(cluster) = cluster else { return };
         let others: Vec<u64> =
             cluster.status().members.into_keys().filter(|node| *node != cluster.id()).collect();
         let replies =

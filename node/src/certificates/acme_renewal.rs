@@ -5,7 +5,7 @@ use crate::{fatal_error::FatalError, raft_startup::RaftNode};
 use acme::{AcmeError, CertificateFile, Client, Settings};
 use cluster::{CertificateSource, ClusterFile, TlsService, paths};
 use job::{Job, JobRegistry, JobSpec};
-use net::Shutdown;
+use net::{Partitions, Shutdown};
 use std::{
     sync::Arc,
     time::{Duration, SystemTime, UNIX_EPOCH},
@@ -47,22 +47,23 @@ impl Certificates {
         &self,
         tasks: &mut JoinSet<()>,
         file: &ClusterFile,
-        (cluster, jobs): (&RaftNode, &JobRegistry),
+        (node, partitions, jobs): (u64, &Partitions<RaftNode>, &JobRegistry),
         exchange: &ChallengeExchange,
         shutdown: &Shutdown,
     ) -> Result<(), FatalError> {
-        let Some((client, config)) = client(file, cluster.id())?.map(Arc::new).zip(file.acme.as_ref()) else {
+        let Some((client, config)) = client(file, node)?.map(Arc::new).zip(file.acme.as_ref()) else {
             return Ok(());
         };
         for (service, certificate) in &self.0 {
             let CertificateSource::Acme(names) = &certificate.source else { continue };
-            let path = acme_file(file, cluster.id(), *service);
+            let path = acme_file(file, node, *service);
             let renewal = Renewal {
                 certificate: certificate.clone(),
                 file: CertificateFile { path, directory: config.directory.clone(), names: names.clone() },
                 client: client.clone(),
                 exchange: exchange.clone(),
-                cluster: cluster.clone(),
+                node,
+ partitions: partitions.clone(),
             };
             let (job, mut shutdown) = (jobs.register(&format!("acme-{service}"), SPEC), shutdown.clone());
             tasks.spawn(async move {
@@ -81,7 +82,9 @@ struct Renewal {
     file: CertificateFile,
     client: Arc<Client>,
     exchange: ChallengeExchange,
-    cluster: RaftNode,
+    node: u64,
+    /// The nodes of the first one answer challenges too.
+    partitions: Partitions<RaftNode>,
 }
 
 impl Renewal {
@@ -102,7 +105,7 @@ impl Renewal {
         if self.file.renew_at() > now {
             return Ok((self.file.renew_at() - now).max(1));
         }
-        self.client.renew(&self.file, |challenge| self.exchange.publish(&self.cluster, challenge)).await?;
+        self.client.renew(&self.file, |challenge| self.exchange.publish(self.node, self.partitions.get(0), challenge)).await?;
         let fingerprint = self.certificate.install(&self.file.path, &self.file.path)?;
         let (service, names) = (self.certificate.owner.name(), self.file.names.join(" "));
         tracing::info!(service, names, %fingerprint, "new connections get a new certificate from the ACME server");

@@ -2,7 +2,7 @@
 //! If it was interrupted, it continues where it stopped.
 
 use super::Seeder;
-use crate::{jobs::JobError, random::random};
+use crate::{dev_mode::PARTITION_PREFIX, jobs::JobError, random::random};
 use registry::{
     Actor, Command, Outcome, Refusal, Unavailable, auth,
     auth::{Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
@@ -29,8 +29,6 @@ pub const USERS: [DemoUser; 3] = [
     ("colleague", b"namingo-dev-colle-01"),
     ("alpha", b"namingo-dev-alpha-01"),
 ];
-/// The demonstration domain.
-pub const DOMAIN: &str = "example.test";
 
 /// Sessions of a demonstration registrar on one node. Enough for a load generator.
 const SESSIONS_MAX: u32 = 200;
@@ -38,9 +36,29 @@ const SESSIONS_MAX: u32 = 200;
 /// A user's name and TOTP secret.
 pub type DemoUser = (&'static str, &'static [u8; TOTP_SECRET_LEN]);
 
-/// Creates everything except [`DOMAIN`].
+/// What a further partition appends to the names of its TLDs: its number.
+fn tld_suffix(repository: &str) -> &str {
+    repository.strip_prefix(PARTITION_PREFIX).unwrap_or_default()
+}
+
+/// The TLD that needs contacts, and the one that doesn't.
+pub fn tld_names(repository: &str) -> [String; 2] {
+    ["test", "example"].map(|name| format!("{name}{}", tld_suffix(repository)))
+}
+
+/// The demonstration domain.
+pub fn domain_name(repository: &str) -> String {
+    format!("example.test{}", tld_suffix(repository))
+}
+
+/// The domain of its name servers.
+fn dns_domain(seeder: &Seeder<'_>) -> String {
+    format!("demo-dns.example{}", tld_suffix(&seeder.repository.name))
+}
+
+/// Creates everything except the domain of [`domain_name`].
 pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
-    let mut commands = tlds(Policy::for_new_tld(feature_level::current(&seeder.view())?));
+    let mut commands = tlds(&seeder.repository.name, Policy::for_new_tld(feature_level::current(&seeder.view())?));
     for (handle, iana_id) in REGISTRARS {
         let name = format!("Registrar {} (demonstration)", handle[..1].to_uppercase() + &handle[1..]);
         commands.push(registrar(seeder, handle, name, Some(iana_id))?);
@@ -49,7 +67,8 @@ pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
         let registrar = REGISTRARS.iter().map(|(handle, _)| *handle).find(|handle| *handle == name);
         commands.push(user(seeder, (name, secret), registrar)?);
     }
-    commands.extend([domain("demo-dns.example".into(), Vec::new(), None, Some("alpha")), host(1), host(2)]);
+    let dns = dns_domain(seeder);
+    commands.extend([domain(dns.clone(), Vec::new(), None, Some("alpha")), host(&dns, 1), host(&dns, 2)]);
     for (handle, name) in
         [("demo-holder", "Robin Holder"), ("demo-admin", "Ada Admin"), ("demo-tech", "Toni Tech")]
     {
@@ -62,8 +81,8 @@ pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
 }
 
 pub async fn create_domain(seeder: &Seeder<'_>) -> Result<(), JobError> {
-    let hosts = vec!["ns1.demo-dns.example".into(), "ns2.demo-dns.example".into()];
-    let mut command = domain(DOMAIN.into(), hosts, Some("demo-holder"), Some("alpha"));
+    let hosts = [1, 2].map(|n| format!("ns{n}.{}", dns_domain(seeder))).into();
+    let mut command = domain(domain_name(&seeder.repository.name), hosts, Some("demo-holder"), Some("alpha"));
     if let Command::DomainCreate(create) = &mut command {
         create.contacts =
             vec![(ContactRole::Admin, "demo-admin".into()), (ContactRole::Tech, "demo-tech".into())];
@@ -85,10 +104,11 @@ async fn submit_idempotent(seeder: &Seeder<'_>, command: Command) -> Result<(), 
     Err(error.context(object))
 }
 
-fn tlds(defaults: Policy) -> Vec<Command> {
-    let tld = |name: &str, roid_suffix: &str, policy| {
-        Command::TldCreate(Box::new(TldCreate { name: name.into(), roid_suffix: roid_suffix.into(), policy }))
+fn tlds(repository: &str, defaults: Policy) -> Vec<Command> {
+    let tld = |name: String, policy| {
+        Command::TldCreate(Box::new(TldCreate { roid_suffix: name.to_uppercase(), name, policy }))
     };
+    let [test, example] = tld_names(repository);
     let contacts = [ContactRole::Admin, ContactRole::Tech].into();
     let basis = |who, basis: &str, fields: &[Claim], users, tell| LegalBasis {
         who,
@@ -102,8 +122,8 @@ fn tlds(defaults: Policy) -> Vec<Command> {
         basis(RequesterKind::Anyone, "rights", &[Claim::Name, Claim::Address], 2, NotifyWhen::After),
     ];
     vec![
-        tld("test", "TEST", Policy { data: DataModel::Maximum, contacts, disclosure, ..defaults.clone() }),
-        tld("example", "EXAMPLE", defaults),
+        tld(test, Policy { data: DataModel::Maximum, contacts, disclosure, ..defaults.clone() }),
+        tld(example, defaults),
     ]
 }
 
@@ -194,10 +214,10 @@ pub fn contact(
     Ok(Command::ContactCreate(Box::new(create)))
 }
 
-fn host(n: u8) -> Command {
+fn host(domain: &str, n: u8) -> Command {
     let addresses = vec![[192, 0, 2, n].into(), [0x2001, 0xdb8, 0, 0, 0, 0, 0, u16::from(n)].into()];
     let sponsor = Some("alpha".into());
-    Command::HostCreate(Box::new(HostCreate { name: format!("ns{n}.demo-dns.example"), addresses, sponsor }))
+    Command::HostCreate(Box::new(HostCreate { name: format!("ns{n}.{domain}"), addresses, sponsor }))
 }
 
 pub fn contact_data(name: &str, email: &str) -> ContactData {

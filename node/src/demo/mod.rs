@@ -14,7 +14,7 @@ mod restricted_tlds;
 mod tlds_and_registrars;
 mod year_of_history;
 
-pub use minimal_data::{REGISTRARS, USERS};
+pub use minimal_data::{REGISTRARS, USERS, domain_name, tld_names};
 pub use tlds_and_registrars::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
 
 use crate::{
@@ -38,6 +38,9 @@ use storage::{StorageError, View};
 
 /// This file is in the data directory from its creation until the history is complete.
 pub const INCOMPLETE_MARKER: &str = "history-incomplete";
+
+/// The TLDs that a registry with a history has too.
+pub const HISTORY_TLDS: [&str; 4] = ["demo", "town", "stadt", "gov.stadt"];
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const SPEC: JobSpec = JobSpec {
@@ -71,7 +74,8 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
 /// Waits until this node can read the data.
 pub async fn wait_until_seeded(jobs: &Jobs) {
     let has_domain = |view: View| {
-        DomainName::parse(minimal_data::DOMAIN)
+        let Ok(repository) = repository_settings::load(&view) else { return false };
+        DomainName::parse(&domain_name(&repository.name))
             .is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {

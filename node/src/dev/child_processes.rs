@@ -4,10 +4,11 @@ use crate::{
     dev_mode::DevSettings,
     fatal_error::{FatalError, NodeResult},
 };
-use cluster::ClusterFile;
+use cluster::{ClusterFile, ConfiguredRole, PartitionsFile};
 
 use std::{
     env,
+    ffi::{OsStr, OsString},
     io::Write,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
@@ -29,21 +30,56 @@ pub fn current_program() -> Result<PathBuf, FatalError> {
     env::current_exe().map_err(|e| FatalError::with_context("this program can't be found", e))
 }
 
+/// A process to start.
+pub struct Node {
+    /// As in `node 1`.
+    name: String,
+    /// What follows `run`.
+    arguments: Vec<OsString>,
+    settings: DevSettings,
+    /// Whether the login links lead to it.
+    has_login_links: bool,
+}
+
+/// The processes of all clusters. If there are `edges`, they replace those of each cluster. Only the first cluster's own
+/// processes play the history.
+pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSettings) -> Vec<Node> {
+    let (mut nodes, in_present) = (Vec::new(), DevSettings { history: false, ..settings });
+    for (index, file) in clusters.iter().enumerate() {
+        for (id, _) in file.nodes.iter().filter(|(_, node)| edges.is_empty() || node.role != ConfiguredRole::Edge) {
+            nodes.push(Node {
+                name: if index == 0 { format!("node {id}") } else { format!("node {id} of partition {}", index + 1) },
+                arguments: vec!["--config".into(), file.path.clone().into(), "--id".into(), id.to_string().into()],
+                settings: if index == 0 { settings } else { in_present },
+                has_login_links: index == 0 && *id == 1,
+            });
+        }
+    }
+    nodes.extend(edges.iter().map(|edge| Node {
+        name: format!("node {}", edge.partitions[0].node),
+        arguments: vec!["--partitions".into(), edge.path.clone().into()],
+        settings: in_present,
+        has_login_links: false,
+    }));
+    nodes
+}
+
 /// Starts every node and reports those that end. Stops all of them when interrupted.
 ///
 /// A node that dies is not restarted. The user can do that with the printed command.
 ///
 /// # Errors
 /// A node can't be started.
-pub fn supervise(file: &ClusterFile, program: &Path, settings: DevSettings, log_filter: &str) -> NodeResult {
+pub fn supervise(nodes: Vec<Node>, program: &Path, log_filter: &str) -> NodeResult {
     let interrupted = on_interrupt()?;
-    let mut children: Vec<(u64, Child)> = Vec::new();
-    for id in file.nodes.keys() {
-        children.push((*id, start(file, program, *id, settings, log_filter)?));
+    let mut children: Vec<(Node, Child)> = Vec::new();
+    for node in nodes {
+        let child = start(&node, program, log_filter)?;
+        children.push((node, child));
     }
     while !interrupted.load(Ordering::Acquire) {
         let before = children.len();
-        children.retain_mut(|(id, child)| is_running(*id, child, file, program));
+        children.retain_mut(|(node, child)| is_running(node, child, program));
         if children.is_empty() && before > 0 {
             say!(
                 "all nodes of this command have ended; it goes on for those started by hand (Ctrl-C ends it)"
@@ -55,62 +91,51 @@ pub fn supervise(file: &ClusterFile, program: &Path, settings: DevSettings, log_
     Ok(())
 }
 
-fn start(
-    file: &ClusterFile,
-    program: &Path,
-    node: u64,
-    settings: DevSettings,
-    log_filter: &str,
-) -> Result<Child, FatalError> {
+fn start(node: &Node, program: &Path, log_filter: &str) -> Result<Child, FatalError> {
     Command::new(program)
         .arg("run")
-        .arg("--config")
-        .arg(&file.path)
-        .arg("--id")
-        .arg(node.to_string())
-        .envs(settings.child_environment())
+        .args(&node.arguments)
+        .envs(node.settings.child_environment())
         .env("RUST_LOG", log_filter)
         .stdin(Stdio::null())
         .spawn()
         .map_err(|e| FatalError::with_context(program.display(), e))
 }
 
-fn is_running(id: u64, child: &mut Child, file: &ClusterFile, program: &Path) -> bool {
+fn is_running(node: &Node, child: &mut Child, program: &Path) -> bool {
+    let name = &node.name;
     match child.try_wait() {
         Ok(None) => true,
         Ok(Some(status)) => {
-            say!(
-                "node {id} ended ({status}); start it again with: {} run --config {} --id {id}",
-                program.display(),
-                file.path.display()
-            );
-            if id == 1 {
+            let arguments = node.arguments.join(OsStr::new(" "));
+            say!("{name} ended ({status}); start it again with: {} run {}", program.display(), arguments.display());
+            if node.has_login_links {
                 say!("the login links work again after the next start of dev");
             }
             false
         }
         Err(error) => {
-            say!("node {id} can't be watched: {error}");
+            say!("{name} can't be watched: {error}");
             false
         }
     }
 }
 
-fn stop(mut children: Vec<(u64, Child)>) {
-    for (id, child) in &children {
+fn stop(mut children: Vec<(Node, Child)>) {
+    for (Node { name, .. }, child) in &children {
         let pid = i32::try_from(child.id()).ok().and_then(rustix::process::Pid::from_raw);
         let signalled = pid.map(|pid| rustix::process::kill_process(pid, rustix::process::Signal::TERM));
         if let Some(Err(error)) = signalled {
-            say!("node {id} can't be asked to stop: {error}");
+            say!("{name} can't be asked to stop: {error}");
         }
     }
     let until = Instant::now() + STOP_TIMEOUT;
-    for (id, child) in &mut children {
+    for (Node { name, .. }, child) in &mut children {
         while Instant::now() < until && matches!(child.try_wait(), Ok(None)) {
             thread::sleep(POLL_INTERVAL);
         }
         if matches!(child.try_wait(), Ok(None)) {
-            say!("node {id} did not stop in time and is killed");
+            say!("{name} did not stop in time and is killed");
             drop(child.kill());
             drop(child.wait());
         }

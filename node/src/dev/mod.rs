@@ -10,6 +10,7 @@ macro_rules! say {
 
 mod child_processes;
 mod find_admin_program;
+mod partitions;
 mod prepare_data_dir;
 mod signed_zones;
 mod startup_banner;
@@ -31,6 +32,8 @@ use std::{io::Write, path::PathBuf};
 pub struct DevOptions {
     pub voters: u64,
     pub edges: u64,
+    /// The number of clusters. Each has these voters, and each edge follows all of them.
+    pub partitions: u16,
     pub data_dir: PathBuf,
     pub port_offset: u16,
     /// The time at which the clock of a new registry is frozen.
@@ -43,15 +46,18 @@ pub struct DevOptions {
 
 /// Prepares the directory and runs the registry until it is interrupted.
 pub fn run(options: &DevOptions) -> NodeResult {
-    let (file, is_new) = prepare_data_dir::prepare(options)?;
+    let (file, is_new) = prepare_data_dir::prepare(options, 1)?;
+    let clusters = [vec![file.clone()], partitions::prepare_clusters(options)?].concat();
+    let edges = if clusters.len() > 1 { partitions::write_files(options, &clusters)? } else { Vec::new() };
     let history = is_new && !options.is_minimal;
     let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
     let mode = DevMode::InProcess(settings);
     let screen = {
-        let (file, options) = (file.clone(), options.clone());
+        let (file, options, partitions) = (file.clone(), options.clone(), partitions::banner(&clusters, &edges));
         move || {
             let signed = options.is_signed.then(|| format!("\n\n{}", signed_zones::start(&options)));
             startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())
+                + &partitions
                 + &signed.unwrap_or_default()
         }
     };
@@ -59,7 +65,8 @@ pub fn run(options: &DevOptions) -> NodeResult {
         say!("Creating a registry with a year of history. This takes a few seconds.");
     }
     if let Some(status) = file.nodes.values().next().and_then(|node| node.addresses.metrics) {
-        startup_banner::print_when_ready(status, screen);
+        let urls = [vec![(status, "/readyz".to_owned())], partitions::readiness_urls(&edges)].concat();
+        startup_banner::print_when_ready(urls, screen);
     } else {
         say!("{}", screen());
     }
@@ -67,5 +74,6 @@ pub fn run(options: &DevOptions) -> NodeResult {
         return start_and_stop::run(&file.path, 1, None, mode);
     }
     let log_filter = logging::filter(!options.is_minimal);
-    child_processes::supervise(&file, &child_processes::current_program()?, settings, &log_filter)
+    let nodes = child_processes::nodes(&clusters, &edges, settings);
+    child_processes::supervise(nodes, &child_processes::current_program()?, &log_filter)
 }

@@ -4,7 +4,7 @@ use super::DevOptions;
 use crate::{
     data_dir,
     demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, REGISTRARS},
-    dev_mode::CLUSTER_NAME,
+    dev_mode::{CLUSTER_NAME, PARTITION_PREFIX},
     fatal_error::FatalError,
 };
 use cluster::{
@@ -24,12 +24,17 @@ use std::{
 /// Difference between the ports of two nodes.
 const PORT_STEP: u16 = 100;
 
-/// Loads the cluster in the directory, or creates one. Also returns whether it is new.
+/// Loads the cluster in the directory, or creates one. Also returns whether it is new. `partition` counts
+/// from 1.
 ///
 /// # Errors
 /// The directory has a cluster with other nodes, or can't be written.
-pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> {
-    let requested = cluster_file(options)?;
+pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, bool), FatalError> {
+    let mut requested = cluster_file(options)?;
+    if partition > 1 {
+        requested.repository.name = format!("{PARTITION_PREFIX}{partition}");
+        requested.repository.roid_suffix += &partition.to_string();
+    }
     ensure_ports_free(&requested)?;
     let exists =
         requested.path.try_exists().map_err(|e| FatalError::with_context(requested.path.display(), e))?;
@@ -241,6 +246,7 @@ mod tests {
         DevOptions {
             voters,
             edges,
+            partitions: 1,
             data_dir: "dev".into(),
             port_offset,
             clock: None,

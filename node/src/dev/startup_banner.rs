@@ -64,17 +64,17 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     lines.join("\n")
 }
 
-/// Prints the result of `text` as soon as the node with this status port is ready.
-pub fn print_when_ready(status: SocketAddr, text: impl FnOnce() -> String + Send + 'static) {
-    let is_ready = move || -> io::Result<bool> {
+/// Prints the result of `text` as soon as each of these status ports answers its path with 200.
+pub fn print_when_ready(urls: Vec<(SocketAddr, String)>, text: impl FnOnce() -> String + Send + 'static) {
+    let is_ready = |(status, path): &(SocketAddr, String)| -> io::Result<bool> {
         let (mut stream, mut response) = (TcpStream::connect(status)?, String::new());
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-        stream.write_all(b"GET /readyz HTTP/1.0\r\n\r\n")?;
+        stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes())?;
         stream.read_to_string(&mut response)?;
         Ok(response.split(' ').nth(1) == Some("200"))
     };
     thread::spawn(move || {
-        while !is_ready().unwrap_or(false) {
+        while !urls.iter().all(|url| is_ready(url).unwrap_or(false)) {
             thread::sleep(Duration::from_millis(100));
         }
         say!("{}", text());

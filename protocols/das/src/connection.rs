@@ -2,10 +2,10 @@
 
 use std::{io, time::Instant};
 
-use net::{ClientTimeouts, CloseReason, ConnectionDeadline, Interrupted, RateLimit, Shutdown};
+use net::{ClientTimeouts, CloseReason, ConnectionDeadline, Interrupted, PartitionSet, RateLimit, Shutdown};
 use registry::{
     Backend,
-    view::{DasLookup, DasStatus},
+    view::DasStatus,
 };
 use storage::{StorageError, View};
 use tokio::{
@@ -16,6 +16,7 @@ use tracing::{debug, error, warn};
 
 use crate::{
     DasFormat,
+    batch_lookup::BatchLookup,
     line_buffer::LineBuffer,
     response_line,
     shared_state::{DasContext, StatusCounts},
@@ -35,8 +36,8 @@ pub(crate) async fn serve_connection<W, B>(
     W: AsyncRead + AsyncWrite + Unpin,
     B: Backend,
 {
-    let (buffer, out, key_buffer) = (LineBuffer::default(), Vec::new(), Vec::new());
-    let mut conversation = Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer };
+    let (buffer, out, key_buffer, views) = (LineBuffer::default(), Vec::new(), Vec::new(), Vec::new());
+    let mut conversation = Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer, views };
     if let Err(cause) = conversation.run(shutdown).await {
         debug!(service = "das", %cause, "connection ended");
     }
@@ -61,6 +62,8 @@ struct Connection<'a, W, B> {
     out: Vec<u8>,
     /// Buffer for the keys of look-ups.
     key_buffer: Vec<u8>,
+    /// The view of each partition during a batch. Empty between batches.
+    views: Vec<Option<View>>,
 }
 
 impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
@@ -95,17 +98,18 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
         }
     }
 
-    /// Answers a batch from one view and writes it. If the state can't be read, the connection ends, because there is
-    /// no status for "unknown".
+    /// Answers a batch from one view of each partition and writes it. If a node of one cluster can't read its state, the
+    /// connection ends.
     async fn answer(&mut self, lines: Lines, deadline: &mut ConnectionDeadline) -> io::Result<()> {
-        let view = self.context.view().await.map_err(|cause| {
+        let current = self.context.partitions.current();
+        self.context.take_views(&mut self.views).await.map_err(|cause| {
             warn!(service = "das", %cause, "the state can't be read");
             self.failed(cause)
         })?;
         let started = Instant::now();
-        let result = self.compose(&view, lines);
+        let result = self.compose(current, lines);
         self.context.record_duration(started.elapsed());
-        drop(view);
+        self.views.clear();
         result.map_err(|error| {
             error!(service = "das", %error, "a query failed because the state is damaged");
             self.failed(error)
@@ -115,10 +119,10 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
         written.map_err(|_| self.context.record_close(CloseReason::Stalled))?
     }
 
-    fn compose(&mut self, view: &View, lines: Lines) -> Result<(), StorageError> {
-        let Connection { context, rate_limit, buffer, out, key_buffer, .. } = self;
+    fn compose(&mut self, current: PartitionSet, lines: Lines) -> Result<(), StorageError> {
+        let Connection { context, rate_limit, buffer, out, key_buffer, views, .. } = self;
         let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
-        let das = DasLookup::new(view, &context.cache)?;
+        let mut das = BatchLookup::new(context, views, current);
         let (mut counts, mut last) = (StatusCounts::default(), None);
         let lookup = |name: Option<&[u8]>| {
             let status = match name {

@@ -2,13 +2,15 @@
 //!
 //! A query is a domain name and ends with LF or CRLF. The answer is `NAME STATUS` and ends with LF. It has the name in
 //! lower case, then `free`, `registered`, `reserved`, `blocked` or `invalid`. `invalid` means that the name can't be
-//! registered here, for example because its TLD is not served. Every line has exactly one answer, in order, even if
+//! registered here, for example because its TLD is not served. An edge of several partitions says `unavailable` if
+//! the name's partition is down or behind. Every line has exactly one answer, in order, even if
 //! it is empty, unprintable or too long. The name is then shown in a safe form. So a client may send many lines at once
 //! and count the responses. No standard describes this service.
 //!
 //! [`registry::view`] defines what a status means. Not supported: limits on the number of queries (a listener limits
 //! connections), reasons for a status.
 
+mod batch_lookup;
 mod connection;
 mod line_buffer;
 mod response_line;
@@ -16,7 +18,7 @@ mod shared_state;
 
 use std::sync::Arc;
 
-use net::{Listener, Metrics, Peer, PlainTcp, Shutdown};
+use net::{Listener, Metrics, Partitions, Peer, PlainTcp, Shutdown};
 use registry::Backend;
 
 /// The form of responses.
@@ -31,12 +33,12 @@ pub enum DasFormat {
 /// Answers queries until `shutdown` is requested.
 pub async fn serve<B: Backend>(
     listener: Listener,
-    backend: B,
+    partitions: Partitions<B>,
     format: DasFormat,
     metrics: Metrics,
     shutdown: Shutdown,
 ) {
-    let context = Arc::new(shared_state::DasContext::new(backend, format, metrics));
+    let context = Arc::new(shared_state::DasContext::new(partitions, format, metrics));
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {
         let (context, rate_limit) = (Arc::clone(&context), rates.for_client(peer.address.ip()));

@@ -42,6 +42,7 @@ pub(crate) fn digit(status: DasStatus) -> &'static str {
         DasStatus::Invalid => "2",
         DasStatus::Reserved | DasStatus::Blocked => "3",
         DasStatus::Limited => "rate limit exceeded; try again later",
+        DasStatus::Unavailable => "service unavailable; try again later",
     }
 }
 

@@ -1,7 +1,7 @@
-//! What the connections of a listener share: the backend, the cached TLDs and the metrics. None of it needs a lock.
+//! What the connections of a listener share: the partitions, their cached TLDs and the metrics. None of it needs a lock.
 
 use crate::DasFormat;
-use net::{CloseReason, Metrics, ResponseMetrics, Service};
+use net::{CloseReason, Metrics, Partitions, ResponseMetrics, Service};
 use registry::{
     Backend, Freshness, Unavailable,
     view::{DasStatus, ViewCache},
@@ -23,28 +23,35 @@ impl StatusCounts {
 }
 
 pub(crate) struct DasContext<B> {
-    backend: B,
+    pub(crate) partitions: Partitions<B>,
     pub(crate) format: DasFormat,
-    pub(crate) cache: ViewCache,
+    /// By the number of the partition.
+    pub(crate) caches: Vec<ViewCache>,
     responses: ResponseMetrics,
     metrics: Metrics,
 }
 
 impl<B: Backend> DasContext<B> {
-    pub(crate) fn new(backend: B, format: DasFormat, metrics: Metrics) -> DasContext<B> {
+    pub(crate) fn new(partitions: Partitions<B>, format: DasFormat, metrics: Metrics) -> DasContext<B> {
         let words: Vec<_> = DasStatus::ALL.iter().map(|s| s.as_str()).chain([ERROR]).collect();
         DasContext {
-            backend,
+            caches: partitions.all().iter().map(|_| ViewCache::default()).collect(),
+            partitions,
             format,
-            cache: ViewCache::default(),
             responses: metrics.responses(Service::Das, &words),
             metrics,
         }
     }
 
-    /// Returns this node's own state, without asking the leader.
-    pub(crate) async fn view(&self) -> Result<View, Unavailable> {
-        self.backend.view(Freshness::Local).await
+    /// Appends this process's own state of each partition, without asking a leader. `None` for one that is not open.
+    pub(crate) async fn take_views(&self, views: &mut Vec<Option<View>>) -> Result<(), Unavailable> {
+        for index in 0..self.caches.len() {
+            views.push(match self.partitions.get(index) {
+                Some(backend) => Some(backend.view(Freshness::Local).await?),
+                None => None,
+            });
+        }
+        Ok(())
     }
 
     /// Adds a batch to the metrics.

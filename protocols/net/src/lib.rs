@@ -1,5 +1,5 @@
 //! What all servers of a node share below their protocols: listeners with limits, TLS, graceful shutdown, a line
-//! reader, HTTP connections, fair scheduling, and the services' metrics.
+//! reader, HTTP connections, fair scheduling, routing to partitions, and the services' metrics.
 //!
 //! Not here: EPP, WHOIS, RDAP and DAS themselves (see the crates next to this one), mutual TLS between the nodes of a
 //! cluster (`raft`), and configuration files (`node`).
@@ -15,6 +15,7 @@ mod line_reader;
 mod listener;
 pub mod metrics;
 mod network_access_list;
+mod partitions;
 mod proxy_protocol;
 mod rate_limit;
 mod shutdown;
@@ -31,6 +32,7 @@ pub use listener::{
 };
 pub use metrics::{CloseReason, CommandMetrics, Metrics, ResponseMetrics, Service};
 pub use network_access_list::AccessList;
+pub use partitions::{Backends, PARTITIONS_MAX, PartitionSet, Partitions, Route, Routes, Selection};
 pub use rate_limit::{QueryRates, RateLimit, RateLimiter};
 pub use shutdown::{Shutdown, ShutdownTrigger, shutdown};
 pub use write_timeout::WriteTimeout;

@@ -46,7 +46,7 @@ pub(crate) async fn serve_connection<W, B>(
         max_age: CONNECTION_TIME,
         close_timeout: ENDING_TIME,
     };
-    let metrics = repositories.select(None).service.metrics.clone();
+    let metrics = repositories.main_service().metrics.clone();
     let metrics = ConnectionMetrics { service: Service::Rdap, metrics };
     let is_http2 = client.is_http2;
     let shared = Arc::new((repositories, client));

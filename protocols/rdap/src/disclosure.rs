@@ -73,7 +73,7 @@ fn keys_of(service: &RdapService) -> Result<&DisclosureKeys, RdapError> {
 
 /// Checks a token in the newest state, so that one that was replaced never works.
 pub(crate) async fn authenticate<B: Backend>(
-    repository: &Repository<B>,
+    repository: &Repository<'_, B>,
     client: &Client,
     token: &str,
 ) -> Result<Account, RdapError> {
@@ -82,7 +82,7 @@ pub(crate) async fn authenticate<B: Backend>(
             "Tokens are accepted only over HTTPS. Have this one replaced.".into(),
         ));
     }
-    keys_of(&repository.service)?;
+    keys_of(repository.service)?;
     let view = repository.backend.view(Freshness::Linearizable).await?;
     let reason = "The token is not valid. Send it as: Authorization: Bearer ACCOUNT.TOKEN";
     disclosure::authenticate(&view, token)?.ok_or(RdapError::Unauthorized(reason))
@@ -104,7 +104,7 @@ struct Prepared {
 /// `None`: there is nothing to disclose, so the public answer applies.
 pub(crate) async fn respond<B: Backend>(
     request: &Parts,
-    Repository { backend, service }: &Repository<B>,
+    &Repository { backend, service }: &Repository<'_, B>,
     account: &Account,
     name: &DomainName,
 ) -> Result<Option<RdapResponse>, RdapError> {

@@ -12,6 +12,7 @@ use hyper::{
     },
     http::request::Parts,
 };
+use net::Selection;
 use registry::{Backend, Freshness};
 
 use crate::{
@@ -55,19 +56,22 @@ async fn respond_rdap<B: Backend>(
 ) -> HttpResponse {
     let started = Instant::now();
     let query = accept(request);
-    let repository = repositories.select(query.as_ref().ok().and_then(Query::name));
+    let selection = repositories.select(query.as_ref().ok());
     let token = bearer_token(request);
     let answer = match (client.rate_limit.take(1), query) {
         (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
-        (Ok(()), Ok(query)) => answer(request, repository, client, (&query, token)).await,
+        (Ok(()), Ok(query)) => answer(request, (repositories, selection), client, (&query, token)).await,
         (Ok(()), Err(error)) => Err(error),
     };
     let wait_s = answer.as_ref().err().and_then(RdapError::retry_after_s);
-    let service = &*repository.service;
+    let service = repositories.main_service();
     let answer = match answer {
         Ok(answer) => answer,
         Err(error) => {
-            let view = repository.backend.view(Freshness::Local).await.ok();
+            let (service, view) = match repositories.first(selection) {
+                Some(Repository { backend, service }) => (service, backend.view(Freshness::Local).await.ok()),
+                None => (service, None),
+            };
             error.to_response(&ResponseContext::new(service, request.uri.path(), view.as_ref()))
         }
     };
@@ -108,44 +112,75 @@ fn bearer_token(request: &Parts) -> Option<&str> {
 
 async fn answer<B: Backend>(
     request: &Parts,
-    repository: &Repository<B>,
+    (repositories, selection): (&Repositories<B>, Selection),
     client: &Client,
     (query, token): (&Query, Option<&str>),
 ) -> Result<RdapResponse, RdapError> {
-    let Repository { backend, service } = repository;
-    if let (Some(observer), Some(kind)) = (&service.observer, query.kind()) {
-        observer(kind, query.name());
+    for (index, _) in repositories.partitions.backends(selection) {
+        if let (Some(observer), Some(kind)) = (&repositories.services[index].observer, query.kind()) {
+            observer(kind, query.name());
+        }
     }
+    // Only nodes with keys accept tokens, and they have one repository.
+    let first = repositories.first(selection).ok_or(RdapError::Unavailable)?;
     let account = match token {
-        Some(token) => Some(Box::pin(disclosure::authenticate(repository, client, token)).await?),
+        Some(token) => Some(Box::pin(disclosure::authenticate(&first, client, token)).await?),
         None => None,
     };
     match query {
         Query::Search(class) => {
-            return Box::pin(search::respond(request, repository, client, (*class, account.is_some()))).await;
+            return Box::pin(search::respond(request, repositories, client, (*class, account.is_some()))).await;
         }
+        Query::Help => return Box::pin(help(request, repositories, selection)).await,
         Query::Domain(name) if disclosure::states_ground(request) => {
             let account =
                 account.ok_or(RdapError::Unauthorized("A ground needs the token of a requester account."))?;
-            if let Some(disclosed) =
-                Box::pin(disclosure::respond(request, repository, &account, name)).await?
-            {
+            if let Some(disclosed) = Box::pin(disclosure::respond(request, &first, &account, name)).await? {
                 return Ok(disclosed);
             }
         }
         _ => {}
     }
+    let mut failure = if selection.is_conclusive { RdapError::NotFound } else { RdapError::Unavailable };
+    for (index, backend) in repositories.partitions.backends(selection) {
+        match look_up(request, &Repository { backend, service: &repositories.services[index] }, query).await {
+            Ok(Some(found)) => return Ok(found),
+            Ok(None) => {}
+            Err(error) => failure = error,
+        }
+    }
+    Err(failure)
+}
+
+async fn look_up<B: Backend>(
+    request: &Parts,
+    &Repository { backend, service }: &Repository<'_, B>,
+    query: &Query,
+) -> Result<Option<RdapResponse>, RdapError> {
     let view = backend.view(Freshness::Local).await?;
     let context = ResponseContext::new(service, request.uri.path(), Some(&view));
-    let found = match query {
+    Ok(match query {
         Query::Domain(name) => context.domain(&view, name)?,
         Query::NameServer(name) => context.name_server(&view, name)?,
         Query::Entity(handle) => context.entity(&view, handle)?,
-        Query::Help => Some(context.help(&view)?),
         Query::IdnTables { tld, file } => idn_tables::respond(&view, &service.base_url, tld, file)?,
-        Query::Search(_) => None,
-    };
-    found.ok_or(RdapError::NotFound)
+        Query::Help | Query::Search(_) => None,
+    })
+}
+
+/// Describes what any open partition offers.
+async fn help<B: Backend>(
+    request: &Parts,
+    repositories: &Repositories<B>,
+    selection: Selection,
+) -> Result<RdapResponse, RdapError> {
+    let (mut icann, mut has_search) = (false, false);
+    for (index, backend) in repositories.partitions.backends(selection) {
+        let tlds = repositories.services[index].cache.tlds(&backend.view(Freshness::Local).await?)?;
+        icann |= tlds.any(|policy| policy.icann);
+        has_search |= tlds.any(|policy| policy.rdap_search.allows(true));
+    }
+    Ok(ResponseContext::new(repositories.main_service(), request.uri.path(), None).help(icann, has_search))
 }
 
 impl From<RequestError> for RdapError {

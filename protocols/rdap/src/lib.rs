@@ -20,7 +20,7 @@ mod settings_and_caches;
 
 use std::sync::Arc;
 
-use net::{Listener, Peer, Shutdown, Transport};
+use net::{Listener, Partitions, Peer, Shutdown, Transport};
 use registry::Backend;
 
 pub use disclosure::DisclosureKeys;
@@ -29,14 +29,15 @@ pub use request_path::QueryKind;
 pub use settings_and_caches::{QueryObserver, RdapConfigError, RdapService};
 
 /// Answers queries until `shutdown` is requested. Uses TLS, or plain TCP behind a proxy that handles TLS.
+/// `services` has one entry for each partition.
 pub async fn serve<T: Transport, B: Backend>(
     listener: Listener,
     transport: T,
-    backend: B,
-    service: Arc<RdapService>,
+    partitions: Partitions<B>,
+    services: Vec<Arc<RdapService>>,
     shutdown: Shutdown,
 ) {
-    let repositories = Arc::new(repositories::Repositories::single(backend, service));
+    let repositories = Arc::new(repositories::Repositories { partitions, services });
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {
         let client = connection::Client {

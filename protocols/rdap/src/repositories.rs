@@ -1,28 +1,48 @@
-//! Decides which state answers a request. No other module of this crate holds a backend.
+//! Decides which states answer a request. No other module of this crate holds a backend.
 
 use std::sync::Arc;
 
-use registry::DomainName;
+use net::{Partitions, Selection};
 
-use crate::RdapService;
+use crate::{RdapService, request_path::Query};
 
 /// A repository's state, with the settings and caches that belong to it.
-pub(crate) struct Repository<B> {
-    pub backend: B,
-    pub service: Arc<RdapService>,
+pub(crate) struct Repository<'a, B> {
+    pub backend: &'a B,
+    pub service: &'a Arc<RdapService>,
 }
 
-/// The repositories that this node answers for.
-pub(crate) struct Repositories<B>(Repository<B>);
+/// The repositories that this process answers for: one for each partition.
+pub(crate) struct Repositories<B> {
+    pub partitions: Partitions<B>,
+    /// By the number of the partition.
+    pub services: Vec<Arc<RdapService>>,
+}
 
 impl<B> Repositories<B> {
-    pub(crate) fn single(backend: B, service: Arc<RdapService>) -> Repositories<B> {
-        Repositories(Repository { backend, service })
+    /// The settings for what belongs to no partition: errors, cursors and metrics.
+    pub(crate) fn main_service(&self) -> &Arc<RdapService> {
+        &self.services[0]
     }
 
-    /// The repository for a request about a domain, a name server or a TLD, or for one that names none. A node follows
-    /// one repository, which also says that a foreign name doesn't exist.
-    pub(crate) fn select(&self, _name: Option<&DomainName>) -> &Repository<B> {
-        &self.0
+    /// `None` unless the partition is open.
+    pub(crate) fn get(&self, index: usize) -> Option<Repository<'_, B>> {
+        Some(Repository { backend: self.partitions.get(index)?, service: self.services.get(index)? })
+    }
+
+    /// The partitions to ask.
+    pub(crate) fn select(&self, query: Option<&Query>) -> Selection {
+        match query {
+            Some(Query::Domain(name) | Query::IdnTables { tld: name, .. }) => {
+                self.partitions.select_domain(name.as_str())
+            }
+            Some(Query::NameServer(name)) => self.partitions.select_host(name.as_str()),
+            Some(Query::Entity(_) | Query::Help | Query::Search(_)) | None => self.partitions.select_all(),
+        }
+    }
+
+    /// The repository that a selection asks first.
+    pub(crate) fn first(&self, selection: Selection) -> Option<Repository<'_, B>> {
+        self.get(self.partitions.backends(selection).next()?.0)
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! [`registry::view::search`] limits the cost of a page. Here, one page is computed at a time, on a thread of its own,
 //! and a pause of the same length follows. So all searches together get half a core, and look-ups don't wait for them.
+//!
+//! Each page comes from one partition. Those that are not current come last, and their page is an error until they are.
+//! So a client gets all results that there are at the moment, and never takes them for complete.
 
 use std::{
     sync::Arc,
@@ -10,22 +13,24 @@ use std::{
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use hyper::http::request::Parts;
+use net::{PartitionSet, Route};
 use registry::{
     Backend, Freshness,
-    view::{self, NameServerFilter, Pattern, PatternError, SearchPosition, SearchQuery},
+    view::{self, NameServerFilter, Pattern, PatternError, SearchPosition, SearchQuery, SearchResult},
 };
 use ring::{
     aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey},
     digest::{SHA256, digest},
     rand::{SecureRandom, SystemRandom},
 };
+use serde::{Deserialize, Serialize};
 use tokio::{sync::Semaphore, task::spawn_blocking, time::timeout};
 
 use crate::{
     RdapService,
     connection::Client,
     query_string::{Parameters, percent_encode},
-    repositories::Repository,
+    repositories::{Repositories, Repository},
     request_path::{RequestError, SearchClass},
     response::{RdapError, RdapResponse, ResponseContext},
 };
@@ -45,35 +50,88 @@ pub(crate) fn random<const N: usize>() -> Result<[u8; N], RdapError> {
     Ok(bytes)
 }
 
+/// Where a search goes on: the page's number, its first object, and the partitions. Without those, all are left.
+#[derive(Serialize, Deserialize)]
+struct Cursor(u32, SearchPosition, #[serde(default, skip_serializing_if = "Option::is_none")] Option<Progress>);
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+struct Progress {
+    /// The partition that the position is in. `None`: any that is left begins.
+    within: Option<usize>,
+    /// The [`PartitionSet`] of those that have not begun.
+    left: u16,
+}
+
+/// The partitions that allow this caller to search, and those of which that is not known.
+async fn searchable<B: Backend>(repositories: &Repositories<B>, has_token: bool) -> Result<PartitionSet, RdapError> {
+    let (mut all, current) = (repositories.partitions.all(), repositories.partitions.current());
+    let mut is_offered = false;
+    for index in 0..repositories.services.len() {
+        let Some(Repository { backend, service }) = repositories.get(index) else { continue };
+        let tlds = service.cache.tlds(&backend.view(Freshness::Local).await?)?;
+        is_offered |= tlds.any(|policy| policy.rdap_search.allows(true));
+        if current.contains(index) && !tlds.any(|policy| policy.rdap_search.allows(has_token)) {
+            all = all.without(index);
+        }
+    }
+    match all.is_empty() {
+        true if is_offered => Err(RdapError::Unauthorized("Searches need the token of a requester account.")),
+        true => Err(RdapError::NotImplemented),
+        false => Ok(all),
+    }
+}
+
+/// The partitions that can have results. The domains of `shop*.example` are below `example`.
+fn in_scope<B>(repositories: &Repositories<B>, query: &SearchQuery, parameters: &Parameters) -> PartitionSet {
+    let pattern = parameters.get("name").filter(|_| matches!(query, SearchQuery::Domains(_)));
+    let suffix = pattern.and_then(|pattern| view::parse_name(pattern.rsplit('*').next()?.split_once('.')?.1).ok());
+    suffix.map_or_else(|| repositories.partitions.all(), |suffix| repositories.partitions.below(suffix.as_str()))
+}
+
 pub(crate) async fn respond<B: Backend>(
     request: &Parts,
-    Repository { backend, service }: &Repository<B>,
+    repositories: &Repositories<B>,
     client: &Client,
     (class, has_token): (SearchClass, bool),
 ) -> Result<RdapResponse, RdapError> {
-    let tlds = service.cache.tlds(&backend.view(Freshness::Local).await?)?;
-    if !tlds.any(|policy| policy.rdap_search.allows(true)) {
-        return Err(RdapError::NotImplemented);
-    }
-    if !tlds.any(|policy| policy.rdap_search.allows(has_token)) {
-        return Err(RdapError::Unauthorized("Searches need the token of a requester account."));
-    }
+    let searchable = searchable(repositories, has_token).await?;
     let parameters = Parameters::parse(request.uri.query())?;
     let (query, target) = parse(class, &parameters)?;
-    let (page_number, from) = match parameters.get("cursor") {
-        Some(cursor) => open_cursor(service, &target, cursor)
+    let main = Arc::clone(repositories.main_service());
+    let Cursor(page_number, from, progress) = match parameters.get("cursor") {
+        Some(cursor) => open_cursor(&main, &target, cursor)
             .ok_or(RequestError::Parameter("The cursor is not from this search."))?,
-        None => (1, SearchPosition::default()),
+        None => Cursor(1, SearchPosition::default(), None),
     };
     client.rate_limit.take(EXTRA_QUERIES).map_err(|seconds| RdapError::TooMany { seconds })?;
     let turn = timeout(WAIT_MAX, TURN.acquire()).await.ok().and_then(Result::ok).ok_or(RdapError::Busy)?;
+    let (partitions, scope) = (repositories.partitions.clone(), in_scope(repositories, &query, &parameters));
+    // If no partition in scope allows searches, one of them still gives the empty page.
+    let left = Some(scope.0 & searchable.0).filter(|left| *left != 0).unwrap_or(scope.0);
+    let Progress { within, left } = progress.unwrap_or(Progress { within: None, left });
+    let current = partitions.current();
+    let index = PartitionSet(left & current.0).iter().next();
+    let index = within.or(index).filter(|index| current.contains(*index)).ok_or(RdapError::Unavailable)?;
+    let Repository { backend, service } = repositories.get(index).ok_or(RdapError::Unavailable)?;
+    let left = PartitionSet(left).without(index).0;
     let uri = request.uri.path_and_query().map_or("", |uri| uri.as_str()).to_owned();
     let (view, service) = (backend.view(Freshness::Local).await?, Arc::clone(service));
     // The thread keeps the turn, so a client that leaves can't start more work.
     let page = spawn_blocking(move || -> Result<RdapResponse, RdapError> {
         let started = Instant::now();
-        let page = view::search(&view, &service.cache, (&query, &from), has_token)?;
-        let next = page.next.as_ref().map(|next| seal_cursor(&service, &target, (page_number + 1, next)));
+        let mut page = view::search(&view, &service.cache, (&query, &from), has_token)?;
+        let routes = partitions.routes();
+        page.results.retain(|result| match result {
+            SearchResult::Domain(domain) => {
+                let route = routes.of(domain.name.as_str().as_bytes());
+                route == Route::Partition(index) || routes.is_tld(domain.name.as_str())
+            }
+            _ => true,
+        });
+        let progress = Progress { within: page.next.as_ref().map(|_| index), left };
+        let next = page.next.or_else(|| (left != 0).then(SearchPosition::default));
+        let next = next.map(|next| Cursor(page_number + 1, next, (!partitions.is_single()).then_some(progress)));
+        let next = next.map(|cursor| seal_cursor(&main, &target, &cursor));
         let next = next.transpose()?.map(|cursor| format!("{}{target}&cursor={cursor}", service.base_url));
         let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
             class,
@@ -141,9 +199,9 @@ fn cursor_key(service: &RdapService) -> Option<LessSafeKey> {
 fn seal_cursor(
     service: &RdapService,
     target: &str,
-    cursor: (u32, &SearchPosition),
+    cursor: &Cursor,
 ) -> Result<String, RdapError> {
-    let mut text = serde_json::to_vec(&cursor).map_err(|_| RdapError::Internal)?;
+    let mut text = serde_json::to_vec(cursor).map_err(|_| RdapError::Internal)?;
     text.resize(text.len().next_multiple_of(CURSOR_BLOCK), b' ');
     let (key, nonce) = (cursor_key(service).ok_or(RdapError::Internal)?, random::<NONCE_LEN>()?);
     key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(target), &mut text)
@@ -151,7 +209,7 @@ fn seal_cursor(
     Ok(URL_SAFE_NO_PAD.encode([&nonce[..], &text[..]].concat()))
 }
 
-fn open_cursor(service: &RdapService, target: &str, cursor: &str) -> Option<(u32, SearchPosition)> {
+fn open_cursor(service: &RdapService, target: &str, cursor: &str) -> Option<Cursor> {
     let mut bytes = URL_SAFE_NO_PAD.decode(cursor).ok()?;
     let (nonce, sealed) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
     let text = cursor_key(service)?

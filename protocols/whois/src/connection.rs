@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use net::{ClientTimeouts, CloseReason, LineError, LineReader, RateLimit, Service, Shutdown};
+use net::{ClientTimeouts, CloseReason, LineError, LineReader, Partitions, RateLimit, Service, Shutdown};
 use registry::{Backend, Freshness, RegistrarId, reports::Counter};
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
@@ -11,7 +11,7 @@ use tokio::{
 use tracing::{debug, error, warn};
 
 use crate::{
-    WhoisContext,
+    PartitionContext, WhoisContext,
     query_parser::Query,
     response::{self, WhoisResponse},
     text_format,
@@ -26,7 +26,7 @@ const DISCARD_TIME: Duration = Duration::from_secs(2);
 
 pub(crate) async fn serve_connection<W, B>(
     stream: W,
-    backend: &B,
+    partitions: &Partitions<B>,
     context: &WhoisContext,
     rate_limit: &RateLimit,
     timeouts: ClientTimeouts,
@@ -47,7 +47,7 @@ pub(crate) async fn serve_connection<W, B>(
         Ok(Some(line)) => match rate_limit.take(1) {
             Ok(()) => {
                 let started = Instant::now();
-                let response = lookup(backend, context, &line).await;
+                let response = lookup(partitions, context, &line).await;
                 context.responses.record_duration(started.elapsed());
                 response
             }
@@ -81,27 +81,45 @@ async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> std::io::
     stream.shutdown().await
 }
 
-async fn lookup(backend: &impl Backend, context: &WhoisContext, line: &[u8]) -> WhoisResponse {
+/// Asks the partitions in turn. If none has the object, the first one's answer counts.
+async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, line: &[u8]) -> WhoisResponse {
     let query = match Query::parse(line) {
         Ok(query) => query,
         Err(error) => return WhoisResponse::invalid(error),
     };
+    let selection = match &query {
+        Query::Any(name) | Query::Domain(name) => partitions.select_domain(name.as_str()),
+        Query::NameServer(name) => partitions.select_host(name.as_str()),
+        Query::Registrar(_) => partitions.select_all(),
+    };
+    let (mut first, mut is_conclusive) = (None, selection.is_conclusive);
+    for (index, backend) in partitions.backends(selection) {
+        match lookup_in(backend, &context.partitions[index], &query).await {
+            Some(response) if response.label == "found" => return response,
+            Some(response) => first = first.or(Some(response)),
+            None => is_conclusive = false,
+        }
+    }
+    first.filter(|_| is_conclusive).unwrap_or_else(WhoisResponse::unavailable)
+}
+
+/// `None` if the state can't be read.
+async fn lookup_in(backend: &impl Backend, context: &PartitionContext, query: &Query) -> Option<WhoisResponse> {
     let view = match backend.view(Freshness::Local).await {
         Ok(view) => view,
         Err(cause) => {
             warn!(service = "whois", %cause, "the state can't be read");
-            return WhoisResponse::unavailable();
+            return None;
         }
     };
-    let name = match &query {
+    let name = match query {
         Query::Any(name) | Query::Domain(name) => name.as_str(),
         Query::NameServer(_) | Query::Registrar(_) => "",
     };
     backend.count(&view, Counter::Whois, RegistrarId::NONE, &[name]);
-    response::respond(&view, &query, context).unwrap_or_else(|stop| {
-        error!(service = "whois", ?stop, "a query failed because the state is damaged");
-        WhoisResponse::unavailable()
-    })
+    response::respond(&view, query, context)
+        .inspect_err(|stop| error!(service = "whois", ?stop, "a query failed because the state is damaged"))
+        .ok()
 }
 
 impl WhoisResponse {
@@ -137,8 +155,8 @@ mod tests {
         let (mut client, server) = duplex(64);
         prepare(&mut client).await;
         let mut registry = Registry::default();
-        let context = WhoisContext::new("Terms.", Metrics::register(&mut registry));
-        let backend = Standalone::memory(Arc::new(|| Timestamp(0)));
+        let context = WhoisContext::new(["Terms."], Metrics::register(&mut registry));
+        let backend = Partitions::single(Standalone::memory(Arc::new(|| Timestamp(0))));
         let (_trigger, shutdown) = net::shutdown();
         serve_connection(server, &backend, &context, &RateLimit::UNLIMITED, TIMEOUTS, shutdown).await;
         exposition(&registry).unwrap()

@@ -12,36 +12,39 @@ mod text_format;
 
 use std::sync::Arc;
 
-use net::{Listener, Metrics, Peer, PlainTcp, ResponseMetrics, Service, Shutdown};
+use net::{Listener, Metrics, Partitions, Peer, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, view::ViewCache};
 
 /// What the responses need besides the registry's state.
 pub struct WhoisContext {
-    terms: String,
+    /// By the number of the partition.
+    partitions: Vec<PartitionContext>,
     responses: ResponseMetrics,
     metrics: Metrics,
+}
+
+struct PartitionContext {
+    terms: String,
     cache: ViewCache,
 }
 
 impl WhoisContext {
-    /// `terms` are the last lines of every response. They may be empty.
-    pub fn new(terms: impl Into<String>, metrics: Metrics) -> WhoisContext {
-        let answers = metrics.responses(Service::Whois, response::METRIC_LABELS);
-        WhoisContext { terms: terms.into(), responses: answers, metrics, cache: ViewCache::default() }
+    /// `terms` has, for each partition, the last lines of its responses. They may be empty.
+    pub fn new(terms: impl IntoIterator<Item = impl Into<String>>, metrics: Metrics) -> WhoisContext {
+        let responses = metrics.responses(Service::Whois, response::METRIC_LABELS);
+        let partitions = terms.into_iter().map(|terms| PartitionContext { terms: terms.into(), cache: ViewCache::default() });
+        WhoisContext { partitions: partitions.collect(), responses, metrics }
     }
 }
 
 /// Answers queries until `shutdown` is requested.
 pub async fn serve<B: Backend>(
     listener: Listener,
-    backend: B,
+    partitions: Partitions<B>,
     context: Arc<WhoisContext>,
     shutdown: Shutdown,
 ) {
-    if let Some(counters) = backend.counters() {
-        counters.offer(registry::reports::Counter::Whois);
-    }
-    let shared = Arc::new((backend, context));
+    let shared = Arc::new((partitions, context));
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {
         let (shared, rate_limit) = (Arc::clone(&shared), rates.for_client(peer.address.ip()));

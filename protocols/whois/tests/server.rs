@@ -52,8 +52,8 @@ async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
     let listener = listener.with_access(Arc::default(), queries);
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let context = Arc::new(WhoisContext::new(TERMS, metrics));
-    let task = tokio::spawn(whois::serve(listener, repository, context, shutdown));
+    let context = Arc::new(WhoisContext::new([TERMS], metrics));
+    let task = tokio::spawn(whois::serve(listener, net::Partitions::single(repository), context, shutdown));
     Server { address, registry, trigger, task }
 }
 

@@ -25,17 +25,20 @@ pub enum DasStatus {
     Invalid,
     /// Not looked up: the client's network sends too many queries.
     Limited,
+    /// Not known at the moment: its partition is down or behind.
+    Unavailable,
 }
 
 impl DasStatus {
     /// All of them, in the order of their numeric values.
-    pub const ALL: [DasStatus; 6] = [
+    pub const ALL: [DasStatus; 7] = [
         DasStatus::Free,
         DasStatus::Registered,
         DasStatus::Reserved,
         DasStatus::Blocked,
         DasStatus::Invalid,
         DasStatus::Limited,
+        DasStatus::Unavailable,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -46,6 +49,7 @@ impl DasStatus {
             DasStatus::Blocked => "blocked",
             DasStatus::Invalid => "invalid",
             DasStatus::Limited => "limited",
+            DasStatus::Unavailable => "unavailable",
         }
     }
 }

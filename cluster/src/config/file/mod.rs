@@ -14,12 +14,14 @@ mod https_keys;
 mod limits_section;
 mod mail_and_service_sections;
 mod parse;
+mod partitions_file;
 mod validate;
 mod write;
 
 pub use error::ConfigError;
 
 pub use feed_sections::FeedConfig;
+pub use partitions_file::{PARTITIONS_MAX, PartitionSection, PartitionsFile};
 
 use crate::{
     AccessConfig, AcmeConfig, BackupConfig, ConfiguredRole, ElectionProfile, HttpsConfig, LimitsConfig,

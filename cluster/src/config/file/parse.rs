@@ -91,6 +91,16 @@ impl KeyLines {
 }
 
 pub(super) fn read(path: &Path, text: &str) -> Result<(ClusterFile, KeyLines), ConfigError> {
+    read_with(path, text, SECTIONS, |root| read_file(path, root))
+}
+
+/// Parses a file that may have these sections, and gives its root to `read`.
+pub(super) fn read_with<T>(
+    path: &Path,
+    text: &str,
+    sections: &[&str],
+    read: impl FnOnce(&Section<'_>) -> Result<T, ConfigError>,
+) -> Result<(T, KeyLines), ConfigError> {
     let line_at = |offset: usize| text.as_bytes()[..offset].iter().filter(|b| **b == b'\n').count() + 1;
     let root = DeTable::parse(text).map_err(|e| {
         let line = e.span().map(|span| line_at(span.start.min(text.len())));
@@ -98,8 +108,8 @@ pub(super) fn read(path: &Path, text: &str) -> Result<(ClusterFile, KeyLines), C
     })?;
     let mut lines = KeyLines { file: path.to_owned(), lines: BTreeMap::new() };
     record_lines(root.get_ref(), "", &line_at, &mut lines.lines);
-    let root = Section::new(&lines, String::new(), root.get_ref(), SECTIONS)?;
-    let file = read_file(path, &root)?;
+    let root = Section::new(&lines, String::new(), root.get_ref(), sections)?;
+    let file = read(&root)?;
     Ok((file, lines))
 }
 
@@ -288,7 +298,7 @@ impl<'a> Section<'a> {
         all.iter().map(text).collect::<Result<_, _>>().map(Some)
     }
 
-    fn required<T>(&self, key: &str, value: Option<T>) -> Result<T, ConfigError> {
+    pub(super) fn required<T>(&self, key: &str, value: Option<T>) -> Result<T, ConfigError> {
         value.ok_or_else(|| {
             let line = self.lines.line_of(&self.name);
             let reason = format!("missing in [{}]", self.name);

@@ -12,6 +12,7 @@ use hyper::{
     header::{self, HeaderValue},
     http::request::Parts,
 };
+use net::{PartitionSet, Partitions, Route};
 use registry::{
     Backend, DomainName, Freshness,
     tld::NameLocation,
@@ -74,17 +75,26 @@ pub(crate) async fn respond<B: Backend>(
     let parameters = Parameters::parse(request.uri.query()).unwrap_or_default();
     let typed = parameters.get("q").unwrap_or_default().trim();
     let name = typed_name::parse(typed);
-    let repository = repositories.select(name.as_ref());
-    let (service, view) = (&*repository.service, repository.backend.view(Freshness::Local).await);
-    let brand: Arc<Brand> = view.as_ref().ok().and_then(|db| Brand::cached(db).ok()).unwrap_or_default();
+    let (partitions, mut sources) = (&repositories.partitions, Vec::new());
+    let current = partitions.current();
+    for (index, backend) in partitions.backends(partitions.select_all()) {
+        if let Ok(db) = backend.view(Freshness::Local).await {
+            sources.push(Source { index, db, service: &repositories.services[index] });
+        }
+    }
+    let owner = name.as_ref().and_then(|name| partitions.select_domain(name.as_str()).owner);
+    let service = &*repositories.services[owner.unwrap_or(0)];
+    let brand: Arc<Brand> = sources.first().and_then(|first| Brand::cached(&first.db).ok()).unwrap_or_default();
     if resource == Resource::Logo {
         return logo(&brand);
     }
     let texts = Texts::for_request(request, &parameters);
     let mut page = Page::new(service, texts, &brand, (resource, typed));
     let filled = client.rate_limit.take(1).map_err(|seconds| RdapError::TooMany { seconds }).and_then(|()| {
-        let db = view?;
-        let mut lookup = Lookup { db: &db, service, client, page: &mut page };
+        if sources.is_empty() {
+            return Err(RdapError::Unavailable);
+        }
+        let mut lookup = Lookup { partitions, sources: &sources, current, client, page: &mut page };
         lookup.add_policy_links(name.as_ref())?;
         match &name {
             _ if resource == Resource::Registrars => lookup.registrars(),
@@ -127,18 +137,49 @@ fn logo(brand: &Brand) -> HttpResponse {
     response
 }
 
-/// Fills a page from one view of the state.
-struct Lookup<'a> {
-    db: &'a View,
+/// The state of a partition that is open.
+struct Source<'a> {
+    index: usize,
+    db: View,
     service: &'a RdapService,
+}
+
+/// Fills a page from one view of each partition.
+struct Lookup<'a, B> {
+    partitions: &'a Partitions<B>,
+    sources: &'a [Source<'a>],
+    /// The partitions that were current before their views were taken.
+    current: PartitionSet,
     client: &'a Client,
     page: &'a mut Page,
 }
 
-impl Lookup<'_> {
+impl<'a, B> Lookup<'a, B> {
+    /// The state that answers for a name. Any can say that a foreign name is foreign.
+    fn source(&self, name: &DomainName) -> Option<&'a Source<'a>> {
+        match self.partitions.routes().of(name.as_str().as_bytes()) {
+            Route::Partition(index) => self.sources.iter().find(|source| source.index == index),
+            Route::Foreign if self.current == self.partitions.all() => self.sources.first(),
+            Route::Foreign | Route::Unserved => None,
+        }
+    }
+
+    /// As DAS answers.
+    fn status(&self, name: &DomainName) -> Result<DasStatus, RdapError> {
+        let Some(source) = self.source(name) else { return Ok(DasStatus::Unavailable) };
+        let status = view::das(&source.db, name.as_str())?;
+        let is_known = status == DasStatus::Registered || self.current.contains(source.index);
+        Ok(if is_known { status } else { DasStatus::Unavailable })
+    }
+
     /// The first TLDs, with those that `name` is in before the others, and whether there are more.
     fn tld_names(&self, name: Option<&DomainName>) -> Result<(Vec<DomainName>, bool), RdapError> {
-        let mut all: Vec<_> = self.service.cache.tlds(self.db)?.names().map(|(tld, _)| tld).collect();
+        let mut all: Vec<_> = match self.sources {
+            [only] if self.partitions.is_single() => {
+                only.service.cache.tlds(&only.db)?.names().map(|(tld, _)| tld).collect()
+            }
+            _ => self.partitions.routes().tlds().filter_map(|(tld, _)| DomainName::parse(tld).ok()).collect(),
+        };
         let has_more = all.len() > TLDS_MAX;
         all.sort_by_key(|tld| !name.is_some_and(|name| name.suffixes().any(|suffix| suffix == *tld)));
         all.truncate(TLDS_MAX);
@@ -149,7 +190,8 @@ impl Lookup<'_> {
         let (tlds, has_more) = self.tld_names(name)?;
         for tld in tlds {
             let shown = format!(".{}", view::unicode_name(tld.as_str()));
-            let href = self.service.panel_url.as_ref().map(|panel| format!("{panel}policy/{tld}"));
+            let panel = self.source(&tld).and_then(|source| source.service.panel_url.as_ref());
+            let href = panel.map(|panel| format!("{panel}policy/{tld}"));
             let text = self.page.texts.with("link-policy", &[("tld", shown.as_str().into())]);
             self.page.policies.extend(href.map(|href| Link { text, href }));
             self.page.tlds.push(shown);
@@ -164,24 +206,31 @@ impl Lookup<'_> {
     }
 
     fn name(&mut self, typed: &DomainName) -> Result<(), RdapError> {
-        let name = match self.service.cache.tlds(self.db)?.locate(typed) {
-            _ if typed.is_single_label() => return self.label(typed),
+        if typed.is_single_label() {
+            return self.label(typed);
+        }
+        let Source { db, service, .. } = self.source(typed).ok_or(RdapError::Unavailable)?;
+        let name = match service.cache.tlds(db)?.locate(typed) {
             NameLocation::Registrable { name, .. } | NameLocation::Below { domain: name, .. } => name,
             NameLocation::Tld { .. } => return self.refuse("error-tld"),
             NameLocation::Foreign => return self.refuse("error-foreign"),
         };
-        if let Some(observer) = &self.service.observer {
+        if let Some(observer) = &service.observer {
             observer(QueryKind::Page, Some(&name));
         }
         let texts = self.page.texts;
-        let mut verdict = Verdict::new(texts, &name, view::das(self.db, name.as_str())?);
-        if let Some(domain) = view::domain(self.db, &self.service.cache, &name)? {
+        let (status, domain) = (self.status(&name)?, view::domain(db, &service.cache, &name)?);
+        if status == DasStatus::Unavailable && domain.is_none() {
+            return Err(RdapError::Unavailable);
+        }
+        let mut verdict = Verdict::new(texts, &name, status);
+        if let Some(domain) = domain {
             verdict = Verdict::new(texts, &name, DasStatus::Registered);
             verdict.text = domain_cards::summary(texts, &domain);
-            self.page.cards = domain_cards::all(texts, self.service, &domain);
+            self.page.cards = domain_cards::all(texts, service, &domain);
             self.page.json_url = Some(format!("domain/{name}"));
         }
-        let at = texts.date_time(view::state_time(self.db));
+        let at = texts.date_time(view::state_time(db));
         self.page.as_of = Some(texts.with("as-of", &[("time", at.into())]));
         self.page.title = format!("{} · {}", verdict.name, verdict.label);
         self.page.verdict = Some(verdict);
@@ -202,7 +251,8 @@ impl Lookup<'_> {
             }
         }
         for name in &names {
-            self.page.choices.push(Verdict::new(self.page.texts, name, view::das(self.db, name.as_str())?));
+            let verdict = Verdict::new(self.page.texts, name, self.status(name)?);
+            self.page.choices.push(verdict);
         }
         Ok(())
     }
@@ -212,7 +262,14 @@ impl Lookup<'_> {
             let profile = registrar.profile;
             Row { label: profile.name, values: Vec::from_iter(profile.url.as_deref().map(Value::website)) }
         };
-        let rows: Vec<Row> = view::active_registrars(self.db)?.into_iter().map(row).collect();
+        let mut all: Vec<view::PublicRegistrar> = Vec::new();
+        for source in self.sources {
+            let mut more = view::active_registrars(&source.db)?;
+            more.retain(|new| all.iter().all(|known| known.profile.name != new.profile.name));
+            all.append(&mut more);
+        }
+        all.sort_by_cached_key(|registrar| registrar.profile.name.to_lowercase());
+        let rows: Vec<Row> = all.into_iter().map(row).collect();
         let title = self.page.texts.with("registrars-count", &[("count", rows.len().into())]);
         self.page.cards = vec![Card { id: "registrars", title, rows, ..Card::default() }];
         Ok(())

@@ -18,7 +18,7 @@ use bytes::Bytes;
 use hyper::StatusCode;
 use registry::Timestamp;
 use serde::Serialize;
-use storage::{StorageError, View};
+use storage::View;
 
 pub(crate) use cache::ResponseCache;
 pub(crate) use conformance_and_notices::{Preambles, Terms};
@@ -75,14 +75,10 @@ impl<'a> ResponseContext<'a> {
         ResponseContext { service, icann: false, escaped: escaped(&uri), uri }
     }
 
-    pub(crate) fn help(&self, db: &View) -> Result<RdapResponse, StorageError> {
-        let preambles = self.service.preambles(self.icann);
-        let has_search = self.service.cache.tlds(db)?.any(|policy| policy.rdap_search.allows(true));
-        Ok(RdapResponse::found(self.begin(if has_search {
-            &preambles.help_with_search
-        } else {
-            &preambles.help
-        })))
+    /// The help of a server that has a TLD under contract with ICANN, or one that allows searches.
+    pub(crate) fn help(&self, icann: bool, has_search: bool) -> RdapResponse {
+        let preambles = self.service.preambles(icann);
+        RdapResponse::found(self.begin(if has_search { &preambles.help_with_search } else { &preambles.help }))
     }
 
     /// Returns a response with a preamble and an object.

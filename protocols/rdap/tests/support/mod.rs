@@ -57,7 +57,8 @@ pub async fn limited_server(repository: Standalone, queries: QueryRates) -> Serv
     let (trigger, shutdown) = shutdown();
     let terms = "Use of this data is subject to the terms of service.";
     let service = RdapService::new(BASE, "https://nic.example/terms", terms, metrics).unwrap();
-    let task = tokio::spawn(rdap::serve(listener, PlainTcp, repository, Arc::new(service), shutdown));
+    let partitions = net::Partitions::single(repository);
+    let task = tokio::spawn(rdap::serve(listener, PlainTcp, partitions, vec![Arc::new(service)], shutdown));
     Server { address, registry, trigger, task }
 }
 

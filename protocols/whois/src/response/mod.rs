@@ -11,7 +11,7 @@ use registry::{
 };
 use storage::{Read, View};
 
-use crate::{WhoisContext, query_parser::Query, text_format::TextWriter};
+use crate::{PartitionContext, query_parser::Query, text_format::TextWriter};
 
 /// The labels of responses in the metrics.
 pub(crate) const METRIC_LABELS: &[&str] =
@@ -23,7 +23,7 @@ pub(crate) struct WhoisResponse {
     pub label: &'static str,
 }
 
-pub(crate) fn respond(db: &View, query: &Query, context: &WhoisContext) -> Result<WhoisResponse, RuleError> {
+pub(crate) fn respond(db: &View, query: &Query, context: &PartitionContext) -> Result<WhoisResponse, RuleError> {
     let mut text = TextWriter::new();
     let label = match query {
         Query::Any(name) => any(db, context, name, &mut text)?,
@@ -46,7 +46,7 @@ pub(crate) fn respond(db: &View, query: &Query, context: &WhoisContext) -> Resul
 
 fn any(
     db: &View,
-    context: &WhoisContext,
+    context: &PartitionContext,
     name: &DomainName,
     text: &mut TextWriter,
 ) -> Result<&'static str, RuleError> {
