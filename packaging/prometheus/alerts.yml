@@ -64,6 +64,32 @@ groups:
           summary: "{{ $labels.instance }} can't lead because of its clock."
           docs: A clock is wrong
 
+      # --- edges that follow several clusters
+
+      - alert: PartitionUnavailable
+        expr: namingo_partition_state{state="ready"} == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: The partition {{ $labels.partition }} at {{ $labels.instance }} is down or behind. None of its names is reported as free.
+          docs: A partition is unavailable
+
+      - alert: TldNotServed
+        expr: namingo_partition_tld_problems{problem=~"missing|disputed"} > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} doesn't answer for a TLD of {{ $labels.partition }} ({{ $labels.problem }})."
+          docs: An edge's list of TLDs is wrong
+
+      - alert: TldListOutdated
+        expr: namingo_partition_tld_problems{problem=~"unlisted|duplicate"} > 0
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: The partition {{ $labels.partition }} has a TLD that {{ $labels.instance }} doesn't list for it ({{ $labels.problem }}).
+          docs: An edge's list of TLDs is wrong
+
       # --- disks
 
       - alert: DiskFull

@@ -91,6 +91,19 @@ impl TestCluster {
         TestCluster::launch((1, 0), "", &["--signed"])
     }
 
+    /// Starts two clusters of one voter, and an edge for both. The methods address the first cluster.
+    pub fn start_with_partitions() -> TestCluster {
+        let mut registry = TestCluster::new((1, 1), "");
+        registry.restart_with_partitions();
+        registry
+    }
+
+    pub fn restart_with_partitions(&mut self) {
+        self.dev(1, 0, &["--minimal", "--partitions", "2"]);
+        self.wait_logged("/partitions\n");
+        self.wait_ready();
+    }
+
     /// Like [`TestCluster::start`], with a value for `RUST_LOG`. If it is empty, the default applies.
     pub fn start_logging(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
         TestCluster::launch((voters, edges), logging, &["--minimal"])

@@ -46,6 +46,7 @@ mod node_startup;
 mod otlp_traces;
 mod overload;
 mod panel;
+mod partitions;
 mod peer_connections;
 mod production_tutorial;
 mod rdap_service;

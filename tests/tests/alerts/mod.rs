@@ -11,6 +11,7 @@ mod dnssec;
 mod duties;
 mod external_services;
 mod jobs;
+mod partitions;
 mod pending_creates;
 pub mod prometheus_harness;
 
@@ -24,6 +25,7 @@ const TESTS: &[&str] = &[
     include_str!("duties.rs"),
     include_str!("dnssec.rs"),
     include_str!("jobs.rs"),
+    include_str!("partitions.rs"),
     include_str!("pending_creates.rs"),
     include_str!("consensus.rs"),
     include_str!("external_services.rs"),

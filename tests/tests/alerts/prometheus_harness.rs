@@ -65,15 +65,21 @@ impl Prometheus {
         Prometheus::with(
             registry,
             &SHORTER_THRESHOLDS.iter().fold(rules(), |text, (old, new)| replaced(&text, old, new)),
+            None,
         )
     }
 
     /// Watches all nodes of a registry that stays healthy.
     pub fn watch_healthy(registry: &TestCluster) -> Option<Prometheus> {
-        Prometheus::with(registry, &rules())
+        Prometheus::with(registry, &rules(), None)
     }
 
-    fn with(registry: &TestCluster, rules: &str) -> Option<Prometheus> {
+    /// Watches all nodes, and one more status port.
+    pub fn watch_also(registry: &TestCluster, target: SocketAddr) -> Option<Prometheus> {
+        Prometheus::with(registry, &rules(), Some(target))
+    }
+
+    fn with(registry: &TestCluster, rules: &str, more: Option<SocketAddr>) -> Option<Prometheus> {
         if Command::new("prometheus").arg("--version").output().is_err() {
             println!("SKIPPED: prometheus is not installed, so no alert was tried; run tests/run");
             return None;
@@ -82,7 +88,7 @@ impl Prometheus {
         let rules_file = dir.path().join("alerts.yml");
         fs::write(&rules_file, rules).unwrap();
         let nodes: Vec<String> =
-            registry.nodes().map(|node| format!("{:?}", registry.at(node, 7090).to_string())).collect();
+            registry.nodes().map(|node| registry.at(node, 7090)).chain(more).map(|at| format!("\"{at}\"")).collect();
         let mut config = read("prometheus/prometheus.yml");
         config = replaced(&config, "/usr/share/namingo/alerts.yml", rules_file.to_str().unwrap());
         config =
