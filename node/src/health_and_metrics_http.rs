@@ -155,7 +155,9 @@ impl StatusServer {
         let readiness = self.readiness;
         let pages = Box::new(move |path: &str| match (path, readiness.check()) {
             ("/readyz", Ok(())) => plain(StatusCode::OK, "ready\n"),
-            ("/readyz", Err(reason)) => with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into()),
+            ("/readyz", Err(reason)) => {
+                with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into())
+            }
             _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
         });
         open(address, self.registry, self.metrics, pages).await

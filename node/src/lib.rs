@@ -133,7 +133,9 @@ impl RunArgs {
     /// The file of an edge that follows several clusters. `--id` and `--config` win over the variable.
     fn partitions(&self) -> Option<PathBuf> {
         let is_one_node = self.id.is_some() || self.config.is_some();
-        self.partitions.clone().or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
+        self.partitions
+            .clone()
+            .or_else(|| environment::path(environment::PARTITIONS).filter(|_| !is_one_node))
     }
 
     fn run(self) -> fatal_error::NodeResult {

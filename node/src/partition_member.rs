@@ -87,7 +87,10 @@ fn routes(entries: &[Entry]) -> BTreeMap<&str, Route> {
     let mut routes = BTreeMap::new();
     for (index, entry) in entries.iter().enumerate() {
         for tld in entry.found.iter().flatten() {
-            routes.entry(tld.as_str()).and_modify(|route| *route = Route::Unserved).or_insert(Route::Partition(index));
+            routes
+                .entry(tld.as_str())
+                .and_modify(|route| *route = Route::Unserved)
+                .or_insert(Route::Partition(index));
         }
     }
     for (index, entry) in entries.iter().enumerate() {
@@ -99,7 +102,11 @@ fn routes(entries: &[Entry]) -> BTreeMap<&str, Route> {
     routes
 }
 
-fn problems(entries: &[Entry], own: &Entry, routes: &BTreeMap<&str, Route>) -> BTreeMap<String, &'static str> {
+fn problems(
+    entries: &[Entry],
+    own: &Entry,
+    routes: &BTreeMap<&str, Route>,
+) -> BTreeMap<String, &'static str> {
     let Some(found) = &own.found else { return BTreeMap::new() };
     let problem = |tld: &String| match () {
         () if own.listed.contains(tld) => MISSING,
@@ -171,7 +178,11 @@ impl PartitionTable {
                 error: entry.error.clone(),
                 tlds: own.map(|(tld, _)| (*tld).to_owned()).collect(),
                 // an older state proves nothing
-                problems: if state == PartitionState::Ready { problems(&entries, entry, &routes) } else { BTreeMap::new() },
+                problems: if state == PartitionState::Ready {
+                    problems(&entries, entry, &routes)
+                } else {
+                    BTreeMap::new()
+                },
             }
         };
         entries.iter().enumerate().map(status).collect()
@@ -231,7 +242,11 @@ mod tests {
     #[test]
     fn the_file_decides_and_a_tld_in_doubt_is_not_served() {
         let set = |tlds: &str| tlds.split(' ').map(str::to_owned).collect::<BTreeSet<_>>();
-        let entry = |listed, found: Option<&str>| Entry { listed: set(listed), found: found.map(set), ..Entry::default() };
+        let entry = |listed, found: Option<&str>| Entry {
+            listed: set(listed),
+            found: found.map(set),
+            ..Entry::default()
+        };
         let entries = [
             entry("aa swapped", Some("aa both new")),
             entry("bb", Some("aa bb both swapped")),
@@ -241,7 +256,8 @@ mod tests {
         let owners = ["aa", "new", "bb", "com.aa"].map(|tld| routes[tld]);
         assert_eq!(owners, [0, 0, 1, 2].map(Route::Partition));
         assert_eq!([routes["both"], routes["swapped"]], [Route::Unserved; 2]);
-        let listed = |index: usize| Vec::from_iter(problems(&entries, &entries[index], &routes).into_values());
+        let listed =
+            |index: usize| Vec::from_iter(problems(&entries, &entries[index], &routes).into_values());
         assert_eq!(listed(0), [DISPUTED, UNLISTED, MISSING]);
         assert_eq!(listed(1), [DUPLICATE, DISPUTED, DUPLICATE]);
         assert!(listed(2).is_empty());

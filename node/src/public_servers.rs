@@ -11,8 +11,8 @@ use crate::{
 use cluster::{ClusterFile, NodeBundle, NodeSection, ServiceLimits, TlsService};
 use command_log::CommandLog;
 use net::{
-    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Partitions, PlainTcp, QueryRates, Service, Shutdown,
-    http_connection::ConnectionMetrics,
+    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Partitions, PlainTcp, QueryRates, Service,
+    Shutdown, http_connection::ConnectionMetrics,
 };
 use operations::Services;
 use registry::{Backend, reports::Counter, view::ViewCache};
@@ -85,7 +85,8 @@ pub fn cursor_secret(bundle: &NodeBundle) -> String {
 /// Tells a cluster's monthly reports which services answer for it here.
 pub fn offer_counters(cluster: &RaftNode, NodeSection { addresses, https, .. }: &NodeSection) {
     let has_rdap = addresses.rdap.is_some() || !https.rdap_https.is_empty();
-    for (counter, is_offered) in [(Counter::Whois, addresses.whois.is_some()), (Counter::WebWhois, has_rdap)] {
+    for (counter, is_offered) in [(Counter::Whois, addresses.whois.is_some()), (Counter::WebWhois, has_rdap)]
+    {
         if let Some(counters) = cluster.counters().filter(|_| is_offered) {
             counters.offer(counter);
         }
@@ -174,11 +175,13 @@ impl Servers {
         deps: QueryDependencies<'_>,
         shutdown: &Shutdown,
     ) -> Result<(Servers, Certificates), FatalError> {
-        let (file, node, partitions, mut open) = (&deps.files[0], deps.node, &deps.partitions, JoinSet::new());
+        let (file, node, partitions, mut open) =
+            (&deps.files[0], deps.node, &deps.partitions, JoinSet::new());
         let addresses = &file.nodes[&node].addresses;
         let bind = |service, address| listen(file, service, address, deps.metrics.clone());
         if let Some(address) = addresses.whois {
-            let context = Arc::new(whois::WhoisContext::new(deps.files.iter().map(whois_terms), deps.metrics.clone()));
+            let context =
+                Arc::new(whois::WhoisContext::new(deps.files.iter().map(whois_terms), deps.metrics.clone()));
             let listener = bind(Service::Whois, address).await?;
             open.spawn(whois::serve(listener, partitions.clone(), context, shutdown.clone()));
         }
@@ -233,7 +236,12 @@ pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> 
 }
 
 /// Binds the port of a service, with the file's limits and access lists.
-async fn listen(file: &ClusterFile, service: Service, address: SocketAddr, metrics: Metrics) -> Result<Listener, BindError> {
+async fn listen(
+    file: &ClusterFile,
+    service: Service,
+    address: SocketAddr,
+    metrics: Metrics,
+) -> Result<Listener, BindError> {
     let own = service_limits(&file.limits, service);
     let listener = Listener::bind(address, service, listener_limits(own), metrics).await?;
     Ok(listener.with_access(Arc::new(access(&file.access)), query_limits(own)))
@@ -281,12 +289,18 @@ async fn open_rdap(
 }
 
 /// The settings of one partition.
-fn rdap_service(index: usize, base: &str, deps: &QueryDependencies<'_>) -> Result<rdap::RdapService, FatalError> {
+fn rdap_service(
+    index: usize,
+    base: &str,
+    deps: &QueryDependencies<'_>,
+) -> Result<rdap::RdapService, FatalError> {
     let (file, partitions) = (&deps.files[index], deps.partitions.clone());
     let service = rdap::RdapService::new(base, terms_url(file, base), terms(file), deps.metrics.clone());
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
-    let disclosure =
-        deps.services.map(|services| rdap::DisclosureKeys { keys: services.keys.clone(), svtrids: services.svtrids.clone() });
+    let disclosure = deps.services.map(|services| rdap::DisclosureKeys {
+        keys: services.keys.clone(),
+        svtrids: services.svtrids.clone(),
+    });
     let count = move |kind, name: Option<&registry::DomainName>| {
         let Some(cluster) = partitions.get(index) else { return };
         let counter = if kind == rdap::QueryKind::Page { Counter::WebWhois } else { Counter::Rdap };

@@ -21,14 +21,15 @@ use crate::{
     mail_settings_and_job,
     metrics::NodeMetrics,
     node_control::NodeController,
-    open_files_and_huge_pages, partition_member::PartitionMember, peer_request_dispatch,
+    open_files_and_huge_pages,
+    partition_member::PartitionMember,
+    peer_request_dispatch,
     pending_create_metrics::PendingCreateCollector,
     public_servers::{self, Servers},
     quarantine_on_divergence,
     raft_startup::{self, RaftNode},
     random::random_u64,
-    self_restart, stop_signal,
-    tokio_runtimes,
+    self_restart, stop_signal, tokio_runtimes,
     zone_metrics::ZoneCollector,
 };
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
@@ -92,7 +93,8 @@ fn publish_node_info(
 ) {
     let shared = partition.iter().flat_map(|member| member.public.listeners());
     let listeners = shared.filter(|(service, _)| *service != "metrics").chain(section.listeners());
-    cluster.set_service_addresses(listeners.map(|(service, at)| (service.to_owned(), at.to_string())).collect());
+    cluster
+        .set_service_addresses(listeners.map(|(service, at)| (service.to_owned(), at.to_string())).collect());
     if let Some(member) = partition {
         member.read_tlds(cluster, &ViewCache::default());
     }

@@ -63,7 +63,7 @@ impl Certificates {
                 client: client.clone(),
                 exchange: exchange.clone(),
                 node,
- partitions: partitions.clone(),
+                partitions: partitions.clone(),
             };
             let (job, mut shutdown) = (jobs.register(&format!("acme-{service}"), SPEC), shutdown.clone());
             tasks.spawn(async move {
@@ -105,7 +105,11 @@ impl Renewal {
         if self.file.renew_at() > now {
             return Ok((self.file.renew_at() - now).max(1));
         }
-        self.client.renew(&self.file, |challenge| self.exchange.publish(self.node, self.partitions.get(0), challenge)).await?;
+        self.client
+            .renew(&self.file, |challenge| {
+                self.exchange.publish(self.node, self.partitions.get(0), challenge)
+            })
+            .await?;
         let fingerprint = self.certificate.install(&self.file.path, &self.file.path)?;
         let (service, names) = (self.certificate.owner.name(), self.file.names.join(" "));
         tracing::info!(service, names, %fingerprint, "new connections get a new certificate from the ACME server");

@@ -58,7 +58,8 @@ fn dns_domain(seeder: &Seeder<'_>) -> String {
 
 /// Creates everything except the domain of [`domain_name`].
 pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
-    let mut commands = tlds(&seeder.repository.name, Policy::for_new_tld(feature_level::current(&seeder.view())?));
+    let mut commands =
+        tlds(&seeder.repository.name, Policy::for_new_tld(feature_level::current(&seeder.view())?));
     for (handle, iana_id) in REGISTRARS {
         let name = format!("Registrar {} (demonstration)", handle[..1].to_uppercase() + &handle[1..]);
         commands.push(registrar(seeder, handle, name, Some(iana_id))?);

@@ -46,10 +46,21 @@ pub struct Node {
 pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSettings) -> Vec<Node> {
     let (mut nodes, in_present) = (Vec::new(), DevSettings { history: false, ..settings });
     for (index, file) in clusters.iter().enumerate() {
-        for (id, _) in file.nodes.iter().filter(|(_, node)| edges.is_empty() || node.role != ConfiguredRole::Edge) {
+        for (id, _) in
+            file.nodes.iter().filter(|(_, node)| edges.is_empty() || node.role != ConfiguredRole::Edge)
+        {
             nodes.push(Node {
-                name: if index == 0 { format!("node {id}") } else { format!("node {id} of partition {}", index + 1) },
-                arguments: vec!["--config".into(), file.path.clone().into(), "--id".into(), id.to_string().into()],
+                name: if index == 0 {
+                    format!("node {id}")
+                } else {
+                    format!("node {id} of partition {}", index + 1)
+                },
+                arguments: vec![
+                    "--config".into(),
+                    file.path.clone().into(),
+                    "--id".into(),
+                    id.to_string().into(),
+                ],
                 settings: if index == 0 { settings } else { in_present },
                 has_login_links: index == 0 && *id == 1,
             });
@@ -108,7 +119,11 @@ fn is_running(node: &Node, child: &mut Child, program: &Path) -> bool {
         Ok(None) => true,
         Ok(Some(status)) => {
             let arguments = node.arguments.join(OsStr::new(" "));
-            say!("{name} ended ({status}); start it again with: {} run {}", program.display(), arguments.display());
+            say!(
+                "{name} ended ({status}); start it again with: {} run {}",
+                program.display(),
+                arguments.display()
+            );
             if node.has_login_links {
                 say!("the login links work again after the next start of dev");
             }

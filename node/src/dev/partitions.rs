@@ -25,14 +25,18 @@ pub fn prepare_clusters(options: &DevOptions) -> Result<Vec<ClusterFile>, FatalE
 }
 
 /// Writes the file of each edge. The TLDs of an existing file are kept, because the user may have added some.
-pub fn write_files(options: &DevOptions, clusters: &[ClusterFile]) -> Result<Vec<PartitionsFile>, FatalError> {
+pub fn write_files(
+    options: &DevOptions,
+    clusters: &[ClusterFile],
+) -> Result<Vec<PartitionsFile>, FatalError> {
     let has_history = paths::registrar_password(&options.data_dir, demo::MAIN_REGISTRAR).exists();
     let mut files = Vec::new();
     for (id, edge) in clusters[0].nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Edge) {
         let path = options.data_dir.join(format!("partitions-{id}.toml"));
         let existing = if path.exists() { PartitionsFile::load(&path)?.partitions } else { Vec::new() };
         let section = |(index, cluster): (usize, &ClusterFile)| {
-            let history = demo::HISTORY_TLDS.into_iter().filter(|_| has_history && index == 0).map(str::to_owned);
+            let history =
+                demo::HISTORY_TLDS.into_iter().filter(|_| has_history && index == 0).map(str::to_owned);
             let tlds = history.chain(demo::tld_names(&cluster.repository.name));
             PartitionSection {
                 name: format!("{PARTITION_PREFIX}{}", index + 1),
@@ -41,10 +45,14 @@ pub fn write_files(options: &DevOptions, clusters: &[ClusterFile]) -> Result<Vec
                 tlds: existing.get(index).map_or_else(|| tlds.collect(), |section| section.tlds.clone()),
             }
         };
-        let metrics =
-            edge.addresses.metrics.map(|at| SocketAddr::new(at.ip(), at.port().saturating_add(STATUS_PORT_STEP)));
-        let file = PartitionsFile { path, metrics, partitions: clusters.iter().enumerate().map(section).collect() };
-        fs::write(&file.path, file.to_string()).map_err(|e| FatalError::with_context(file.path.display(), e))?;
+        let metrics = edge
+            .addresses
+            .metrics
+            .map(|at| SocketAddr::new(at.ip(), at.port().saturating_add(STATUS_PORT_STEP)));
+        let file =
+            PartitionsFile { path, metrics, partitions: clusters.iter().enumerate().map(section).collect() };
+        fs::write(&file.path, file.to_string())
+            .map_err(|e| FatalError::with_context(file.path.display(), e))?;
         files.push(file);
     }
     Ok(files)
@@ -54,7 +62,9 @@ pub fn write_files(options: &DevOptions, clusters: &[ClusterFile]) -> Result<Vec
 pub fn readiness_urls(edges: &[PartitionsFile]) -> Vec<(SocketAddr, String)> {
     let mut urls = Vec::new();
     for edge in edges {
-        urls.extend(edge.partitions.iter().filter_map(|it| Some((edge.metrics?, format!("/readyz/{}", it.name)))));
+        urls.extend(
+            edge.partitions.iter().filter_map(|it| Some((edge.metrics?, format!("/readyz/{}", it.name)))),
+        );
     }
     urls
 }

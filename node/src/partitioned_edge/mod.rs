@@ -47,7 +47,8 @@ async fn serve(
 ) -> Result<AfterStop, FatalError> {
     let (first, node) = (&clusters[0], file.partitions[0].node);
     open_files_and_huge_pages::prepare(&first.limits);
-    let load = |(section, cluster): (&PartitionSection, _)| start_and_stop::load_bundle(cluster, section.node);
+    let load =
+        |(section, cluster): (&PartitionSection, _)| start_and_stop::load_bundle(cluster, section.node);
     let bundles: Vec<_> = file.partitions.iter().zip(clusters).map(load).collect();
     check_distinct(file, &bundles)?;
     let table = Arc::new(PartitionTable::new(&file.partitions));
@@ -91,7 +92,8 @@ async fn serve(
         // Opening a state file blocks, after a crash for a long time.
         members.spawn_blocking(move || {
             let run = || span.in_scope(|| run_member(&member, (cluster, &bundle?), sockets, demo));
-            let ended = catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|_| Err(FatalError::new("it panicked")));
+            let ended =
+                catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|_| Err(FatalError::new("it panicked")));
             ended.inspect_err(|reason| member.table.fail(index, reason))
         });
     }
@@ -117,19 +119,23 @@ fn run_member(
 ) -> Result<AfterStop, FatalError> {
     file.nodes.entry(bundle.node).and_modify(cluster::NodeSection::remove_public_services);
     let create = |dir: PathBuf| {
-        let created = fs::create_dir_all(&dir).and_then(|()| fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)));
+        let created = fs::create_dir_all(&dir)
+            .and_then(|()| fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)));
         created.map_err(|e| FatalError::with_context(dir.display(), e)).map(|()| dir)
     };
     let socket_dir = socket_dir.map(create).transpose()?;
     let consensus = tokio_runtimes::consensus()?;
-    let node = start_and_stop::serve((&file, bundle), socket_dir.as_deref(), demo, consensus.handle(), Some(member));
+    let node =
+        start_and_stop::serve((&file, bundle), socket_dir.as_deref(), demo, consensus.handle(), Some(member));
     let result = Handle::current().block_on(node);
     tokio_runtimes::shutdown(consensus);
     result
 }
 
 /// Completes when a drill asks a node to restart, or when no partition is left.
-async fn wait_for_members(members: &mut JoinSet<Result<AfterStop, FatalError>>) -> Result<AfterStop, FatalError> {
+async fn wait_for_members(
+    members: &mut JoinSet<Result<AfterStop, FatalError>>,
+) -> Result<AfterStop, FatalError> {
     while let Some(ended) = members.join_next().await {
         if let Ok(Ok(then)) = ended {
             return Ok(then);
@@ -141,7 +147,8 @@ async fn wait_for_members(members: &mut JoinSet<Result<AfterStop, FatalError>>) 
 /// Refuses one cluster as two partitions, and warns if the ROIDs of two can be equal.
 fn check_distinct(file: &PartitionsFile, bundles: &[Result<NodeBundle, FatalError>]) -> NodeResult {
     let named = file.partitions.iter().zip(bundles);
-    let loaded: Vec<_> = named.filter_map(|(section, bundle)| Some((&section.name, bundle.as_ref().ok()?))).collect();
+    let loaded: Vec<_> =
+        named.filter_map(|(section, bundle)| Some((&section.name, bundle.as_ref().ok()?))).collect();
     for (position, (name, bundle)) in loaded.iter().enumerate() {
         for (other, its) in &loaded[..position] {
             if bundle.cluster_id() == its.cluster_id() {
@@ -175,7 +182,7 @@ async fn reload_tlds(mut hangups: Option<Signal>, started: PartitionsFile, table
                 "SIGHUP: more than `tlds` has changed in the partitions' file: restart the edge"
             ),
             Err(reason) => {
-                tracing::error!(%reason, "SIGHUP: the partitions' file can't be used, and counts as unchanged");
+                tracing::error!(%reason, "SIGHUP: the partitions' file can't be used, and counts as unchanged")
             }
         }
     }

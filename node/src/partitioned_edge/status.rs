@@ -34,7 +34,8 @@ fn page(path: &str, all: &[PartitionStatus]) -> StatusResponse {
         let json = serde_json::to_string_pretty(all).unwrap_or_default() + "\n";
         return with_type(StatusCode::OK, "application/json", json.into());
     }
-    let is_asked = |status: &&PartitionStatus| path == "/readyz" || path.strip_prefix("/readyz/") == Some(&status.name);
+    let is_asked =
+        |status: &&PartitionStatus| path == "/readyz" || path.strip_prefix("/readyz/") == Some(&status.name);
     let asked: Vec<_> = all.iter().filter(is_asked).collect();
     if asked.is_empty() {
         let text = "here are /metrics, /healthz, /readyz, /readyz/PARTITION and /partitions\n";
@@ -42,7 +43,8 @@ fn page(path: &str, all: &[PartitionStatus]) -> StatusResponse {
     }
     // One is enough. Otherwise the outage of one cluster would take every edge out of the load balancer.
     let is_ready = asked.iter().any(|status| status.state == PartitionState::Ready);
-    let text: String = asked.iter().map(|status| format!("{}: {}\n", status.name, status.state.as_str())).collect();
+    let text: String =
+        asked.iter().map(|status| format!("{}: {}\n", status.name, status.state.as_str())).collect();
     with_type(if is_ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }, PLAIN, text.into())
 }
 
@@ -58,7 +60,8 @@ impl Collector for PartitionCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let all = self.0.status();
         let help = "1 for the state that a partition of this edge is in, 0 for the others";
-        let mut family = encoder.encode_descriptor("namingo_partition_state", help, None, MetricType::Gauge)?;
+        let mut family =
+            encoder.encode_descriptor("namingo_partition_state", help, None, MetricType::Gauge)?;
         for status in &all {
             for state in PartitionState::ALL {
                 let labels = [("partition", status.name.as_str()), ("state", state.as_str())];
@@ -66,7 +69,8 @@ impl Collector for PartitionCollector {
             }
         }
         let help = "TLDs in which a partition's cluster differs from the edge's list";
-        let mut family = encoder.encode_descriptor("namingo_partition_tld_problems", help, None, MetricType::Gauge)?;
+        let mut family =
+            encoder.encode_descriptor("namingo_partition_tld_problems", help, None, MetricType::Gauge)?;
         for status in &all {
             for problem in TLD_PROBLEMS {
                 let count: i64 = status.problems.values().map(|found| i64::from(*found == problem)).sum();

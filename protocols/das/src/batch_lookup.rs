@@ -47,10 +47,17 @@ impl<'a, B> BatchLookup<'a, B> {
         }
     }
 
-    fn status_in(&mut self, index: usize, name: &[u8], scratch: &mut Vec<u8>) -> Result<DasStatus, StorageError> {
+    fn status_in(
+        &mut self,
+        index: usize,
+        name: &[u8],
+        scratch: &mut Vec<u8>,
+    ) -> Result<DasStatus, StorageError> {
         match (&mut self.lookups[index], &self.views[index]) {
             (Some(lookup), _) => lookup.status(name, scratch),
-            (empty, Some(view)) => empty.insert(DasLookup::new(view, &self.context.caches[index])?).status(name, scratch),
+            (empty, Some(view)) => {
+                empty.insert(DasLookup::new(view, &self.context.caches[index])?).status(name, scratch)
+            }
             (None, None) => Ok(DasStatus::Unavailable),
         }
     }

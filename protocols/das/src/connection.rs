@@ -3,10 +3,7 @@
 use std::{io, time::Instant};
 
 use net::{ClientTimeouts, CloseReason, ConnectionDeadline, Interrupted, PartitionSet, RateLimit, Shutdown};
-use registry::{
-    Backend,
-    view::DasStatus,
-};
+use registry::{Backend, view::DasStatus};
 use storage::{StorageError, View};
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
@@ -37,7 +34,8 @@ pub(crate) async fn serve_connection<W, B>(
     B: Backend,
 {
     let (buffer, out, key_buffer, views) = (LineBuffer::default(), Vec::new(), Vec::new(), Vec::new());
-    let mut conversation = Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer, views };
+    let mut conversation =
+        Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer, views };
     if let Err(cause) = conversation.run(shutdown).await {
         debug!(service = "das", %cause, "connection ended");
     }

@@ -50,7 +50,13 @@ async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
     let listener = listener.with_access(Arc::default(), queries);
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let task = tokio::spawn(das::serve(listener, net::Partitions::single(repository), das::DasFormat::Lines, metrics, shutdown));
+    let task = tokio::spawn(das::serve(
+        listener,
+        net::Partitions::single(repository),
+        das::DasFormat::Lines,
+        metrics,
+        shutdown,
+    ));
     Server { address, registry, trigger, task }
 }
 

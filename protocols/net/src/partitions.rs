@@ -101,7 +101,9 @@ impl Routes {
 
     /// Whether a name is itself one of [`Routes::tlds`].
     pub fn is_tld(&self, name: &str) -> bool {
-        self.0.as_ref().is_some_and(|table| name.len() <= table.longest && table.by_tld.contains_key(name.as_bytes()))
+        self.0
+            .as_ref()
+            .is_some_and(|table| name.len() <= table.longest && table.by_tld.contains_key(name.as_bytes()))
     }
 }
 
@@ -152,7 +154,11 @@ impl<B> Partitions<B> {
             has_failed: AtomicBool::new(false),
             current_until_ms: AtomicU64::new(0),
         };
-        Partitions(Arc::new(Shared { slots: (0..count).map(slot).collect(), routes, started: Instant::now() }))
+        Partitions(Arc::new(Shared {
+            slots: (0..count).map(slot).collect(),
+            routes,
+            started: Instant::now(),
+        }))
     }
 
     /// Lets a partition answer. Later calls change nothing.
@@ -228,8 +234,11 @@ impl<B> Partitions<B> {
             Route::Foreign => return self.select_all(),
         };
         let current = self.current();
-        let mut selection =
-            Selection { owner: Some(owner), others: PartitionSet::default(), is_conclusive: current.contains(owner) };
+        let mut selection = Selection {
+            owner: Some(owner),
+            others: PartitionSet::default(),
+            is_conclusive: current.contains(owner),
+        };
         // The TLD com.xx may also be a domain of xx, which delegates it.
         if routes.is_tld(name)
             && let Some((_, parent)) = name.split_once('.')
@@ -246,7 +255,9 @@ impl<B> Partitions<B> {
         let selection = self.select_domain(name);
         match selection.owner {
             // their copies have no addresses, so they can't stand in for the owner's
-            Some(owner) if selection.is_conclusive => Selection { others: self.all().without(owner), ..selection },
+            Some(owner) if selection.is_conclusive => {
+                Selection { others: self.all().without(owner), ..selection }
+            }
             _ => selection,
         }
     }
@@ -311,7 +322,8 @@ mod tests {
     #[test]
     fn the_longest_tld_decides() {
         let routes = two().routes();
-        for (name, index) in [("a.xx", 0), ("xcom.xx", 0), ("a.com.xx", 1), ("ns.a.com.xx", 1), ("com.xx", 1)] {
+        for (name, index) in [("a.xx", 0), ("xcom.xx", 0), ("a.com.xx", 1), ("ns.a.com.xx", 1), ("com.xx", 1)]
+        {
             assert_eq!(routes.of(name.as_bytes()), Route::Partition(index), "{name}");
         }
         for name in ["", ".", "a.xxx", "xx.a", "axx"] {

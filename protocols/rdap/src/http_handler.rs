@@ -129,7 +129,8 @@ async fn answer<B: Backend>(
     };
     match query {
         Query::Search(class) => {
-            return Box::pin(search::respond(request, repositories, client, (*class, account.is_some()))).await;
+            return Box::pin(search::respond(request, repositories, client, (*class, account.is_some())))
+                .await;
         }
         Query::Help => return Box::pin(help(request, repositories, selection)).await,
         Query::Domain(name) if disclosure::states_ground(request) => {

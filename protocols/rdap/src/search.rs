@@ -52,7 +52,11 @@ pub(crate) fn random<const N: usize>() -> Result<[u8; N], RdapError> {
 
 /// Where a search goes on: the page's number, its first object, and the partitions. Without those, all are left.
 #[derive(Serialize, Deserialize)]
-struct Cursor(u32, SearchPosition, #[serde(default, skip_serializing_if = "Option::is_none")] Option<Progress>);
+struct Cursor(
+    u32,
+    SearchPosition,
+    #[serde(default, skip_serializing_if = "Option::is_none")] Option<Progress>,
+);
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Progress {
@@ -63,7 +67,10 @@ struct Progress {
 }
 
 /// The partitions that allow this caller to search, and those of which that is not known.
-async fn searchable<B: Backend>(repositories: &Repositories<B>, has_token: bool) -> Result<PartitionSet, RdapError> {
+async fn searchable<B: Backend>(
+    repositories: &Repositories<B>,
+    has_token: bool,
+) -> Result<PartitionSet, RdapError> {
     let (mut all, current) = (repositories.partitions.all(), repositories.partitions.current());
     let mut is_offered = false;
     for index in 0..repositories.services.len() {
@@ -84,8 +91,12 @@ async fn searchable<B: Backend>(repositories: &Repositories<B>, has_token: bool)
 /// The partitions that can have results. The domains of `shop*.example` are below `example`.
 fn in_scope<B>(repositories: &Repositories<B>, query: &SearchQuery, parameters: &Parameters) -> PartitionSet {
     let pattern = parameters.get("name").filter(|_| matches!(query, SearchQuery::Domains(_)));
-    let suffix = pattern.and_then(|pattern| view::parse_name(pattern.rsplit('*').next()?.split_once('.')?.1).ok());
-    suffix.map_or_else(|| repositories.partitions.all(), |suffix| repositories.partitions.below(suffix.as_str()))
+    let suffix =
+        pattern.and_then(|pattern| view::parse_name(pattern.rsplit('*').next()?.split_once('.')?.1).ok());
+    suffix.map_or_else(
+        || repositories.partitions.all(),
+        |suffix| repositories.partitions.below(suffix.as_str()),
+    )
 }
 
 pub(crate) async fn respond<B: Backend>(
@@ -130,7 +141,8 @@ pub(crate) async fn respond<B: Backend>(
         });
         let progress = Progress { within: page.next.as_ref().map(|_| index), left };
         let next = page.next.or_else(|| (left != 0).then(SearchPosition::default));
-        let next = next.map(|next| Cursor(page_number + 1, next, (!partitions.is_single()).then_some(progress)));
+        let next =
+            next.map(|next| Cursor(page_number + 1, next, (!partitions.is_single()).then_some(progress)));
         let next = next.map(|cursor| seal_cursor(&main, &target, &cursor));
         let next = next.transpose()?.map(|cursor| format!("{}{target}&cursor={cursor}", service.base_url));
         let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
@@ -196,11 +208,7 @@ fn cursor_key(service: &RdapService) -> Option<LessSafeKey> {
 }
 
 /// A position may name a domain of a TLD that the caller can't search, so a cursor is encrypted.
-fn seal_cursor(
-    service: &RdapService,
-    target: &str,
-    cursor: &Cursor,
-) -> Result<String, RdapError> {
+fn seal_cursor(service: &RdapService, target: &str, cursor: &Cursor) -> Result<String, RdapError> {
     let mut text = serde_json::to_vec(cursor).map_err(|_| RdapError::Internal)?;
     text.resize(text.len().next_multiple_of(CURSOR_BLOCK), b' ');
     let (key, nonce) = (cursor_key(service).ok_or(RdapError::Internal)?, random::<NONCE_LEN>()?);

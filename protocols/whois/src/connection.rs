@@ -104,7 +104,11 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
 }
 
 /// `None` if the state can't be read.
-async fn lookup_in(backend: &impl Backend, context: &PartitionContext, query: &Query) -> Option<WhoisResponse> {
+async fn lookup_in(
+    backend: &impl Backend,
+    context: &PartitionContext,
+    query: &Query,
+) -> Option<WhoisResponse> {
     let view = match backend.view(Freshness::Local).await {
         Ok(view) => view,
         Err(cause) => {

@@ -32,7 +32,9 @@ impl WhoisContext {
     /// `terms` has, for each partition, the last lines of its responses. They may be empty.
     pub fn new(terms: impl IntoIterator<Item = impl Into<String>>, metrics: Metrics) -> WhoisContext {
         let responses = metrics.responses(Service::Whois, response::METRIC_LABELS);
-        let partitions = terms.into_iter().map(|terms| PartitionContext { terms: terms.into(), cache: ViewCache::default() });
+        let partitions = terms
+            .into_iter()
+            .map(|terms| PartitionContext { terms: terms.into(), cache: ViewCache::default() });
         WhoisContext { partitions: partitions.collect(), responses, metrics }
     }
 }

@@ -87,8 +87,12 @@ impl Prometheus {
         let dir = tempfile::tempdir().unwrap();
         let rules_file = dir.path().join("alerts.yml");
         fs::write(&rules_file, rules).unwrap();
-        let nodes: Vec<String> =
-            registry.nodes().map(|node| registry.at(node, 7090)).chain(more).map(|at| format!("\"{at}\"")).collect();
+        let nodes: Vec<String> = registry
+            .nodes()
+            .map(|node| registry.at(node, 7090))
+            .chain(more)
+            .map(|at| format!("\"{at}\""))
+            .collect();
         let mut config = read("prometheus/prometheus.yml");
         config = replaced(&config, "/usr/share/namingo/alerts.yml", rules_file.to_str().unwrap());
         config =

@@ -65,14 +65,17 @@ impl Edge {
             let (status, page) = self.rdap(&path);
             let results = page["domainSearchResults"].as_array().into_iter().flatten();
             names.extend(results.map(|domain| domain["ldhName"].as_str().unwrap().to_owned()));
-            let Some(next) = page["paging_metadata"]["links"][0]["href"].as_str() else { return (names, status) };
+            let Some(next) = page["paging_metadata"]["links"][0]["href"].as_str() else {
+                return (names, status);
+            };
             path = next[next.find("/domains?").unwrap()..].to_owned();
         }
     }
 
     /// `Null` while the edge doesn't answer.
     fn partitions(&self) -> Value {
-        http(self.status, "GET", "/partitions").map_or(Value::Null, |(_, body)| serde_json::from_str(&body).unwrap_or_default())
+        http(self.status, "GET", "/partitions")
+            .map_or(Value::Null, |(_, body)| serde_json::from_str(&body).unwrap_or_default())
     }
 
     fn wait_for_states(&self, registry: &TestCluster, states: [&str; 2]) {

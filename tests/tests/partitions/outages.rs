@@ -28,7 +28,8 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
         assert_eq!(registry.session(1, "alpha").create(&format!("shop.{tld}")).unwrap().code, 1000);
     }
     let ports = [&[("raft", 7001), ("admin", 7091), ("metrics", 7090)], services].concat();
-    let mut options: Vec<String> = ports.iter().map(|(name, port)| format!("--{name}={}", registry.at(2, *port))).collect();
+    let mut options: Vec<String> =
+        ports.iter().map(|(name, port)| format!("--{name}={}", registry.at(2, *port))).collect();
     options.push(format!("--config={}", registry.data_dir.join("cluster.toml").display()));
     let options = Vec::from_iter(options.iter().map(String::as_str));
     admin(&registry, &[&["cluster", "add-node", "--role", "edge"], &options[..]].concat());
@@ -38,7 +39,8 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
 impl Setup {
     fn new() -> Setup {
         let north = cluster(&["xx"], &[("whois", 7043), ("das", 7044), ("rdap", 7080)]);
-        let setup = Setup { process: None, edge: Edge::of(&north), north, south: cluster(&["com.xx", "yy"], &[]) };
+        let setup =
+            Setup { process: None, edge: Edge::of(&north), north, south: cluster(&["com.xx", "yy"], &[]) };
         setup.write_file("'xx', 'example'", "'com.xx', 'yy'");
         setup
     }
@@ -60,9 +62,12 @@ impl Setup {
 
     /// Starts the edge as the package does. Its log goes to that of `north`.
     fn start_edge(&mut self) {
-        let log = fs::OpenOptions::new().append(true).open(self.north.data_dir.with_extension("log")).unwrap();
+        let log =
+            fs::OpenOptions::new().append(true).open(self.north.data_dir.with_extension("log")).unwrap();
         let mut command = self.command();
-        command.env("NAMINGO_PARTITIONS", self.north.data_dir.join("partitions.toml")).env("NAMINGO_NODE", "1");
+        command
+            .env("NAMINGO_PARTITIONS", self.north.data_dir.join("partitions.toml"))
+            .env("NAMINGO_NODE", "1");
         self.process = Some(command.stderr(log).spawn().unwrap());
     }
 
@@ -84,7 +89,8 @@ impl Setup {
     }
 
     fn readiness(&self) -> [u16; 3] {
-        ["/readyz", "/readyz/north", "/readyz/south"].map(|path| http(self.edge.status, "GET", path).unwrap().0)
+        ["/readyz", "/readyz/north", "/readyz/south"]
+            .map(|path| http(self.edge.status, "GET", path).unwrap().0)
     }
 
     #[track_caller]
@@ -103,7 +109,9 @@ impl Setup {
         for name in ["new.com.xx", "new.yy", "new.elsewhere"] {
             self.edge.assert_status(name, "unavailable");
         }
-        for path in ["/entity/nobody", "/nameserver/ns.new.yy", "/nameserver/ns.new.elsewhere", "/domains?name=n*.yy"] {
+        for path in
+            ["/entity/nobody", "/nameserver/ns.new.yy", "/nameserver/ns.new.elsewhere", "/domains?name=n*.yy"]
+        {
             assert_eq!(self.edge.rdap(path).0, 503, "{path}");
         }
         assert!(whois(self.edge.whois, "registrar nobody").unwrap().contains("can't answer"));
@@ -114,16 +122,26 @@ impl Setup {
     }
 
     fn assert_both_answer(&self) {
-        let names = ["shop.xx", "shop.yy", "new.com.xx", "shop.com.xx", "com.xx", "a.elsewhere"].map(str::to_owned);
+        let names =
+            ["shop.xx", "shop.yy", "new.com.xx", "shop.com.xx", "com.xx", "a.elsewhere"].map(str::to_owned);
         let statuses = ["registered", "registered", "free", "registered", "invalid", "invalid"];
         assert_eq!(das(self.edge.das, &names).unwrap(), statuses);
-        for (name, status) in [("shop.com.xx", "registered"), ("new.yy", "free"), ("a.elsewhere", "invalid")] {
+        for (name, status) in [("shop.com.xx", "registered"), ("new.yy", "free"), ("a.elsewhere", "invalid")]
+        {
             self.edge.assert_status(name, status);
         }
-        let paths = ["/entity/delta", "/nameserver/ns.host.elsewhere", "/entity/nobody", "/nameserver/ns.new.elsewhere"];
+        let paths = [
+            "/entity/delta",
+            "/nameserver/ns.host.elsewhere",
+            "/entity/nobody",
+            "/nameserver/ns.new.elsewhere",
+        ];
         assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200, 200, 404, 404]);
         assert!(whois(self.edge.whois, "registrar delta").unwrap().contains("Delta Ltd"));
-        assert_eq!(self.edge.search("name=shop*"), (["shop.xx", "shop.com.xx", "shop.yy"].map(String::from).into(), 200));
+        assert_eq!(
+            self.edge.search("name=shop*"),
+            (["shop.xx", "shop.com.xx", "shop.yy"].map(String::from).into(), 200)
+        );
         assert_eq!(self.edge.search("name=shop*.xx").0, ["shop.xx", "shop.com.xx"]);
         assert_eq!(self.readiness(), [200; 3]);
     }
@@ -131,7 +149,10 @@ impl Setup {
     /// Both clusters have test and example. The file lists only example, for `north`.
     fn settle_disputed_tld(&self) {
         let problems = || [0, 1].map(|index| self.edge.partitions()[index]["problems"].clone());
-        assert_eq!(problems(), [json!({"test": "disputed"}), json!({"test": "disputed", "example": "duplicate"})]);
+        assert_eq!(
+            problems(),
+            [json!({"test": "disputed"}), json!({"test": "disputed", "example": "duplicate"})]
+        );
         self.edge.assert_status("new.test", "unavailable");
         self.edge.assert_status("south.example", "free");
         self.write_file("'xx', 'test'", "'com.xx', 'yy', 'example'");
@@ -224,7 +245,8 @@ fn the_edge_runs_without_its_first_partition_but_not_with_a_wrong_file() {
     fs::write(setup.north.data_dir.join("node-2/withdrawn"), "its digest differs\n").unwrap();
     setup.start_edge();
     setup.wait_for(["failed", "ready"]);
-    for (name, status) in [("shop.com.xx", "registered"), ("new.com.xx", "free"), ("shop.xx", "unavailable")] {
+    for (name, status) in [("shop.com.xx", "registered"), ("new.com.xx", "free"), ("shop.xx", "unavailable")]
+    {
         setup.edge.assert_status(name, status);
     }
     assert_eq!(setup.edge.search("name=shop*"), (["shop.com.xx", "shop.yy"].map(String::from).into(), 503));

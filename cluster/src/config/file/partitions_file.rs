@@ -70,8 +70,9 @@ impl PartitionsFile {
     pub fn load_clusters(&self) -> Result<Vec<ClusterFile>, ConfigError> {
         let mut files: Vec<ClusterFile> = Vec::new();
         for PartitionSection { name, config, node, .. } in &self.partitions {
-            let error =
-                |key: &str, reason: String| ConfigError::new(&self.path, None, &format!("partition.{name}.{key}"), reason);
+            let error = |key: &str, reason: String| {
+                ConfigError::new(&self.path, None, &format!("partition.{name}.{key}"), reason)
+            };
             let path = self.path.parent().unwrap_or(Path::new("")).join(config);
             let shown = path.display();
             if !path.exists() {
@@ -83,10 +84,15 @@ impl PartitionsFile {
                 return Err(error("node", format!("{shown} has no edge [node.{node}]; {advice}")));
             }
             let mut earlier = self.partitions.iter().zip(&files);
-            if let Some((other, _)) = earlier.find(|(other, its)| its.node_dir(other.node) == file.node_dir(*node)) {
+            if let Some((other, _)) =
+                earlier.find(|(other, its)| its.node_dir(other.node) == file.node_dir(*node))
+            {
                 let (dir, other) = (file.node_dir(*node), &other.name);
                 let advice = "give each cluster its own data_dir";
-                return Err(error("config", format!("{} is also the directory of {other}; {advice}", dir.display())));
+                return Err(error(
+                    "config",
+                    format!("{} is also the directory of {other}; {advice}", dir.display()),
+                ));
             }
             files.push(file);
         }
@@ -107,13 +113,17 @@ fn read_partitions(root: &Section<'_>) -> Result<Vec<PartitionSection>, ConfigEr
     names.sort_by_key(|name| name.span().start);
     let names: Vec<&str> = names.into_iter().map(|name| &**name.get_ref()).collect();
     if !(1..=PARTITIONS_MAX).contains(&names.len()) {
-        return Err(root.error("partition", format!("an edge needs 1 to {PARTITIONS_MAX} sections [partition.NAME]")));
+        return Err(
+            root.error("partition", format!("an edge needs 1 to {PARTITIONS_MAX} sections [partition.NAME]"))
+        );
     }
     let (all, mut partitions) = (root.section("partition", &names)?, Vec::new());
     for name in names {
         let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if !(1..=32).contains(&name.len()) || !name.bytes().all(is_allowed) {
-            return Err(all.error(name, "a partition's name has 1 to 32 lower-case letters, digits and hyphens"));
+            return Err(
+                all.error(name, "a partition's name has 1 to 32 lower-case letters, digits and hyphens")
+            );
         }
         let section = all.section(name, PARTITION)?;
         let partition = PartitionSection {
@@ -147,7 +157,9 @@ fn read_tlds(section: &Section<'_>, earlier: &[PartitionSection]) -> Result<BTre
 
 impl fmt::Display for PartitionsFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("# The clusters that one edge follows. Start it with `namingo-node run --partitions FILE`.\n")?;
+        f.write_str(
+            "# The clusters that one edge follows. Start it with `namingo-node run --partitions FILE`.\n",
+        )?;
         if let Some(address) = self.metrics {
             f.write_str("\n[edge]\n")?;
             key(f, "metrics", &quoted(&address.to_string()), "plain HTTP: /metrics, /readyz, /partitions")?;
@@ -188,7 +200,11 @@ mod tests {
             ("'yy'", "'.yy'", "p.toml:10: partition.north.tlds: \".yy\" is not a TLD"),
             ("['xx']", "[]", "p.toml:6: partition.south.tlds: list the cluster's TLDs"),
             ("node = 4\n", "", "p.toml:3: partition.south.node: missing"),
-            ("tlds = ['xx']", "tld = ['xx']", "p.toml:6: partition.south.tld: unknown key; did you mean tlds?"),
+            (
+                "tlds = ['xx']",
+                "tld = ['xx']",
+                "p.toml:6: partition.south.tld: unknown key; did you mean tlds?",
+            ),
             ("north", "'../n'", "p.toml:7: partition.../n: a partition's name has"),
             (FILE, "", "p.toml: partition: an edge needs 1 to 16 sections"),
         ] {

@@ -84,7 +84,8 @@ pub(crate) async fn respond<B: Backend>(
     }
     let owner = name.as_ref().and_then(|name| partitions.select_domain(name.as_str()).owner);
     let service = &*repositories.services[owner.unwrap_or(0)];
-    let brand: Arc<Brand> = sources.first().and_then(|first| Brand::cached(&first.db).ok()).unwrap_or_default();
+    let brand: Arc<Brand> =
+        sources.first().and_then(|first| Brand::cached(&first.db).ok()).unwrap_or_default();
     if resource == Resource::Logo {
         return logo(&brand);
     }

@@ -78,7 +78,11 @@ impl<'a> ResponseContext<'a> {
     /// The help of a server that has a TLD under contract with ICANN, or one that allows searches.
     pub(crate) fn help(&self, icann: bool, has_search: bool) -> RdapResponse {
         let preambles = self.service.preambles(icann);
-        RdapResponse::found(self.begin(if has_search { &preambles.help_with_search } else { &preambles.help }))
+        RdapResponse::found(self.begin(if has_search {
+            &preambles.help_with_search
+        } else {
+            &preambles.help
+        }))
     }
 
     /// Returns a response with a preamble and an object.

@@ -23,7 +23,11 @@ pub(crate) struct WhoisResponse {
     pub label: &'static str,
 }
 
-pub(crate) fn respond(db: &View, query: &Query, context: &PartitionContext) -> Result<WhoisResponse, RuleError> {
+pub(crate) fn respond(
+    db: &View,
+    query: &Query,
+    context: &PartitionContext,
+) -> Result<WhoisResponse, RuleError> {
     let mut text = TextWriter::new();
     let label = match query {
         Query::Any(name) => any(db, context, name, &mut text)?,
