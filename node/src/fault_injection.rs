@@ -144,6 +144,14 @@ impl<S: PeerService> PeerService for FaultyService<S> {
         }
         self.service.handle(from, request).await
     }
+
+    fn connection_opened(&self, from: u64) {
+        self.service.connection_opened(from);
+    }
+
+    fn connection_closed(&self, from: u64) {
+        self.service.connection_closed(from);
+    }
 }
 
 #[cfg(test)]

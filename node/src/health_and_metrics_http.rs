@@ -149,6 +149,7 @@ impl StatusServer {
                 .map(|disk| (disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize)),
             memory: cluster.store().stats(),
             writes: cluster.write_stats(),
+            fast_failovers: cluster.fast_failovers(),
             log_lines_lost: logging::dropped_lines(),
         };
         self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));

@@ -69,8 +69,7 @@ pub async fn catch_up(cluster: &RaftNode, role: cluster::ConfiguredRole) {
     }
 }
 
-/// Hands over leadership before a leader stops. Writes are then interrupted for a tenth of the time that an election
-/// takes.
+/// Hands over leadership before a leader stops. Writes are then interrupted for less time than a failover takes.
 pub async fn step_down(cluster: &RaftNode) {
     if !cluster.is_leader() {
         return;

@@ -203,6 +203,7 @@ pub struct NodeStats {
     pub disk: Option<(u64, u64)>,
     pub memory: StoreStats,
     pub writes: BackpressureStats,
+    pub fast_failovers: u64,
     pub log_lines_lost: u64,
 }
 
@@ -219,7 +220,7 @@ impl fmt::Debug for RaftCollector {
 
 impl Collector for RaftCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, log_lines_lost } = (self.0)();
+        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, fast_failovers, log_lines_lost } = (self.0)();
         let das_index = memory.fingerprints.unwrap_or_default();
         let is_leader = u64::from(has_quorum && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
@@ -287,6 +288,7 @@ impl Collector for RaftCollector {
         encode_node_info(&mut encoder, &s)?;
         encode_clock_offsets(&mut encoder, &s.offsets)?;
         encode_refused_writes(&mut encoder, writes.refused)?;
+        encode_fast_failovers(&mut encoder, fast_failovers)?;
         let help = "Lines of the log that were lost: whoever reads it stood still";
         encode_dropped_lines(&mut encoder, help, log_lines_lost)?;
         let help = "State time: how fresh this node's answers are, as Unix time";
@@ -333,6 +335,12 @@ fn encode_refused_writes(encoder: &mut DescriptorEncoder<'_>, refused: RefusedWr
 fn encode_dropped_lines(encoder: &mut DescriptorEncoder<'_>, help: &str, lines: u64) -> fmt::Result {
     let family = encoder.encode_descriptor("namingo_log_lines_lost", help, None, MetricType::Counter)?;
     ConstCounter::new(lines).encode(family)
+}
+
+fn encode_fast_failovers(encoder: &mut DescriptorEncoder<'_>, elections: u64) -> fmt::Result {
+    let help = "Elections that this node started because the leader's process was gone";
+    let counter = ConstCounter::new(elections);
+    counter.encode(encoder.encode_descriptor("namingo_raft_fast_failovers", help, None, counter.metric_type())?)
 }
 
 fn unflushed_rows(memory: &StoreStats) -> u64 {

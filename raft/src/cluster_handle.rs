@@ -5,6 +5,7 @@ use crate::{
     bootstrap::InitialMember,
     clock_trust::ClockState,
     config::RaftConfig,
+    fast_failover::FastFailover,
     leader_eligibility::{self, Eligibility, LeaderTransferError},
     leader_peer_tracking::LeaderState,
     linearizable_read_queue::ReadQueue,
@@ -49,6 +50,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) node: Arc<Node<C, N>>,
     pub(crate) members: Arc<Members<C, N>>,
     pub(crate) eligibility: Arc<Eligibility<C, N>>,
+    pub(crate) failover: Arc<FastFailover<C, N>>,
     pub(crate) backpressure: Backpressure,
     pub(crate) reads: ReadQueue<C>,
     pub(crate) digests: DigestChecker<C, N>,
@@ -107,9 +109,11 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             started: StartTime::now(wall_at_start),
             services: OnceLock::new(),
         });
+        let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
         let inner = Arc::new(Inner {
             members: Arc::new(Members::new(node.clone())),
-            eligibility: Arc::new(Eligibility::new(node.clone(), config.tolerance)),
+            failover: FastFailover::spawn(node.clone(), eligibility.clone(), config.profile),
+            eligibility,
             backpressure: Backpressure::new(config.bounds),
             reads: ReadQueue::new(),
             digests: DigestChecker::new(node.clone(), config.work),
@@ -233,6 +237,11 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// How many writes are in progress on this node, and how many were refused because of overload.
     pub fn write_stats(&self) -> BackpressureStats {
         self.inner.backpressure.stats()
+    }
+
+    /// How many elections this node has started because the leader's process was gone.
+    pub fn fast_failovers(&self) -> u64 {
+        self.inner.failover.elections()
     }
 
     /// Whether a write on this node waits for disk space.

@@ -11,6 +11,7 @@
 //! registry_backend   peer_service                               what the registry and peers call on a node
 //! cluster_handle                                                a node, assembled from its parts
 //! join, member_address_change ──► membership ──► bootstrap      who belongs to the cluster
+//! fast_failover                                                 elections when the leader's process is gone
 //! leader_eligibility ──► node_status ──► clock_trust            who may lead
 //! state_digest_check, peer_client ──► snapshot_transfer
 //! linearizable_read_queue ──► read_index
@@ -30,6 +31,7 @@ mod certificate_revocation;
 mod clock_trust;
 mod cluster_handle;
 mod config;
+mod fast_failover;
 mod join;
 mod leader_eligibility;
 mod leader_peer_tracking;

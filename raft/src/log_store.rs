@@ -56,6 +56,17 @@ pub(crate) fn purged(log: &Log) -> io::Result<Option<LogId>> {
     purged.map(|bytes| codec::decode_record(&bytes).map_err(io::Error::other)).transpose()
 }
 
+/// The last entry, even if it was purged.
+///
+/// # Errors
+/// The log can't be read.
+pub(crate) fn last_log_id(log: &Log) -> io::Result<Option<LogId>> {
+    match log.bounds()? {
+        (_, Some((_, last))) => Ok(Some(read_record::<RaftEntry>(&last)?.log_id)),
+        (purged, None) => purged.map(|bytes| read_record(&bytes)).transpose(),
+    }
+}
+
 /// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
 pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 
@@ -144,10 +155,7 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
-        let (purged, last) = self.log.bounds()?;
-        let purged: Option<LogId> = purged.map(|bytes| read_record(&bytes)).transpose()?;
-        let last = last.map(|(_, bytes)| read_record::<RaftEntry>(&bytes)).transpose()?.map(|e| e.log_id);
-        Ok(LogState { last_purged_log_id: purged, last_log_id: last.or(purged) })
+        Ok(LogState { last_purged_log_id: purged(&self.log)?, last_log_id: last_log_id(&self.log)? })
     }
 
     async fn get_log_reader(&mut self) -> Self {

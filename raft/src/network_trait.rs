@@ -24,6 +24,10 @@ pub enum PeerCallError {
     /// The request was not sent.
     #[error("not reachable: {0}")]
     Unreachable(String),
+    /// The request was not sent, because the peer's machine or a proxy turned the new connection away. This is how a
+    /// process that has ended looks.
+    #[error("not reachable: {0}")]
+    ConnectionRefused(String),
     /// The peer may have received the request.
     #[error("no answer: {0}")]
     Lost(String),
@@ -59,4 +63,10 @@ pub trait Network: Clone + Send + Sync + 'static {
 pub trait PeerService: Clone + Send + Sync + 'static {
     /// Answers a request from peer `from`, whose identity was verified.
     fn handle(&self, from: u64, request: Vec<u8>) -> impl Future<Output = Vec<u8>> + Send;
+
+    /// Peer `from` has opened a connection. [`PeerService::connection_closed`] follows once for each.
+    fn connection_opened(&self, _from: u64) {}
+
+    /// A connection from this peer has ended, for whatever reason.
+    fn connection_closed(&self, _from: u64) {}
 }

@@ -84,6 +84,10 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     Moved {
         raft: String,
     },
+    /// Asks whether the voter also considers this leader's process gone.
+    LeaderGone {
+        leader: Vote,
+    },
 }
 
 /// Announces a snapshot.

@@ -28,6 +28,14 @@ impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
             }
         }
     }
+
+    fn connection_opened(&self, from: u64) {
+        self.inner.failover.connection_opened(from);
+    }
+
+    fn connection_closed(&self, from: u64) {
+        self.inner.failover.connection_closed(from);
+    }
 }
 
 impl<C: TypeConfig, N: Network> Inner<C, N> {
@@ -54,6 +62,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 encode_value(&self.node.read_index_for_peer(follows.map(|leader| (from, leader))).await)
             }
             PeerRequest::Follows => encode_value(&self.node.voted_for()),
+            PeerRequest::LeaderGone { leader } => encode_value(&self.failover.agreement(leader)),
             PeerRequest::Hello => encode_value(&self.members.bootstrap.hello(&self.node, from)),
             PeerRequest::Status => encode_value(&self.eligibility.status()),
             PeerRequest::Time => encode_value(&self.eligibility.reply()),

@@ -3,7 +3,8 @@
 //!
 //! A leader can serve a read if, after the read arrived, a majority of the voters still follows no later leader. It
 //! asks them outside of consensus for the vote in their logs. A node stores its vote before it acts on it, so this
-//! reveals every voter that helped to elect a later leader.
+//! reveals every voter that helped to elect a later leader. No read may rely on openraft's leader lease, because
+//! `fast_failover` elects a leader before that lease ends.
 //!
 //! The leader asks only as many voters as it needs, first those that answered fastest lately. If they are slow, it asks
 //! the others too. If the read comes from a voter, its request already contains its vote.

@@ -108,6 +108,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                 | PeerRequest::SnapshotPart { .. }
                 | PeerRequest::SnapshotEnd { .. }
                 | PeerRequest::Follows
+                | PeerRequest::LeaderGone { .. }
         )
     }
 
@@ -129,6 +130,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::Digest { .. }
             | PeerRequest::Withdraw { .. }
             | PeerRequest::HandOver { .. }
+            | PeerRequest::LeaderGone { .. }
             | PeerRequest::Expel { .. } => Ok(()),
             // these have no content
             PeerRequest::Hello | PeerRequest::Status | PeerRequest::Time | PeerRequest::AcceptClock => Ok(()),

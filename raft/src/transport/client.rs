@@ -75,7 +75,10 @@ impl TlsNetwork {
             return Ok(open.clone());
         }
         *slot = None;
-        let unreachable = |e: io::Error| PeerCallError::Unreachable(format!("node {to} at {address}: {e}"));
+        let unreachable = |e: io::Error| match is_refusal(&e) {
+            true => PeerCallError::ConnectionRefused(format!("node {to} at {address}: {e}")),
+            false => PeerCallError::Unreachable(format!("node {to} at {address}: {e}")),
+        };
         let connected = timeout(CONNECT_TIMEOUT, self.connect(to, address)).await;
         let (stream, certificate) = connected
             .unwrap_or_else(|_| Err(io::Error::new(io::ErrorKind::TimedOut, "no connection in time")))
@@ -120,6 +123,12 @@ impl TlsNetwork {
             _ => Err(io::Error::new(io::ErrorKind::PermissionDenied, "its certificate was withdrawn")),
         }
     }
+}
+
+/// Whether a new connection was turned away. A proxy without its backend accepts it, and closes it during the handshake.
+fn is_refusal(error: &io::Error) -> bool {
+    use io::ErrorKind::{BrokenPipe, ConnectionRefused, ConnectionReset, UnexpectedEof};
+    matches!(error.kind(), ConnectionRefused | ConnectionReset | BrokenPipe | UnexpectedEof)
 }
 
 impl Network for TlsNetwork {

@@ -214,12 +214,32 @@ impl PeerAcceptor {
     }
 }
 
+/// Tells the service that a peer is connected, until it is dropped.
+struct OpenConnection<'a, S: PeerService> {
+    service: &'a S,
+    peer: u64,
+}
+
+impl<'a, S: PeerService> OpenConnection<'a, S> {
+    fn new(service: &'a S, peer: u64) -> Self {
+        service.connection_opened(peer);
+        OpenConnection { service, peer }
+    }
+}
+
+impl<S: PeerService> Drop for OpenConnection<'_, S> {
+    fn drop(&mut self) {
+        self.service.connection_closed(self.peer);
+    }
+}
+
 async fn serve_connection<S: PeerService>(
     peer: u64,
     stream: TlsStream<TcpStream>,
     service: S,
     byte_budget: Arc<Semaphore>,
 ) -> io::Result<()> {
+    let open = OpenConnection::new(&service, peer);
     let (reader, writer) = tokio::io::split(stream);
     let (responses, queue) = mpsc::channel(IN_FLIGHT_MAX);
     // stops together with this connection, because later answers could not be sent
@@ -242,7 +262,8 @@ async fn serve_connection<S: PeerService>(
             drop((permit, space));
         });
     }
-    drop(responses);
+    // the service learns of the end now, not after its slowest response
+    drop((open, responses));
     drop(writing.join_next().await);
     Ok(())
 }
