@@ -5,6 +5,7 @@ use super::{
     deterministic_runtime::Sim,
     rng::Rng,
     shared_run_state::{Inner, NODES, VOTERS, World},
+    simulated_connections::links_of,
     simulated_network::NetworkFaults,
 };
 use openraft::type_config::TypeConfigExt;
@@ -113,7 +114,12 @@ impl World {
             }
             self.accept_clocks();
             for id in self.inject_one() {
-                self.crash(id);
+                let is_killed = self.lock().rng.permille(500);
+                if is_killed {
+                    self.kill(id);
+                } else {
+                    self.crash(id);
+                }
                 let rest = self.lock().downtime_ms();
                 asleep.insert(id, now + ms(rest));
             }
@@ -121,11 +127,11 @@ impl World {
         Ok(())
     }
 
-    /// Causes one fault or ends some. Returns the machines that lose power.
+    /// Causes one fault or ends some. Returns the nodes that are killed or lose power.
     fn inject_one(self: &Arc<Self>) -> Vec<u64> {
         let leader = self.leader().map(|node| node.id());
         let mut inner = self.lock();
-        match inner.rng.below(100) {
+        match inner.rng.below(112) {
             0..6 => inner.rng.pick(&NODES).into_iter().collect(),
             6..12 => leader.into_iter().collect(),
             12..15 => NODES.into_iter().filter(|_| inner.rng.permille(500)).collect(),
@@ -164,6 +170,10 @@ impl World {
                 let to = inner.rng.pick(&VOTERS);
                 drop(inner);
                 self.hand_over(to);
+                Vec::new()
+            }
+            68..76 => {
+                reset_connections(&mut inner, leader);
                 Vec::new()
             }
             _ => {
@@ -295,6 +305,15 @@ fn partition(inner: &mut Inner) {
         }
     }
     inner.note(format_args!("cut off: {side:?}"));
+}
+
+/// Resets some or all connections of a node, mostly the leader. A firewall may go on refusing them.
+fn reset_connections(inner: &mut Inner, leader: Option<u64>) {
+    let any = inner.rng.pick(&NODES).unwrap();
+    let id = leader.filter(|_| inner.rng.permille(750)).unwrap_or(any);
+    let (share, is_lasting) = (inner.rng.pick(&[500, 1000]).unwrap(), inner.rng.permille(700));
+    let links: Vec<_> = links_of(id).into_iter().filter(|_| inner.rng.permille(share)).collect();
+    if is_lasting { inner.reject(&links) } else { inner.reset(&links) }
 }
 
 /// Makes a disk slow or full.

@@ -1,9 +1,10 @@
 //! Simulates the cluster in one thread and in virtual time, from a seed. It has three voters and a standby. Disks lose
-//! what was not synced, the network loses, repeats and delays messages, machines lose power, and clients keep sending
-//! commands. The same seed gives exactly the same run.
+//! what was not synced, the network loses, repeats and delays messages, connections are reset and refused,
+//! processes are killed, machines lose power, and clients keep sending commands. The same seed gives exactly the same
+//! run.
 //!
-//! `NAMINGO_SEED=s` runs one seed and prints its end. `NAMINGO_SEEDS=n` runs that many. The simulation has no real
-//! time, files, threads or processes.
+//! `NAMINGO_SEED=s` runs one seed and prints its end. `NAMINGO_SEEDS=n` runs that many, from `NAMINGO_FIRST_SEED`
+//! on. The simulation has no real time, files, threads or processes.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -12,6 +13,7 @@ mod clock_scenarios;
 mod deterministic_runtime;
 mod deterministic_watch_channel;
 mod event_trace;
+mod failover_scenarios;
 mod fault_injection;
 #[path = "../forged_message_fixtures/mod.rs"]
 mod forged_message_fixtures;
@@ -22,6 +24,7 @@ mod linearizability;
 mod rng;
 mod rolling_upgrade;
 mod shared_run_state;
+mod simulated_connections;
 mod simulated_machine;
 mod simulated_network;
 
@@ -32,6 +35,7 @@ use shared_run_state::{NODES, World};
 use std::{
     cell::RefCell,
     fmt,
+    ops::Range,
     sync::{
         Arc, Once,
         atomic::{AtomicBool, Ordering},
@@ -82,6 +86,7 @@ struct Report {
     parts: u64,
     last_index: u64,
     boots: usize,
+    fast_failovers: u64,
 }
 
 impl Report {
@@ -95,17 +100,18 @@ impl Report {
             parts: inner.network.snapshot_calls,
             last_index: inner.invariants.last(),
             boots: usize::try_from(inner.machines.values().map(|m| m.boots).sum::<u64>()).unwrap(),
+            fast_failovers: inner.fast_failovers(),
         }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Report { commands, acknowledged, reads, parts, last_index, boots, .. } = self;
+        let Report { commands, acknowledged, reads, parts, last_index, boots, fast_failovers, .. } = self;
         write!(
             f,
             "{acknowledged} of {commands} commands acknowledged, {reads} reads, {last_index} entries, \
-             {parts} snapshot calls, {boots} lives"
+             {parts} snapshot calls, {boots} lives, {fast_failovers} fast failovers"
         )
     }
 }
@@ -157,14 +163,22 @@ async fn play(world: &Arc<World>) -> Result<(), String> {
     .await
 }
 
-/// Bootstraps a cluster, runs clients on all nodes during `faults`, repairs everything, and compares the nodes.
 async fn under_load(
     world: &Arc<World>,
     faults: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
 ) -> Result<(), String> {
+    with_clients(world, CLIENTS, faults).await
+}
+
+/// Bootstraps a cluster, runs `clients` on each node during `faults`, repairs everything, and compares the nodes.
+async fn with_clients(
+    world: &Arc<World>,
+    clients: u64,
+    faults: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
+) -> Result<(), String> {
     world.bootstrap().await?;
     let stop = Arc::new(AtomicBool::new(false));
-    let clients: Vec<_> = (0..CLIENTS * NODES.len() as u64)
+    let clients: Vec<_> = (0..clients * NODES.len() as u64)
         .map(|n| (n, NODES[usize::try_from(n).unwrap() % NODES.len()]))
         .map(|(n, node)| Seeded::spawn(client_workload::run(world.clone(), node, n, stop.clone())))
         .collect();
@@ -203,24 +217,30 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name} must be a number")))
 }
 
+/// The seeds that the environment asks for, or the first `default` ones.
+fn seeds(default: u64) -> Range<u64> {
+    let (first, count) = match number("NAMINGO_SEED") {
+        Some(seed) => (seed, 1),
+        None => (number("NAMINGO_FIRST_SEED").unwrap_or(0), number("NAMINGO_SEEDS").unwrap_or(default)),
+    };
+    first..first + count
+}
+
 #[test]
 fn random_faults_lose_nothing_and_nodes_stay_equal() {
-    let seeds = match (number("NAMINGO_SEED"), number("NAMINGO_SEEDS")) {
-        (Some(seed), _) => seed..seed + 1,
-        (None, n) => 0..n.unwrap_or(SEEDS),
-    };
-    let (mut runs, mut commands, mut boots, mut parts) = (0, 0, 0, 0);
-    for seed in seeds {
+    let (mut runs, mut commands, mut boots, mut parts, mut fast_failovers) = (0, 0, 0, 0, 0);
+    for seed in seeds(SEEDS) {
         let report = run(seed, Mutant::None).unwrap_or_else(|failure| panic!("{failure}"));
         println!("seed {seed}: {report}");
         runs += 1;
         commands += report.acknowledged;
         boots += report.boots;
         parts += report.parts;
+        fast_failovers += report.fast_failovers;
     }
-    println!("{runs} runs: {commands} commands acknowledged through {boots} lives");
+    println!("{runs} runs: {commands} commands acknowledged through {boots} lives and {fast_failovers} fast failovers");
     assert!(
-        commands > 100 * runs && boots > 5 * runs && parts > 0,
+        commands > 100 * runs && boots > 5 * runs && parts > 0 && (runs < 20 || fast_failovers > 0),
         "runs in which little happens prove little"
     );
 }

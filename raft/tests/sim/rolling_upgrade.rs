@@ -29,7 +29,7 @@ fn next_level_command(label: &str) -> Command {
 }
 
 impl World {
-    fn install(&self, id: u64, reads: u8) {
+    pub fn install(&self, id: u64, reads: u8) {
         self.lock().machines.get_mut(&id).unwrap().release =
             NodeRelease { version: format!("level {reads}"), reads };
     }
@@ -102,7 +102,7 @@ fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
         Command::ReserveLabel(mark) if mark.kind == ReservationType::Blocked => NEXT,
         _ => FIRST,
     });
-    for seed in 0..super::number("NAMINGO_SEEDS").unwrap_or(3) {
+    for seed in super::seeds(3) {
         let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
             NODES.iter().for_each(|id| world.install(*id, FIRST));
             under_load(world, upgrade).await?;

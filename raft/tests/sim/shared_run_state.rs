@@ -8,6 +8,7 @@ use super::{
     injected_bugs::Mutant,
     invariants::Invariants,
     rng::Rng,
+    simulated_connections::Connections,
     simulated_machine::{Machine, Node},
     simulated_network::NetworkFaults,
 };
@@ -47,6 +48,7 @@ pub struct Inner {
     pub trace: Trace,
     pub machines: BTreeMap<u64, Machine>,
     pub network: NetworkFaults,
+    pub connections: Connections,
     pub invariants: Invariants,
     pub history: History,
     /// When the operator last confirmed the clocks.
@@ -94,6 +96,7 @@ impl World {
             trace: Trace::default(),
             machines,
             network: NetworkFaults::default(),
+            connections: Connections::default(),
             invariants: Invariants::default(),
             history: History::default(),
             clocks_accepted_ms: 0,

@@ -5,6 +5,7 @@ use super::{
     deterministic_runtime::{Group, Sim},
     injected_bugs::{LyingDisk, Mutant, forget_outcomes},
     shared_run_state::World,
+    simulated_connections::Ending,
     simulated_network::SimNet,
 };
 use openraft::type_config::TypeConfigExt;
@@ -35,6 +36,8 @@ pub struct Machine {
     /// The disk is full.
     pub full: bool,
     pub boots: u64,
+    /// Elections that its earlier processes started because the leader was gone.
+    earlier_fast_failovers: u64,
     /// What it runs from its next start on.
     pub release: NodeRelease,
 }
@@ -60,12 +63,18 @@ impl Machine {
             sync_ms: 2 + id % 2,
             full: false,
             boots: 0,
+            earlier_fast_failovers: 0,
             release: NodeRelease::default(),
         }
     }
 
     pub fn durable(&self) -> Option<u64> {
         self.running.as_ref().map_or(self.durable_at_crash, |running| running.log.synced())
+    }
+
+    pub fn fast_failovers(&self) -> u64 {
+        let node = self.running.as_ref().and_then(|running| running.node.as_ref());
+        self.earlier_fast_failovers + node.map_or(0, Node::fast_failovers)
     }
 
     fn open(&self, mutant: Mutant, clock: &MonotonicClock) -> Result<Running, StorageError> {
@@ -149,10 +158,21 @@ impl World {
 
     /// Switches a machine off and ends its tasks. Some or all unsynced data is lost.
     pub fn crash(&self, id: u64) {
+        self.end_process(id, Ending::PowerLoss);
+    }
+
+    /// Ends a node's process: its connections close, and new ones are refused. Unsynced data is lost as in
+    /// [`World::crash`], which is worse than in reality.
+    pub fn kill(&self, id: u64) {
+        self.end_process(id, Ending::Kill);
+    }
+
+    fn end_process(&self, id: u64, ending: Ending) {
         let mut inner = self.lock();
         let how = inner.rng.below(4);
         let (after, seed) = (inner.rng.below(12), inner.rng.next());
         let machine = inner.machines.get_mut(&id).unwrap();
+        machine.earlier_fast_failovers = machine.fast_failovers();
         let Some(running) = machine.running.take() else { return };
         running.group.abort();
         match how {
@@ -182,7 +202,8 @@ impl World {
             machine.state_disk.crash_torn(seed.rotate_left(32));
         }
         let durable = machine.durable_at_crash;
-        inner.note(format_args!("{id} loses power ({how}), log durable {durable:?}"));
+        inner.note(format_args!("{id} ends: {ending:?} ({how}), log durable {durable:?}"));
+        inner.end_connections_of(id, ending);
     }
 }
 
@@ -305,7 +326,8 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
         tolerance: ClockTolerance::Strict,
         bounds: WriteLimits::default(),
     };
-    let net = SimNet { from: id, world: world.clone() };
+    let life = world.lock().machines[&id].boots;
+    let net = SimNet { from: id, life, world: world.clone() };
     let node = Cluster::start(config, store.clone(), log.clone(), net).await?;
     drop(Sim::spawn(node.serve_reads()));
     Ok(node)

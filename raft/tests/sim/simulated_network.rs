@@ -1,5 +1,6 @@
 //! The simulated network. It delays, loses and repeats messages, cuts connections in one or both directions, and makes
 //! peers hang. Each message has its own task, which survives a crash of the sender but not of the receiver.
+//! `simulated_connections` closes and refuses connections.
 
 use super::{
     deterministic_runtime::{Seeded, Sim},
@@ -16,10 +17,17 @@ use tokio::sync::oneshot;
 /// How often a delayed message checks whether the peer still hangs.
 const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
 
+/// The second byte of a request, after the version, is its kind.
+const VOTE: u8 = 1;
+const LEADER_GONE: u8 = 21;
+const UNKNOWN_KIND: u8 = 127;
+
 #[derive(Debug)]
 pub struct NetworkFaults {
     /// Cut connections (from, to): nothing gets through.
     pub cut: BTreeSet<(u64, u64)>,
+    /// A firewall resets connections (from, to), and refuses new ones.
+    pub rejected: BTreeSet<(u64, u64)>,
     /// Messages from and to these nodes are delayed.
     pub hung: BTreeSet<u64>,
     pub lost_permille: u64,
@@ -41,6 +49,7 @@ impl Default for NetworkFaults {
     fn default() -> NetworkFaults {
         NetworkFaults {
             cut: BTreeSet::new(),
+            rejected: BTreeSet::new(),
             hung: BTreeSet::new(),
             lost_permille: 0,
             repeated_permille: 0,
@@ -73,13 +82,15 @@ impl NetworkFaults {
 #[derive(Clone)]
 pub struct SimNet {
     pub from: u64,
+    /// Which start of the machine this process is.
+    pub life: u64,
     pub world: Arc<World>,
 }
 
 type CallResult = Result<Vec<u8>, PeerCallError>;
 
 enum Delivery {
-    Refused,
+    Unreachable,
     Lost,
     Arrives { after_ms: u64, again_after_ms: Option<u64> },
 }
@@ -88,9 +99,12 @@ impl SimNet {
     fn plan_delivery(&self, to: u64, lane: TrafficClass, request: &[u8]) -> Delivery {
         let bytes = request.len();
         let mut inner = self.world.lock();
-        let Inner { rng, network, .. } = &mut *inner;
+        let Inner { rng, network, connections, .. } = &mut *inner;
+        if request.get(1) == Some(&VOTE) {
+            connections.candidacies.insert(request.to_vec());
+        }
         let fate = if network.cut.contains(&(self.from, to)) {
-            if rng.permille(500) { Delivery::Refused } else { Delivery::Lost }
+            if rng.permille(500) { Delivery::Unreachable } else { Delivery::Lost }
         } else if (lane == TrafficClass::Snapshot && network.is_snapshot_withheld(self.from, request))
             || rng.permille(network.lost_permille)
         {
@@ -107,7 +121,9 @@ impl SimNet {
             Delivery::Arrives { after_ms, .. } => {
                 inner.message(format_args!("{from} > {to} {lane:?} {bytes} octets, {after_ms} ms"));
             }
-            Delivery::Lost | Delivery::Refused => inner.message(format_args!("{from} > {to} {lane:?} lost")),
+            Delivery::Lost | Delivery::Unreachable => {
+                inner.message(format_args!("{from} > {to} {lane:?} lost"));
+            }
         }
         fate
     }
@@ -150,16 +166,27 @@ impl SimNet {
         rng.pick(responses)
     }
 
-    async fn deliver(&self, to: u64, request: Vec<u8>) -> CallResult {
+    async fn deliver(&self, to: u64, mut request: Vec<u8>) -> CallResult {
         if let Some(reason) = self.forged_response(to) {
             return Ok(reason);
+        }
+        if self.world.lock().refuses(self.from, to) {
+            return Err(PeerCallError::ConnectionRefused("connection refused".into()));
         }
         let Some((node, group)) = self.world.node(to) else {
             return Err(PeerCallError::Unreachable("nobody listens there".into()));
         };
         let from = self.from;
+        let connection = self.world.lock().connect((from, self.life), to);
+        if request.get(1) == Some(&LEADER_GONE) && self.world.lock().runs_old_release(to) {
+            request[1] = UNKNOWN_KIND;
+        }
         let answering = group.spawn(async move { node.handle(from, request).await });
-        answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()))
+        let response = answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()))?;
+        match self.world.lock().connections.number(from, to) == connection {
+            true => Ok(response),
+            false => Err(PeerCallError::Lost("the connection broke".into())),
+        }
     }
 
     fn return_path(&self, to: u64) -> (u64, bool) {
@@ -182,7 +209,7 @@ impl Network for SimNet {
         let until = Sim::now() + limit;
         let (reply, replied) = oneshot::channel();
         match self.plan_delivery(to, lane, &request) {
-            Delivery::Refused => {
+            Delivery::Unreachable => {
                 Sim::sleep(Duration::from_millis(1)).await;
                 return Err(PeerCallError::Unreachable("cut off".into()));
             }
