@@ -23,6 +23,7 @@ mod epp_transcripts;
 mod erasure;
 mod escrow;
 mod failover_with_real_labels;
+mod fast_failover;
 mod foreign_registries;
 mod frozen_clock;
 mod full_disk;

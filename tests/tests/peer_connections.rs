@@ -28,13 +28,21 @@ const TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Connections from one address that may wait for their handshake.
 const HANDSHAKES_MAX: usize = 32;
 
-/// Answers with the request.
-#[derive(Clone)]
-struct Echo;
+/// Answers with the request, and counts its open connections.
+#[derive(Clone, Default)]
+struct Echo(Arc<AtomicUsize>);
 
 impl PeerService for Echo {
     async fn handle(&self, _: u64, request: Vec<u8>) -> Vec<u8> {
         request
+    }
+
+    fn connection_opened(&self, _: u64) {
+        self.0.fetch_add(1, Ordering::SeqCst);
+    }
+
+    fn connection_closed(&self, _: u64) {
+        self.0.fetch_sub(1, Ordering::SeqCst);
     }
 }
 
@@ -54,6 +62,7 @@ struct Pair {
     _dir: TempDir,
     file: ClusterFile,
     proxy: Proxy,
+    service: Echo,
     /// The real address of the second node.
     server_address: SocketAddr,
 }
@@ -139,7 +148,8 @@ impl Pair {
         let server_address = listener.local_addr().unwrap();
         let good = || Arc::new(Mutex::new(PeerCertificateStatus::Good));
         let proxy = Proxy::to(server_address).await;
-        let pair = Pair { of_first: good(), of_second: good(), _dir: dir, file, proxy, server_address };
+        let service = Echo::default();
+        let pair = Pair { of_first: good(), of_second: good(), _dir: dir, file, proxy, service, server_address };
         let sources = net::SourceLimiter::new(HANDSHAKES_MAX);
         let server_address = PeerAcceptor {
             tls: tls::server_config(&pair.bundle(2)).unwrap(),
@@ -153,7 +163,7 @@ impl Pair {
                 sources.admit(address).map(|location| Box::new(location) as _)
             }),
         };
-        tokio::spawn(serve(listener, server_address, Echo));
+        tokio::spawn(serve(listener, server_address, pair.service.clone()));
         pair
     }
 
@@ -213,6 +223,50 @@ async fn revoked_certificate_is_refused_on_open_connections() {
         assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
         drop(net);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_closed_port_and_a_proxy_without_backend_refuse_but_silence_does_not() {
+    let pair = Pair::new().await;
+    let is_refused = async |at: SocketAddr, limit| {
+        let there = NodeInfo { raft: at.to_string(), ..NodeInfo::default() };
+        let called = pair.client().call(2, &there, TrafficClass::Raft, Vec::new(), limit).await;
+        matches!(called.unwrap_err(), PeerCallError::ConnectionRefused(_))
+    };
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let at = socket.local_addr().unwrap();
+    assert!(is_refused(at, TIMEOUT).await, "nobody listens");
+    let listener = socket.listen(8).unwrap();
+    assert!(!is_refused(at, Duration::from_millis(100)).await, "a stalled process");
+    tokio::spawn(async move { while listener.accept().await.is_ok() {} });
+    assert!(is_refused(at, TIMEOUT).await, "closed during the handshake");
+    *pair.of_second.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+    assert!(!is_refused(pair.server_address, TIMEOUT).await, "a withdrawn certificate");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_service_learns_of_each_connection_and_of_its_end() {
+    let pair = Pair::new().await;
+    let open = || pair.service.0.load(Ordering::SeqCst);
+    let falls_to = async |expected| {
+        let fallen = async {
+            while open() != expected {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+        };
+        tokio::time::timeout(Duration::from_secs(20), fallen).await.unwrap();
+    };
+    let (first, second) = (pair.client(), pair.client());
+    assert!(pair.call(&first).await.is_ok() && pair.call(&second).await.is_ok());
+    assert_eq!(open(), 2);
+    *pair.of_second.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+    falls_to(0).await;
+    *pair.of_second.lock().unwrap() = PeerCertificateStatus::Good;
+    assert!(pair.call(&first).await.is_ok() && open() == 1);
+    // this time the server closes it
+    *pair.of_first.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+    falls_to(0).await;
 }
 
 /// If the call used the old connection, it would wait until its time limit.
