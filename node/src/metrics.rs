@@ -220,7 +220,8 @@ impl fmt::Debug for RaftCollector {
 
 impl Collector for RaftCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, fast_failovers, log_lines_lost } = (self.0)();
+        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, fast_failovers, log_lines_lost } =
+            (self.0)();
         let das_index = memory.fingerprints.unwrap_or_default();
         let is_leader = u64::from(has_quorum && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
@@ -340,7 +341,12 @@ fn encode_dropped_lines(encoder: &mut DescriptorEncoder<'_>, help: &str, lines: 
 fn encode_fast_failovers(encoder: &mut DescriptorEncoder<'_>, elections: u64) -> fmt::Result {
     let help = "Elections that this node started because the leader's process was gone";
     let counter = ConstCounter::new(elections);
-    counter.encode(encoder.encode_descriptor("namingo_raft_fast_failovers", help, None, counter.metric_type())?)
+    counter.encode(encoder.encode_descriptor(
+        "namingo_raft_fast_failovers",
+        help,
+        None,
+        counter.metric_type(),
+    )?)
 }
 
 fn unflushed_rows(memory: &StoreStats) -> u64 {

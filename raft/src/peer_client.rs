@@ -86,9 +86,9 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let called =
             self.net.call(self.id, &node, TrafficClass::Raft, peer_messages::encode(request), limit).await;
         let bytes = called.map_err(|e| match e {
-            PeerCallError::Unreachable(_) | PeerCallError::ConnectionRefused(_) | PeerCallError::Refused(_) => {
-                RPCError::Unreachable(Unreachable::new(&e))
-            }
+            PeerCallError::Unreachable(_)
+            | PeerCallError::ConnectionRefused(_)
+            | PeerCallError::Refused(_) => RPCError::Unreachable(Unreachable::new(&e)),
             PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&e)),
         })?;
         let response =

@@ -183,7 +183,11 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             }
             match node.call_at(id, &leader, &request, SEND_TIMEOUT).await {
                 Ok(submitted) => submitted,
-                Err(PeerCallError::Unreachable(_) | PeerCallError::ConnectionRefused(_) | PeerCallError::Refused(_)) => SubmitResponse::NotLeader,
+                Err(
+                    PeerCallError::Unreachable(_)
+                    | PeerCallError::ConnectionRefused(_)
+                    | PeerCallError::Refused(_),
+                ) => SubmitResponse::NotLeader,
                 Err(PeerCallError::Lost(_)) => SubmitResponse::Unknown,
             }
         };

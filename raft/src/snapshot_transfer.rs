@@ -183,9 +183,9 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             .call(self.id, &node, TrafficClass::Snapshot, peer_messages::encode(request), limit)
             .await;
         let bytes = called.map_err(|e| match e {
-            PeerCallError::Unreachable(_) | PeerCallError::ConnectionRefused(_) | PeerCallError::Refused(_) => {
-                StreamingError::Unreachable(Unreachable::new(&e))
-            }
+            PeerCallError::Unreachable(_)
+            | PeerCallError::ConnectionRefused(_)
+            | PeerCallError::Refused(_) => StreamingError::Unreachable(Unreachable::new(&e)),
             PeerCallError::Lost(_) => StreamingError::Network(NetworkError::new(&e)),
         })?;
         let response = peer_messages::decode_response(&bytes)

@@ -149,7 +149,8 @@ impl Pair {
         let good = || Arc::new(Mutex::new(PeerCertificateStatus::Good));
         let proxy = Proxy::to(server_address).await;
         let service = Echo::default();
-        let pair = Pair { of_first: good(), of_second: good(), _dir: dir, file, proxy, service, server_address };
+        let pair =
+            Pair { of_first: good(), of_second: good(), _dir: dir, file, proxy, service, server_address };
         let sources = net::SourceLimiter::new(HANDSHAKES_MAX);
         let server_address = PeerAcceptor {
             tls: tls::server_config(&pair.bundle(2)).unwrap(),

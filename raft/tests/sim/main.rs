@@ -238,7 +238,9 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
         parts += report.parts;
         fast_failovers += report.fast_failovers;
     }
-    println!("{runs} runs: {commands} commands acknowledged through {boots} lives and {fast_failovers} fast failovers");
+    println!(
+        "{runs} runs: {commands} commands acknowledged through {boots} lives and {fast_failovers} fast failovers"
+    );
     assert!(
         commands > 100 * runs && boots > 5 * runs && parts > 0 && (runs < 20 || fast_failovers > 0),
         "runs in which little happens prove little"
