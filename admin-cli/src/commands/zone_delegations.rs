@@ -7,6 +7,7 @@ use crate::output::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{CheckDelegation, ListDelegationFindings, SetCdsOptOut};
+use registry::view::both_forms;
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -37,7 +38,8 @@ impl DelegationCommand {
                 lines.extend(
                     checked.ds_changed.then_some("the DS records were changed as its CDS records ask"),
                 );
-                let lines: Vec<_> = lines.iter().map(|line| format!("{}: {line}\n", checked.name)).collect();
+                let lines: Vec<_> =
+                    lines.iter().map(|line| format!("{}: {line}\n", both_forms(&checked.name))).collect();
                 Ok(CommandOutput::new(&checked, lines.concat())?.with_success(checked.findings.is_empty()))
             }
             DelegationCommand::List(request) => list(client, &request).await,
@@ -56,7 +58,7 @@ async fn list(client: &Client, request: &ListDelegationFindings) -> Result<Comma
     for domain in &page.domains {
         for finding in &domain.findings {
             rows.push([
-                domain.name.clone(),
+                both_forms(&domain.name).into_owned(),
                 domain.registrar.clone(),
                 domain.since.to_string(),
                 finding.message.clone(),

@@ -17,7 +17,7 @@ use operations::{
     ProviderServer, PublicationDecision, RemoveProvider, SecondaryView, Secret, UpdateProvider, ZoneState,
     ZoneView,
 };
-use registry::zone::soa_serial::is_later;
+use registry::{view::both_forms, zone::soa_serial::is_later};
 use std::{fmt::Write as _, path::PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -182,7 +182,10 @@ impl DecisionArgs {
     ) -> Result<CommandOutput, CliError> {
         let decide = DecideZone { zone: self.zone, decision, reason: self.reason };
         let receipt = client.call(&decide).await?;
-        CommandOutput::new(&receipt, format!("the zone {} {what} (svTRID {})", decide.zone, receipt.svtrid))
+        CommandOutput::new(
+            &receipt,
+            format!("the zone {} {what} (svTRID {})", both_forms(&decide.zone), receipt.svtrid),
+        )
     }
 }
 
@@ -190,7 +193,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let zones = client.call(&ListZones {}).await?;
     let row = |zone: &ZoneView| {
         [
-            zone.zone.clone(),
+            both_forms(&zone.zone).into_owned(),
             zone.state.to_string(),
             or_dash(zone.serial),
             zone.delegations.to_string(),
@@ -200,7 +203,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let rows: Vec<_> = zones.iter().map(row).collect();
     let mut text = columns(["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"], &rows);
     let server = |zone: &ZoneView| {
-        let name = zone.zone.clone();
+        let name = both_forms(&zone.zone).into_owned();
         let behind = move |s: u64| format!("{s} s behind");
         let each = zone.secondaries.iter().map(move |server| {
             let lag = server.behind_s.map_or_else(|| "current".to_owned(), behind);
@@ -227,10 +230,10 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         write_advice(&mut text, zone);
         text.extend(zone.dnssec.as_ref().map(|signing| zone_signing::describe(&zone.zone, signing)));
         if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
-            let name = &zone.zone;
+            let (name, shown) = (&zone.zone, both_forms(&zone.zone));
             let _ = write!(
                 text,
-                "\nA server of {name} has a higher serial than the registry, for example after a migration or a restore.\n  \
+                "\nA server of {shown} has a higher serial than the registry, for example after a migration or a restore.\n  \
                  Unless it is a signer, it ignores the zone until you run: namingo-admin zone raise-serial {name} --above {serial}\n"
             );
         }
@@ -268,7 +271,7 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
             format!("{check_failure}: `namingo-admin tld export {name}` shows the key.")
         }
     };
-    let _ = write!(text, "\n{name} is {}: {}\n", zone.state, command_hint::complete(&advice));
+    let _ = write!(text, "\n{} is {}: {}\n", both_forms(name), zone.state, command_hint::complete(&advice));
 }
 
 impl ProviderArgs {
@@ -368,7 +371,8 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
         if !provider.zones.is_empty() {
-            let _ = writeln!(text, "{} is limited to: {}", provider.name, provider.zones.join(", "));
+            let zones: Vec<_> = provider.zones.iter().map(|zone| both_forms(zone)).collect();
+            let _ = writeln!(text, "{} is limited to: {}", provider.name, zones.join(", "));
         }
     }
     CommandOutput::new(&providers, text)

@@ -7,6 +7,7 @@ use crate::output::{
 use admin::Client;
 use clap::Args;
 use operations::{GenerateServerConfig, NameServerSoftware, ServerConfigFile, SigningView, ZoneKeyView};
+use registry::view::both_forms;
 use serde::Serialize;
 use std::{
     fmt::Write as _,
@@ -104,7 +105,7 @@ pub fn describe(zone: &str, signing: &SigningView) -> String {
         "algorithm_rollover" => "in an algorithm rollover",
         _ => "signed",
     };
-    let mut text = format!("\n{zone} is {stage} (checked {}).", signing.checked);
+    let mut text = format!("\n{} is {stage} (checked {}).", both_forms(zone), signing.checked);
     if let Some(expiry) = signing.signatures_expire {
         let _ = write!(text, " Signatures are valid until {expiry}.");
     }

@@ -65,6 +65,10 @@ fn tables_decide_about_labels_and_their_variants() {
     assert_eq!([info.text("table"), info.text("uname")], [Some("und-Cyrl"), Some("пример.рф")]);
     assert_valid(&[&info, &send(&mut alpha, &create("bär.shop", "", Some("sv")), 2306)]);
     assert!(admin(&registry, &["domain", "show", "Пример.рф"]).contains("пример.рф (xn--e1afmkfd.xn--p1ai)"));
+    for command in [&["tld", "list"][..], &["tld", "show", "рф"], &["zone", "status"]] {
+        assert!(admin(&registry, command).contains("рф (xn--p1ai)"), "{command:?}");
+        assert!(admin(&registry, &[command, &["--json"]].concat()).contains("\"xn--p1ai\""), "{command:?}");
+    }
     assert!(admin(&registry, &["domain", "search", "üll"]).contains("(müller.shop)"));
     let (status, published) = http(registry.at(1, RDAP), "GET", "/idn/shop/de.xml").unwrap();
     assert!(status == 200 && published == fs::read_to_string(data.join("lgr/de.xml")).unwrap(), "{status}");

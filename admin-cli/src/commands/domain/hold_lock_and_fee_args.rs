@@ -81,7 +81,7 @@ impl DomainArgs {
 
 /// Reports what was done, and the domain's present state.
 pub fn render_change(name: &str, what: &str, changed: &DomainChanged) -> Result<CommandOutput, CliError> {
-    let head = format!("{name} is {what} (svTRID {})", changed.svtrid);
+    let head = format!("{} is {what} (svTRID {})", registry::view::both_forms(name), changed.svtrid);
     let Some(domain) = &changed.domain else {
         return CommandOutput::new(changed, format!("{head}\nThe name is free."));
     };

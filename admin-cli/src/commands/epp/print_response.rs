@@ -2,6 +2,7 @@
 
 use crate::output::{one_line, output_and_error::CliError};
 use epp_client::XmlElement;
+use registry::view::both_forms;
 use serde::Serialize;
 use std::fmt;
 
@@ -44,7 +45,7 @@ fn read(element: &XmlElement, lines: &mut Vec<(String, String)>) {
     let only = element.text.trim().is_empty() && element.attributes.len() == 1;
     let attribute =
         |(name, value): &(String, String)| if only { value.clone() } else { format!("{name}={value}") };
-    let text = Some(element.text.trim().to_owned()).filter(|text| !text.is_empty());
+    let text = Some(both_forms(element.text.trim()).into_owned()).filter(|text| !text.is_empty());
     let words: Vec<String> = text.into_iter().chain(element.attributes.iter().map(attribute)).collect();
     if !words.is_empty() {
         lines.push((element.name.clone(), one_line(&words.join("  "))));
@@ -63,5 +64,12 @@ mod tests {
                       <trID><svTRID>1-2</svTRID></trID></response></epp>";
         let output = EppReply::parse(document).unwrap().to_string();
         assert_eq!(output, "1000 Done\n  name    a.test  avail=0\n  reason  In use\n  svTRID  1-2\n");
+    }
+
+    #[test]
+    fn shows_u_labels_in_text_but_not_in_json() {
+        let reply = EppReply::parse("<epp><response><name>xn--caf-dma.test</name></response></epp>").unwrap();
+        assert_eq!(reply.to_string(), "  name  café.test (xn--caf-dma.test)\n");
+        assert!(!serde_json::to_string(&reply).unwrap().contains("café"));
     }
 }

@@ -19,6 +19,7 @@ use operations::{
     LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels,
     ShowTld, TldView,
 };
+use registry::view::both_forms;
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
@@ -166,7 +167,7 @@ impl TldCommand {
             TldCommand::Create(create) => create.run(&client).await,
             TldCommand::Delete(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
-                &format!("TLD {} is deleted", request.name),
+                &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
             TldCommand::List => list(&client).await,
             TldCommand::Show { request, names } => show(&client, request, names).await,
@@ -200,13 +201,14 @@ impl CreateTldArgs {
         if self.adopt_hosts {
             let text = format!(
                 "the TLD {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
-                create.name, receipt.svtrid
+                both_forms(&create.name),
+                receipt.svtrid
             );
             return CommandOutput::new(&receipt, text);
         }
         CommandOutput::new(
             &receipt,
-            format!("the TLD {} is created (svTRID {})", create.name, receipt.svtrid),
+            format!("the TLD {} is created (svTRID {})", both_forms(&create.name), receipt.svtrid),
         )
     }
 }
@@ -233,7 +235,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
     let all = client.call(&ListTlds {}).await?;
     let row = |tld: &TldView| {
         [
-            tld.name.clone(),
+            both_forms(&tld.name).into_owned(),
             tld.model.to_string(),
             render_roles(&tld.contacts_required),
             tld.reserved.to_string(),
@@ -255,7 +257,7 @@ fn render_roles(roles: &[ContactType]) -> String {
 async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandOutput, CliError> {
     let tld = client.call(&request).await?;
     let mut text = KeyValues::default()
-        .with("TLD", &tld.name)
+        .with("TLD", &both_forms(&tld.name))
         .with("data", &tld.model)
         .with("requires", &render_roles(&tld.contacts_required))
         .with("ROID suffix", &tld.roid_suffix)
@@ -272,7 +274,8 @@ async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandO
         .map(|m| {
             let class = m.class.as_ref().map(|class| format!("of class {class}"));
             let is: Vec<_> = m.kind.map(|kind| kind.to_string()).into_iter().chain(class).collect();
-            [format!("{}.{}", m.label, tld.name), is.join(", "), m.since.to_string(), m.note.clone()]
+            let name = both_forms(&format!("{}.{}", m.label, tld.name)).into_owned();
+            [name, is.join(", "), m.since.to_string(), m.note.clone()]
         })
         .collect();
     text.push('\n');
@@ -353,12 +356,15 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
 }
 
 fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
+    let shown = both_forms(tld);
     let mut text = match changed.done {
-        1 => format!("1 name is {what} in {tld}\n"),
-        n => format!("{n} names are {what} in {tld}\n"),
+        1 => format!("1 name is {what} in {shown}\n"),
+        n => format!("{n} names are {what} in {shown}\n"),
     };
-    let registered =
-        changed.registered.iter().map(|label| format!("registered, and stays so: {label}.{tld}"));
+    let registered = changed
+        .registered
+        .iter()
+        .map(|label| format!("registered, and stays so: {}", both_forms(&format!("{label}.{tld}"))));
     let rejected = changed.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
     write_truncated(&mut text, registered, "registered");
     write_truncated(&mut text, rejected, "refused");

@@ -16,6 +16,7 @@ use operations::{
     ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy, PolicyApplied,
     PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
 };
+use registry::view::both_forms;
 use std::{
     collections::BTreeMap,
     fmt::Write,
@@ -178,7 +179,7 @@ impl ApplyArgs {
             PolicyApplied::Moved(plan) if self.if_changed && plan.changes.is_empty() && !plan.is_new => {
                 CommandOutput::new(
                     &applied,
-                    format!(".{} has this policy already; nothing was changed.", plan.zone),
+                    format!(".{} has this policy already; nothing was changed.", both_forms(&plan.zone)),
                 )
             }
             PolicyApplied::Moved(plan) => {
@@ -194,7 +195,11 @@ impl ApplyArgs {
                 let what = if plan.is_new { "the TLD is created" } else { "the new policy holds" };
                 CommandOutput::new(
                     &applied,
-                    format!(".{}: {what} (svTRID {svtrid})\n{}", plan.zone, render_changes(plan)),
+                    format!(
+                        ".{}: {what} (svTRID {svtrid})\n{}",
+                        both_forms(&plan.zone),
+                        render_changes(plan)
+                    ),
                 )
             }
         }
@@ -236,9 +241,9 @@ fn render_errors(
 
 fn title(plan: &PolicyPlan) -> String {
     if plan.is_new {
-        return format!(".{} does not exist yet; this would create it.", plan.zone);
+        return format!(".{} does not exist yet; this would create it.", both_forms(&plan.zone));
     }
-    format!(".{} as it is at {} (index {}).", plan.zone, plan.at, plan.index)
+    format!(".{} as it is at {} (index {}).", both_forms(&plan.zone), plan.at, plan.index)
 }
 
 /// The changes, and the command that applies them.
