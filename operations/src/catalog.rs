@@ -63,7 +63,7 @@ catalog! {
     Query "zone/status" => ListZones -> Vec<ZoneView>, [ClusterRead];
     Mutation "zone/decide" => DecideZone -> Receipt, [ClusterOperate];
     Stream "zone/export" => ExportZone -> String, [RulesRead];
-    Query "zone/config" => GenerateServerConfig -> ServerConfigs, [ClusterOperate];
+    Workflow "zone/config" => GenerateServerConfig -> ServerConfigs, [ClusterOperate];
     Workflow "delegation/check" => CheckDelegation -> DelegationChecked, [DomainRead];
     Query "delegation/list" => ListDelegationFindings -> DelegationFindingsPage, [DomainRead];
     Mutation "delegation/cds-opt-out" => SetCdsOptOut -> Receipt, [RegistrarAccess];

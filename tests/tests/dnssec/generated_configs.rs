@@ -43,6 +43,8 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
         format!("--key-name Xfr.Pier.Example. --algorithm hmac-sha512 --secret-file {}", file.display());
     admin(&registry, 1, &format!("zone provider add pier {key} --zone com.xx --behind-signer {bind}"));
     let files = signed::write_configs(&registry, 1, "--signer bind --public knot");
+    let journal = admin(&registry, 1, "journal --command list_export");
+    assert!(journal.contains("tsig-secrets quay pier"), "{journal}");
     let mut servers = Vec::from([signer, validator, knot].map(|at| signed::start_server(&files[&at])));
     wait_status(&registry, 1, "xx", |status| status["stage"] == "stable");
     wait_for(|| dig(knot, "xx DNSKEY").contains("RRSIG").then_some(()).ok_or_else(|| servers[2].log()));

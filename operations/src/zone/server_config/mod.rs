@@ -7,12 +7,13 @@ mod chain;
 mod knot;
 mod nsd;
 
-use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Query, Secret};
+use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Secret, Workflow};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use chain::{Chain, Party, Role, Server, SigningAlgorithm, TsigKey, Zone};
 use clap::{Args, ValueEnum};
 use registry::{
-    DomainName,
+    Command, DomainName,
+    audit::record_list_export::ListExport,
     zone::{self, DnsProvider, SigningStage, SigningStatus},
 };
 use schemars::JsonSchema;
@@ -32,7 +33,8 @@ pub enum NameServerSoftware {
     Nsd,
 }
 
-/// Writes configuration files for a provider's signer, validator and public servers. They contain TSIG secrets.
+/// Writes configuration files for a provider's signer, validator and public servers. They contain TSIG secrets, so the
+/// journal records the request.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct GenerateServerConfig {
@@ -85,8 +87,9 @@ fn invalid(message: impl Into<String>) -> ApiError {
     ApiError::bad_request("zone_config", message)
 }
 
-impl Query for GenerateServerConfig {
-    async fn run(self, context: &Context) -> Result<ServerConfigs, ApiError> {
+impl Workflow for GenerateServerConfig {
+    /// Returns the files only after the journal has recorded whose secrets they contain.
+    async fn execute(self, context: &Context) -> Result<ServerConfigs, ApiError> {
         let signer = self.signer.unwrap_or(NameServerSoftware::Knot);
         self.validate(signer)?;
         let control = &context.services().control;
@@ -128,6 +131,10 @@ impl Query for GenerateServerConfig {
                 "{name} has no servers behind a signer, so these files serve the zones unsigned"
             ));
         }
+        drop(view);
+        let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
+        let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
+        context.write(Command::ListExport(ListExport { list: "tsig-secrets".into(), filter })).await?;
         let files = chain.servers(self.directory.as_deref(), self.short_timings);
         Ok(ServerConfigs { files: files.iter().map(|server| self.file(server, signer)).collect(), warnings })
     }
