@@ -3,6 +3,7 @@
 use crate::fatal_error::{FatalError, NodeResult};
 use clap::Args;
 use std::{
+    fs,
     io::{self, Write},
     path::{Path, PathBuf},
 };
@@ -16,7 +17,33 @@ pub fn load(dir: &Path) -> Result<Vec<String>, FatalError> {
         return Err(FatalError::with_context(dir.display(), "there is no such directory of translations"));
     }
     let warnings: Result<Vec<_>, _> = CATALOGS.iter().map(|catalog| catalog.load(dir)).collect();
-    Ok(warnings.map_err(FatalError::new)?.concat())
+    let mut warnings = warnings.map_err(FatalError::new)?.concat();
+    warnings.extend(misplaced(dir)?);
+    Ok(warnings)
+}
+
+/// A message for each directory or `.ftl` file in `dir` that no catalog reads.
+fn misplaced(dir: &Path) -> Result<Vec<String>, FatalError> {
+    let unreadable = |error: io::Error| FatalError::with_context(dir.display(), error);
+    let mut messages = Vec::new();
+    for entry in fs::read_dir(dir).map_err(unreadable)? {
+        let entry = entry.map_err(unreadable)?;
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        let is_expected = name.starts_with('.') || CATALOGS.iter().any(|catalog| catalog.name() == name);
+        if !is_expected && (path.is_dir() || path.extension().is_some_and(|end| end == "ftl")) {
+            messages.push(format!(
+                "{} is not read; put the files into one of these directories: {}",
+                path.display(),
+                catalog_names()
+            ));
+        }
+    }
+    messages.sort();
+    Ok(messages)
+}
+
+fn catalog_names() -> String {
+    CATALOGS.iter().map(|catalog| catalog.name()).collect::<Vec<_>>().join(", ")
 }
 
 #[derive(Args)]
@@ -47,8 +74,7 @@ impl TranslationsArgs {
     fn source(&self) -> Result<String, FatalError> {
         let Some(catalog) = CATALOGS.iter().find(|catalog| Some(catalog.name()) == self.catalog.as_deref())
         else {
-            let names: Vec<&str> = CATALOGS.iter().map(|catalog| catalog.name()).collect();
-            return Err(FatalError::new(format!("choose one of these catalogs: {}", names.join(", "))));
+            return Err(FatalError::new(format!("choose one of these catalogs: {}", catalog_names())));
         };
         match catalog.find(&self.language) {
             Some(language) => Ok(catalog.source(language.tag())),
@@ -59,6 +85,10 @@ impl TranslationsArgs {
 
 fn check(dir: &Path) -> Result<String, FatalError> {
     let warnings = load(dir)?.into_iter().map(|warning| format!("warning: {warning}\n"));
+    // a starting node only warns, since its directory may be shared with a newer version
+    if let Some(message) = misplaced(dir)?.into_iter().next() {
+        return Err(FatalError::new(message));
+    }
     let languages = CATALOGS.iter().map(|catalog| format!("{}: {}\n", catalog.name(), tags(catalog)));
     Ok(warnings.chain(languages).collect())
 }

@@ -39,6 +39,24 @@ fn config_error_names_file_line_and_key() {
 }
 
 #[test]
+fn the_check_of_translations_names_files_that_no_catalog_reads() {
+    let dir = tempfile::tempdir().unwrap();
+    let check = || {
+        let mut node = Command::new(program("namingo-node"));
+        let output = node.args(["translations", "--check"]).arg(dir.path()).output().unwrap();
+        (output.status.success(), String::from_utf8(output.stderr).unwrap())
+    };
+    ["panel", ".git"].iter().for_each(|name| fs::create_dir(dir.path().join(name)).unwrap());
+    fs::write(dir.path().join("README.md"), "").unwrap();
+    assert_eq!(check(), (true, String::new()));
+    fs::create_dir(dir.path().join("pannel")).unwrap();
+    let (passed, error) = check();
+    assert!(!passed && error.contains("pannel is not read") && error.contains("panel, mail"), "{error}");
+    fs::write(dir.path().join("is.ftl"), "").unwrap();
+    assert!(check().1.contains("is.ftl is not read"));
+}
+
+#[test]
 fn an_unknown_node_and_a_missing_bundle_are_named() {
     let example = ExampleCluster::bare();
     let output = refusal(&example.config(), 1);
