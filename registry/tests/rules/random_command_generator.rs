@@ -1,8 +1,8 @@
 //! Generates random histories of commands, for the tests of determinism, downtime and zone publication.
 
 use crate::{
-    contact_copies::copying, disclosure, fixture::*, random_verification_commands,
-    refusals::domain_lifecycle, users_and_sessions, zone_publication,
+    cases, contact_copies::copying, disclosure, fixture::*, random_verification_commands,
+    refusals::domain_lifecycle, sign_in, users_and_sessions, zone_publication,
 };
 use proptest::prelude::*;
 use registry::{
@@ -58,7 +58,7 @@ pub fn event() -> impl Strategy<Value = Event> {
         1 => 300 * DAY..800 * DAY,
     ];
     prop_oneof![
-        12 => (0..15usize, 0..FIRST_DISCLOSURE + disclosure::COMMAND_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
+        12 => (0..15usize, 0..FIRST_SIGN_IN + sign_in::COMMAND_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
         3 => (0..6usize).prop_map(|back| Event::Again { back }),
         3 => jump.prop_map(|ms| Event::Clock { ms }),
         2 => (0..4u16).prop_map(|limit| Event::Tick { limit }),
@@ -89,6 +89,8 @@ const COMMAND_KINDS: usize = 38;
 /// Where the numbers of the other modules' commands begin.
 const FIRST_VERIFICATION: usize = COMMAND_KINDS + users_and_sessions::COMMAND_KINDS;
 const FIRST_DISCLOSURE: usize = FIRST_VERIFICATION + random_verification_commands::COMMAND_KINDS;
+const FIRST_CASE: usize = FIRST_DISCLOSURE + disclosure::COMMAND_KINDS;
+const FIRST_SIGN_IN: usize = FIRST_CASE + cases::random::COMMAND_KINDS;
 
 /// A command that has a good chance of success on this state.
 fn command(number: usize, object: usize, view: &View) -> Command {
@@ -287,6 +289,8 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
                     {
                         (Actor::System, copy)
                     }
+                    v if v >= FIRST_SIGN_IN => sign_in::random(v - FIRST_SIGN_IN, *object, &view),
+                    v if v >= FIRST_CASE => cases::random::random(v - FIRST_CASE, *object, &view),
                     v if v >= FIRST_DISCLOSURE => disclosure::random(v - FIRST_DISCLOSURE, *object, &view),
                     v if v >= FIRST_VERIFICATION => {
                         random_verification_commands::random(v - FIRST_VERIFICATION, *object, &view)

@@ -7,6 +7,7 @@ use registry::{
     crypto::seal::Sealed,
     retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
+use storage::{Read, View};
 
 /// A command of each kind, by its name in the journal.
 pub fn sample(name: &str) -> Command {
@@ -24,6 +25,57 @@ pub fn sample(name: &str) -> Command {
         Command::SubjectErase(Box::default()),
     ];
     all.into_iter().find(|command| command.name() == name).unwrap()
+}
+
+/// How many kinds of commands [`random`] can create.
+pub const COMMAND_KINDS: usize = 8;
+/// Commands that random histories must include.
+pub const REQUIRED_COMMANDS: [&str; 7] = [
+    "user_invite",
+    "registrar_accredit",
+    "user_email_set",
+    "user_link_use",
+    "password_reset_request",
+    "session_authenticate",
+    "credentials_update",
+];
+
+/// A command that has a good chance of success, and its author. Ada exists in every history.
+pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
+    let open_link = ["ada", "ivy", "olga"].into_iter().find_map(|name| {
+        Some((name, load(view, name).unwrap().links.pop()?))
+            .filter(|(_, link)| link.until().0 > view.header().state_time)
+    });
+    let session = auth::sessions(view, "ada").unwrap().first().map(|(token, _)| token[0]);
+    let (ada, token) = (load(view, "ada").unwrap(), 100 + u8::try_from(object).unwrap());
+    match (number, open_link, session) {
+        (0, ..) if object < 2 => (operator(), accredit("delta", "delta")),
+        (0, ..) if object < 6 => (operator(), invite_new("ivy", Role::Owner)),
+        (0, ..) => (operator(), invite("ivy", None, None)),
+        (1..=3, Some((name, link)), _) => {
+            let action = match link.kind {
+                UserLinkKind::Invitation => accept(object < 4),
+                UserLinkKind::PasswordReset => LinkAction::ResetPassword(password("new")),
+                UserLinkKind::EmailConfirmation => LinkAction::ConfirmEmail,
+            };
+            (Actor::System, use_link(name, link.serial, action))
+        }
+        (1..=3, ..) if ada.email.is_some() && object < 6 => (Actor::System, forgot("ada")),
+        (1..=3, ..) => (staff("ada"), set_email("ada", "ada@example.com")),
+        (4 | 5, ..) if !ada.recovery_codes.is_empty() => {
+            (staff("ada"), authenticate(token, SecondFactor::RecoveryCode(codes()[object])))
+        }
+        (.., Some(session)) => {
+            let change = match object {
+                0 => CredentialEdit::Password(password("own")),
+                1 | 2 => CredentialEdit::AddPasskey(passkey(1)),
+                3 => CredentialEdit::RemovePasskey(vec![1]),
+                _ => CredentialEdit::RecoveryCodes(codes()),
+            };
+            (staff("ada"), edit(session, change))
+        }
+        _ => (staff("ada"), begin("ada", token, view.header().index)),
+    }
 }
 
 fn email(user: &str, address: &str) -> Option<Sealed> {

@@ -3,6 +3,7 @@
 mod locks;
 mod measures;
 mod overlap;
+pub mod random;
 
 use crate::{
     fixture::*,

@@ -1,0 +1,116 @@
+//! Commands of cases and registry locks for the random histories.
+
+use super::*;
+use crate::users_and_sessions::staff;
+use registry::{
+    DomainName, HostId, Timestamp,
+    cases::{CaseQueue, CaseState, MeasureKind},
+    engine::{
+        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        tables::{DOMAIN_CASE, DOMAIN_CASE_QUEUE, REGISTRY_LOCK, RESTRICTION},
+    },
+};
+use storage::{Read, View};
+
+/// How many kinds of commands [`random`] can create.
+pub const COMMAND_KINDS: usize = 8;
+/// Commands and scheduled tasks that random histories must include.
+pub const REQUIRED_COMMANDS: [&str; 6] = [
+    "domain_case_open",
+    "domain_case_act",
+    "feed_report",
+    "registry_lock",
+    "case_deadline",
+    "case_unanswered",
+];
+
+/// A command that has a good chance of success, and its author.
+pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
+    let domain = ["a.example", "b.example", "a.test"][object % 3];
+    let mut cases = view.range_rev(&DOMAIN_CASE, ..).map(Result::unwrap);
+    let open = cases.find(|(_, case)| case.state != CaseState::Closed).map(|(number, _)| number);
+    let chosen = match object {
+        0 | 1 => Measure::Hold,
+        2 => Measure::Lock,
+        3 | 4 => Measure::Refer { hours: 24 },
+        5 => redirect("ns.sinkhole.invalid"),
+        6 => Measure::Transfer { registrar: Some("beta".into()), registrant: None },
+        _ => Measure::Delete,
+    };
+    let command = match (number, open) {
+        (0, _) => return (Actor::System, feed("list", &[domain])),
+        (1..=3, _) => return random_lock(object, view),
+        (4, Some(case)) => measure(case, chosen),
+        (5, Some(case)) => match object {
+            0 => act(case, CaseAction::Note),
+            1 => act(case, CaseAction::AddDomains { names: vec!["b.example".into()] }),
+            2 => act(case, CaseAction::Deadline { due: Timestamp(view.header().state_time + 2 * DAY) }),
+            3 | 4 => act(case, CaseAction::Lift { kind: MeasureKind::Hold, names: Vec::new() }),
+            _ => return (ALPHA, act(case, CaseAction::Answer)),
+        },
+        (6, Some(case)) => close(case),
+        _ => {
+            let category = [Category::Phishing, Category::Urs][object % 2];
+            open_case(new_case(category, &[domain], Some(chosen)))
+        }
+    };
+    (operator().with_reason("an order"), command)
+}
+
+/// The next step of the registry lock of one domain.
+fn random_lock(object: usize, view: &View) -> (Actor, Command) {
+    const NAME: &str = "a.test";
+    let request = |change| (staff("ada"), request_lock(NAME, change));
+    let Some(lock) = view.get(&REGISTRY_LOCK, &name(NAME)).unwrap() else {
+        return request(NewLockChange::Lock(people(1)));
+    };
+    match (lock.request.map(|request| request.number), object) {
+        (Some(_), 0) => (staff("ada"), lock_act(NAME, LockAction::Cancel)),
+        (Some(request), 1) => (staff("bob"), lock_act(NAME, LockAction::Override { request })),
+        (Some(request), _) => {
+            let response = LockAction::Respond { request, contact: lock.contacts[0], confirms: object > 2 };
+            (Actor::System, lock_act(NAME, response))
+        }
+        (None, _) if lock.unlocked_until.is_some() => (staff("ada"), lock_act(NAME, LockAction::Relock)),
+        (None, 0 | 1) => request(NewLockChange::Remove),
+        (None, 2) => request(NewLockChange::Contacts(people(2))),
+        (None, _) => request(NewLockChange::Unlock { minutes: 60 }),
+    }
+}
+
+/// The rows that cases without a reporter, and locks, must have in the table of deadlines.
+pub fn deadlines(view: &View) -> Vec<(i64, u8, TaskTarget)> {
+    let cases = view.range(&DOMAIN_CASE, ..).map(Result::unwrap).map(|(number, case)| {
+        (
+            if case.state == CaseState::Referred { case.due } else { case.alert },
+            TaskTarget::DomainCase(number),
+        )
+    });
+    let locks = view.range(&REGISTRY_LOCK, ..).map(Result::unwrap).map(|(name, lock)| {
+        let all = [lock.unlocked_until, lock.renews, lock.request.map(|request| request.until)];
+        (all.into_iter().flatten().min(), TaskTarget::RegistryLock(name))
+    });
+    let key = |at, target| ScheduledTask { at, kind: TaskKind::Lifecycle }.key(&target);
+    cases.chain(locks).filter_map(|(at, target)| Some(key(at?, target))).collect()
+}
+
+/// The hosts that stay linked to a domain while a redirect is in force.
+pub fn redirect_links(view: &View) -> Vec<(HostId, DomainName)> {
+    let mut links = Vec::new();
+    for (name, row) in view.range(&RESTRICTION, ..).map(Result::unwrap) {
+        let wanted = row.all.iter().filter_map(|(_, restriction)| restriction.name_servers.as_ref());
+        links.extend(wanted.chain(&row.saved).flat_map(|set| &set.hosts).map(|id| (*id, name.clone())));
+    }
+    links
+}
+
+/// Checks what must be true in every state.
+pub fn assert_consistent(view: &View) {
+    let cases = view.range(&DOMAIN_CASE, ..).map(Result::unwrap);
+    let open = cases.filter(|(_, case)| case.state != CaseState::Closed).map(|(number, _)| number);
+    // the later queues repeat some cases of the first three
+    let keys = view.keys(&DOMAIN_CASE_QUEUE, ..(CaseQueue::Reports as u8, i64::MIN, 0));
+    let mut queued: Vec<u64> = keys.map(|key| key.unwrap().2).collect();
+    queued.sort_unstable();
+    assert_eq!(queued, open.collect::<Vec<_>>());
+}
