@@ -81,7 +81,9 @@ macro_rules! pinned {
 mod billing;
 mod cases;
 mod deliveries;
+mod names_and_zones;
 mod object_fields;
+mod sign_in_and_mail;
 mod transfer;
 
 const T: Timestamp = Timestamp(0);

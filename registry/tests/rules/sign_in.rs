@@ -125,7 +125,7 @@ fn codes() -> Vec<RecoveryCode> {
     (0..RECOVERY_CODES).map(|n| RecoveryCode::hash("ada", &format!("CODE-{n}"))).collect()
 }
 
-fn passkey(id: u8) -> Passkey {
+pub fn passkey(id: u8) -> Passkey {
     Passkey {
         id: vec![id],
         label: "Laptop".into(),

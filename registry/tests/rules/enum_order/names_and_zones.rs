@@ -1,0 +1,83 @@
+//! The enums about IDN tables, rules for names, and zones.
+
+use crate::compatibility;
+use registry::{
+    contact::IdentityKind,
+    idn::{CharSet, IdnaError, Matcher, TableError, VariantTrigger},
+    tld::{CdsPolicy, ParentDs, PatternStatus, SearchAccess, VariantPolicy},
+    zone::TsigAlgorithm,
+};
+use storage::codec::{encode, encode_record};
+
+pinned! { matchers Matcher {
+    Start = Matcher::Start,
+    End = Matcher::End,
+    Anchor = Matcher::Anchor,
+    Any = Matcher::Any,
+    Char = Matcher::Char('a'),
+    Class = Matcher::Class(CharSet::default()),
+    Sequence = Matcher::Sequence(vec![Matcher::Any]),
+    Choice = Matcher::Choice(vec![Matcher::Any]),
+    Repeat = Matcher::Repeat { inner: Box::new(Matcher::Any), min: 1, max: 2 },
+} }
+
+pinned! { idna_errors IdnaError {
+    Disallowed = IdnaError::Disallowed('a'),
+    NotNormalized = IdnaError::NotNormalized,
+    Hyphen = IdnaError::Hyphen,
+    LeadingMark = IdnaError::LeadingMark,
+    Context = IdnaError::Context('a'),
+    Bidi = IdnaError::Bidi,
+    OtherULabel = IdnaError::OtherULabel,
+} }
+
+pinned! { variant_triggers VariantTrigger {
+    Any = VariantTrigger::Any,
+    All = VariantTrigger::All,
+    Only = VariantTrigger::Only,
+} }
+
+pinned! { table_errors TableError {
+    NotListed = TableError::NotListed('a'),
+    Context = TableError::Context { code_point: 'a', rule: String::new() },
+    Rule = TableError::Rule(String::new()),
+    Disposition = TableError::Disposition(String::new()),
+} }
+
+pinned! { variant_policies VariantPolicy {
+    Blocked = VariantPolicy::Blocked,
+    Registrant = VariantPolicy::Registrant,
+} }
+
+pinned! { pattern_statuses PatternStatus {
+    Reserved = PatternStatus::Reserved,
+    Blocked = PatternStatus::Blocked,
+} }
+
+pinned! { identity_kinds IdentityKind {
+    Personal = IdentityKind::Personal,
+    Business = IdentityKind::Business,
+} }
+
+pinned! { search_access SearchAccess {
+    Nobody = SearchAccess::Nobody,
+    Everybody = SearchAccess::Everybody,
+    Token = SearchAccess::Token,
+} }
+
+pinned! { cds_policies CdsPolicy {
+    Off = CdsPolicy::Off,
+    Update = CdsPolicy::Update,
+    Bootstrap = CdsPolicy::Bootstrap,
+} }
+
+pinned! { parent_ds ParentDs {
+    Manual = ParentDs::Manual,
+    Cds = ParentDs::Cds,
+} }
+
+pinned! { tsig_algorithms TsigAlgorithm {
+    Sha256 = TsigAlgorithm::Sha256,
+    Sha384 = TsigAlgorithm::Sha384,
+    Sha512 = TsigAlgorithm::Sha512,
+} }

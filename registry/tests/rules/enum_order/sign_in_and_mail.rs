@@ -1,0 +1,66 @@
+//! The enums about sign-in, and about whom a mail or an alert is for.
+
+use super::T;
+use crate::{compatibility, fixture::password, sign_in::passkey};
+use registry::{
+    ContactId, DisclosureId, DomainName, RegistrarId,
+    auth::sign_in::{CredentialEdit, LinkAction, RecoveryCode, SecondFactor, UserLinkKind, UserMail},
+    cases::Category,
+    engine::event::StaffAlert,
+    mail::MailRecipient,
+};
+use storage::codec::{encode, encode_record};
+
+pinned! { link_kinds UserLinkKind {
+    Invitation = UserLinkKind::Invitation,
+    PasswordReset = UserLinkKind::PasswordReset,
+    EmailConfirmation = UserLinkKind::EmailConfirmation,
+} }
+
+pinned! { link_actions LinkAction {
+    AcceptInvitation = LinkAction::AcceptInvitation { password: password("a"), totp_secret: password("b"), recovery_codes: Vec::new(), was_mailed: true },
+    ResetPassword = LinkAction::ResetPassword(password("a")),
+    ConfirmEmail = LinkAction::ConfirmEmail,
+} }
+
+pinned! { second_factors SecondFactor {
+    RecoveryCode = SecondFactor::RecoveryCode(RecoveryCode::hash("ada", "code")),
+    Passkey = SecondFactor::Passkey { id: vec![1], challenge: T, state: vec![2] },
+} }
+
+pinned! { credential_edits CredentialEdit {
+    Password = CredentialEdit::Password(password("a")),
+    Totp = CredentialEdit::Totp { secret: password("a"), code: 1 },
+    RecoveryCodes = CredentialEdit::RecoveryCodes(Vec::new()),
+    AddPasskey = CredentialEdit::AddPasskey(passkey(1)),
+    RemovePasskey = CredentialEdit::RemovePasskey(vec![1]),
+} }
+
+pinned! { user_mails UserMail {
+    Link = UserMail::Link(1),
+    CredentialsChanged = UserMail::CredentialsChanged,
+    EmailChangeRequested = UserMail::EmailChangeRequested,
+    RecoveryCodeUsed = UserMail::RecoveryCodeUsed,
+} }
+
+pinned! { recipients MailRecipient {
+    Registrant = MailRecipient::Registrant { serial: 1 },
+    PendingAddress = MailRecipient::PendingAddress { serial: 1 },
+    Former = MailRecipient::Former { handle: String::new(), data: password("a") },
+    Requester = MailRecipient::Requester { request: DisclosureId(1) },
+    Registrar = MailRecipient::Registrar { id: RegistrarId(1) },
+    User = MailRecipient::User { name: String::new() },
+    FormerVersion = MailRecipient::FormerVersion { key: (ContactId(1), 2, 3) },
+    Person = MailRecipient::Person { document: 1 },
+    AbuseContact = MailRecipient::AbuseContact { registrar: RegistrarId(1) },
+} }
+
+pinned! { staff_alerts StaffAlert {
+    SuspensionLimit = StaffAlert::SuspensionLimit { registrant: String::new(), tld: DomainName::lowest(), names: 1 },
+    Locked = StaffAlert::Locked { registrant: String::new(), tld: DomainName::lowest(), names: 1 },
+    ProviderSilent = StaffAlert::ProviderSilent { since: T },
+    DisclosureDeadline = StaffAlert::DisclosureDeadline { request: DisclosureId(1), name: DomainName::lowest(), due: T },
+    NoticesDropped = StaffAlert::NoticesDropped { registrant: String::new() },
+    CaseDeadline = StaffAlert::CaseDeadline { case: 1, category: Category::Urs, due: T },
+    CaseUnanswered = StaffAlert::CaseUnanswered { case: 1 },
+} }
