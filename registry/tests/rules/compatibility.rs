@@ -8,7 +8,7 @@
 
 use crate::fixture::compatibility_recorder::{KEEP, fnv1a};
 use registry::{
-    Outcome, StampedRequest,
+    Command, Outcome, StampedRequest,
     engine::{
         apply::{CommittedEntry, apply_batch},
         tables,
@@ -20,7 +20,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
-use storage::{Read, Store, codec};
+use storage::{Read, Store, TableMeta, codec};
 
 /// The file of one version.
 #[derive(Default, Serialize, Deserialize)]
@@ -40,8 +40,10 @@ struct History {
 /// Commands as written, each with the digest after it.
 type Commands = Vec<(Vec<u8>, u128)>;
 
+/// Test runners set the variable at run time too, so a binary can work on another checkout.
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kept")
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or(env!("CARGO_MANIFEST_DIR").into());
+    Path::new(&package).join("tests/kept")
 }
 
 /// The files by version.
@@ -228,14 +230,20 @@ fn histories_of_released_versions_lead_to_the_same_states() {
     }
 }
 
-/// What a history shows: its commands with their kinds of outcome, and the kinds of events. `None` if a test caused a
-/// defect in it.
+/// What a history shows: its commands with their variants and kinds of outcome, the kinds of events, and the tables that it
+/// writes. `None` if a test caused a defect in it.
 fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
     let (store, mut seen, mut kept) = (Store::memory(tables::ALL), BTreeSet::new(), Vec::new());
+    let empty = store.view();
     for bytes in entries {
         let entry: StampedRequest = codec::decode_record(bytes).unwrap();
         let command = entry.request.command.name();
+        let variants = variants_in(&entry.request.command);
         let (outcome, digest) = apply(&store, entry);
+        if matches!(outcome, Outcome::Done(_)) {
+            seen.insert(format!("command {}", variants[0]));
+            seen.extend(variants.iter().map(|variant| format!("{command} {variant}")));
+        }
         match outcome {
             Outcome::Internal => return None,
             Outcome::Done(reply) => seen.insert(format!("{command} {}", codec::encode(&reply)[0])),
@@ -249,7 +257,18 @@ fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
         seen.insert(row.command.to_string());
         seen.extend(row.events.iter().map(|event| format!("event {}", codec::encode(event)[0])));
     }
+    let is_written =
+        |table: &&TableMeta| store.view().revision(**table).unwrap() != empty.revision(**table).unwrap();
+    seen.extend(tables::ALL.iter().filter(is_written).map(|table| format!("table {}", table.name)));
     Some((seen, kept))
+}
+
+/// The names of the variants and structs in a command, its own first.
+fn variants_in(command: &Command) -> Vec<String> {
+    let text = format!("{command:?}");
+    let words = text.split('"').step_by(2).flat_map(|code| code.split(|c: char| !c.is_alphanumeric()));
+    let is_name = |word: &&str| word.starts_with(char::is_uppercase) && word.contains(char::is_lowercase);
+    words.filter(is_name).map(str::to_owned).collect()
 }
 
 /// One history that could be kept.
@@ -278,17 +297,24 @@ fn keep() {
     }
     let mut covered = BTreeSet::new();
     loop {
-        let poll_message = |one: &Candidate| one.shows.difference(&covered).count();
-        all.retain(|one| poll_message(one) > 0);
+        let new_coverage = |one: &Candidate| one.shows.difference(&covered).count();
+        all.retain(|one| new_coverage(one) > 0);
         // the most new coverage for the space
-        let worth = |n: &usize| poll_message(&all[*n]) * 1_000_000 / (all[*n].bytes + 500);
+        let worth = |n: &usize| new_coverage(&all[*n]) * 1_000_000 / (all[*n].bytes + 500);
         let Some(best) = (0..all.len()).max_by_key(worth) else { break };
         let Candidate { history, shows, .. } = all.swap_remove(best);
         covered.extend(shows);
         kept.histories.push(history);
     }
     let bytes = codec::encode_record(&kept);
-    println!("{} histories in {} octets show {covered:?}", kept.histories.len(), bytes.len());
+    println!("{} histories in {} bytes show {} things", kept.histories.len(), bytes.len(), covered.len());
+    let commands = kept.formats["Command"].keys().map(|variant| format!("command {variant}"));
+    let tables = tables::ALL.iter().map(|table| format!("table {}", table.name));
+    let missing: Vec<String> = commands.chain(tables).filter(|it| !covered.contains(it)).collect();
+    assert!(
+        missing.is_empty(),
+        "no history shows these; add a short test with a `Fixture` for each: {missing:?}"
+    );
     fs::create_dir_all(folder()).unwrap();
     fs::write(folder().join(env!("CARGO_PKG_VERSION")), bytes).unwrap();
 }
