@@ -14,3 +14,8 @@ mod set_tld_policy;
 pub mod test_cluster;
 #[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod write_load;
+
+/// The directory of this package. Test runners set the variable at run time too, so a binary can work on another checkout.
+pub fn package_dir() -> std::path::PathBuf {
+    std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or(env!("CARGO_MANIFEST_DIR").into()).into()
+}

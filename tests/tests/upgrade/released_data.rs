@@ -18,7 +18,7 @@ const START: &str = "2027-01-10T12:00:00Z";
 const RESPONSES_FILE: &str = "answers.json";
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("kept")
+    tests::package_dir().join("kept")
 }
 
 /// The archives, by version.
@@ -56,7 +56,7 @@ pub fn last_release() -> TestCluster {
     start(archives().last().unwrap())
 }
 
-/// Questions whose answers must stay. Everything that exists is in one of them.
+/// Questions whose answers must stay. Everything that exists is in one of them. An archive has those of its release.
 const QUERIES: &str = "
     tld list
     tld show example --names
@@ -71,21 +71,37 @@ const QUERIES: &str = "
     contact show demo-holder --reason kept
     history domain full.test
     history registrar alpha
-    person list
+    user list
     keys list
     approval list --all
     zone provider list
     token list example
     verification show demo-holder
     disclosure account list
-    money accounts
-    money statement alpha EUR
-    money invoices
-    money check
+    billing accounts
+    billing statement alpha EUR
+    billing invoices
+    billing reconcile
+    billing seller
+    billing transactions
+    branding show
+    user show ivy
+    tld export shop
+    domain show xn--caf-dma.shop
+    domain pending
+    domain show held.example
+    case list
+    case show 1
+    registry-lock show bank.example
+    privacy retention
+    zone delegation list --registrar beta
 ";
 
-fn run_queries(registry: &TestCluster) -> Value {
-    let questions = QUERIES.lines().map(str::trim).filter(|line| !line.is_empty());
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().map(str::trim).filter(|line| !line.is_empty())
+}
+
+fn run_queries<'q>(registry: &TestCluster, questions: impl Iterator<Item = &'q str>) -> Value {
     let response = |query: &str| {
         let words: Vec<&str> = query.split(' ').chain(["--json"]).collect();
         let (done, output) = registry.admin(1, &words);
@@ -113,7 +129,9 @@ pub fn assert_contains(new: &Value, old: &Value, path: &str) {
                 .for_each(|(n, (a, b))| assert_contains(a, b, &format!("{path}[{n}]")));
         }
         // A policy file may have more keys and other comments.
-        (Value::String(new), Value::String(old)) if path.ends_with("tld export example.file") => {
+        (Value::String(new), Value::String(old))
+            if path.contains("tld export ") && path.rsplit('.').next() == Some("file") =>
+        {
             let [new, old] = [new, old].map(|file| toml::from_str::<Value>(file).unwrap());
             assert_contains(&new, &old, &format!("{path} as TOML"));
         }
@@ -127,11 +145,11 @@ fn data_of_each_release_still_opens() {
     for archive in archives() {
         let registry = start(&archive);
         let kept = fs::read_to_string(registry.data_dir.join(RESPONSES_FILE)).unwrap();
-        assert_contains(
-            &run_queries(&registry),
-            &serde_json::from_str(&kept).unwrap(),
-            &archive.display().to_string(),
-        );
+        let kept: Value = serde_json::from_str(&kept).unwrap();
+        let questions = kept.as_object().unwrap().keys().map(String::as_str);
+        assert_contains(&run_queries(&registry, questions), &kept, &archive.display().to_string());
+        let (raised, output) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
+        assert!(raised, "{output}");
         let (equal, output) = registry.equal_members(1);
         assert_eq!(equal, 4, "{output}");
         let mut session = registry.session(2, "alpha");
@@ -139,21 +157,22 @@ fn data_of_each_release_still_opens() {
     }
 }
 
-/// The operator's commands, in order. A bar is a space inside a word.
+/// The operator's commands, in order. A bar is a space inside a word. `DIR` has the [`FILES`], and `PLAN` is
+/// the plan for `shop.toml`.
 const COMMANDS: &str = r#"
-    money seller --name Registry --street Quay --postal-code 1011 --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21
+    billing seller --bank-account EUR=NL91ABNA0417164300 --name Registry --street Quay --postal-code 1011 --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21
     registrar update alpha --street Road --postal-code 1012 --city Utrecht --country NL --max-sessions 20 --allow-from 127.0.0.0/8
-    money account alpha EUR --limit 100.00 --warn 10.00
-    money account beta EUR --limit 100.00
-    money pay alpha 250.00|EUR --reference bank-1
-    money billing alpha --vat-id NL001234567B01 --group volume
-    money book alpha 5.00|EUR --reason outage
+    billing account alpha EUR --limit 100.00 --warn 10.00
+    billing account beta EUR --limit 100.00
+    billing pay alpha 250.00|EUR --reference bank-1
+    billing profile alpha --vat-id NL001234567B01 --group volume
+    billing adjust alpha 5.00|EUR --reason outage
     tld reserve example nic www --note ours
     tld block example offensive --note order
     token add example --label bank
     zone provider add quay --server 127.0.0.1:5353
-    person add ada --role administrator
-    person add olga --role owner --registrar alpha
+    user add ada --role administrator
+    user add olga --role owner --registrar alpha
     domain create nic.example --registrar alpha --years 2
     domain create locked.example --registrar beta
     domain lock locked.example --reason asked
@@ -163,10 +182,33 @@ const COMMANDS: &str = r#"
     host create ns1.nic.example --registrar alpha --address 192.0.2.1 2001:db8::1 --reason ours
     registrar create delta --name Delta
     registrar suspend delta --note unpaid
-    verification judge demo-holder --true name address --reason passport
+    verification review demo-holder --verified name address --reason passport
     disclosure account open police-nl --kind authority --organisation Police --person Jansen --email desk@police.example --reason known
+    branding set --name Example|NIC --color 0b6b4f
+    user invite ivy --role owner --registrar beta --email ivy@beta.example
+    billing import DIR/statement.csv --currency EUR
+    tld apply DIR/shop.toml --plan PLAN --reason opening
+    domain create café.shop --registrar alpha
+    epp --as alpha create waiting.shop
+    domain create held.example --registrar beta
+    case open https://held.example/login --category phishing --text reported --measure hold
+    case measure 1 refer --hours 48
+    domain create bank.example --registrar alpha
+    registry-lock request bank.example --contact Ada|<ada@bank.example>
+    privacy retention --unused-contact-days 365 --former-contact-days 730
+    zone delegation cds-opt-out beta true
+    report disputes example 2027-01 alpha --won 1
     keys rotate
 "#;
+
+const FILES: [(&str, &str); 3] = [
+    (
+        "shop.toml",
+        "zone = 'shop'\nidn = ['fr.txt']\npending_create_days = 14\npatterns = [{ match = '..', status = 'reserved' }]",
+    ),
+    ("fr.txt", "a-z 0-9 - é"),
+    ("statement.csv", "date,amount,payer,description\n2027-01-09,7.00,Ada Example,thanks\n"),
+];
 
 const DOMAIN: &str = "xmlns:domain='urn:ietf:params:xml:ns:domain-1.0'";
 const HOST: &str = "xmlns:host='urn:ietf:params:xml:ns:host-1.0'";
@@ -219,18 +261,28 @@ fn register(registry: &TestCluster) {
 #[ignore = "run by tests/keep"]
 fn keep() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(3, 1, START);
-    for command in COMMANDS.lines().map(str::trim).filter(|line| !line.is_empty()) {
-        let words: Vec<String> = command.split(' ').map(|word| word.replace('|', " ")).collect();
+    let dir = tempfile::tempdir().unwrap();
+    FILES.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());
+    let dir = dir.path().to_str().unwrap();
+    let plan = || {
+        let (_, output) = registry.admin(1, &["tld", "plan", &format!("{dir}/shop.toml")]);
+        let rest = output.split_once("--plan ").unwrap_or_else(|| panic!("{output}")).1;
+        rest.split_whitespace().next().unwrap().to_owned()
+    };
+    let expand =
+        |word: &str| if word == "PLAN" { plan() } else { word.replace('|', " ").replace("DIR", dir) };
+    for command in lines(COMMANDS) {
+        let words: Vec<String> = command.split(' ').map(expand).collect();
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let (done, output) = registry.admin(1, &words);
         assert!(done, "{command}: {output}");
     }
     register(&registry);
-    let responses = serde_json::to_string_pretty(&run_queries(&registry)).unwrap();
+    let responses = serde_json::to_string_pretty(&run_queries(&registry, lines(QUERIES))).unwrap();
     fs::write(registry.data_dir.join(RESPONSES_FILE), responses).unwrap();
     assert!(registry.stop());
     fs::create_dir_all(folder()).unwrap();
     let archive = folder().join(concat!(env!("CARGO_PKG_VERSION"), ".tar.gz"));
     tar(&["czf"], &archive, &registry.data_dir);
-    println!("{}: {} octets", archive.display(), fs::metadata(&archive).unwrap().len());
+    println!("{}: {} bytes", archive.display(), fs::metadata(&archive).unwrap().len());
 }
