@@ -38,7 +38,7 @@ const FILES: [&str; 9] = [
 const FIRST: &str = "19076b0";
 
 fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("interfaces")
+    tests::package_dir().join("interfaces")
 }
 
 fn names_in(dir: &Path) -> Lines {

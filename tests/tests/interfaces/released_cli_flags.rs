@@ -1,5 +1,5 @@
 //! `commands.txt`: the commands and flags of both programs, as in `namingo-admin epp check --kind VALUE`. A line that
-//! ends in `= host` gives an allowed value, and `ARG` is the first positional argument.
+//! ends in `= host` gives an allowed value, and `ARG` is the first positional argument, `ARG ARG` the second.
 //!
 //! Each probe ends with `--help`. The parser reads from left to right, so it has accepted all that stands before, and
 //! nothing is carried out. This finds hidden aliases, too.
@@ -39,6 +39,7 @@ fn probe(line: &str) -> Result<(), String> {
     match rest {
         [] => with(&[]),
         ["ARG", "=", value] => with(&[value]),
+        ["ARG", "ARG", "=", value] => with(&["1", value]),
         [flag, "=", value] => with(&[flag, value]),
         [flag] => with(&[flag]),
         [flag, "[VALUE]"] => with(&[flag]).and_then(|()| match with(&[&format!("{flag}=1")]) {
@@ -99,8 +100,8 @@ fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
         } else if heading == "Arguments:" {
             positionals += 1;
             for value in values {
-                assert_eq!(positionals, 1, "{name}: only the values of the first argument can be probed");
-                lines.insert(format!("{name} ARG = {value}"));
+                assert!(positionals <= 2, "{name}: only the values of two arguments can be probed");
+                lines.insert(format!("{name}{} = {value}", " ARG".repeat(positionals)));
             }
         } else if head.starts_with('-') {
             let (flags, placeholders) = head.split_at(head.find(['<', '[']).unwrap_or(head.len()));

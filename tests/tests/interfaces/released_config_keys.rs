@@ -48,6 +48,7 @@ fn keys_of_policies_are_still_accepted() {
     let file = dir.path().join("golden.toml");
     fs::write(dir.path().join("premium.csv"), "label,class\nbank,gold\n").unwrap();
     fs::write(dir.path().join("reserved.csv"), "label,kind,note\nnic,operator,ours\n").unwrap();
+    fs::write(dir.path().join("fr.txt"), "a-z 0-9 - é\n").unwrap();
     let probe = |line: &str| {
         fs::write(&file, toml(POLICY_BASE, line)).unwrap();
         let (is_accepted, output) = registry.admin(1, &["tld", "plan", file.to_str().unwrap()]);
@@ -77,8 +78,10 @@ pub fn missing_keys(release: &str) -> Vec<String> {
 
 /// The keys below `prefix`. A node lists those of a section when it meets an unknown one.
 fn cluster_keys(prefix: &str) -> Vec<String> {
-    if prefix == "node." {
-        return cluster_keys("node.1.");
+    match prefix {
+        "node." => return cluster_keys("node.1."),
+        "feed." => return cluster_keys("feed.a."),
+        _ => {}
     }
     let error = probe_cluster(&format!("{prefix}qqqqqqqqqq = 1")).unwrap_err();
     match error.split_once("valid keys are ") {

@@ -52,10 +52,10 @@ fn refusals_and_failures_keep_their_words() {
 pub fn record() -> Lines {
     let mut lines = refusals();
     for file in code() {
-        for call in ["Failure::bad_request(", "Failure::new("] {
+        for call in ["ApiError::bad_request(", "ApiError::new("] {
             for rest in file.split(call).skip(1) {
                 let rest = rest
-                    .strip_prefix("Kind::")
+                    .strip_prefix("ApiErrorKind::")
                     .and_then(|rest| rest.split_once(','))
                     .map_or(rest, |(_, r)| r);
                 let word = rest.strip_prefix('"').and_then(|rest| rest.split_once("\","));
@@ -65,12 +65,12 @@ pub fn record() -> Lines {
         }
     }
     assert!(
-        lines.contains("failure no_leader"),
+        ["failure body", "failure no_keys"].iter().all(|line| lines.contains(*line)),
         "failures are now built in another way: teach it to this function"
     );
-    // `namingo-admin` has words of its own.
+    // Words in constants, and those of `namingo-admin` itself.
     lines.extend(
-        ["connection_broken", "failed", "garbled", "unreachable", "usage"]
+        ["connection_broken", "failed", "garbled", "no_leader", "unreachable", "usage"]
             .map(|word| format!("failure {word}")),
     );
     lines
