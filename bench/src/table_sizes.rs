@@ -1,8 +1,9 @@
 //! Reads the state file of a stopped node: rows and bytes of each table.
 
-use redb::{ReadOnlyDatabase, ReadableDatabase, ReadableTableMetadata, TableHandle};
+use registry::engine::tables;
 use serde::Serialize;
-use std::{error::Error, fs, os::unix::fs::MetadataExt, path::Path};
+use std::{error::Error, fs, os::unix::fs::MetadataExt, path::Path, sync::Arc};
+use storage::{DirDisk, Store, StoreOptions, TableSize};
 
 /// The journal grows with commands, not with names.
 const JOURNAL: &str = "journal";
@@ -23,34 +24,17 @@ pub struct DiskUsage {
     pub tables: Vec<TableSize>,
 }
 
-#[derive(Debug, Serialize)]
-pub struct TableSize {
-    pub name: String,
-    pub rows: u64,
-    /// Rows, page headers, and free space in the pages.
-    pub bytes: u64,
-}
-
 impl DiskUsage {
-    /// Reads the files in `dir`. The node must have stopped cleanly.
+    /// Reads the files in `dir`. The node must have stopped.
     ///
     /// # Errors
-    /// A file is missing, locked or was not closed.
+    /// A file is missing or locked.
     pub fn measure(dir: &Path) -> Result<DiskUsage, Box<dyn Error>> {
         let state = dir.join("state.redb");
-        let failed = |e: &dyn Error| format!("{}: {e}", state.display());
-        let database = ReadOnlyDatabase::open(&state).map_err(|e| failed(&e))?;
-        let read = database.begin_read()?;
-        let mut tables = Vec::new();
-        for handle in read.list_tables()? {
-            let name = handle.name().to_owned();
-            let table = read.open_untyped_table(handle)?;
-            let stats = table.stats()?;
-            let bytes = stats.stored_bytes() + stats.metadata_bytes() + stats.fragmented_bytes();
-            tables.push(TableSize { name, rows: table.len()?, bytes });
-        }
-        tables.sort_by_key(|table| std::cmp::Reverse(table.bytes));
         let (state_file, log_file) = (blocks(&state)?, log_blocks(dir)?);
+        let store = Store::open(Arc::new(DirDisk::open(dir)?), tables::ALL, StoreOptions::default())?;
+        let mut tables = store.table_sizes()?;
+        tables.sort_by_key(|table| std::cmp::Reverse(table.bytes));
         Ok(DiskUsage::new(tables, state_file, log_file))
     }
 
@@ -95,7 +79,7 @@ mod tests {
 
     #[test]
     fn the_journal_is_counted_separately() {
-        let table = |name: &str, rows, bytes| TableSize { name: name.into(), rows, bytes };
+        let table = |name, rows, bytes| TableSize { name, rows, bytes };
         let tables = vec![table("domain", 10, 1000), table("due", 10, 500), table("journal", 30, 3000)];
         let disk = DiskUsage::new(tables, 8000, 0);
         assert_eq!((disk.domains, disk.bytes_per_domain, disk.journal_bytes_per_domain), (10, 150.0, 300.0));
@@ -105,15 +89,17 @@ mod tests {
     #[test]
     fn a_state_file_is_read() {
         let dir = tempfile::tempdir().unwrap();
-        let definition = redb::TableDefinition::<&[u8], &[u8]>::new("domain");
-        let database = redb::Database::create(dir.path().join("state.redb")).unwrap();
-        let write = database.begin_write().unwrap();
-        write.open_table(definition).unwrap().insert(b"a.test".as_slice(), b"row".as_slice()).unwrap();
-        write.commit().unwrap();
-        drop(database);
+        let disk = Arc::new(DirDisk::open(dir.path()).unwrap());
+        let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
+        let mut batch = store.begin();
+        batch.insert(&tables::FORMER_NAME, &1, &"a name".to_owned()).unwrap();
+        batch.commit(1, Arc::default());
+        store.freeze();
+        store.flush(Some(1)).unwrap();
+        drop(store);
         fs::write(dir.path().join("log-000"), b"a log").unwrap();
         let disk = DiskUsage::measure(dir.path()).unwrap();
-        assert_eq!((disk.domains, disk.tables[0].name.as_str()), (1, "domain"));
-        assert!(disk.bytes_per_domain >= 9.0 && disk.state_file >= 9);
+        assert_eq!((disk.tables[0].name, disk.tables[0].rows), ("former_name", 1));
+        assert!(disk.tables[0].bytes >= 16 && disk.state_file >= disk.tables[0].bytes);
     }
 }

@@ -34,7 +34,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const RETRY: Duration = Duration::from_millis(20);
 /// The longest pause while the leader is overloaded. It doubles each time.
 const RETRY_MAX: Duration = Duration::from_millis(320);
-/// Estimated memory of remembered outcomes above which registrars must wait. It is enough for about 9,000 commands a
+/// Estimated memory of remembered outcomes above which registrars must wait. It is enough for about 30,000 commands a
 /// second.
 const OUTCOMES_BYTES_MAX: usize = 512 << 20;
 /// The leader rejects commands from nodes whose clock differs by more than this.

@@ -7,7 +7,7 @@
 //! with [`Since`], and takes no space while it has its default value. So releases of different levels write equal bytes
 //! until the new field is used.
 
-use crate::StorageError;
+use crate::{StorageError, Table};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::DeserializeOwned};
 use std::{
     cell::Cell,
@@ -18,6 +18,8 @@ use std::{
 pub const FIRST: u8 = 1;
 /// The newest feature level that this release can read and write.
 pub const NEWEST: u8 = 3;
+/// The cluster's feature level; the only key is 0. It also decides the layout of the state file.
+pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
 
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;
@@ -29,7 +31,7 @@ static READABLE: AtomicU8 = AtomicU8::new(NEWEST);
 
 thread_local! {
     /// The level of the record that this thread encodes or decodes.
-    static LEVEL: Cell<u8> = const { Cell::new(u8::MAX) };
+    static RECORD_LEVEL: Cell<u8> = const { Cell::new(u8::MAX) };
     /// The lowest level that has room for everything encoded so far.
     static NEEDED: Cell<u8> = const { Cell::new(FIRST) };
 }
@@ -56,7 +58,7 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
         value: &T,
         to: S,
     ) -> Result<S::Ok, S::Error> {
-        if to.is_human_readable() || LEVEL.get() >= LEVEL_OF_FIELD {
+        if to.is_human_readable() || RECORD_LEVEL.get() >= LEVEL_OF_FIELD {
             return value.serialize(to);
         }
         if *value != T::default() {
@@ -71,7 +73,7 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
     pub fn deserialize<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(
         from: D,
     ) -> Result<T, D::Error> {
-        if from.is_human_readable() || LEVEL.get() >= LEVEL_OF_FIELD {
+        if from.is_human_readable() || RECORD_LEVEL.get() >= LEVEL_OF_FIELD {
             T::deserialize(from)
         } else {
             Ok(T::default())
@@ -90,11 +92,11 @@ fn with_level<T>(level: u8, work: impl FnOnce() -> T) -> (T, u8) {
     struct RestoreOnDrop(u8, u8);
     impl Drop for RestoreOnDrop {
         fn drop(&mut self) {
-            LEVEL.set(self.0);
+            RECORD_LEVEL.set(self.0);
             NEEDED.set(self.1);
         }
     }
-    let _outer = RestoreOnDrop(LEVEL.replace(level), NEEDED.replace(FIRST));
+    let _outer = RestoreOnDrop(RECORD_LEVEL.replace(level), NEEDED.replace(FIRST));
     let done = work();
     (done, NEEDED.get())
 }

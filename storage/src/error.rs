@@ -94,7 +94,7 @@ macro_rules! from_redb {
         }
     )* };
 }
-from_redb!(TableError, TransactionError, CommitError, DatabaseError);
+from_redb!(TableError, TransactionError, CommitError, DatabaseError, CursorError);
 
 impl From<redb::SetDurabilityError> for StorageError {
     fn from(e: redb::SetDurabilityError) -> StorageError {

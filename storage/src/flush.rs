@@ -2,20 +2,20 @@
 //! readers switch to the file. A thread does this in production. A simulation calls both halves separately.
 
 use crate::{
-    StateHeader, StorageError, Store,
+    StateHeader, StorageError, Store, View,
     key_filter::{ChangeRecorder, FingerprintChange, Fingerprints, Loading},
     lock_ignoring_poison::lock,
-    memtable::Memtable,
+    memtable::{Memtable, Row, RowMap},
     read_view::{FrozenMemtable, Layers},
-    state_file::{self, StateFile},
+    state_file::{self, StateFile, TableWriter, convert},
 };
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
     sync::{Arc, atomic::Ordering},
 };
 
-/// How many flushed memtables and old fingerprints to keep until their last reader is done. Freeing hundreds of
-/// thousands of rows takes 15 ms; this way the flush thread does it, not the reader.
+/// How many flushed memtables and old fingerprints to keep until their last reader is done. Freeing them takes
+/// milliseconds; this way the flush thread does it, not the reader.
 const RETIRED_MAX: usize = 4;
 
 /// Rows written between two pauses and checks for cancellation.
@@ -104,9 +104,12 @@ impl Store {
             return Ok(FlushOutcome::LogBehind { needs });
         }
         let recorder = self.recorder(&state, layers.fingerprints.as_deref());
+        let write = || match convert::is_due(&View { layers: layers.clone() })? {
+            true => self.write_memtable(&convert::to_blocks(&layers.state_file)?, frozen, recorder),
+            false => self.write_memtable(&layers.state_file, frozen, recorder),
+        };
         let written =
-            catch_unwind(AssertUnwindSafe(|| self.write_memtable(&layers.state_file, frozen, recorder)))
-                .map_err(|panic| StorageError::panicked(&*panic))??;
+            catch_unwind(AssertUnwindSafe(write)).map_err(|panic| StorageError::panicked(&*panic))??;
         let Some(committed) = written else { return Ok(FlushOutcome::Cancelled) };
         state.committed = Some(committed);
         Ok(FlushOutcome::Done { header: frozen.header.clone(), rows: frozen.rows.rows })
@@ -143,28 +146,33 @@ impl Store {
         w.set_quick_repair(true);
         let _working = self.throttle.start();
         for (slot, meta) in self.catalog.metas().iter().enumerate() {
-            let map = frozen.rows.map(slot);
-            if map.is_empty() {
-                continue;
-            }
-            let mut table = w.open_table(state_file::definition(meta))?;
+            let Some(changes) = frozen.rows.map(slot).map(RowMap::to_run) else { continue };
+            let old = current.table(slot);
+            let mut rows = old.map_or(0, |old| old.rows);
             let mut recorder = recorder.as_mut().filter(|recorder| recorder.tracks(slot));
-            for (n, (key, value)) in map.iter().enumerate() {
+            let written = |(key, value): Row<'_>, existed: bool| {
+                rows = (rows + u64::from(value.is_some())).saturating_sub(existed.into());
+                if let Some(recorder) = &mut recorder {
+                    recorder.record(slot, key, existed, value.is_some());
+                }
+            };
+            let mut is_cancelled = false;
+            let paced = changes.iter().enumerate().map_while(|(n, change)| {
                 if n % ROWS_PER_STEP == 0 {
-                    if self.cancel_flush.load(Ordering::Acquire) {
-                        return Ok(None);
-                    }
+                    is_cancelled |= self.cancel_flush.load(Ordering::Acquire);
                     self.throttle.pause();
                 }
-                let before = match value {
-                    Some(v) => table.insert(&**key, &**v)?,
-                    None => table.remove(&**key)?,
-                };
                 self.throttle.count_row();
-                if let Some(recorder) = &mut recorder {
-                    recorder.record(slot, key, before.is_some(), value.is_some());
-                }
+                (!is_cancelled).then_some(change)
+            });
+            let writer = TableWriter::open(&w, meta, current.layout)?;
+            writer
+                .merge(old, (paced.fuse(), changes.rows), written)
+                .map_err(|e| e.with_row(meta.name, &[]))?;
+            if is_cancelled {
+                return Ok(None);
             }
+            state_file::put_row_count(&w, meta, rows)?;
         }
         state_file::put_header(&w, &frozen.header)?;
         w.commit()?;

@@ -71,7 +71,7 @@ impl std::fmt::Debug for FlushThrottle {
 }
 
 /// Assumed size before the first flush: that of one in a registry with a million names.
-const INITIAL_ESTIMATE: [u64; 3] = [200_000, 300_000_000, 2_000_000];
+const INITIAL_ESTIMATE: [u64; 3] = [2_000_000, 500_000_000, 4_000_000];
 
 /// A running flush. It ends when this is dropped.
 pub(crate) struct FlushGuard<'a>(&'a FlushThrottle);
@@ -201,18 +201,18 @@ mod tests {
         throttle.count_row();
         assert_eq!(throttle.ceiling(), 0.5625);
         throttle.count_row();
-        throttle.count_bytes(1500);
+        throttle.count_bytes(250);
         assert_eq!(throttle.ceiling(), 0.6875, "half of what a first one is expected to write");
-        passes(10);
+        passes(2);
         assert_eq!(throttle.ceiling(), 0.8125, "and half of its time");
         drop(first);
         throttle.on_freeze(4);
         assert_eq!(throttle.ceiling(), 0.5);
+        throttle.count_bytes(250);
+        assert_eq!(throttle.ceiling(), 0.5625, "of 500 bytes that were to be expected");
         throttle.count_bytes(1500);
-        assert_eq!(throttle.ceiling(), 0.5625, "of 3,000 octets that were to be expected");
-        throttle.count_bytes(9000);
         assert_eq!(throttle.ceiling(), 0.625);
-        passes(10);
+        passes(2);
         assert_eq!(throttle.ceiling(), 0.75, "half of the time, of which nothing else is seen");
         (0..4).for_each(|_| throttle.count_row());
         assert_eq!(throttle.ceiling(), 0.875);

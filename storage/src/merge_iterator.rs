@@ -1,9 +1,13 @@
 //! Reads a range from all layers at once, in key order. Upper layers hide lower ones, and tombstones hide rows.
 
-use crate::{StorageError, memtable::RowMap, read_trait::ReadSource, table_definition::TableMeta};
-use imbl::shared_ptr::DefaultSharedPtr;
-use redb::AccessGuard;
-use std::{cmp::Ordering, collections::btree_map, ops::Bound, sync::Arc};
+use crate::{
+    StorageError,
+    memtable::{Row, SortedRun},
+    read_trait::ReadSource,
+    state_file::FileCursor,
+    table_definition::TableMeta,
+};
+use std::{cmp::Ordering, ops::Bound};
 
 /// Ascending or descending key order.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -14,171 +18,149 @@ pub(crate) enum Direction {
 
 pub(crate) type Bounds = (Bound<Vec<u8>>, Bound<Vec<u8>>);
 
-/// Bytes in memory or in a page of the file.
-pub(crate) enum RowBytes<'a> {
-    Memory(&'a [u8]),
-    File(AccessGuard<'static, &'static [u8]>),
+/// A key and its value.
+type LiveRow<'a> = (&'a [u8], &'a [u8]);
+
+/// A layer that is at a row.
+enum Cursor<'a> {
+    Memory { row: Row<'a>, rest: Box<dyn Iterator<Item = Row<'a>> + Send + Sync + 'a> },
+    File(Box<FileCursor<'a>>),
 }
 
-impl RowBytes<'_> {
-    pub(crate) fn bytes(&self) -> &[u8] {
+impl Cursor<'_> {
+    fn key(&self) -> &[u8] {
         match self {
-            RowBytes::Memory(b) => b,
-            RowBytes::File(guard) => guard.value(),
+            Cursor::Memory { row, .. } => row.0,
+            Cursor::File(file) => file.key(),
         }
     }
-}
 
-type Entry<'a> = (RowBytes<'a>, Option<RowBytes<'a>>);
-type MemoryRange<'a> = imbl::ordmap::RangedIter<'a, Arc<[u8]>, Option<Arc<[u8]>>, DefaultSharedPtr>;
-type FileRange = redb::Range<'static, &'static [u8], &'static [u8]>;
-
-enum LayerIter<'a> {
-    Draft(btree_map::Range<'a, Vec<u8>, Option<Vec<u8>>>),
-    Memory(MemoryRange<'a>),
-    File(Box<FileRange>),
-}
-
-impl<'a> LayerIter<'a> {
-    fn step(&mut self, direction: Direction) -> Result<Option<Entry<'a>>, StorageError> {
+    fn value(&self) -> Option<&[u8]> {
         match self {
-            LayerIter::Draft(it) => {
-                let row = if direction == Direction::Ascending { it.next() } else { it.next_back() };
-                Ok(row.map(|(k, v)| (RowBytes::Memory(k), v.as_deref().map(RowBytes::Memory))))
-            }
-            LayerIter::Memory(it) => {
-                let row = if direction == Direction::Ascending { it.next() } else { it.next_back() };
-                Ok(row.map(|(k, v)| (RowBytes::Memory(k), v.as_deref().map(RowBytes::Memory))))
-            }
-            LayerIter::File(it) => {
-                let row = if direction == Direction::Ascending { it.next() } else { it.next_back() };
-                let (k, v) = match row {
-                    Some(row) => row?,
-                    None => return Ok(None),
-                };
-                Ok(Some((RowBytes::File(k), Some(RowBytes::File(v)))))
-            }
+            Cursor::Memory { row, .. } => row.1,
+            Cursor::File(file) => Some(file.value()),
         }
     }
-}
 
-struct Cursor<'a> {
-    iter: LayerIter<'a>,
-    head: Option<Entry<'a>>,
+    fn advance(&mut self) -> Result<bool, StorageError> {
+        match self {
+            Cursor::Memory { row, rest } => Ok(rest.next().map(|next| *row = next).is_some()),
+            Cursor::File(file) => file.advance(),
+        }
+    }
 }
 
 /// The merged range. It ends after an error.
 pub(crate) struct MergedRows<'a> {
     /// Top layer first. If several have the same key, the first one counts.
     cursors: Vec<Cursor<'a>>,
+    /// One bit for each cursor that is at the row that was returned last.
+    returned: u32,
     direction: Direction,
-    started: bool,
+    /// Where the scan ends: the lower bound of a descending one.
+    until: Bound<Vec<u8>>,
     table: &'static str,
-}
-
-fn is_empty(b: &Bounds) -> bool {
-    match b {
-        (Bound::Included(a), Bound::Included(z)) => a > z,
-        (Bound::Included(a) | Bound::Excluded(a), Bound::Excluded(z))
-        | (Bound::Excluded(a), Bound::Included(z)) => a >= z,
-        _ => false,
-    }
-}
-
-fn slices(b: &Bounds) -> (Bound<&[u8]>, Bound<&[u8]>) {
-    (b.0.as_ref().map(Vec::as_slice), b.1.as_ref().map(Vec::as_slice))
 }
 
 impl<'a> MergedRows<'a> {
     pub(crate) fn new(
         source: &ReadSource<'a>,
         meta: TableMeta,
-        bounds: Bounds,
+        (low, high): Bounds,
         direction: Direction,
     ) -> Result<MergedRows<'a>, StorageError> {
         let slot = source.catalog().slot(meta)?;
-        let mut rows =
-            MergedRows { cursors: Vec::with_capacity(3), direction, started: false, table: meta.name };
-        if is_empty(&bounds) {
-            return Ok(rows);
+        let (from, until) = if direction == Direction::Ascending { (low, high) } else { (high, low) };
+        let from = from.as_ref().map(Vec::as_slice);
+        let mut rows = MergedRows { cursors: Vec::new(), returned: 0, direction, until, table: meta.name };
+        for writes in source.writes(slot) {
+            let bounds = match direction {
+                Direction::Ascending => (from, Bound::Unbounded),
+                Direction::Descending => (Bound::Unbounded, from),
+            };
+            rows.push(writes.range::<[u8], _>(bounds).map(|(key, value)| (&**key, value.as_deref())));
         }
-        if let Some(draft) = source.draft.map(|draft| &draft[slot]).filter(|rows| !rows.is_empty()) {
-            rows.cursors
-                .push(Cursor { iter: LayerIter::Draft(draft.range::<[u8], _>(slices(&bounds))), head: None });
-        }
-        rows.push_memory(source.active.map(slot), &bounds);
-        if let Some(d) = &source.layers.flushing {
-            rows.push_memory(d.rows.map(slot), &bounds);
+        for run in source.layers.maps(slot).flat_map(|map| map.runs()) {
+            rows.push_run(run, from);
         }
         if let Some(table) = source.state_file().table(slot) {
-            let range = table
-                .range::<&[u8]>(slices(&bounds))
-                .map_err(|e| StorageError::from(e).with_row(meta.name, &[]))?;
-            rows.cursors.push(Cursor { iter: LayerIter::File(Box::new(range)), head: None });
+            let in_table = |e: StorageError| e.with_row(meta.name, &[]);
+            let mut file = table.scan(from, direction).map_err(in_table)?;
+            if file.advance().map_err(in_table)? && rows.is_within(file.key()) {
+                rows.cursors.push(Cursor::File(Box::new(file)));
+            }
         }
         Ok(rows)
     }
 
-    fn push_memory(&mut self, map: &'a RowMap, bounds: &Bounds) {
-        if !map.is_empty() {
-            let range = map.range::<_, [u8]>(slices(bounds));
-            self.cursors.push(Cursor { iter: LayerIter::Memory(range), head: None });
+    fn push_run(&mut self, run: &'a SortedRun, from: Bound<&[u8]>) {
+        let (Bound::Included(key) | Bound::Excluded(key)) = from else {
+            return self.push(run.range((0, 0), run.end()));
+        };
+        let is_ascending = self.direction == Direction::Ascending;
+        let split = match run.search(key) {
+            Ok((chunk, row)) if matches!(from, Bound::Excluded(_)) == is_ascending => (chunk, row + 1),
+            Ok(at) | Err(at) => at,
+        };
+        self.push(if is_ascending { run.range(split, run.end()) } else { run.range((0, 0), split) });
+    }
+
+    fn push(&mut self, mut rows: impl DoubleEndedIterator<Item = Row<'a>> + Send + Sync + 'a) {
+        let is_ascending = self.direction == Direction::Ascending;
+        let first = if is_ascending { rows.next() } else { rows.next_back() };
+        if let Some(row) = first.filter(|(key, _)| self.is_within(key)) {
+            self.cursors.push(match is_ascending {
+                true => Cursor::Memory { row, rest: Box::new(rows) },
+                false => Cursor::Memory { row, rest: Box::new(rows.rev()) },
+            });
         }
     }
 
-    /// The cursor with the next key. If several have the same key, the top one.
-    fn first(&self) -> Option<usize> {
-        let mut best: Option<(usize, &[u8])> = None;
-        for (i, c) in self.cursors.iter().enumerate() {
-            let Some((k, _)) = &c.head else { continue };
-            let before = match best {
-                None => true,
-                Some((_, b)) if self.direction == Direction::Ascending => k.bytes() < b,
-                Some((_, b)) => k.bytes() > b,
-            };
-            if before {
-                best = Some((i, k.bytes()));
-            }
-        }
-        best.map(|(i, _)| i)
+    /// Compares keys in the order of the scan.
+    fn compare(&self, a: &[u8], b: &[u8]) -> Ordering {
+        if self.direction == Direction::Ascending { a.cmp(b) } else { b.cmp(a) }
     }
 
-    /// Takes the row of cursor `i` and advances every cursor with the same key.
-    fn take(&mut self, i: usize) -> Result<Option<Entry<'a>>, StorageError> {
-        let Some(row) = self.cursors[i].head.take() else { return Ok(None) };
-        for (j, c) in self.cursors.iter_mut().enumerate().skip(i) {
-            let same = c.head.as_ref().is_some_and(|(k, _)| k.bytes().cmp(row.0.bytes()) == Ordering::Equal);
-            if j == i || same {
-                c.head = c.iter.step(self.direction)?;
-            }
+    fn is_within(&self, key: &[u8]) -> bool {
+        match &self.until {
+            Bound::Included(until) => self.compare(key, until).is_le(),
+            Bound::Excluded(until) => self.compare(key, until).is_lt(),
+            Bound::Unbounded => true,
         }
-        Ok(Some(row))
     }
 
-    fn advance(&mut self) -> Result<Option<(RowBytes<'a>, RowBytes<'a>)>, StorageError> {
-        if !self.started {
-            self.started = true;
-            for c in &mut self.cursors {
-                c.head = c.iter.step(self.direction)?;
+    /// Moves past the last row, and returns the top cursor that is at the next key.
+    fn step(&mut self) -> Result<Option<usize>, StorageError> {
+        for n in (0..self.cursors.len()).rev().filter(|n| self.returned & (1 << n) != 0) {
+            if !self.cursors[n].advance()? {
+                self.cursors.remove(n);
             }
         }
-        while let Some(i) = self.first() {
-            if let Some((k, Some(v))) = self.take(i)? {
-                return Ok(Some((k, v)));
+        let Some(top) = self.cursors.first() else { return Ok(None) };
+        let (mut key, mut at_key) = (top.key(), 1);
+        for (n, cursor) in self.cursors.iter().enumerate().skip(1) {
+            match self.compare(cursor.key(), key) {
+                Ordering::Less => (key, at_key) = (cursor.key(), 1 << n),
+                Ordering::Equal => at_key |= 1 << n,
+                Ordering::Greater => {}
             }
         }
-        Ok(None)
+        let is_within = self.is_within(key);
+        self.returned = at_key;
+        Ok(is_within.then_some(self.returned.trailing_zeros() as usize))
     }
-}
 
-impl<'a> Iterator for MergedRows<'a> {
-    type Item = Result<(RowBytes<'a>, RowBytes<'a>), StorageError>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        let row = self.advance();
-        if row.is_err() {
-            self.cursors.clear();
+    /// The next row. It is borrowed from the layers, so this is not an `Iterator`.
+    pub(crate) fn next_row(&mut self) -> Result<Option<LiveRow<'_>>, StorageError> {
+        loop {
+            match self.step() {
+                Ok(Some(n)) if self.cursors[n].value().is_none() => {}
+                Ok(Some(n)) => return Ok(Some(self.cursors[n].key()).zip(self.cursors[n].value())),
+                end => {
+                    self.cursors.clear();
+                    return end.map(|_| None).map_err(|e| e.with_row(self.table, &[]));
+                }
+            }
         }
-        row.map_err(|e| e.with_row(self.table, &[])).transpose()
     }
 }

@@ -3,11 +3,10 @@
 
 use crate::{
     Index, Key, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
-    memtable::Memtable,
     read_view::Layers,
-    state_file::StateFile,
+    state_file::{FileTable, StateFile},
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
-    transaction::Draft,
+    transaction::{TableWrites, Writes},
 };
 use std::{any::Any, cell::Cell, ops::RangeBounds, sync::Arc};
 
@@ -16,8 +15,8 @@ pub(crate) use crate::merge_iterator::{Bounds, Direction, MergedRows};
 /// What a reader reads from. Public only because a sealed trait uses it.
 pub struct ReadSource<'a> {
     pub(crate) header: &'a StateHeader,
-    pub(crate) draft: Option<&'a Draft>,
-    pub(crate) active: &'a Memtable,
+    /// What a transaction has written, the newest first.
+    pub(crate) writes: Option<[&'a Writes; 2]>,
     pub(crate) layers: &'a Layers,
     pub(crate) in_storage: Option<&'a Cell<bool>>,
 }
@@ -28,6 +27,14 @@ pub(crate) enum LookupHint {
     /// Checking fingerprints first isn't worth it.
     Present,
     MaybeAbsent,
+}
+
+/// Where a look-up ends.
+enum Location<'a> {
+    /// The value is known, or that there is none.
+    Memory(Option<&'a [u8]>),
+    /// Only the file can tell.
+    File(&'a FileTable),
 }
 
 /// Prevents implementations of `Read` outside this crate, except through [`AsTx`].
@@ -57,6 +64,11 @@ impl<'a> ReadSource<'a> {
         &self.layers.state_file.catalog
     }
 
+    /// What a transaction has written to a table, the newest first.
+    pub(crate) fn writes(&self, slot: usize) -> impl Iterator<Item = &'a TableWrites> + use<'a> {
+        self.writes.into_iter().flatten().filter_map(move |writes| writes.table(slot))
+    }
+
     /// Runs `f` with the "inside storage" mark set. After a panic the mark stays set, to show where it happened.
     fn within<T>(&self, f: impl FnOnce() -> T) -> T {
         if let Some(mark) = self.in_storage {
@@ -78,23 +90,25 @@ impl<'a> ReadSource<'a> {
         hint: LookupHint,
         f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
     ) -> Result<Option<T>, StorageError> {
+        match self.locate(meta, key, hint)? {
+            Location::Memory(value) => value.map(f).transpose(),
+            Location::File(table) => table.get(key, f).map_err(|e| e.with_row(meta.name, key))?.transpose(),
+        }
+    }
+
+    /// The part of [`ReadSource::find`] that is the same for all types.
+    fn locate(&self, meta: TableMeta, key: &[u8], hint: LookupHint) -> Result<Location<'a>, StorageError> {
         let slot = self.catalog().slot(meta)?;
-        if let Some(hit) = self.draft.and_then(|draft| draft[slot].get(key)) {
-            return hit.as_deref().map(f).transpose();
+        if let Some(value) = self.writes(slot).find_map(|writes| writes.get(key)) {
+            return Ok(Location::Memory(value.as_deref()));
         }
-        let flushing = || self.layers.flushing.as_ref().and_then(|d| d.rows.map(slot).get(key));
-        if let Some(hit) = self.active.map(slot).get(key).or_else(flushing) {
-            return hit.as_deref().map(f).transpose();
+        if let Some((_, value)) = self.layers.maps(slot).find_map(|map| map.get(key)) {
+            return Ok(Location::Memory(value));
         }
-        let Some(table) = self.state_file().table(slot) else { return Ok(None) };
         let fingerprints = self.layers.fingerprints.as_deref().filter(|_| hint == LookupHint::MaybeAbsent);
-        if fingerprints.is_some_and(|all| all.excludes(slot, key)) {
-            return Ok(None);
-        }
-        match table.get(key).map_err(|e| StorageError::from(e).with_row(meta.name, key))? {
-            Some(guard) => f(guard.value()).map(Some),
-            None => Ok(None),
-        }
+        let table =
+            self.state_file().table(slot).filter(|_| !fingerprints.is_some_and(|f| f.excludes(slot, key)));
+        Ok(table.map_or(Location::Memory(None), Location::File))
     }
 
     fn look_up<T>(
@@ -133,10 +147,10 @@ fn rows<'a, K: Key, T>(
             if let Some(e) = error.take() {
                 return Some(Err(e));
             }
-            let row = merged.as_mut()?.next()?;
+            let row = merged.as_mut()?.next_row().transpose()?;
             Some(row.and_then(|(k, v)| {
-                let at = |e: StorageError| e.with_row(meta.name, k.bytes());
-                Ok((key_encoding::from_bytes(k.bytes()).map_err(at)?, value(v.bytes()).map_err(at)?))
+                let at = |e: StorageError| e.with_row(meta.name, k);
+                Ok((key_encoding::from_bytes(k).map_err(at)?, value(v).map_err(at)?))
             }))
         })
     })
@@ -230,11 +244,9 @@ pub trait Read: RawRead {
     ) -> Result<Arc<T>, StorageError> {
         let source = self.source();
         let slot = source.catalog().slot(table)?;
-        let revision = source.active.revision(slot);
-        // don't cache what an unfinished batch wrote: it may never be published, and its revision may later mean other
-        // rows
-        let published = revision == source.layers.active.revision(slot)
-            && source.draft.is_none_or(|draft| draft[slot].is_empty());
+        let revision = source.layers.active.revision(slot);
+        // don't cache what an unfinished batch wrote: it may never be published
+        let published = source.writes(slot).next().is_none();
         let cache = source.catalog().cached(slot);
         if let Some(entry) = cache.load().as_ref().filter(|entry| published && entry.revision == revision)
             && let Ok(value) = entry.value.clone().downcast()

@@ -4,7 +4,7 @@
 use crate::{
     StorageError, Tx,
     key_filter::Fingerprints,
-    memtable::Memtable,
+    memtable::{Memtable, RowMap},
     read_trait::{RawRead, ReadSource},
     state_file::StateFile,
     state_header::StateHeader,
@@ -25,11 +25,19 @@ pub(crate) struct FrozenMemtable {
 #[derive(Clone)]
 pub(crate) struct Layers {
     pub(crate) header: StateHeader,
-    pub(crate) active: Memtable,
+    pub(crate) active: Arc<Memtable>,
     pub(crate) flushing: Option<FrozenMemtable>,
     pub(crate) state_file: Arc<StateFile>,
     /// Fingerprints of the keys in `state_file`. `None` while they are loading, or if there are none.
     pub(crate) fingerprints: Option<Arc<Fingerprints>>,
+}
+
+impl Layers {
+    /// The rows of a table that are in memory, the newest first.
+    pub(crate) fn maps(&self, slot: usize) -> impl Iterator<Item = &RowMap> {
+        let flushing = self.flushing.as_ref().and_then(|frozen| frozen.rows.map(slot));
+        [self.active.map(slot), flushing].into_iter().flatten()
+    }
 }
 
 /// The state at one instant. It is cheap to take and to clone. It keeps all its data in memory, so hold it only
@@ -60,7 +68,7 @@ impl View {
 impl RawRead for View {
     fn source(&self) -> ReadSource<'_> {
         let layers = &self.layers;
-        ReadSource { header: &layers.header, draft: None, active: &layers.active, layers, in_storage: None }
+        ReadSource { header: &layers.header, writes: None, layers, in_storage: None }
     }
 }
 

@@ -8,7 +8,6 @@ use crate::{
     state_file::StateFile,
     store::MonotonicClock,
 };
-use redb::ReadableTableMetadata;
 use std::{
     collections::BTreeMap,
     fmt, io,
@@ -153,9 +152,7 @@ impl Snapshot {
         // that of the numbers
         let mut filled = Vec::new();
         for (slot, meta) in self.state_file.catalog.metas().iter().enumerate() {
-            if let Some(table) = self.state_file.table(slot).filter(|_| meta.kind == TableKind::Replicated)
-                && !table.is_empty().map_err(StorageError::from)?
-            {
+            if let Some(table) = self.state_file.table(slot).filter(|_| meta.kind == TableKind::Replicated) {
                 filled.push((meta, table));
             }
         }
@@ -164,13 +161,14 @@ impl Snapshot {
             format: FORMAT.to_owned(),
             header: self.state_file.header.clone(),
             tables: filled.iter().map(|(m, _)| (m.id, m.name.to_owned())).collect(),
+            layout: self.state_file.layout,
         };
         let mut sink = StreamWriter::open(to, &opening)?;
         for (meta, table) in filled {
-            for row in table.range::<&[u8]>(..).map_err(StorageError::from)? {
-                let (key, value) = row.map_err(|e| StorageError::from(e).with_row(meta.name, &[]))?;
-                sink.row(meta.id, key.value(), value.value())?;
-            }
+            table.for_each(|key, value| sink.row(meta.id, key, value)).map_err(|error| match error {
+                SnapshotError::Storage(error) => error.with_row(meta.name, &[]).into(),
+                other => other,
+            })?;
         }
         sink.close()
     }

@@ -10,7 +10,7 @@ use crate::{
     read_view::Layers,
     snapshot_stream_format::{Frame, StreamHeader, StreamReader, refused, rows},
     state_digest,
-    state_file::{self, FileLimits, NEW_FILE, STATE_FILE, StateFile},
+    state_file::{self, FileLimits, Layout, NEW_FILE, STATE_FILE, StateFile, TableWriter},
     table_definition::{TableCatalog, TableMeta},
 };
 use redb::{Database, Durability, WriteTransaction};
@@ -34,6 +34,7 @@ pub struct StagedSnapshot {
     db: Option<Database>,
     space: DiskSpace,
     header: StateHeader,
+    layout: Layout,
     disk: Arc<dyn Disk>,
     _guard: StagingGuard,
 }
@@ -99,9 +100,9 @@ impl Store {
         let built = catch_unwind(AssertUnwindSafe(|| self.build(from, expected)))
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
         match built {
-            Ok((db, space)) => {
+            Ok((db, space, layout)) => {
                 let (header, disk) = (expected.clone(), self.disk.clone());
-                Ok(StagedSnapshot { db: Some(db), space, header, disk, _guard: guard })
+                Ok(StagedSnapshot { db: Some(db), space, header, layout, disk, _guard: guard })
             }
             Err(e) => {
                 discard_new_file(&*self.disk)?;
@@ -131,7 +132,7 @@ impl Store {
         };
         // the data is already on the disk; from now on, writes to this file wait for space
         staged.space.enable_waiting();
-        let finished = catch_unwind(AssertUnwindSafe(|| self.finish(&db, &staged.header)))
+        let finished = catch_unwind(AssertUnwindSafe(|| self.finish(&db, &staged)))
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic)));
         if let Err(error) = finished {
             drop(db);
@@ -173,14 +174,14 @@ impl Store {
         &self,
         from: &mut dyn io::Read,
         expected: &StateHeader,
-    ) -> Result<(Database, DiskSpace), SnapshotError> {
+    ) -> Result<(Database, DiskSpace, Layout), SnapshotError> {
         discard_new_file(&*self.disk)?;
         let (mut source, opening) = StreamReader::open(from)?;
         check_opening(&opening, expected, &self.catalog)?;
         let space = self.space().fail_fast();
         let limits = FileLimits { space: space.clone(), ..self.file_limits() };
         let db = state_file::open_database(&*self.disk, NEW_FILE, &limits)?;
-        let mut builder = StateFileBuilder::new(&db, &self.catalog);
+        let mut builder = StateFileBuilder::new(&db, &self.catalog, opening.layout);
         let stated = loop {
             match source.next()? {
                 Frame::Block(block) => builder.add_block(&block)?,
@@ -189,27 +190,30 @@ impl Store {
         };
         builder.verify(stated, expected)?;
         begin(&db, Durability::Immediate)?.commit().map_err(StorageError::from)?;
-        Ok((db, space))
+        Ok((db, space, opening.layout))
     }
 
     /// Adds what makes it a state file, and makes it durable.
-    fn finish(&self, db: &Database, header: &StateHeader) -> Result<(), StorageError> {
+    fn finish(&self, db: &Database, staged: &StagedSnapshot) -> Result<(), StorageError> {
         let w = begin(db, Durability::Immediate)?;
-        self.copy_local(&w)?;
-        state_file::initialize(&w, &self.catalog, header)?;
+        self.copy_local(&w, staged.layout)?;
+        state_file::initialize(&w, &self.catalog, &staged.header, staged.layout)?;
         w.commit()?;
         Ok(())
     }
 
-    fn copy_local(&self, w: &WriteTransaction) -> Result<(), StorageError> {
+    fn copy_local(&self, w: &WriteTransaction, layout: Layout) -> Result<(), StorageError> {
         let view = self.view();
         for &meta in self.catalog.metas().iter().filter(|m| m.kind == TableKind::Local) {
-            let mut table = w.open_table(state_file::definition(&meta))?;
+            let (mut table, mut count) = (TableWriter::open(w, &meta, layout)?, 0);
             let all = (Bound::Unbounded, Bound::Unbounded);
-            for row in MergedRows::new(&view.source(), meta, all, Direction::Ascending)? {
-                let (key, value) = row?;
-                table.insert(key.bytes(), value.bytes())?;
+            let mut rows = MergedRows::new(&view.source(), meta, all, Direction::Ascending)?;
+            while let Some((key, value)) = rows.next_row()? {
+                table.append(key, value)?;
+                count += 1;
             }
+            table.finish()?;
+            state_file::put_row_count(w, &meta, count)?;
         }
         Ok(())
     }
@@ -221,7 +225,7 @@ impl Store {
         (flush.committed, flush.loading) = (None, None);
         let fingerprints = self.fingerprints_of_empty(&state_file)?;
         self.publish_with(|l| {
-            let (header, active) = (state_file.header.clone(), l.active.cleared());
+            let (header, active) = (state_file.header.clone(), Arc::new(l.active.cleared()));
             Some(Layers { header, active, flushing: None, state_file, fingerprints })
         });
         Ok(())
@@ -272,14 +276,26 @@ struct StateFileBuilder<'a> {
     catalog: &'a TableCatalog,
     /// Table and key of the previous row.
     previous: Option<(u8, Vec<u8>)>,
+    layout: Layout,
     open: Option<WriteTransaction>,
     rows: u64,
+    /// The rows of the previous row's table.
+    table_rows: u64,
     digest: u128,
 }
 
 impl<'a> StateFileBuilder<'a> {
-    fn new(db: &'a Database, catalog: &'a TableCatalog) -> StateFileBuilder<'a> {
-        StateFileBuilder { db, catalog, previous: None, open: None, rows: 0, digest: 0 }
+    fn new(db: &'a Database, catalog: &'a TableCatalog, layout: Layout) -> StateFileBuilder<'a> {
+        StateFileBuilder {
+            db,
+            catalog,
+            previous: None,
+            layout,
+            open: None,
+            rows: 0,
+            table_rows: 0,
+            digest: 0,
+        }
     }
 
     fn add_block(&mut self, block: &[u8]) -> Result<(), SnapshotError> {
@@ -306,14 +322,17 @@ impl<'a> StateFileBuilder<'a> {
         meta: TableMeta,
         block_rows: crate::snapshot_stream_format::BlockRows<'_>,
     ) -> Result<(), SnapshotError> {
-        let mut table = w.open_table(state_file::definition(&meta)).map_err(StorageError::from)?;
+        let mut table = TableWriter::open(w, &meta, self.layout)?;
+        if self.previous.as_ref().is_some_and(|(id, _)| *id != meta.id) {
+            self.table_rows = 0;
+        }
         for row in block_rows {
             let (key, value) = row?;
             if self.previous.as_ref().is_some_and(|(id, k)| (*id, k.as_slice()) >= (meta.id, key)) {
                 return Err(refused(&format!("the rows of table {} are not in key order", meta.name)));
             }
-            table.insert(key, value).map_err(StorageError::from)?;
-            self.rows += 1;
+            table.append(key, value)?;
+            (self.rows, self.table_rows) = (self.rows + 1, self.table_rows + 1);
             self.digest = self.digest.wrapping_add(state_digest::hash_row(meta.id, key, value));
             match &mut self.previous {
                 Some((id, k)) => {
@@ -324,7 +343,8 @@ impl<'a> StateFileBuilder<'a> {
                 none => *none = Some((meta.id, key.to_vec())),
             }
         }
-        Ok(())
+        table.finish()?;
+        Ok(state_file::put_row_count(w, &meta, self.table_rows)?)
     }
 
     fn verify(mut self, stated_rows: u64, expected: &StateHeader) -> Result<(), SnapshotError> {

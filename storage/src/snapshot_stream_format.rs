@@ -2,7 +2,7 @@
 //! frame's kind. The first frame has the header. Then come blocks of rows in key order. The trailer has the number of
 //! rows and a hash of everything before it. The transport is responsible for encryption.
 
-use crate::{SnapshotError, StateHeader, StorageError, codec};
+use crate::{SnapshotError, StateHeader, StorageError, codec, state_file::Layout};
 use serde::{Deserialize, Serialize};
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::{hash::Hasher, io};
@@ -27,6 +27,9 @@ pub(crate) struct StreamHeader {
     pub(crate) header: StateHeader,
     /// Number and name of every table with rows, in the order of the numbers.
     pub(crate) tables: Vec<(u8, String)>,
+    /// How the sender stores its rows. The receiver does the same.
+    #[serde(with = "codec::Since::<3>")]
+    pub(crate) layout: Layout,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -32,9 +32,9 @@ pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
     for &meta in source.catalog().metas() {
         if meta.kind == TableKind::Replicated {
             let all = (Bound::Unbounded, Bound::Unbounded);
-            for r in MergedRows::new(&source, meta, all, Direction::Ascending)? {
-                let (key, value) = r?;
-                sum = sum.wrapping_add(hash_row(meta.id, key.bytes(), value.bytes()));
+            let mut rows = MergedRows::new(&source, meta, all, Direction::Ascending)?;
+            while let Some((key, value)) = rows.next_row()? {
+                sum = sum.wrapping_add(hash_row(meta.id, key, value));
             }
         }
     }

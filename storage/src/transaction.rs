@@ -21,9 +21,9 @@ use std::{
 pub struct Tx {
     header: StateHeader,
     /// Writes that are kept.
-    active: Memtable,
-    /// Writes since the last `keep`, by slot. They hide everything below.
-    draft: Draft,
+    kept: Writes,
+    /// Writes since the last `keep`. They hide everything below.
+    draft: Writes,
     /// `next_id` and `digest` without the draft.
     savepoint: (u64, u128),
     layers: Arc<Layers>,
@@ -31,8 +31,29 @@ pub struct Tx {
     in_storage: Cell<bool>,
 }
 
-/// Rows and tombstones, one map per table.
-pub(crate) type Draft = Vec<BTreeMap<Vec<u8>, Option<Vec<u8>>>>;
+/// Rows and tombstones of one table.
+pub(crate) type TableWrites = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+
+/// Rows and tombstones by slot. A command writes to few tables, so only those are listed.
+#[derive(Default)]
+pub(crate) struct Writes(Vec<(usize, TableWrites)>);
+
+impl Writes {
+    pub(crate) fn tables(&self) -> impl Iterator<Item = (usize, &TableWrites)> {
+        self.0.iter().filter(|(_, rows)| !rows.is_empty()).map(|(slot, rows)| (*slot, rows))
+    }
+
+    pub(crate) fn table(&self, slot: usize) -> Option<&TableWrites> {
+        self.0.iter().find(|(of, _)| *of == slot).map(|(_, rows)| rows).filter(|rows| !rows.is_empty())
+    }
+
+    pub(crate) fn put(&mut self, slot: usize, key: Vec<u8>, value: Option<Vec<u8>>) {
+        match self.0.iter_mut().find(|(of, _)| *of == slot) {
+            Some((_, rows)) => drop(rows.insert(key, value)),
+            None => self.0.push((slot, BTreeMap::from([(key, value)]))),
+        }
+    }
+}
 
 /// The only way to change the store. Only one can be open; it belongs to the thread that applies the log.
 pub struct WriteBatch<'s> {
@@ -42,35 +63,39 @@ pub struct WriteBatch<'s> {
 
 impl Tx {
     pub(crate) fn new(layers: Arc<Layers>, asserts_old_values: bool) -> Tx {
-        let (header, active) = (layers.header.clone(), layers.active.clone());
-        let draft = vec![BTreeMap::new(); layers.state_file.catalog.metas().len()];
+        let header = layers.header.clone();
+        let (kept, draft) = Default::default();
         let savepoint = (header.next_id, header.digest);
-        Tx { header, active, draft, savepoint, layers, asserts_old_values, in_storage: Cell::new(false) }
+        Tx { header, kept, draft, savepoint, layers, asserts_old_values, in_storage: Cell::new(false) }
     }
 
     /// Keeps what was written since the last call.
     pub fn keep(&mut self) {
-        let metas = self.layers.state_file.catalog.metas();
-        for (slot, rows) in self.draft.iter_mut().enumerate().filter(|(_, rows)| !rows.is_empty()) {
+        for (slot, rows) in &mut self.draft.0 {
             // unlike taking the whole map, this leaves its memory for the next command
             while let Some((key, value)) = rows.pop_first() {
-                self.active.put(slot, metas[slot].kind, key, value);
+                self.kept.put(*slot, key, value);
             }
         }
         self.savepoint = (self.header.next_id, self.header.digest);
     }
 
+    /// The active memtable with what was kept.
+    fn memtable(&self) -> Memtable {
+        self.layers.active.with_writes(&self.layers.state_file.catalog, &self.kept)
+    }
+
     /// The state with what was kept, for readers that need a [`View`]. It is never published.
-    pub fn into_view(mut self) -> View {
-        self.active.fork_revisions(&self.layers.active);
-        View {
-            layers: Arc::new(Layers { header: self.header, active: self.active, ..(*self.layers).clone() }),
-        }
+    pub fn into_view(self) -> View {
+        let mut active = self.memtable();
+        active.fork_revisions(&self.layers.active);
+        let layers = Layers { header: self.header, active: Arc::new(active), ..(*self.layers).clone() };
+        View { layers: Arc::new(layers) }
     }
 
     /// Discards what was written since the last [`Tx::keep`], including new object numbers. The state time stays.
     pub fn undo(&mut self) {
-        self.draft.iter_mut().for_each(BTreeMap::clear);
+        self.draft.0.clear();
         (self.header.next_id, self.header.digest) = self.savepoint;
         self.in_storage.set(false);
     }
@@ -175,7 +200,7 @@ impl Tx {
             let added = new.as_deref().map_or(0, hash);
             self.header.digest = self.header.digest.wrapping_sub(removed).wrapping_add(added);
         }
-        self.draft[slot].insert(key, new);
+        self.draft.put(slot, key, new);
         Ok(())
     }
 
@@ -195,8 +220,7 @@ impl RawRead for Tx {
     fn source(&self) -> ReadSource<'_> {
         ReadSource {
             header: &self.header,
-            draft: Some(&self.draft),
-            active: &self.active,
+            writes: Some([&self.draft, &self.kept]),
             layers: &self.layers,
             in_storage: Some(&self.in_storage),
         }
@@ -217,11 +241,10 @@ impl<'s> WriteBatch<'s> {
     /// If `index` is lower than that of an earlier batch.
     pub fn commit(mut self, index: u64, meta: Arc<[u8]>) {
         self.tx.keep();
-        let tx = &mut self.tx;
+        let tx = &self.tx;
         assert!(index >= tx.header.index, "log index {index} after {}", tx.header.index);
         let header = StateHeader { index, meta, ..tx.header.clone() };
-        let active = std::mem::replace(&mut tx.active, Memtable::new(&tx.layers.state_file.catalog));
-        self.store.publish(header, active);
+        self.store.publish(header, tx.memtable());
     }
 }
 

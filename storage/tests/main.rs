@@ -4,6 +4,7 @@
 
 mod fault_injection;
 mod key_filter;
+mod large_tables;
 mod log;
 mod snapshot_export_and_install;
 mod store_against_model;

@@ -60,7 +60,7 @@ fn freeze_by_rows_bytes_and_age() {
     assert!(store.should_freeze(), "four names and four index rows");
     flush_all(&store);
     assert!(!store.should_freeze());
-    let store = open(&SimDisk::new(), StoreOptions { freeze_bytes: 600, ..options() }).unwrap();
+    let store = open(&SimDisk::new(), StoreOptions { freeze_bytes: 100, ..options() }).unwrap();
     write_names(&store, 1, "a", 1);
     assert!(!store.should_freeze());
     write_names(&store, 2, "b", 2);

@@ -11,7 +11,7 @@ use crate::{
         outcome::Outcome,
         record_with_history::{FieldTexts, PreviousValues, RecordChange},
         request_envelope::Request,
-        tables::{JOURNAL, OUTCOME, OUTCOME_UNTIL},
+        tables::{JOURNAL, OUTCOME, OUTCOME_HEAD, OUTCOME_UNTIL},
     },
     types::{svtrid::SvTrid, time::Timestamp},
 };
@@ -255,16 +255,32 @@ pub fn remembered(db: &impl Read, svtrid: &SvTrid) -> Result<Option<Outcome>, St
 }
 
 /// Deletes expired outcomes, at most `limit` of them, so that no entry takes long.
+///
+/// The search begins where the last one ended, because deleted rows stay in memory for a while and would slow it down.
 pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
-    let end = (tx.header().state_time, SvTrid { node: 0, boot: 0, seq: 0 });
-    let over: Vec<_> = tx.keys(&OUTCOME_UNTIL, ..end).take(limit).collect::<Result<_, _>>()?;
-    for (until, svtrid) in over {
-        if let Some(key) = tx.get(&OUTCOME, &svtrid)? {
-            tx.remove(&OUTCOME, &svtrid, &key)?;
-        }
-        tx.remove_key(&OUTCOME_UNTIL, &(until, svtrid))?;
+    let now = tx.header().state_time;
+    let old_head = tx.get(&OUTCOME_HEAD, &0)?;
+    let head = old_head.map_or(i64::MIN, u64::cast_signed);
+    if head >= now {
+        return Ok(());
     }
-    Ok(())
+    // no outcome that is remembered from now on expires before this
+    let horizon = now.saturating_add(EXPIRES_MS);
+    let first = |until| (until, SvTrid { node: 0, boot: 0, seq: 0 });
+    let next = tx.keys(&OUTCOME_UNTIL, first(head)..first(horizon)).take(limit + 1);
+    let next: Vec<_> = next.collect::<Result<_, _>>()?;
+    let (over, staying) = next.split_at(next.partition_point(|(until, _)| *until < now).min(limit));
+    for (until, svtrid) in over {
+        if let Some(key) = tx.get(&OUTCOME, svtrid)? {
+            tx.remove(&OUTCOME, svtrid, &key)?;
+        }
+        tx.remove_key(&OUTCOME_UNTIL, &(*until, *svtrid))?;
+    }
+    let head = staying.first().map_or(horizon, |(until, _)| *until).cast_unsigned();
+    match old_head {
+        Some(old) => tx.replace(&OUTCOME_HEAD, &0, &old, &head),
+        None => tx.insert(&OUTCOME_HEAD, &0, &head),
+    }
 }
 
 /// Rebuilds the remembered outcomes from the end of the journal, after a start and after a snapshot was installed.
@@ -272,6 +288,9 @@ pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
 pub fn rebuild(tx: &mut Tx) -> Result<usize, StorageError> {
     let tail = tail(tx)?;
     let count = tail.len();
+    if let Some(head) = tx.get(&OUTCOME_HEAD, &0)? {
+        tx.remove(&OUTCOME_HEAD, &0, &head)?;
+    }
     for (svtrid, issued, key) in tail {
         if !tx.has(&OUTCOME, &svtrid)? {
             remember(tx, svtrid, issued, key)?;

@@ -90,6 +90,8 @@ pub const JOURNAL: Table<JournalKey, JournalRow> = Table::new(17, "journal");
 pub const OUTCOME: Table<SvTrid, JournalKey> = Table::volatile(18, "outcome");
 /// (instant in ms at which the outcome is forgotten, svTRID); in memory.
 pub const OUTCOME_UNTIL: Index<(i64, SvTrid)> = Index::volatile(19, "outcome_until");
+/// 0 → an instant in ms before which no outcome is to be forgotten; in memory.
+pub const OUTCOME_HEAD: Table<u8, u64> = Table::volatile(200, "outcome_head");
 /// Registrar → how many messages wait and where they begin, so that a poll need not count or search them.
 pub const POLL_QUEUE: Table<RegistrarId, PollQueue> = Table::new(20, "poll_queue");
 /// IANA id → registrar.
@@ -203,7 +205,7 @@ pub const INVOICE: Table<(u8, u32, u64), billing::Invoice> = Table::new(61, "inv
 pub const BILLED: Table<(RegistrarId, Currency, Month), billing::InvoiceNumber> = Table::new(62, "billed");
 
 /// 0 → the cluster's feature level, once it was raised ([`crate::engine::feature_level`]).
-pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
+pub const LEVEL: Table<u8, u64> = storage::codec::LEVEL;
 /// (contact, TLD) → what the registrant still has to prove there, and by when.
 pub const CASE: Table<(ContactId, DomainName), VerificationCase> = Table::new(70, "case");
 /// The hash of an e-mail address → the mails that it got in the last day.
@@ -426,4 +428,5 @@ pub const ALL: &[TableMeta] = &[
     JOURNAL.meta(),
     OUTCOME.meta(),
     OUTCOME_UNTIL.meta(),
+    OUTCOME_HEAD.meta(),
 ];

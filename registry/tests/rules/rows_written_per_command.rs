@@ -23,7 +23,7 @@ fn counts(view: &View) -> Counts {
     }
     count!(range:
         REPOSITORY BRANDING TLD LABEL_ENTRY FORMER_LABEL_ENTRY LIST_CHANGE LIST_PART REGISTRAR REGISTRAR_HANDLE
-        DOMAIN HOST HOST_NAME CONTACT CONTACT_HANDLE POLL JOURNAL OUTCOME POLL_QUEUE REGISTRAR_IANA KEY_EPOCH NODE
+        DOMAIN HOST HOST_NAME CONTACT CONTACT_HANDLE POLL JOURNAL OUTCOME OUTCOME_HEAD POLL_QUEUE REGISTRAR_IANA KEY_EPOCH NODE
         RESTORE_REPORT SEALED_VALUE FORMER_NAME HOST_COUNT USER USER_CREDENTIAL USER_LAST_TOTP USER_SIGN_IN UNUSED
         FORMER_CONTACT SESSION APPROVAL DAILY_TOTALS BULK_MOVE ZONE ZONE_NODE ZONE_DIFFERENCE CATALOG_BASE PROVIDER
         CDS_ACCEPTED DELEGATION_FINDINGS DELEGATION_SCAN USAGE USAGE_CURSOR ACCOUNT PROMOTION_USE REFUNDED ADD_GRACE
@@ -53,7 +53,7 @@ fn cost(fixture: &Fixture, action: impl FnOnce(&Fixture)) -> (Vec<(&'static str,
     let before = counts(&fixture.view());
     action(fixture);
     let after = counts(&fixture.view());
-    let in_memory = [OUTCOME.meta().name, OUTCOME_UNTIL.meta().name];
+    let in_memory = [OUTCOME.meta().name, OUTCOME_UNTIL.meta().name, OUTCOME_HEAD.meta().name];
     let came = after
         .into_iter()
         .filter(|(table, _)| !in_memory.contains(table))

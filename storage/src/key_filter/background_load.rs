@@ -9,10 +9,11 @@ use crate::{
     StorageError, Store,
     flush::{FlushState, retire},
     lock_ignoring_poison::lock,
+    merge_iterator::Direction,
     state_file::StateFile,
 };
-use redb::ReadableTableMetadata;
 use std::{
+    ops::Bound,
     panic::{AssertUnwindSafe, catch_unwind},
     sync::Arc,
 };
@@ -98,10 +99,7 @@ impl Store {
             return Ok(Err(FingerprintLoad::Later));
         }
         let slots = self.fingerprinted_slots()?;
-        let bytes = slots
-            .iter()
-            .map(|slot| Ok(bytes_for(count_keys(&layers.state_file, *slot)?)))
-            .sum::<Result<_, StorageError>>()?;
+        let bytes: usize = slots.iter().map(|slot| bytes_for(count_keys(&layers.state_file, *slot))).sum();
         // leave some room, or the next flush would drop them again
         if bytes + bytes / 16 > wanted.bytes_max {
             return Ok(Err(FingerprintLoad::OverLimit { bytes, bytes_max: wanted.bytes_max }));
@@ -132,7 +130,7 @@ impl Store {
     /// loaded.
     ///
     /// # Errors
-    /// An error of the file, or a table that is not in the list.
+    /// A table that is not in the list.
     pub(crate) fn fingerprints_of_empty(
         &self,
         state_file: &StateFile,
@@ -141,10 +139,8 @@ impl Store {
             return Ok(None);
         }
         let slots = self.fingerprinted_slots()?;
-        for slot in &slots {
-            if count_keys(state_file, *slot)? > 0 {
-                return Ok(None);
-            }
+        if slots.iter().any(|slot| state_file.table(*slot).is_some()) {
+            return Ok(None);
         }
         let sets = slots.into_iter().map(|slot| (slot, SetBuilder::with_capacity(0).finish())).collect();
         Ok(Some(Arc::new(Fingerprints { hasher: Fingerprinter::default(), sets })))
@@ -202,13 +198,16 @@ fn read_fingerprints(
 ) -> Result<Option<Fingerprints>, StorageError> {
     let mut sets = Vec::with_capacity(notes.slots.len());
     for &slot in &notes.slots {
-        let mut set = SetBuilder::with_capacity(count_keys(state_file, slot)?);
-        let Some(table) = state_file.table(slot) else { continue };
-        for (n, row) in table.range::<&[u8]>(..)?.enumerate() {
-            if n % CHECK_EVERY == 0 && !should_continue() {
-                return Ok(None);
+        let mut set = SetBuilder::with_capacity(count_keys(state_file, slot));
+        if let Some(table) = state_file.table(slot) {
+            let (mut rows, mut read) = (table.scan(Bound::Unbounded, Direction::Ascending)?, 0);
+            while rows.advance()? {
+                if read % CHECK_EVERY == 0 && !should_continue() {
+                    return Ok(None);
+                }
+                set.push(notes.hasher.fingerprint(rows.key()));
+                read += 1;
             }
-            set.push(notes.hasher.fingerprint(row?.0.value()));
         }
         sets.push((slot, set.finish()));
     }
@@ -225,7 +224,6 @@ fn record_changes(loading: &mut Option<Loading>, changes: Vec<FingerprintChange>
 }
 
 /// Number of keys of a table in the file.
-fn count_keys(state_file: &StateFile, slot: usize) -> Result<usize, StorageError> {
-    let Some(table) = state_file.table(slot) else { return Ok(0) };
-    Ok(usize::try_from(table.len()?).unwrap_or(usize::MAX / 64))
+fn count_keys(state_file: &StateFile, slot: usize) -> usize {
+    state_file.table(slot).map_or(0, |table| usize::try_from(table.rows).unwrap_or(usize::MAX / 64))
 }

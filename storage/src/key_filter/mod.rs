@@ -13,8 +13,7 @@ pub use background_load::FingerprintLoad;
 pub(crate) use background_load::Loading;
 
 use crate::{
-    Key, StorageError, Table, View, key_encoding::KeyLike, memtable::RowMap, state_file::StateFile,
-    table_definition::TableMeta,
+    Key, StorageError, Table, View, key_encoding::KeyLike, read_view::Layers, table_definition::TableMeta,
 };
 use fingerprint_set::FingerprintSet;
 use std::{
@@ -125,11 +124,9 @@ impl Fingerprints {
 pub struct KeyFilter<'v, K> {
     slot: usize,
     meta: TableMeta,
-    /// Top layer first. Empty ones are `None`.
-    memory: [Option<&'v RowMap>; 2],
+    layers: &'v Layers,
     /// Whether tombstones in memory may hide rows of the file.
     has_tombstones: bool,
-    state_file: &'v StateFile,
     fingerprints: Option<(&'v Fingerprinter, &'v FingerprintSet)>,
     _key: PhantomData<fn(K)>,
 }
@@ -142,21 +139,9 @@ impl View {
     pub fn key_filter<K: Key, V>(&self, table: &Table<K, V>) -> Result<KeyFilter<'_, K>, StorageError> {
         let (layers, meta) = (&*self.layers, table.meta());
         let slot = layers.state_file.catalog.slot(meta)?;
-        let flushing = layers.flushing.as_ref().map(|frozen| &*frozen.rows);
-        let has_tombstones =
-            layers.active.has_tombstones(slot) || flushing.is_some_and(|rows| rows.has_tombstones(slot));
-        let filled = |map: &&RowMap| !map.is_empty();
+        let has_tombstones = layers.maps(slot).any(|map| map.has_tombstones);
         let fingerprints = layers.fingerprints.as_deref().and_then(|all| Some((&all.hasher, all.set(slot)?)));
-        Ok(KeyFilter {
-            slot,
-            meta,
-            memory: [Some(&layers.active), flushing]
-                .map(|rows| rows.map(|rows| rows.map(slot)).filter(filled)),
-            has_tombstones,
-            state_file: &layers.state_file,
-            fingerprints,
-            _key: PhantomData,
-        })
+        Ok(KeyFilter { slot, meta, layers, has_tombstones, fingerprints, _key: PhantomData })
     }
 }
 
@@ -173,20 +158,18 @@ impl<K: Key> KeyFilter<'_, K> {
         if in_file == Some(true) && !self.has_tombstones {
             return Ok(true);
         }
-        for map in self.memory.into_iter().flatten() {
-            if let Some(row) = map.get(buffer.as_slice()) {
-                return Ok(row.is_some());
-            }
+        if let Some((_, value)) = self.layers.maps(self.slot).find_map(|map| map.get(buffer)) {
+            return Ok(value.is_some());
         }
         match in_file {
             Some(in_file) => Ok(in_file),
-            None => self.read(buffer).inspect_err(|error| self.state_file.catalog.report(error)),
+            None => self.read(buffer).inspect_err(|error| self.layers.state_file.catalog.report(error)),
         }
     }
 
     fn read(&self, key: &[u8]) -> Result<bool, StorageError> {
-        let Some(table) = self.state_file.table(self.slot) else { return Ok(false) };
-        let found = table.get(key).map_err(|e| StorageError::from(e).with_row(self.meta.name, key))?;
+        let Some(table) = self.layers.state_file.table(self.slot) else { return Ok(false) };
+        let found = table.get(key, |_| ()).map_err(|e| e.with_row(self.meta.name, key))?;
         Ok(found.is_some())
     }
 }

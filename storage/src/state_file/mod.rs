@@ -1,6 +1,14 @@
 //! The state file: its tables, header and format. A [`StateFile`] keeps one read transaction with all tables open, so
 //! that readers never need to open one.
 
+mod block_format;
+pub(crate) mod convert;
+mod table_reader;
+mod table_writer;
+
+pub(crate) use table_reader::{FileCursor, FileTable};
+pub(crate) use table_writer::TableWriter;
+
 use crate::{
     StateHeader, StorageError, codec,
     disk::{Disk, DiskSpace, RedbBackend},
@@ -8,17 +16,41 @@ use crate::{
     table_definition::{TableCatalog, TableKind, TableMeta},
 };
 use redb::{
-    Database, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableDefinition,
-    WriteTransaction,
+    Database, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableDefinition, WriteTransaction,
 };
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// File names in the data directory: the state file, and the new one that is built beside it.
 pub(crate) const STATE_FILE: &str = "state.redb";
 pub(crate) const NEW_FILE: &str = "state.new";
 
-/// The format of the file itself. Whoever changes it converts older files in [`prepare`].
-pub(crate) const FORMAT: &str = "namingo state 2";
+/// How rows become entries of redb. It is the same for all tables of a file.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Layout {
+    /// One entry for each row. Releases before feature level 3 read nothing else.
+    #[default]
+    Plain,
+    /// One entry for each page of rows: see [`block_format`].
+    Blocks,
+}
+
+impl Layout {
+    /// The format that the file states.
+    fn format(self) -> &'static str {
+        match self {
+            Layout::Plain => "namingo state 2",
+            Layout::Blocks => "namingo state 3",
+        }
+    }
+
+    fn of_file(r: &ReadTransaction) -> Result<Layout, StorageError> {
+        let format = read_metadata(r, FORMAT_KEY)?;
+        let known =
+            [Layout::Plain, Layout::Blocks].into_iter().find(|known| known.format().as_bytes() == format);
+        known.ok_or_else(|| format_error(&String::from_utf8_lossy(&format), Layout::Blocks.format()))
+    }
+}
 
 const METADATA: TableDefinition<'static, &'static str, &'static [u8]> = TableDefinition::new("_facts");
 const FORMAT_KEY: &str = "format";
@@ -26,18 +58,18 @@ const TABLES_KEY: &str = "tables";
 const HEADER_KEY: &str = "header";
 
 type Definition = TableDefinition<'static, &'static [u8], &'static [u8]>;
-pub(crate) type OpenTable = ReadOnlyTable<&'static [u8], &'static [u8]>;
 
 /// A committed state. Field order matters: the tables hold a transaction of the database, so they must be dropped
 /// before it.
 pub(crate) struct StateFile {
-    tables: Vec<Option<OpenTable>>,
+    tables: Vec<Option<FileTable>>,
+    pub(crate) layout: Layout,
     pub(crate) header: StateHeader,
     pub(crate) catalog: Arc<TableCatalog>,
     pub(crate) db: Arc<Database>,
 }
 
-pub(crate) fn definition(meta: &TableMeta) -> Definition {
+fn definition(meta: &TableMeta) -> Definition {
     TableDefinition::new(meta.name)
 }
 
@@ -92,15 +124,29 @@ pub(crate) fn initialize(
     w: &WriteTransaction,
     catalog: &TableCatalog,
     header: &StateHeader,
+    layout: Layout,
 ) -> Result<(), StorageError> {
     for meta in catalog.metas().iter().filter(|m| is_stored(m)) {
         w.open_table(definition(meta))?;
     }
-    let mut metadata = w.open_table(METADATA)?;
-    metadata.insert(FORMAT_KEY, FORMAT.as_bytes())?;
-    metadata.insert(TABLES_KEY, table_list(table_lines(catalog)).as_bytes())?;
-    drop(metadata);
+    w.open_table(METADATA)?.insert(TABLES_KEY, table_list(table_lines(catalog)).as_bytes())?;
+    put_format(w, layout)?;
     put_header(w, header)
+}
+
+fn put_format(w: &WriteTransaction, layout: Layout) -> Result<(), StorageError> {
+    w.open_table(METADATA)?.insert(FORMAT_KEY, layout.format().as_bytes())?;
+    Ok(())
+}
+
+fn row_count_key(meta: &TableMeta) -> String {
+    format!("rows {}", meta.id)
+}
+
+/// Records how many rows a table has. For blocks, redb's own count doesn't tell.
+pub(crate) fn put_row_count(w: &WriteTransaction, meta: &TableMeta, rows: u64) -> Result<(), StorageError> {
+    w.open_table(METADATA)?.insert(row_count_key(meta).as_str(), codec::encode_record(&rows).as_slice())?;
+    Ok(())
 }
 
 pub(crate) fn put_header(w: &WriteTransaction, header: &StateHeader) -> Result<(), StorageError> {
@@ -109,7 +155,8 @@ pub(crate) fn put_header(w: &WriteTransaction, header: &StateHeader) -> Result<(
 }
 
 fn read_metadata(r: &ReadTransaction, key: &str) -> Result<Vec<u8>, StorageError> {
-    let metadata = r.open_table(METADATA).map_err(|_| format_error("no format record", FORMAT))?;
+    let metadata =
+        r.open_table(METADATA).map_err(|_| format_error("no format record", Layout::Blocks.format()))?;
     Ok(metadata.get(key)?.map(|g| g.value().to_vec()).unwrap_or_default())
 }
 
@@ -121,10 +168,7 @@ fn read_metadata(r: &ReadTransaction, key: &str) -> Result<Vec<u8>, StorageError
 /// name.
 pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), StorageError> {
     let r = db.begin_read()?;
-    let format = read_metadata(&r, FORMAT_KEY)?;
-    if format != FORMAT.as_bytes() {
-        return Err(format_error(&String::from_utf8_lossy(&format), FORMAT));
-    }
+    Layout::of_file(&r)?;
     let found = String::from_utf8_lossy(&read_metadata(&r, TABLES_KEY)?).into_owned();
     let (found, ours): (Vec<String>, _) = (found.lines().map(str::to_owned).collect(), table_lines(catalog));
     for theirs in found.iter().filter(|theirs| !ours.contains(theirs)) {
@@ -165,17 +209,57 @@ impl StateFile {
         let r = db.begin_read()?;
         let header = codec::decode_record(&read_metadata(&r, HEADER_KEY)?)
             .map_err(|e| e.with_row("_facts", b"header"))?;
-        let mut tables = Vec::with_capacity(catalog.metas().len());
-        for meta in catalog.metas() {
-            tables.push(is_stored(meta).then(|| r.open_table(definition(meta))).transpose()?);
-        }
-        Ok(StateFile { tables, header, catalog, db })
+        let layout = Layout::of_file(&r)?;
+        let tables =
+            catalog.metas().iter().map(|meta| open_table(&r, meta, layout)).collect::<Result<_, _>>()?;
+        Ok(StateFile { tables, layout, header, catalog, db })
     }
 
-    /// The open table of a slot; `None` for a volatile table.
-    pub(crate) fn table(&self, slot: usize) -> Option<&OpenTable> {
+    /// The table of a slot; `None` if the file has no rows of it.
+    pub(crate) fn table(&self, slot: usize) -> Option<&FileTable> {
         self.tables[slot].as_ref()
     }
+
+    /// The size of each table that has rows. Reads the whole file.
+    pub(crate) fn table_sizes(&self) -> Result<Vec<TableSize>, StorageError> {
+        let filled =
+            self.catalog.metas().iter().zip(&self.tables).filter_map(|(meta, t)| Some((meta, t.as_ref()?)));
+        let size = |(meta, table): (&TableMeta, &FileTable)| {
+            let stats = table.entries.stats()?;
+            let bytes = stats.stored_bytes() + stats.metadata_bytes() + stats.fragmented_bytes();
+            Ok(TableSize { name: meta.name, rows: table.rows, bytes })
+        };
+        filled.map(size).collect()
+    }
+}
+
+/// What a table takes of the state file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct TableSize {
+    pub name: &'static str,
+    pub rows: u64,
+    /// Rows, page headers, and free space in the pages.
+    pub bytes: u64,
+}
+
+fn open_table(
+    r: &ReadTransaction,
+    meta: &TableMeta,
+    layout: Layout,
+) -> Result<Option<FileTable>, StorageError> {
+    let Some(entries) = is_stored(meta).then(|| r.open_table(definition(meta))).transpose()? else {
+        return Ok(None);
+    };
+    let rows = match (entries.len()?, layout) {
+        (0, _) => return Ok(None),
+        (rows, Layout::Plain) => rows,
+        (_, Layout::Blocks) => {
+            let key = row_count_key(meta);
+            codec::decode_record(&read_metadata(r, &key)?)
+                .map_err(|e| e.with_row("_facts", key.as_bytes()))?
+        }
+    };
+    Ok(Some(FileTable { entries, layout, rows }))
 }
 
 fn format_error(found: &str, expected: &str) -> StorageError {

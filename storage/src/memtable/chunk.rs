@@ -1,0 +1,124 @@
+//! Sorted rows, back to back in one buffer. Copying many of them is one `memcpy`, and reading them follows no pointers.
+
+use std::{cmp::Ordering, ops::Range};
+
+/// A key and its value. `None` is a tombstone: it hides the row of a lower layer.
+pub(crate) type Row<'a> = (&'a [u8], Option<&'a [u8]>);
+
+/// Set in [`Slot::key_len`] for a tombstone.
+const TOMBSTONE: u32 = 1 << 31;
+
+/// Where a row begins. It ends where the next one begins.
+#[derive(Clone, Copy)]
+struct Slot {
+    start: u32,
+    key_len: u32,
+}
+
+#[derive(Default)]
+pub(crate) struct Chunk {
+    bytes: Vec<u8>,
+    slots: Vec<Slot>,
+}
+
+fn offset(bytes: usize) -> u32 {
+    u32::try_from(bytes).ok().filter(|bytes| *bytes < TOMBSTONE).expect("a row is far smaller than 2 GiB")
+}
+
+impl Chunk {
+    pub(crate) fn len(&self) -> usize {
+        self.slots.len()
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.slots.is_empty()
+    }
+
+    /// The memory that the rows use.
+    pub(crate) fn size(&self) -> usize {
+        self.bytes.len() + size_of_val(self.slots.as_slice())
+    }
+
+    /// The memory that one more row would use.
+    pub(crate) fn size_of((key, value): Row<'_>) -> usize {
+        key.len() + value.map_or(0, <[u8]>::len) + size_of::<Slot>()
+    }
+
+    fn start(&self, n: usize) -> usize {
+        self.slots.get(n).map_or(self.bytes.len(), |slot| slot.start as usize)
+    }
+
+    fn key_at(&self, slot: Slot) -> &[u8] {
+        &self.bytes[slot.start as usize..][..(slot.key_len & !TOMBSTONE) as usize]
+    }
+
+    pub(crate) fn key(&self, n: usize) -> &[u8] {
+        self.key_at(self.slots[n])
+    }
+
+    pub(crate) fn row(&self, n: usize) -> Row<'_> {
+        let Slot { start, key_len } = self.slots[n];
+        let row = &self.bytes[start as usize..self.start(n + 1)];
+        let (key, value) = row.split_at((key_len & !TOMBSTONE) as usize);
+        (key, (key_len & TOMBSTONE == 0).then_some(value))
+    }
+
+    /// The number of the row with this key, or else of the first row after it.
+    pub(crate) fn search(&self, key: &[u8]) -> Result<usize, usize> {
+        self.slots.binary_search_by(|slot| self.key_at(*slot).cmp(key))
+    }
+
+    /// Like [`Chunk::search`], for a key that is at row `from` or not far behind it.
+    pub(crate) fn search_from(&self, mut from: usize, key: &[u8]) -> Result<usize, usize> {
+        let mut step = 4;
+        while from + step < self.len() && self.key(from + step).cmp(key) != Ordering::Greater {
+            (from, step) = (from + step, step * 2);
+        }
+        let near = &self.slots[from..self.len().min(from + step)];
+        near.binary_search_by(|slot| self.key_at(*slot).cmp(key)).map(|n| from + n).map_err(|n| from + n)
+    }
+
+    /// Where `rows` must end, so that all but their last one fit into `size` bytes.
+    pub(crate) fn end_within(&self, rows: Range<usize>, size: usize) -> usize {
+        let limit = self.start(rows.start) + size;
+        match self.start(rows.end) <= limit {
+            true => rows.end,
+            false => rows.start + self.slots[rows].partition_point(|slot| slot.start as usize <= limit),
+        }
+    }
+
+    pub(crate) fn reserve(&mut self, rows: usize, bytes: usize) {
+        self.slots.reserve(rows);
+        self.bytes.reserve(bytes);
+    }
+
+    pub(crate) fn shrink_to_fit(&mut self) {
+        self.slots.shrink_to_fit();
+        self.bytes.shrink_to_fit();
+    }
+
+    /// Appends a row. Its key must be the highest.
+    pub(crate) fn push(&mut self, (key, value): Row<'_>) {
+        let key_len = offset(key.len()) | if value.is_none() { TOMBSTONE } else { 0 };
+        self.slots.push(Slot { start: offset(self.bytes.len()), key_len });
+        self.bytes.extend_from_slice(key);
+        self.bytes.extend_from_slice(value.unwrap_or_default());
+    }
+
+    /// Appends rows of another chunk.
+    pub(crate) fn extend(&mut self, from: &Chunk, rows: Range<usize>) {
+        let bytes = from.start(rows.start)..from.start(rows.end);
+        let shift = offset(self.bytes.len()).wrapping_sub(offset(bytes.start));
+        let moved = |slot: &Slot| Slot { start: slot.start.wrapping_add(shift), ..*slot };
+        self.slots.extend(from.slots[rows].iter().map(moved));
+        self.bytes.extend_from_slice(&from.bytes[bytes]);
+    }
+
+    /// Removes the first `rows` rows.
+    pub(crate) fn remove_front(&mut self, rows: usize) {
+        let bytes = self.start(rows);
+        self.bytes.drain(..bytes);
+        self.slots.drain(..rows);
+        self.slots.iter_mut().for_each(|slot| slot.start -= offset(bytes));
+    }
+}
