@@ -24,6 +24,7 @@ pub const SECRET_LEN: usize = 64;
 pub struct Sealed {
     pub epoch: u32,
     nonce: [u8; NONCE_BYTES],
+    #[serde(with = "serde_bytes")]
     text: Box<[u8]>,
 }
 

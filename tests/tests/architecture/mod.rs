@@ -125,7 +125,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 11] = [
+const REGISTRY_USES: [&str; 12] = [
     "argon2",
     "icu_normalizer",
     "idna",
@@ -134,6 +134,7 @@ const REGISTRY_USES: [&str; 11] = [
     "regex-lite",
     "ring",
     "serde",
+    "serde_bytes",
     "thiserror",
     "totp-rs",
     "tracing",
