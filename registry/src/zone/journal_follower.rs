@@ -44,6 +44,8 @@ struct PendingWork {
     names: BTreeSet<DomainName>,
     /// Set while the whole zone is checked.
     sweep: Option<Sweep>,
+    /// The last command had all the names, and moves the zone's cursor to here.
+    sent_upto: Option<JournalKey>,
 }
 
 /// The progress of a check of a whole zone: first the registered names, then the published ones.
@@ -75,6 +77,7 @@ impl ZoneFollower {
         let policies = view.cached(TLD.meta(), TldCache::load)?;
         self.zones.retain(|name, _| policies.get(name).is_some());
         self.add_new_zones(&tlds, &policies, view.header().index);
+        self.zones.iter_mut().for_each(|(name, pending)| pending.forget_published(tlds.get(name)));
         let reads_on = self.read_journal(view)?;
         let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };
         for (name, pending) in &mut self.zones {
@@ -87,6 +90,7 @@ impl ZoneFollower {
             step.more |= pending.sweep.is_some();
             let upto = if pending.is_done(&names) && !reads_on { self.read } else { None };
             if needs_publish(view, (name, tld), zone, &names, upto)? {
+                pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto });
             }
         }
@@ -106,7 +110,7 @@ impl ZoneFollower {
             let sweep = if cursor.is_none() { Some(BEGIN) } else { None };
             let from = cursor.unwrap_or((index, u16::MAX));
             self.read = Some(self.read.map_or(from, |read| read.min(from)));
-            self.zones.insert(name, PendingWork { names: BTreeSet::new(), sweep });
+            self.zones.insert(name, PendingWork { sweep, ..PendingWork::default() });
         }
     }
 
@@ -136,13 +140,20 @@ impl ZoneFollower {
             if pending.names.len() < WAITING_MAX {
                 pending.names.insert(name.clone());
             } else {
-                *pending = PendingWork { names: BTreeSet::new(), sweep: Some(BEGIN) };
+                *pending = PendingWork { sweep: Some(BEGIN), ..PendingWork::default() };
             }
         }
     }
 }
 
 impl PendingWork {
+    /// If the last command was carried out, its names need not be calculated once more to find that out.
+    fn forget_published(&mut self, zone: Option<&PublishedZone>) {
+        if self.sent_upto.take().zip(zone).is_some_and(|(upto, zone)| zone.cursor >= upto) {
+            self.names.clear();
+        }
+    }
+
     /// The next names whose records differ from the published ones. Names without a difference are removed from the
     /// list.
     fn next(&mut self, view: &View, zone: &DomainName, tld: &Tld) -> Result<Vec<DomainName>, StorageError> {
