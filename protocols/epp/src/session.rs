@@ -43,6 +43,8 @@ pub(crate) struct Session<B> {
     pub(crate) logged_logins: u32,
     /// Wrong authInfos in this session.
     pub(crate) wrong_authinfos: u32,
+    /// Its writes that succeeded since the last one that didn't.
+    pub(crate) writes_done: u32,
     /// Its entry in the session registry, after the login.
     pub(crate) guard: Option<SessionGuard>,
     pub(crate) command_metrics: CommandMetrics,
@@ -89,6 +91,7 @@ where
         login_cause: None,
         logged_logins: 0,
         wrong_authinfos: 0,
+        writes_done: 0,
         guard: None,
     };
     debug!(peer = %peer.address, "connected");

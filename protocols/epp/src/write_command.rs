@@ -3,8 +3,8 @@
 use std::{fmt, future::ready};
 
 use registry::{
-    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level,
-    reports::Counter, tld::repository_settings::Repository,
+    Actor, Backend, Command, Freshness, Outcome, Reply, SvTrid, Unavailable, billing::PurchaseTerms,
+    engine::feature_level, reports::Counter, tld::repository_settings::Repository,
 };
 
 use crate::{
@@ -115,9 +115,26 @@ impl fmt::Debug for WriteCommand {
     }
 }
 
+/// After this many successful writes in a row, a session's creates enter the log without a dry run. So at most one in
+/// this many entries is a refusal that a dry run would have found.
+const WRITES_WITH_DRY_RUN: u32 = 32;
+
 impl<B: Backend> Session<B> {
+    /// Carries out a command. Refused commands are kept out of the log by a dry run, which costs as much as the rule
+    /// itself. A session whose writes keep succeeding saves that for its creates, until one is refused.
+    async fn execute(&mut self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        let outcome = if self.writes_done >= WRITES_WITH_DRY_RUN && command.name() == "domain_create" {
+            self.backend.submit(command, by, svtrid).await
+        } else {
+            registry::execute(&self.backend, command, by, svtrid).await
+        };
+        let is_done = matches!(outcome, Ok(Outcome::Done(_)));
+        self.writes_done = if is_done { self.writes_done.saturating_add(1) } else { 0 };
+        outcome
+    }
+
     pub(crate) async fn write(
-        &self,
+        &mut self,
         request: WriteCommand,
         client: &LoggedInClient,
         svtrid: SvTrid,
@@ -139,7 +156,7 @@ impl<B: Backend> Session<B> {
         let mut command =
             built.map_err(|error| error.into_epp_error(&request.subject))?.with_terms(request.terms);
         self.attach_identity_check(&mut command).await?;
-        let outcome = registry::execute(&self.backend, command, client.actor(), svtrid).await;
+        let outcome = self.execute(command, client.actor(), svtrid).await;
         let (reply, fees) = from_outcome(outcome, &request.subject)?.split_fees();
         if matches!(&reply, Reply::DomainTransferred(transfer) if transfer.status.is_approval()) {
             self.wait_for_copies(request.subject.name()).await;
