@@ -198,6 +198,11 @@ impl Listener {
         let failed = |cause| BindError { service, address, cause };
         let tcp = TcpListener::bind(address).await.map_err(failed)?;
         let address = tcp.local_addr().map_err(failed)?;
+        // Accepted sockets inherit the option. The response then leaves with the end of the stream, in one packet.
+        #[cfg(target_os = "linux")]
+        if closes_after_one_response(service) {
+            sockopt::set_tcp_cork(&tcp, true).map_err(|cause| failed(cause.into()))?;
+        }
         let access = Arc::new(AccessList::default());
         let rates = Arc::new(RateLimiter::new(Arc::clone(&access), QueryRates::default()));
         Ok(Listener { tcp, address, service, limits, access, rate_limiter: rates, metrics })
@@ -251,12 +256,12 @@ impl Listener {
             let accepted = tokio::select! {
                 biased;
                 () = &mut requested => break,
-                Some(ended) = sessions.join_next(), if !sessions.is_empty() => {
-                    report(name, ended);
-                    continue;
-                }
                 accepted = acceptor.next() => accepted,
             };
+            // Not awaited: the end of each connection would wake this task.
+            while let Some(ended) = sessions.try_join_next() {
+                report(name, ended);
+            }
             let (incoming, permit) = match accepted {
                 Ok(accepted) => accepted,
                 Err(cause) => {
@@ -279,7 +284,7 @@ impl Listener {
                     return;
                 };
                 let (transport, handler) = &*connection;
-                match accept_with_timeout(transport, tcp, handshake).await {
+                match accept_with_timeout(transport, tcp, service, handshake).await {
                     Ok((stream, tls_info)) => handler(stream, Peer { address, tls_info }, shutdown).await,
                     Err(cause) => {
                         metrics.record_close(service, CloseReason::Handshake);
@@ -413,13 +418,21 @@ fn enable_keepalive(tcp: &TcpStream) -> io::Result<()> {
     Ok(sockopt::set_tcp_keepcnt(tcp, KEEPALIVE_PROBES)?)
 }
 
+/// Such a service needs no `TCP_NODELAY`, because closing sends what is left.
+fn closes_after_one_response(service: Service) -> bool {
+    service == Service::Whois
+}
+
 async fn accept_with_timeout<T: Transport>(
     transport: &T,
     tcp: TcpStream,
+    service: Service,
     limit: Duration,
 ) -> io::Result<(T::Stream, TlsInfo)> {
-    // Send small responses at once (no Nagle delay).
-    tcp.set_nodelay(true)?;
+    if !closes_after_one_response(service) {
+        // Send small responses at once (no Nagle delay).
+        tcp.set_nodelay(true)?;
+    }
     timeout(limit, transport.handshake(tcp)).await?
 }
 

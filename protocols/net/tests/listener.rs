@@ -200,3 +200,25 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
     assert_eq!(response(&header([192, 0, 2, 7])).await, "");
     assert_eq!(response(b"no header, but an octet or two more").await, "");
 }
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn only_whois_holds_its_response_until_it_closes() {
+    for (service, expected) in [(Service::Whois, "corked"), (Service::Das, "no delay")] {
+        let metrics = Metrics::register(&mut Registry::default());
+        let listener = Listener::bind("127.0.0.1:0".parse().unwrap(), service, limits(), metrics).await.unwrap();
+        let (address, (_trigger, shutdown)) = (listener.address(), shutdown());
+        let tell = |mut stream: TcpStream, _: Peer, _: Shutdown| async move {
+            let options = match (rustix::net::sockopt::tcp_cork(&stream).unwrap(), stream.nodelay().unwrap()) {
+                (true, false) => "corked",
+                (false, true) => "no delay",
+                _ => "both or neither",
+            };
+            stream.write_all(options.as_bytes()).await.unwrap();
+        };
+        tokio::spawn(listener.serve(PlainTcp, shutdown, tell));
+        let mut response = String::new();
+        TcpStream::connect(address).await.unwrap().read_to_string(&mut response).await.unwrap();
+        assert_eq!(response, expected);
+    }
+}
