@@ -5,7 +5,7 @@ use super::public_registrar::{self, PublicRegistrar};
 use crate::{
     DomainName, RegistrarId, RuleError, Timestamp,
     audit::history,
-    engine::tables::{POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+    engine::{scheduler, tables::{DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD}},
     poll::queue,
     registrar::{AccessRules, access},
     tld::{Policy, Tld, TldCache, repository_settings, repository_settings::Repository},
@@ -27,6 +27,7 @@ pub struct ViewCache {
     access: RevisionCache<Option<AccessRules>>,
     poll_head: RevisionCache<Option<PollHead>>,
     policies: RevisionCache<PolicyHistory>,
+    is_due: RevisionCache<bool>,
 }
 
 /// Policies, newest first, each with the instant at which it began.
@@ -50,6 +51,7 @@ impl Default for ViewCache {
             access: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
             poll_head: RevisionCache::new(&[POLL_QUEUE.meta()], REGISTRARS),
             policies: RevisionCache::new(&[TLD.meta()], TLDS),
+            is_due: RevisionCache::new(&[DUE.meta(), DUE_HEAD.meta()], 1),
         }
     }
 }
@@ -63,6 +65,12 @@ impl ViewCache {
     /// As [`repository_settings::load`].
     pub fn repository(&self, view: &View) -> Result<Arc<Repository>, RuleError> {
         self.repository.get(view, 0, || repository_settings::load(view))
+    }
+
+    /// Whether a task is due at the view's state time.
+    pub(crate) fn is_due(&self, view: &View) -> Result<bool, StorageError> {
+        let at = super::state_time(view);
+        self.is_due.get(view, at.0.cast_unsigned(), || scheduler::is_due(view, at)).map(|is_due| *is_due)
     }
 
     /// The policies that a TLD has had, at most the newest 200.

@@ -1,18 +1,15 @@
 //! Answers in one word whether a name can be registered.
 
 use crate::{
-    Actor, DomainName, Refusal, RuleError, Timestamp, TldId,
+    Actor, DomainName, Refusal, RuleError, TldId,
     domain::{check, find_effective},
-    engine::{
-        scheduler,
-        tables::{DOMAIN, LABEL_ENTRY, VARIANT_SET},
-    },
+    engine::tables::{DOMAIN, LABEL_ENTRY, VARIANT_SET},
     tld::{RegistrableRef, ReservationType, TldCache},
     types::domain_name::has_reserved_hyphens,
     view::ViewCache,
 };
 use std::sync::Arc;
-use storage::{KeyFilter, Read, StorageError, View};
+use storage::{KeyFilter, StorageError, View};
 
 /// The answers of the domain availability service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,7 +89,7 @@ pub struct DasLookup<'v> {
 impl<'v> DasLookup<'v> {
     pub fn new(view: &'v View, cache: &ViewCache) -> Result<DasLookup<'v>, StorageError> {
         let tlds = cache.tlds(view)?;
-        let is_due = scheduler::is_due(view, Timestamp(view.header().state_time))?;
+        let is_due = cache.is_due(view)?;
         Ok(DasLookup {
             view,
             tlds,
