@@ -10,9 +10,9 @@ use crate::{
         outcome::Reply,
         refusal::RuleError,
         rule_and_context::{Rule, RuleContext},
-        tables::NODE_COUNTS,
+        tables::{NODE_COUNTS, TLD},
     },
-    tld::{self, NameLocation},
+    tld::{self, NameLocation, TldCache},
     types::time::Month,
 };
 use serde::{Deserialize, Serialize};
@@ -145,9 +145,13 @@ impl Counter {
         db: &impl Read,
         names: impl IntoIterator<Item = &'n str>,
     ) -> BTreeSet<TldId> {
-        let parents: BTreeSet<&str> =
-            names.into_iter().filter_map(|name| Some(name.split_once('.')?.1)).collect();
-        let tlds: BTreeSet<_> = parents.into_iter().filter_map(|parent| tld_below(db, parent)).collect();
+        let cache = db.cached(TLD.meta(), TldCache::load).ok();
+        let tld_of = |name: &str| match cache.as_ref()?.registrable(name.as_bytes()) {
+            Some(found) => Some(found.tld.id),
+            None => tld_below(db, name.split_once('.')?.1),
+        };
+        let mut tlds = BTreeSet::new();
+        tlds.extend(names.into_iter().filter_map(tld_of));
         let has_no_tld = self > Counter::DomainUpdate || tlds.is_empty() && !self.is_about_domains();
         if has_no_tld { BTreeSet::from([TldId::NONE]) } else { tlds }
     }
