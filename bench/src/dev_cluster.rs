@@ -59,6 +59,19 @@ impl DevCluster {
     /// # Errors
     /// They don't become ready.
     pub async fn start(data_dir: &Path, nodes: u16, port_offset: u16) -> Result<DevCluster, Box<dyn Error>> {
+        DevCluster::start_partitioned(data_dir, nodes, port_offset, None).await
+    }
+
+    /// The same, with this many clusters and one edge for all. Waits only for the voters of the first.
+    ///
+    /// # Errors
+    /// They don't become ready.
+    pub async fn start_partitioned(
+        data_dir: &Path,
+        nodes: u16,
+        port_offset: u16,
+        partitions: Option<u16>,
+    ) -> Result<DevCluster, Box<dyn Error>> {
         let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
         command
             .args([
@@ -71,6 +84,7 @@ impl DevCluster {
             ])
             .arg("--data-dir")
             .arg(data_dir);
+        command.args(partitions.map(|count| format!("--partitions={count}")));
         let started = Instant::now();
         let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("log"))?;
         let endpoints = Endpoints::new(port_offset, nodes, TargetNodes::All);

@@ -24,6 +24,7 @@ mod log_fsync;
 mod name_generator;
 mod noisy_neighbour;
 mod panel;
+mod partitioned_edge;
 mod pricing_overhead;
 mod process_stats;
 mod reads_under_writes;

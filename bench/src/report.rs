@@ -122,6 +122,11 @@ pub struct Ratio {
     pub p99: f64,
     pub p999: f64,
     pub server_cpu: Option<f64>,
+    /// If the rows were measured in turns: the ratio of the rates in each turn, and their median.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub pairs: Vec<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub median_of_pairs: Option<f64>,
 }
 
 impl ReportTable {
@@ -140,10 +145,23 @@ impl ReportTable {
                 p99: row.p99_ms / first.p99_ms,
                 p999: row.p999_ms / first.p999_ms,
                 server_cpu: row.server_cpu_us.zip(first.server_cpu_us).map(|(row, first)| row / first),
+                pairs: Vec::new(),
+                median_of_pairs: None,
             };
             others.iter().map(ratio).collect()
         });
         ReportTable { title: title.into(), rows, ratios, notes: Vec::new() }
+    }
+
+    /// Compares the medians of several contestants, each with one row for every turn.
+    pub fn of_turns(title: impl Into<String>, turns: &[Vec<ReportRow>]) -> ReportTable {
+        let medians = turns.iter().filter_map(|rows| Some(ReportRow::median(&rows.first()?.what, rows)));
+        let mut table = ReportTable::compared(title, medians.collect());
+        for (ratio, rows) in table.ratios.iter_mut().zip(turns.iter().skip(1)) {
+            ratio.pairs = rows.iter().zip(&turns[0]).map(|(row, first)| row.rate / first.rate).collect();
+            ratio.median_of_pairs = Some(median(ratio.pairs.clone()));
+        }
+        table
     }
 
     fn text(&self) -> String {
@@ -185,6 +203,14 @@ impl ReportTable {
                 "\n{} / {}: rate {:.3}, p50 {:.2}, p99 {:.2}, p99.9 {:.2}{cpu}",
                 ratio.what, self.rows[0].what, ratio.rate, ratio.p50, ratio.p99, ratio.p999
             );
+            if let Some(median) = ratio.median_of_pairs {
+                let _ = writeln!(
+                    out,
+                    "rate, median of {} pairs: {median:.3} {:.2?}",
+                    ratio.pairs.len(),
+                    ratio.pairs
+                );
+            }
         }
         out.push('\n');
         for row in &self.rows {
@@ -271,6 +297,15 @@ mod tests {
         let text = table.text();
         assert!(text.contains("other / one: rate 0.500, p50 1.00, p99 1.00, p99.9 1.00, CPU 1.50"), "{text}");
         assert!(ReportTable::compared("none", Vec::new()).ratios.is_empty());
+    }
+
+    #[test]
+    fn each_turn_is_compared_with_the_same_turn_of_the_first() {
+        let turns = [[100.0, 200.0, 400.0], [90.0, 100.0, 320.0]];
+        let turns = turns.map(|rates| Vec::from(rates.map(|rate| row("a", rate, None))));
+        let table = ReportTable::of_turns("turns", &turns);
+        assert_eq!((table.ratios[0].rate, table.ratios[0].median_of_pairs), (0.5, Some(0.8)));
+        assert!(table.text().contains("median of 3 pairs: 0.800 [0.90, 0.50, 0.80]"));
     }
 
     #[test]

@@ -25,13 +25,19 @@ async fn connect(at: SocketAddr) -> io::Result<TcpStream> {
 pub struct PublicTarget {
     addresses: Vec<SocketAddr>,
     sampler: NameSampler,
-    tld: &'static str,
+    tlds: Vec<&'static str>,
 }
 
 impl PublicTarget {
     /// Queries names of `tld`, spread evenly over all addresses.
     pub fn new(addresses: Vec<SocketAddr>, population: &Population, tld: &'static str) -> PublicTarget {
-        PublicTarget { addresses, sampler: NameSampler::new(population), tld }
+        PublicTarget { addresses, sampler: NameSampler::new(population), tlds: vec![tld] }
+    }
+
+    /// Each connection asks for names of these TLDs in turn.
+    #[must_use]
+    pub fn with_tlds(self, tlds: Vec<&'static str>) -> PublicTarget {
+        PublicTarget { tlds, ..self }
     }
 
     fn address(&self, number: usize) -> SocketAddr {
@@ -40,23 +46,28 @@ impl PublicTarget {
 
     /// A request with a label between the two texts.
     fn request(&self, before: &str, after: &str) -> Request {
-        let bytes = format!("{before}{}.{}{after}", "x".repeat(LABEL_LEN), self.tld).into_bytes();
-        Request { bytes, at: before.len(), labels: self.sampler.source() }
+        let form = |tld: &&str| format!("{before}{}.{tld}{after}", "x".repeat(LABEL_LEN)).into_bytes();
+        let forms = self.tlds.iter().map(form).collect();
+        Request { forms, turn: 0, at: before.len(), labels: self.sampler.source() }
     }
 }
 
 /// A request that is repeated with a new name each time.
 #[derive(Debug)]
 struct Request {
-    bytes: Vec<u8>,
+    /// One for each TLD.
+    forms: Vec<Vec<u8>>,
+    turn: usize,
     at: usize,
     labels: Labels,
 }
 
 impl Request {
     fn next(&mut self) -> &[u8] {
-        self.bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&self.labels.next());
-        &self.bytes
+        self.turn = (self.turn + 1) % self.forms.len();
+        let bytes = &mut self.forms[self.turn];
+        bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&self.labels.next());
+        bytes
     }
 
     /// Adds `count` requests to `batch`.
@@ -80,6 +91,10 @@ mod tests {
         assert_eq!(request.next(), format!("GET /{name}.example HTTP").as_bytes());
         let mut batch = Vec::new();
         request.fill(3, &mut batch);
-        assert_eq!(batch.len(), 3 * request.bytes.len());
+        assert_eq!(batch.len(), 3 * request.forms[0].len());
+        let two = PublicTarget::new(Vec::new(), &population, "a").with_tlds(vec!["a", "bb"]);
+        batch.clear();
+        two.request("", "\n").fill(3, &mut batch);
+        assert_eq!(batch, format!("{name}.bb\n{name}.a\n{name}.bb\n").as_bytes());
     }
 }

@@ -4,7 +4,7 @@
 use super::{Candidate, Settings, Tables};
 use crate::{
     clients::{
-        epp::{Account, Epp, EppWorkload},
+        epp::{Account, Epp, EppWorkload, RealCreates},
         etcd::Etcd,
     },
     dev_cluster::DevCluster,
@@ -16,8 +16,7 @@ use crate::{
 
 pub async fn compare(s: &Settings, dev: &DevCluster, accounts: Vec<Account>) -> Tables {
     if s.is_real_create() {
-        let creates = real_registry::prepare(dev, accounts, s.objects).await?;
-        real_registry::seed(dev, &creates, s.population.names).await?;
+        let creates = RealCreates::new(dev.endpoints.addresses(EPP).await?, accounts, s.objects)?;
         let mut tables = against_etcd(s, dev, creates.clone(), &creates.description()).await?;
         let note = real_registry::verify(&dev.data_dir, &creates).await?;
         tables.iter_mut().for_each(|table| table.notes.push(note.clone()));

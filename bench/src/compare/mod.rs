@@ -7,12 +7,13 @@ mod rdap_under_search;
 mod reference_server_process;
 
 use crate::{
-    clients::epp::{Accounts, SharedObjects},
+    clients::epp::{self, Accounts, REAL_TLD, SharedObjects},
     create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     load::{self, LoadPlan, Measurement, Target},
     load_subcommands::BenchResult,
     name_generator::Population,
+    partitioned_edge,
     process_stats::Processes,
     real_registry,
     report::{self, ReportRow, ReportTable, grouped},
@@ -62,10 +63,16 @@ pub struct Settings {
     /// For creates: use names in .example without contacts, name servers and price, instead of real ones
     #[arg(long, conflicts_with = "thick")]
     thin: bool,
+    /// For queries: use the real names in .shop, as `bench grow` leaves them
+    #[arg(long, conflicts_with_all = ["thick", "thin"])]
+    real: bool,
+    /// For WHOIS, DAS and RDAP look-ups: ask an edge that follows this many clusters, each with `--names` names
+    #[arg(long, conflicts_with = "real", value_parser = clap::value_parser!(u16).range(2..=3))]
+    partitions: Option<u16>,
     /// Connections; can be repeated for several comparisons [default: 32, for creates also 128]
     #[arg(long)]
     connections: Vec<u32>,
-    /// Slices of each side
+    /// Slices of each side; a slice of the reference and the next one of the registry are a pair
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=1000))]
     slices: u16,
     /// Seconds of a slice [default: 20 for creates, otherwise 5]
@@ -89,13 +96,23 @@ impl Settings {
     /// # Errors
     /// A program doesn't start, or the registry can't be seeded.
     pub async fn run(self) -> BenchResult {
+        if self.partitions.is_some() && (self.nodes() > 1 || self.what == Comparison::RdapSearch) {
+            return Err("--partitions is for whois, das, das-pipelined, rdap and rdap-https".into());
+        }
         let (folder, _temporary) = self.home.folder()?;
-        let dev = DevCluster::start(&folder, self.nodes(), self.home.port_offset).await?;
-        let usual = if self.is_real_create() { real_registry::REGISTRARS } else { 3 };
-        let registrars = self.registrars.unwrap_or(usual);
-        let accounts = create_registrars::ensure(&Accounts { registrars }, &dev.data_dir)?;
-        if !self.is_real_create() {
-            let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
+        let dev =
+            DevCluster::start_partitioned(&folder, self.nodes(), self.home.port_offset, self.partitions)
+                .await?;
+        let usual = if self.real || self.is_real_create() { real_registry::REGISTRARS } else { 3 };
+        let registrars = Accounts { registrars: self.registrars.unwrap_or(usual) };
+        let accounts = create_registrars::ensure(&registrars, &dev.data_dir)?;
+        let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
+        if let Some(partitions) = self.partitions {
+            partitioned_edge::seed(&dev, partitions, seeds, &registrars).await?;
+        } else if self.real || self.is_real_create() {
+            let creates = real_registry::prepare(&dev, accounts.clone(), self.objects).await?;
+            real_registry::seed(&dev, &creates, seeds.names).await?;
+        } else {
             seed(&dev.endpoints, seeds, accounts.clone()).await?;
         }
         let term = dev.endpoints.term().await?;
@@ -110,6 +127,11 @@ impl Settings {
         tables.iter_mut().for_each(|table| table.notes.push(note.clone()));
         report::print(&tables, self.json)?;
         dev.stop()
+    }
+
+    /// The TLD of the names that are queried.
+    fn tld(&self) -> &'static str {
+        if self.real { REAL_TLD } else { epp::tld(self.thick) }
     }
 
     fn is_real_create(&self) -> bool {
@@ -150,20 +172,25 @@ impl Settings {
     async fn compare_in_turns(&self, about: &str, candidates: &[Candidate]) -> Tables {
         let mut tables = Vec::new();
         for plan in self.plans() {
-            let rows = take_turns(candidates, &plan, self.slices).await?;
+            let turns = take_turns(candidates, &plan, self.slices).await?;
             let LoadPlan { connections, seconds, .. } = plan;
             let (names, slices) = (grouped(self.population.names), self.slices);
             let title = format!(
                 "{about}; {names} names, {connections} connections, {slices} slices of {seconds} s each"
             );
-            tables.push(ReportTable::compared(title, rows));
+            tables.push(ReportTable::of_turns(title, &turns));
         }
         Ok(tables)
     }
 
     /// Describes for a title how names are drawn.
     fn drawn(&self) -> String {
-        self.population.zipf.map_or_else(|| "uniform".into(), |exponent| format!("Zipf {exponent}"))
+        let drawn =
+            self.population.zipf.map_or_else(|| "uniform".into(), |exponent| format!("Zipf {exponent}"));
+        match self.partitions {
+            Some(partitions) => format!("{drawn}, at an edge with {partitions} partitions"),
+            None => drawn,
+        }
     }
 }
 
@@ -197,12 +224,12 @@ impl Candidate {
     }
 }
 
-/// The median row of each contestant.
+/// The rows of each contestant, one for each slice.
 async fn take_turns(
     candidates: &[Candidate],
     plan: &LoadPlan,
     slices: u16,
-) -> Result<Vec<ReportRow>, Box<dyn Error>> {
+) -> Result<Vec<Vec<ReportRow>>, Box<dyn Error>> {
     let mut rows: Vec<Vec<ReportRow>> = candidates.iter().map(|_| Vec::new()).collect();
     for slice in 1..=slices {
         for (contestant, rows) in candidates.iter().zip(&mut rows) {
@@ -211,9 +238,5 @@ async fn take_turns(
             rows.push(row);
         }
     }
-    Ok(candidates
-        .iter()
-        .zip(&rows)
-        .map(|(contestant, rows)| ReportRow::median(&contestant.what, rows))
-        .collect())
+    Ok(rows)
 }

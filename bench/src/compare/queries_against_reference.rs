@@ -5,15 +5,16 @@ use crate::{
     clients::{
         PublicTarget,
         das::Das,
-        epp::{self, Account, Epp, EppWorkload},
+        epp::{Account, Epp, EppWorkload},
         rdap::Rdap,
         whois::Whois,
     },
     dev_cluster::DevCluster,
     endpoints::{DAS, EPP, RDAP, RDAP_HTTPS, TargetNodes, WHOIS},
+    partitioned_edge,
     reference_servers::ReferenceKind,
 };
-use std::error::Error;
+use std::{error::Error, net::SocketAddr};
 
 /// Length of the DAS reference's lines, and queries at a time when pipelined.
 const DAS_LINE: usize = 20;
@@ -52,11 +53,23 @@ pub async fn compare(s: &Settings, dev: &DevCluster, accounts: Vec<Account>) -> 
 }
 
 async fn public(s: &Settings, dev: &DevCluster, port: u16) -> Result<PublicTarget, Box<dyn Error>> {
-    Ok(PublicTarget::new(dev.endpoints.addresses(port).await?, &s.population, epp::tld(s.thick)))
+    let addresses = match s.partitions {
+        Some(_) => vec![partitioned_edge::address(dev, port)?],
+        None => dev.endpoints.addresses(port).await?,
+    };
+    Ok(target(s, addresses))
 }
 
 fn at_reference(s: &Settings, reference: &Reference) -> PublicTarget {
-    PublicTarget::new(vec![reference.address], &s.population, epp::tld(s.thick))
+    target(s, vec![reference.address])
+}
+
+fn target(s: &Settings, addresses: Vec<SocketAddr>) -> PublicTarget {
+    let target = PublicTarget::new(addresses, &s.population, s.tld());
+    match s.partitions {
+        Some(partitions) => target.with_tlds(partitioned_edge::tlds(partitions, s.thick)),
+        None => target,
+    }
 }
 
 fn two<T: crate::load::Target>(
@@ -84,7 +97,9 @@ async fn das(s: &Settings, dev: &DevCluster, pipeline: usize) -> Tables {
 async fn epp(s: &Settings, dev: &DevCluster, accounts: Vec<Account>, work: EppWorkload) -> Tables {
     let leader = dev.at(TargetNodes::Leader).addresses(EPP).await?;
     let follower = dev.at(TargetNodes::Follower).addresses(EPP).await?;
-    let load = |addresses| Epp::new(addresses, accounts.clone(), s.thick, &work);
+    let load = |addresses| {
+        Epp::new(addresses, accounts.clone(), s.thick, &work).map(|epp| epp.with_tld(s.tld(), None))
+    };
     let leading = load(leader)?;
     let reference = Reference::start(ReferenceKind::EppTls, leading.sample().await?.len())?;
     let contestants = [

@@ -2,7 +2,7 @@
 
 use super::{Candidate, Settings, Tables};
 use crate::{
-    clients::{PublicTarget, epp, rdap::Rdap},
+    clients::{PublicTarget, rdap::Rdap},
     dev_cluster::DevCluster,
     endpoints::RDAP,
     http_client,
@@ -46,7 +46,7 @@ impl Connection for Searcher {
 }
 
 pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
-    let (tld, at) = (epp::tld(s.thick), dev.endpoints.node(1, RDAP)?);
+    let (tld, at) = (s.tld(), dev.endpoints.node(1, RDAP)?);
     tld_setup::change(&dev.data_dir, tld, &[("rdap_search", "\"everybody\"")])?;
     let lookups = Candidate::new(
         "look-ups",

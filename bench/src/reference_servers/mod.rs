@@ -1,5 +1,5 @@
 //! Servers with fixed responses. They use the same runtime, TLS and allocator as the product, but look nothing up. So
-//! they show the best result that this machine allows.
+//! they show what a plain server reaches on this machine.
 
 mod das;
 mod epp;

@@ -206,10 +206,12 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
 async fn only_whois_holds_its_response_until_it_closes() {
     for (service, expected) in [(Service::Whois, "corked"), (Service::Das, "no delay")] {
         let metrics = Metrics::register(&mut Registry::default());
-        let listener = Listener::bind("127.0.0.1:0".parse().unwrap(), service, limits(), metrics).await.unwrap();
+        let listener =
+            Listener::bind("127.0.0.1:0".parse().unwrap(), service, limits(), metrics).await.unwrap();
         let (address, (_trigger, shutdown)) = (listener.address(), shutdown());
         let tell = |mut stream: TcpStream, _: Peer, _: Shutdown| async move {
-            let options = match (rustix::net::sockopt::tcp_cork(&stream).unwrap(), stream.nodelay().unwrap()) {
+            let options = match (rustix::net::sockopt::tcp_cork(&stream).unwrap(), stream.nodelay().unwrap())
+            {
                 (true, false) => "corked",
                 (false, true) => "no delay",
                 _ => "both or neither",

@@ -5,7 +5,10 @@ use super::public_registrar::{self, PublicRegistrar};
 use crate::{
     DomainName, RegistrarId, RuleError, Timestamp,
     audit::history,
-    engine::{scheduler, tables::{DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD}},
+    engine::{
+        scheduler,
+        tables::{DUE, DUE_HEAD, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+    },
     poll::queue,
     registrar::{AccessRules, access},
     tld::{Policy, Tld, TldCache, repository_settings, repository_settings::Repository},

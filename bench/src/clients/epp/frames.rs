@@ -89,8 +89,8 @@ pub fn create_thin(tld: &str, fee: Option<&str>) -> Frame {
 }
 
 /// A create with the registrar's three contacts, see [`contacts`], and two name servers, see [`hosts`].
-pub fn create_thick(registrar: &str) -> Frame {
-    thick(&contact_ids(registrar), &NAME_SERVERS)
+pub fn create_thick(tld: &str, registrar: &str) -> Frame {
+    thick(tld, &contact_ids(registrar), &NAME_SERVERS)
 }
 
 /// Creates a contact, a name server, and a domain that uses them and shares them with no other. The contact's id
@@ -98,7 +98,7 @@ pub fn create_thick(registrar: &str) -> Frame {
 pub fn create_own(account: usize) -> [Frame; 3] {
     const SERVER: &str = "ns.{}.bench-dns.net";
     let contact = format!("{{}}-{account:02}");
-    let domain = thick(&[(); 3].map(|()| contact.clone()), &[SERVER]);
+    let domain = thick(THICK_TLD, &[(); 3].map(|()| contact.clone()), &[SERVER]);
     [Frame::new(&create_contact(&contact)), Frame::new(&create_host(SERVER)), domain]
 }
 
@@ -107,8 +107,8 @@ pub(super) fn create_once(label: &Label, tld: &str, contacts: &[String; 3], serv
     frame(&create_with_objects(tld, contacts, servers).replacen("{}", &String::from_utf8_lossy(label), 1))
 }
 
-fn thick(contacts: &[String; 3], servers: &[&str]) -> Frame {
-    Frame::new(&create_with_objects(THICK_TLD, contacts, servers))
+fn thick(tld: &str, contacts: &[String; 3], servers: &[&str]) -> Frame {
+    Frame::new(&create_with_objects(tld, contacts, servers))
 }
 
 fn create_with_objects(tld: &str, [registrant, admin, tech]: &[String; 3], servers: &[&str]) -> String {
@@ -167,8 +167,12 @@ mod tests {
 
     #[test]
     fn a_frame_counts_itself_and_holds_the_name() {
-        let frames =
-            [check("example"), info("test"), create_thin(THIN_TLD, Some("1.00")), create_thick("alpha")];
+        let frames = [
+            check("example"),
+            info("test"),
+            create_thin(THIN_TLD, Some("1.00")),
+            create_thick(THICK_TLD, "alpha"),
+        ];
         let [contact, host, domain] = create_own(98);
         let domains = frames.into_iter().chain([domain]).map(|frame| (frame, "<domain:name>LABEL."));
         let others = [(contact, "<contact:id>LABEL-98<"), (host, "<host:name>ns.LABEL.bench-dns.net<")];
@@ -187,7 +191,7 @@ mod tests {
     #[test]
     fn contacts_of_any_registrar_have_legal_ids() {
         for registrar in ["alpha", "bench-32"] {
-            let text = String::from_utf8(create_thick(registrar).bytes).unwrap();
+            let text = String::from_utf8(create_thick(THICK_TLD, registrar).bytes).unwrap();
             for id in contact_ids(registrar) {
                 assert!((3..=16).contains(&id.len()), "{id}");
                 assert!(text.contains(&format!(">{id}<")));

@@ -110,10 +110,10 @@ impl Epp {
         })
     }
 
-    /// Uses another TLD for names without contacts. Creates state `fee`, in EUR.
+    /// Uses another TLD. Creates without contacts state `fee`, in EUR.
     #[must_use]
     pub fn with_tld(self, tld: &'static str, fee: Option<&'static str>) -> Epp {
-        Epp { thick: false, tld, fee, ..self }
+        Epp { tld, fee, ..self }
     }
 
     /// Opens a session outside of a load. As the number grows, the address changes first, then the registrar.
@@ -161,7 +161,7 @@ impl Epp {
     /// The create that the session with this number sends. Its name can be changed.
     pub fn create_frame(&self, number: usize) -> Frame {
         if self.thick {
-            frames::create_thick(&self.account(number).registrar)
+            frames::create_thick(self.tld, &self.account(number).registrar)
         } else {
             frames::create_thin(self.tld, self.fee)
         }
