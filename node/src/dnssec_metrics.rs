@@ -58,7 +58,7 @@ impl Collector for DnssecCollector {
         let help = "Whether the parent must change a zone's DS records (1) or not (0)";
         encode_family(&mut encoder, ("namingo_dnssec_ds_change_needed", help, None), actions)?;
         let scan = zone::scan_progress(&self.store.view()).map_err(|_| fmt::Error)?.unwrap_or_default();
-        let counts = [("sound", scan.checked.saturating_sub(scan.faulty)), ("faulty", scan.faulty)];
+        let counts = [("ok", scan.checked.saturating_sub(scan.faulty)), ("faulty", scan.faulty)];
         let counts = counts.map(|(result, count)| (vec![("result", result.to_owned())], count as f64));
         let help = "How many domains the running or last delegation scan has checked";
         encode_family(&mut encoder, ("namingo_delegation_scan_domains", help, None), counts.into())

@@ -327,8 +327,8 @@ groups:
           summary: The {{ $labels.kind }} of {{ $labels.tld }} fails, was rejected or is nearly due. `namingo-admin duty list` says more.
           docs: A deposit or report is at risk
 
-      - alert: DepositFlawed
-        expr: max by (job, tld, kind) (namingo_deposit_flaws) > 0
+      - alert: DepositHasWarnings
+        expr: max by (job, tld, kind) (namingo_deposit_warnings) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:

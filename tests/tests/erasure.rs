@@ -106,7 +106,8 @@ fn after_erasure_no_key_opens_the_former_data() {
     assert_eq!(addresses(&readable(&registry)), ["ada-new", "ada", "bob-new", "bob", "eve"]);
 
     let kinds = |reply: &Value| {
-        let word = |record: &Value| format!("{} {}", record["kind"], record["kept_because"]).replace('"', "");
+        let word =
+            |record: &Value| format!("{} {}", record["kind"], record["retention_reason"]).replace('"', "");
         reply["records"].as_array().unwrap().iter().map(word).collect::<Vec<_>>()
     };
     let report = json(&registry, "privacy request ADA-new@person.example --reason ticket-1");

@@ -55,7 +55,7 @@ impl PrivacyCommand {
         match self {
             PrivacyCommand::Request { subject, erase } => {
                 let records = client.call(&subject).await?;
-                let erasable = records.iter().filter(|record| record.kept_because.is_none()).count();
+                let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count();
                 let receipt = match erase && erasable > 0 {
                     true => Some(client.call(&EraseDataSubject { subject }).await?),
                     false => None,
@@ -109,7 +109,7 @@ fn with_fields(head: KeyValues, fields: &[PersonalField]) -> String {
 }
 
 fn render_record(record: &SubjectRecord, is_erased: bool) -> String {
-    let erasure = match record.kept_because.as_deref() {
+    let erasure = match record.retention_reason.as_deref() {
         None if is_erased => "done",
         None => "possible",
         Some("domain") => "no: a domain uses it",
@@ -125,7 +125,7 @@ fn render_record(record: &SubjectRecord, is_erased: bool) -> String {
     let head = KeyValues::default()
         .with(&record.kind.replace('_', " "), &record.id)
         .with("erasure", erasure)
-        .with_optional("kept until", record.kept_until.filter(|_| erasure != "done"));
+        .with_optional("kept until", record.retained_until.filter(|_| erasure != "done"));
     with_fields(head, &record.fields)
 }
 

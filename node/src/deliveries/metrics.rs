@@ -30,7 +30,7 @@ const GAUGES: [Gauge; 2] = [
         |duties| duties.iter().filter(|duty| duty.is_at_risk).count(),
     ),
     (
-        "namingo_deposit_flaws",
+        "namingo_deposit_warnings",
         "Warnings about the newest delivered deposit: a watermark after midnight, or findings of ICANN's tests",
         |duties| {
             let newest = duties.iter().find(|duty| duty.status == DutyStatus::Delivered);

@@ -49,9 +49,9 @@ pub struct SubjectRecord {
     /// Its handle, number or name.
     pub id: String,
     /// A stable word for why it can't be erased now; absent if it can.
-    pub kept_because: Option<String>,
+    pub retention_reason: Option<String>,
     /// When it is erased without a request, if that is known.
-    pub kept_until: Option<DateTime>,
+    pub retained_until: Option<DateTime>,
     pub fields: Vec<PersonalField>,
 }
 

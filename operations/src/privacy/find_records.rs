@@ -61,7 +61,7 @@ impl Findings {
     fn add(
         &mut self,
         (kind, id): (&str, &str),
-        (kept_because, kept_until): (Option<&str>, Option<Timestamp>),
+        (retention_reason, retained_until): (Option<&str>, Option<Timestamp>),
         fields: Vec<PersonalField>,
     ) -> Result<(), ApiError> {
         if self.records.len() == RECORDS_MAX {
@@ -69,12 +69,13 @@ impl Findings {
                 format!("more than {RECORDS_MAX} records have this address; name contacts by their handles");
             return Err(ApiError::bad_request("too_many_records", message));
         }
-        let (kept_because, kept_until) = (kept_because.map(str::to_owned), kept_until.map(DateTime));
+        let (retention_reason, retained_until) =
+            (retention_reason.map(str::to_owned), retained_until.map(DateTime));
         self.records.push(SubjectRecord {
             kind: kind.into(),
             id: id.into(),
-            kept_because,
-            kept_until,
+            retention_reason,
+            retained_until,
             fields,
         });
         Ok(())

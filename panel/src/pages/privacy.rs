@@ -115,12 +115,14 @@ fn subject(ctx: &RequestContext) -> ShowDataSubject {
 }
 
 fn record_card(ctx: &RequestContext, at: usize, record: &SubjectRecord) -> Card {
-    let state = match &record.kept_because {
+    let state = match &record.retention_reason {
         None => Inline::ok(ctx.t("privacy-erasable")),
         Some(reason) => Inline::warning(label(ctx, &format!("privacy-kept-{reason}"))),
     };
     let mut all = vec![Property::new(ctx.t("privacy-erasure"), state)];
-    all.extend(record.kept_until.map(|until| Property::new(ctx.t("privacy-until"), ctx.texts.date(until.0))));
+    all.extend(
+        record.retained_until.map(|until| Property::new(ctx.t("privacy-until"), ctx.texts.date(until.0))),
+    );
     all.extend(properties(ctx, &record.fields));
     let title = format!("{} {}", label(ctx, &format!("privacy-kind-{}", record.kind)), record.id);
     Card::new(format!("record-{at}"), title).section(Section::Properties(all))
@@ -132,7 +134,7 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
     if records.is_empty() {
         return page.block(Alert::new(Severity::Info, ctx.t("privacy-nothing")));
     }
-    let erasable = records.iter().filter(|record| record.kept_because.is_none()).count() as u64;
+    let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count() as u64;
     page = page.subtitle(
         ctx.t_args("privacy-found", &[("n", (records.len() as u64).into()), ("erasable", erasable.into())]),
     );

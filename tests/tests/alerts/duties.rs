@@ -16,7 +16,7 @@ fn duties_at_risk_fire_alerts() {
     run(&registry, 1, "registrar create no-id --name", &["Without an ID"]);
     set_account(&registry, &icann, "example", "not the password");
     set_destination(&registry, &agent, "escrow example");
-    prometheus.wait_firing("DepositFlawed");
+    prometheus.wait_firing("DepositHasWarnings");
     let failing = wait_for(&registry, 1, "deposit-report example", "failing");
     assert!(failing["error"].as_str().unwrap().contains("refused the login"), "{failing}");
     prometheus.wait_firing("DutyAtRisk");
