@@ -19,6 +19,7 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct ShowHost {
     /// The host name
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
 }
 
@@ -33,6 +34,7 @@ impl Query for ShowHost {
 #[serde(deny_unknown_fields)]
 pub struct CreateHost {
     /// The host name
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long = "registrar", value_name = "CLID")]
@@ -61,6 +63,7 @@ impl Mutation for CreateHost {
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateHost {
     /// The host name
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// Statuses to set: serverUpdateProhibited or serverDeleteProhibited
     #[arg(long, value_name = "STATUS", group = "change")]
@@ -76,6 +79,7 @@ pub struct UpdateHost {
     pub remove_addresses: Vec<IpAddr>,
     /// Its new name; all domains that use it follow
     #[arg(long = "rename", value_name = "NAME", group = "change")]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub new_name: Option<String>,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
@@ -99,6 +103,7 @@ impl Mutation for UpdateHost {
 #[serde(deny_unknown_fields)]
 pub struct DeleteHost {
     /// The host name
+    #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]

@@ -9,6 +9,7 @@ use crate::{
 };
 use clap::Subcommand;
 use operations::{CreateHost, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost};
+use registry::view::both_forms;
 
 #[derive(Debug, Subcommand)]
 pub enum HostCommand {
@@ -54,7 +55,7 @@ impl HostCommand {
 }
 
 fn render_change(name: &str, what: &str, changed: &HostChanged) -> Result<CommandOutput, CliError> {
-    let head = format!("{name} is {what} (svTRID {})\n", changed.svtrid);
+    let head = format!("{} is {what} (svTRID {})\n", both_forms(name), changed.svtrid);
     CommandOutput::new(changed, head + &changed.host.as_ref().map(render).unwrap_or_default())
 }
 
@@ -62,11 +63,11 @@ fn render(host: &HostView) -> String {
     let by = |who: &str| format!(" by {who}");
     let updated = |at| format!("{at}{}", host.updater.as_deref().map(by).unwrap_or_default());
     KeyValues::default()
-        .with("host", &host.name)
+        .with("host", &both_forms(&host.name))
         .with("registrar", &host.sponsor)
         .with_each("address", &host.addresses)
         .with_each("status", &host.statuses)
-        .with_optional("superordinate", host.below.as_ref())
+        .with_optional("superordinate", host.below.as_deref().map(both_forms))
         .with("created", &format!("{}{}", host.created, by(&host.creator)))
         .with_optional("updated", host.updated.map(updated))
         .with("ROID", &host.roid)

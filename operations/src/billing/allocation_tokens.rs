@@ -28,7 +28,7 @@ pub struct CreateToken {
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: String,
     /// Labels that the token is for
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     #[arg(long = "label", value_name = "LABEL")]
     pub labels: Vec<String>,
     /// Price classes that it is for [default: standard]

@@ -25,6 +25,7 @@ pub struct CountDomainCases {
     pub to: Option<String>,
     /// Only domains of this TLD
     #[arg(long, value_name = "TLD")]
+    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub tld: Option<String>,
 }
 

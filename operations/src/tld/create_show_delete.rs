@@ -166,7 +166,8 @@ pub struct TldView {
 }
 
 pub(crate) fn find_tld(view: &View, text: &str) -> Result<(DomainName, Tld), ApiError> {
-    let name = DomainName::parse(text).map_err(|error| Refusal::NameSyntax {
+    let parsed = if text.is_ascii() { DomainName::parse(text) } else { registry::view::parse_name(text) };
+    let name = parsed.map_err(|error| Refusal::NameSyntax {
         about: CommandField::Object,
         name: text.into(),
         fault: error,

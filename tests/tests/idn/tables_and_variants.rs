@@ -69,6 +69,28 @@ fn tables_decide_about_labels_and_their_variants() {
         assert!(admin(&registry, command).contains("рф (xn--p1ai)"), "{command:?}");
         assert!(admin(&registry, &[command, &["--json"]].concat()).contains("\"xn--p1ai\""), "{command:?}");
     }
+    admin(
+        &registry,
+        &[
+            "host",
+            "create",
+            "ns.müller.shop",
+            "--registrar",
+            "alpha",
+            "--address",
+            "192.0.2.1",
+            "--reason",
+            "test",
+        ],
+    );
+    assert!(
+        admin(&registry, &["host", "show", "ns.müller.shop"])
+            .contains("ns.müller.shop (ns.xn--mller-kva.shop)")
+    );
+    admin(&registry, &["token", "add", "shop", "--label", "bär"]);
+    assert!(admin(&registry, &["token", "list", "shop", "--json"]).contains("xn--br-via"));
+    admin(&registry, &["case", "statistics", "--tld", "рф"]);
+    admin(&registry, &["duty", "list", "--tld", "рф"]);
     assert!(admin(&registry, &["domain", "search", "üll"]).contains("(müller.shop)"));
     let (status, published) = http(registry.at(1, RDAP), "GET", "/idn/shop/de.xml").unwrap();
     assert!(status == 200 && published == fs::read_to_string(data.join("lgr/de.xml")).unwrap(), "{status}");
