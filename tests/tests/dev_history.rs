@@ -68,6 +68,13 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     assert!(screen.lines().count() <= 15 && screen.matches("/login/link?").count() == 2, "{screen}");
     assert!(!screen.contains("WARN") && !screen.contains("INFO"), "{screen}");
     assert!(!screen.contains("incomplete"), "{screen}");
+
+    // as docs/how-to/escrow.md says
+    let deposit = cluster.data_dir.join("deposit").display().to_string();
+    json(&cluster, &format!("export {deposit} --format deposit --tld test --reason test"));
+    let (_, report) = cluster.admin(1, &["rst", "run", "--deposit", &deposit, "--tld", "test"]);
+    let failed: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(" FAILED: ")?.0)).collect();
+    assert_eq!(failed, ["rde-07", "rde-08", "rde-09", "rde-10", "rde-13"], "{report}");
 }
 
 #[test]
