@@ -16,7 +16,7 @@ impl Parameters {
     pub(crate) fn parse(query: Option<&str>) -> Result<Parameters, RequestError> {
         let query = query.unwrap_or_default();
         if query.len() > QUERY_MAX {
-            return Err(RequestError::Parameter("The query string is longer than 8,192 octets."));
+            return Err(RequestError::Parameter("The query string is longer than 8,192 bytes."));
         }
         let decode = |text: &str| percent_decode(&text.replace('+', " "));
         let pair = |pair: &str| {

@@ -64,7 +64,7 @@ pub(crate) enum RequestError {
 impl fmt::Display for RequestError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
+            RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} bytes."),
             RequestError::NotOffered => f.write_str("This service does not offer that resource."),
             RequestError::NotImplemented => f.write_str("This service does not support that kind of query."),
             RequestError::PercentEncoding => f.write_str("The URL is not percent-encoded UTF-8."),

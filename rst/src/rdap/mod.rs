@@ -171,7 +171,7 @@ impl Run<'_> {
             self.row(case, format!("HEAD {path} at {}", server.address), || {
                 match http::expect(server, "HEAD", (&inputs.base_url, path), 200, error)?.body.len() {
                     0 => Ok(()),
-                    bytes => Err(Failure::new(error, "no body", format!("{bytes} octets"))),
+                    bytes => Err(Failure::new(error, "no body", format!("{bytes} bytes"))),
                 }
             });
         }
