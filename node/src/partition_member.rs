@@ -76,8 +76,10 @@ pub const TLD_PROBLEMS: [&str; 4] = [MISSING, DISPUTED, UNLISTED, DUPLICATE];
 struct Entry {
     name: String,
     listed: BTreeSet<String>,
-    /// The TLDs of its state. `None` until that can be read.
-    found: Option<BTreeSet<String>>,
+    /// The TLDs of its state.
+    found: BTreeSet<String>,
+    /// Whether its leader has ever confirmed that state. Until then, TLDs may still come.
+    is_confirmed: bool,
     error: Option<String>,
 }
 
@@ -86,7 +88,7 @@ struct Entry {
 fn routes(entries: &[Entry]) -> BTreeMap<&str, Route> {
     let mut routes = BTreeMap::new();
     for (index, entry) in entries.iter().enumerate() {
-        for tld in entry.found.iter().flatten() {
+        for tld in &entry.found {
             routes
                 .entry(tld.as_str())
                 .and_modify(|route| *route = Route::Unserved)
@@ -95,7 +97,7 @@ fn routes(entries: &[Entry]) -> BTreeMap<&str, Route> {
     }
     for (index, entry) in entries.iter().enumerate() {
         for tld in &entry.listed {
-            let is_missing = entry.found.as_ref().is_some_and(|found| !found.contains(tld));
+            let is_missing = entry.is_confirmed && !entry.found.contains(tld);
             routes.insert(tld.as_str(), if is_missing { Route::Unserved } else { Route::Partition(index) });
         }
     }
@@ -107,14 +109,13 @@ fn problems(
     own: &Entry,
     routes: &BTreeMap<&str, Route>,
 ) -> BTreeMap<String, &'static str> {
-    let Some(found) = &own.found else { return BTreeMap::new() };
     let problem = |tld: &String| match () {
         () if own.listed.contains(tld) => MISSING,
         () if entries.iter().any(|other| other.listed.contains(tld)) => DUPLICATE,
         () if routes.get(tld.as_str()) == Some(&Route::Unserved) => DISPUTED,
         () => UNLISTED,
     };
-    found.symmetric_difference(&own.listed).map(|tld| (tld.clone(), problem(tld))).collect()
+    own.found.symmetric_difference(&own.listed).map(|tld| (tld.clone(), problem(tld))).collect()
 }
 
 /// All partitions of the process. Queries use only `partitions`, and never take the lock.
@@ -203,11 +204,15 @@ pub struct PartitionMember {
 
 impl PartitionMember {
     /// Updates the routes from the node's state. Returns whether that could be read.
-    pub fn read_tlds(&self, cluster: &RaftNode, cache: &ViewCache) -> bool {
+    pub fn read_tlds(&self, cluster: &RaftNode, cache: &ViewCache, is_confirmed: bool) -> bool {
         let Ok(tlds) = cache.tlds(&cluster.store().view()) else { return false };
-        let found = Some(tlds.names().map(|(name, _)| name.to_string()).collect());
-        if self.table.lock()[self.index].found != found {
-            self.table.update(|entries| entries[self.index].found = found);
+        let found: BTreeSet<_> = tlds.names().map(|(name, _)| name.to_string()).collect();
+        let is_known = |entry: &Entry| entry.found == found && (entry.is_confirmed || !is_confirmed);
+        if !is_known(&self.table.lock()[self.index]) {
+            self.table.update(|entries| {
+                entries[self.index].found = found;
+                entries[self.index].is_confirmed |= is_confirmed;
+            });
         }
         true
     }
@@ -220,7 +225,7 @@ impl PartitionMember {
         loop {
             let asked = Instant::now();
             let is_confirmed = cluster.view(Freshness::Linearizable).await.is_ok();
-            if self.read_tlds(cluster, &cache) && is_confirmed {
+            if self.read_tlds(cluster, &cache, is_confirmed) && is_confirmed {
                 partitions.set_current_until(self.index, asked + CONFIRMATION_AGE_MAX);
             }
             partitions.open(self.index, cluster.clone());
@@ -244,7 +249,8 @@ mod tests {
         let set = |tlds: &str| tlds.split(' ').map(str::to_owned).collect::<BTreeSet<_>>();
         let entry = |listed, found: Option<&str>| Entry {
             listed: set(listed),
-            found: found.map(set),
+            found: found.map(set).unwrap_or_default(),
+ is_confirmed: found.is_some(),
             ..Entry::default()
         };
         let entries = [
@@ -260,6 +266,5 @@ mod tests {
             |index: usize| Vec::from_iter(problems(&entries, &entries[index], &routes).into_values());
         assert_eq!(listed(0), [DISPUTED, UNLISTED, MISSING]);
         assert_eq!(listed(1), [DUPLICATE, DISPUTED, DUPLICATE]);
-        assert!(listed(2).is_empty());
     }
 }

@@ -96,7 +96,7 @@ fn publish_node_info(
     cluster
         .set_service_addresses(listeners.map(|(service, at)| (service.to_owned(), at.to_string())).collect());
     if let Some(member) = partition {
-        member.read_tlds(cluster, &ViewCache::default());
+        member.read_tlds(cluster, &ViewCache::default(), false);
     }
     for (name, certificate) in
         [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]

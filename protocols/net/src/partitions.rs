@@ -262,16 +262,19 @@ impl<B> Partitions<B> {
         }
     }
 
-    /// The partitions that may have domains below `suffix`.
+    /// The partitions that may have domains below `suffix`. Empty if nobody answers for its TLD.
     pub fn below(&self, suffix: &str) -> PartitionSet {
         let routes = self.routes();
         let is_below = |tld: &str| tld.strip_suffix(suffix).is_some_and(|rest| rest.ends_with('.'));
-        let nested = routes.tlds().filter(|(tld, _)| is_below(tld)).map(|(_, route)| route);
-        let owners = nested.chain([routes.of(suffix.as_bytes())]).map(|route| match route {
-            Route::Partition(index) => Some(index),
-            Route::Unserved | Route::Foreign => None,
+        let nested = routes.tlds().filter_map(|(tld, route)| match route {
+            Route::Partition(index) if is_below(tld) => Some(index),
+            _ => None,
         });
-        owners.collect::<Option<PartitionSet>>().unwrap_or_else(|| self.all())
+        match routes.of(suffix.as_bytes()) {
+            Route::Partition(owner) => nested.chain([owner]).collect(),
+            Route::Unserved => PartitionSet::default(),
+            Route::Foreign => self.all(),
+        }
     }
 
     /// The open partitions of a selection, in the order in which they are asked.
@@ -329,7 +332,7 @@ mod tests {
         for name in ["", ".", "a.xxx", "xx.a", "axx"] {
             assert_eq!(routes.of(name.as_bytes()), Route::Foreign, "{name}");
         }
-        assert_eq!([two().below("xx"), two().below("yy"), two().below("x")].map(|set| set.0), [3, 2, 3]);
+        assert_eq!(["xx", "yy", "x", "zz"].map(|suffix| two().below(suffix).0), [3, 2, 3, 0]);
     }
 
     #[test]

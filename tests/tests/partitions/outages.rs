@@ -154,6 +154,7 @@ impl Setup {
             [json!({"test": "disputed"}), json!({"test": "disputed", "example": "duplicate"})]
         );
         self.edge.assert_status("new.test", "unavailable");
+        assert_eq!(self.edge.search("name=e*.test"), (Vec::new(), 503));
         self.edge.assert_status("south.example", "free");
         self.write_file("'xx', 'test'", "'com.xx', 'yy', 'example'");
         self.signal(Signal::HUP);
