@@ -93,9 +93,10 @@ struct DevArgs {
     /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=5))]
     edges: u64,
-    /// Number of clusters, each with its own TLDs: 1 to 3. Every edge answers for all of them, and there is at least one.
+    /// Number of clusters, each with its own TLDs: 1 to 3. It implies an edge, which answers for all.
     ///
-    /// The second has the TLDs test2 and example2, its data in DIR/partition-2, and all ports plus 3; the third plus 6.
+    /// The second has the TLDs test2 and example2, its data in DIR/partition-2, and all ports plus 3.
+    ///
     /// The first edge shows its partitions on port 7399, at /partitions.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=3))]
     partitions: u16,
@@ -163,6 +164,7 @@ struct RunArgs {
     /// Directory for a second administration socket, node-N.sock [env: NAMINGO_SOCKET_DIR]
     ///
     /// For users who may not enter the data directory. Only Unix accounts that are linked to a user can use it.
+    ///
     /// With --partitions, each socket is in a directory with the name of its partition.
     #[arg(long, value_name = "DIR")]
     socket_dir: Option<PathBuf>,

@@ -250,7 +250,7 @@ mod tests {
         let entry = |listed, found: Option<&str>| Entry {
             listed: set(listed),
             found: found.map(set).unwrap_or_default(),
- is_confirmed: found.is_some(),
+            is_confirmed: found.is_some(),
             ..Entry::default()
         };
         let entries = [
