@@ -6,6 +6,7 @@ use registry::{
     audit::record_list_export::ListExport,
     contact::ContactSearch,
     engine::tables::JOURNAL,
+    import::ExportBegin,
     retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
 use storage::Read;
@@ -17,6 +18,10 @@ fn reading_personal_data_is_for_staff_and_leaves_a_journal_row() {
         (Command::ContactSearch(ContactSearch { found: vec!["reg-1".into()] }), "reg-1"),
         (Command::RegistrantLookup(RegistrantLookup { name: "a.test".into() }), "a.test"),
         (Command::SubjectAccess(SubjectAccess { handles: vec!["adm-1".into()] }), "adm-1"),
+        (
+            Command::ExportBegin(ExportBegin { tlds: vec!["test".into()], personal: true }),
+            "test, with personal data",
+        ),
     ] {
         assert_eq!(fixture.refused(&ALPHA, command.clone()), Refusal::NotOperator);
         fixture.done(&operator().with_reason("ticket 7"), command.clone());

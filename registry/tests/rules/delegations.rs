@@ -297,3 +297,14 @@ fn key_names_are_unique_and_a_providers_zones_exist() {
     fixture.done(&operator(), provider("pier", None));
     assert_eq!(zone::providers(&fixture.view()).unwrap()[0].1.zones, [name("test")]);
 }
+
+#[test]
+fn the_progress_of_a_scan_is_stored_for_the_next_leader() {
+    let fixture = Fixture::new();
+    for (after, finished_s) in [(Some(name("a.example")), None), (None, Some(9))] {
+        let progress = Some(zone::ScanProgress { started_s: 1, finished_s, after, checked: 5, faulty: 1 });
+        let report = DelegationReport { domains: Vec::new(), progress: progress.clone() };
+        fixture.done(&Actor::System, Command::DelegationReport(Box::new(report)));
+        assert_eq!(zone::scan_progress(&fixture.view()).unwrap(), progress);
+    }
+}

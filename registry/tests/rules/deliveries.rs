@@ -219,3 +219,13 @@ fn the_state_of_midnight_ends_before_the_first_later_entry_and_has_the_work_due_
     assert!(domain::by_name(&settled, &name).unwrap().unwrap().expiry > midnight);
     assert!(domain::by_name(&fixture.view(), &name).unwrap().unwrap().expiry < midnight);
 }
+
+#[test]
+fn removing_a_destination_erases_its_credentials() {
+    let fixture = Fixture::new();
+    let secrets = || fixture.view().range(&registry::engine::tables::SEALED_VALUE, ..).count();
+    fixture.done(&operator(), set(Channel::Escrow));
+    assert_eq!(secrets(), 1);
+    fixture.done(&operator(), remove(Channel::Escrow));
+    assert_eq!(secrets(), 0);
+}

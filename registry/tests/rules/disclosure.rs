@@ -362,3 +362,18 @@ fn documents_are_deleted_after_retention() {
     assert_eq!(papers(), disclosure::DisclosureDocuments::default());
     assert_eq!(newest(&fixture, "shop.test").1.state(), DisclosureState::Granted);
 }
+
+#[test]
+fn closing_an_account_ends_its_token_for_good() {
+    let (fixture, by) = (with_disclosure_staff(), operator().with_reason("a letter"));
+    let token = || {
+        fixture.view().get(&registry::engine::tables::REQUESTER, &"police".to_owned()).unwrap().unwrap().token
+    };
+    let replace =
+        || Command::RequesterToken(disclosure::RequesterToken { name: "police".into(), token: [9; 32] });
+    fixture.done(&by, replace());
+    assert_eq!(token(), [9; 32]);
+    fixture.done(&by, Command::RequesterClose(disclosure::RequesterClose { name: "police".into() }));
+    assert!(matches!(fixture.run(&by, replace()), Outcome::Refused(_)));
+    assert_eq!(token(), [0; 32]);
+}

@@ -91,6 +91,8 @@ fn new_class_has_prices_and_is_never_more_expensive() {
         let refusal = fixture.refused(&operator_with_reason("agreed"), move_to(class));
         assert!(refusal.to_string().contains(words), "{refusal}");
     }
+    fixture.done(&operator_with_reason("agreed"), move_to("standard"));
+    assert_eq!(fee(&fixture, fees::FeeCommand::Renew, 1), 950);
 }
 
 #[test]

@@ -214,3 +214,12 @@ fn operator_can_waive_a_fee_and_the_price_is_recorded() {
     let from = registry::domain::by_name(&fixture.view(), &name).unwrap().unwrap().expiry.date();
     fixture.done(&ALPHA, Command::DomainRenew(DomainRenew { name: "a.example".into(), from, period: None }));
 }
+
+#[test]
+fn a_token_is_removed_once() {
+    let (fixture, remove) =
+        (Fixture::new(), Command::TokenRemove(TokenRemove { hash: TokenHash::new("open") }));
+    fixture.done(&operator(), token(1));
+    fixture.done(&operator(), remove.clone());
+    assert_eq!(fixture.refused(&operator(), remove).reason(), "not_found");
+}

@@ -137,3 +137,22 @@ fn a_lapsed_name_is_restored_after_the_proof_alone() {
     let delete = DomainDelete { name: "a.test".into(), cltrid: None };
     assert_eq!(fixture.refused(&ALPHA, Command::DomainDelete(delete)).reason(), "status_prohibits");
 }
+
+#[test]
+fn a_repeated_result_of_the_provider_changes_nothing() {
+    let (fixture, by) = (verifying(PendingState::In), operator().with_reason("checked"));
+    let result = |good, wrong| {
+        let Command::VerificationReview(review) = review("reg-1", good, wrong) else { unreachable!() };
+        Command::ProviderResult(Box::new(registry::verification::provider_result::ProviderResult {
+            reference: 7,
+            review,
+        }))
+    };
+    let stored = || contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap().1;
+    let (before, name) = (stored(), Claims::only(Claim::Name));
+    fixture.done(&by, result(name, Claims::NONE));
+    let verified = stored();
+    assert_ne!(verified, before);
+    fixture.done(&by, result(Claims::NONE, name));
+    assert_eq!(stored(), verified);
+}
