@@ -45,6 +45,8 @@ fn files(dir: &Path) -> Vec<PathBuf> {
 fn readable(registry: &TestCluster) -> BTreeSet<(String, u32)> {
     let location = registry.data_dir.join("backup");
     let before = files(&location);
+    // a journal row, because no second backup is written of the same log index
+    admin(registry, "contact show h-eve --reason test");
     admin(registry, "backup create");
     let is_part = |path: &PathBuf| path.file_name().unwrap().to_string_lossy().starts_with("part-");
     let parts = files(&location).into_iter().filter(|path| is_part(path) && !before.contains(path));
