@@ -4,16 +4,12 @@
 use crate::{
     Index, Key, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
     read_view::Layers,
+    row_cache::{CachedRows, RowCache},
     state_file::{FileTable, StateFile},
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
     transaction::{TableWrites, Writes},
 };
-use std::{
-    any::Any,
-    cell::{Cell, Ref, RefCell},
-    ops::RangeBounds,
-    sync::Arc,
-};
+use std::{any::Any, cell::{Cell, Ref, RefCell}, ops::RangeBounds, sync::Arc};
 
 pub(crate) use crate::merge_iterator::{Bounds, Direction, MergedRows};
 
@@ -22,6 +18,7 @@ pub struct ReadSource<'a> {
     pub(crate) header: &'a StateHeader,
     /// What a transaction has written, the newest first.
     pub(crate) writes: Option<[&'a Writes; 2]>,
+    pub(crate) cache: Option<&'a RowCache>,
     pub(crate) layers: &'a Layers,
     pub(crate) in_storage: Option<&'a Cell<bool>>,
 }
@@ -38,6 +35,7 @@ pub(crate) enum LookupHint {
 enum Location<'a> {
     /// The value is known, or that there is none.
     Memory(Option<&'a [u8]>),
+    Cache(Ref<'a, [u8]>),
     /// Only the file can tell.
     File(&'a FileTable),
 }
@@ -95,30 +93,37 @@ impl<'a> ReadSource<'a> {
         hint: LookupHint,
         f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
     ) -> Result<Option<T>, StorageError> {
-        match self.locate(meta, key, hint)? {
+        let (location, cache) = self.locate(meta, key, hint)?;
+        let f = |value: &[u8]| {
+            if let Some(cache) = cache {
+                cache.borrow_mut().insert(key, value);
+            }
+            f(value)
+        };
+        match location {
             Location::Memory(value) => value.map(f).transpose(),
+            Location::Cache(value) => f(&value).map(Some),
             Location::File(table) => table.get(key, f).map_err(|e| e.with_row(meta.name, key))?.transpose(),
         }
     }
 
     /// The part of [`ReadSource::find`] that is the same for all types. Also returns the cache that should get the row.
-    fn locate(
-        &self,
-        meta: TableMeta,
-        key: &[u8],
-        hint: LookupHint,
-    ) -> Result<(Location<'a>, Option<&'a RefCell<CachedRows>>), StorageError> {
+    fn locate(&self, meta: TableMeta, key: &[u8], hint: LookupHint) -> Result<(Location<'a>, Option<&'a RefCell<CachedRows>>), StorageError> {
         let slot = self.catalog().slot(meta)?;
         if let Some(value) = self.writes(slot).find_map(|writes| writes.get(key)) {
-            return Ok(Location::Memory(value.as_deref()));
+            return Ok((Location::Memory(value.as_deref()), None));
+        }
+        let cache = self.cache.and_then(|cache| cache.table(slot));
+        if let Some(value) = cache.and_then(|cache| CachedRows::get(cache, key)) {
+            return Ok((Location::Cache(value), None));
         }
         if let Some((_, value)) = self.layers.maps(slot).find_map(|map| map.get(key)) {
-            return Ok(Location::Memory(value));
+            return Ok((Location::Memory(value), cache));
         }
         let fingerprints = self.layers.fingerprints.as_deref().filter(|_| hint == LookupHint::MaybeAbsent);
         let table =
             self.state_file().table(slot).filter(|_| !fingerprints.is_some_and(|f| f.excludes(slot, key)));
-        Ok(table.map_or(Location::Memory(None), Location::File))
+        Ok((table.map_or(Location::Memory(None), Location::File), cache))
     }
 
     fn look_up<T>(

@@ -68,7 +68,7 @@ impl View {
 impl RawRead for View {
     fn source(&self) -> ReadSource<'_> {
         let layers = &self.layers;
-        ReadSource { header: &layers.header, writes: None, layers, in_storage: None }
+        ReadSource { header: &layers.header, writes: None, cache: None, layers, in_storage: None }
     }
 }
 

@@ -35,29 +35,25 @@ pub struct TableMeta {
     /// The name in files, errors and documentation. Names with a leading underscore are reserved.
     pub name: &'static str,
     pub kind: TableKind,
+    /// See [`Table::cached`].
+    pub is_cached: bool,
 }
 
 macro_rules! constructors {
     () => {
         /// A table that all nodes share.
         pub const fn new(id: u8, name: &'static str) -> Self {
-            Self {
-                meta: TableMeta { id, name, kind: TableKind::Replicated, is_cached: false },
-                _t: PhantomData,
-            }
+            Self { meta: TableMeta { id, name, kind: TableKind::Replicated, is_cached: false }, _t: PhantomData }
         }
 
         /// A table that is stored on this node only.
         pub const fn local(id: u8, name: &'static str) -> Self {
-            Self { meta: TableMeta { id, name, kind: TableKind::Local }, _t: PhantomData }
+            Self { meta: TableMeta { id, name, kind: TableKind::Local, is_cached: false }, _t: PhantomData }
         }
 
         /// A table that exists only in memory.
         pub const fn volatile(id: u8, name: &'static str) -> Self {
-            Self {
-                meta: TableMeta { id, name, kind: TableKind::Volatile, is_cached: false },
-                _t: PhantomData,
-            }
+            Self { meta: TableMeta { id, name, kind: TableKind::Volatile, is_cached: false }, _t: PhantomData }
         }
 
         pub const fn meta(&self) -> TableMeta {
@@ -74,6 +70,12 @@ pub struct Table<K, V> {
 
 impl<K, V> Table<K, V> {
     constructors!();
+
+    /// Makes batches keep the rows that they read in a hash table. For rows that many commands refer to.
+    #[must_use]
+    pub const fn cached(self) -> Self {
+        Self { meta: TableMeta { is_cached: true, ..self.meta }, _t: PhantomData }
+    }
 }
 
 /// Keys without values: `(…, id) -> ()`.
@@ -162,7 +164,7 @@ impl TableCatalog {
     /// `StorageError::Misuse` if the store was opened without this table.
     pub(crate) fn slot(&self, m: TableMeta) -> Result<usize, StorageError> {
         match self.by_id(m.id) {
-            Some((slot, known)) if known == m => Ok(slot),
+            Some((slot, known)) if (known.kind, known.name) == (m.kind, m.name) => Ok(slot),
             _ => Err(StorageError::Misuse(format!(
                 "table {} (id {}) is not in the list of this store",
                 m.name, m.id

@@ -5,9 +5,11 @@
 
 use crate::{
     Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View, codec,
+    lock_ignoring_poison::lock,
     memtable::Memtable,
     read_trait::{AsTx, LookupHint, RawRead, ReadSource},
     read_view::Layers,
+    row_cache::RowCache,
     state_digest,
     table_definition::{TableKind, TableMeta, encode_key},
 };
@@ -27,6 +29,8 @@ pub struct Tx {
     /// `next_id` and `digest` without the draft.
     savepoint: (u64, u128),
     layers: Arc<Layers>,
+    /// Empty, unless this is a batch.
+    cache: RowCache,
     asserts_old_values: bool,
     in_storage: Cell<bool>,
 }
@@ -64,9 +68,9 @@ pub struct WriteBatch<'s> {
 impl Tx {
     pub(crate) fn new(layers: Arc<Layers>, asserts_old_values: bool) -> Tx {
         let header = layers.header.clone();
-        let (kept, draft) = Default::default();
+        let (kept, draft, cache) = Default::default();
         let savepoint = (header.next_id, header.digest);
-        Tx { header, kept, draft, savepoint, layers, asserts_old_values, in_storage: Cell::new(false) }
+        Tx { header, kept, draft, savepoint, layers, cache, asserts_old_values, in_storage: Cell::new(false) }
     }
 
     /// Keeps what was written since the last call.
@@ -221,6 +225,7 @@ impl RawRead for Tx {
         ReadSource {
             header: &self.header,
             writes: Some([&self.draft, &self.kept]),
+            cache: Some(&self.cache),
             layers: &self.layers,
             in_storage: Some(&self.in_storage),
         }
@@ -231,7 +236,9 @@ impl Read for Tx {}
 
 impl<'s> WriteBatch<'s> {
     pub(crate) fn new(store: &'s Store, layers: Arc<Layers>) -> WriteBatch<'s> {
-        WriteBatch { tx: Tx::new(layers, store.asserts_old_values()), store }
+        let mut cache = std::mem::take(&mut *lock(&store.row_cache));
+        cache.begin(&layers.active);
+        WriteBatch { tx: Tx { cache, ..Tx::new(layers, store.asserts_old_values()) }, store }
     }
 
     /// Publishes the batch: new readers see all of it. `index` is its last log entry. `meta` is data that the consensus
@@ -241,10 +248,12 @@ impl<'s> WriteBatch<'s> {
     /// If `index` is lower than that of an earlier batch.
     pub fn commit(mut self, index: u64, meta: Arc<[u8]>) {
         self.tx.keep();
-        let tx = &self.tx;
+        let tx = &mut self.tx;
         assert!(index >= tx.header.index, "log index {index} after {}", tx.header.index);
         let header = StateHeader { index, meta, ..tx.header.clone() };
-        self.store.publish(header, tx.memtable());
+        let active = tx.memtable();
+        tx.cache.commit(&tx.kept, &active);
+        self.store.publish(header, active);
     }
 }
 
@@ -270,6 +279,7 @@ impl AsTx for WriteBatch<'_> {
 
 impl Drop for WriteBatch<'_> {
     fn drop(&mut self) {
+        *lock(&self.store.row_cache) = std::mem::take(&mut self.tx.cache);
         self.store.end_batch();
     }
 }

@@ -10,7 +10,7 @@ use storage::{
 type Key = (u16, String);
 type Rows = BTreeMap<Key, Text>;
 
-const STORED: Table<Key, Text> = Table::new(1, "stored");
+const STORED: Table<Key, Text> = Table::new(1, "stored").cached();
 const VOLATILE: Table<Key, Text> = Table::volatile(2, "volatile");
 const TABLES: [TableMeta; 3] = [STORED.meta(), VOLATILE.meta(), LEVEL.meta()];
 
@@ -218,8 +218,13 @@ fn a_snapshot_of_blocks_is_installed_as_blocks() {
     let (snapshot, mut stream) = (world.store.snapshot(), Vec::new());
     snapshot.write(&mut stream).unwrap();
     assert!(stream.len() > 1 << 20, "more than one frame");
-    let mut copy = World { rows: world.rows.clone(), ..World::new(6) };
+    let mut copy = World::new(6);
+    let (key, value) = world.rows.first_key_value().unwrap();
+    copy.write(vec![(key.clone(), Some(Text("cached".into())))], &[&STORED]);
+    assert!(copy.store.begin().has(&STORED, key).unwrap());
+    copy.rows = world.rows.clone();
     copy.store.import(&mut stream.as_slice(), snapshot.header()).unwrap();
+    assert_eq!(copy.store.begin().get(&STORED, key).unwrap().as_ref(), Some(value));
     assert!(copy.has_blocks());
     copy.check_file();
     copy.write_randomly(3, 3, &[&STORED]);

@@ -73,13 +73,13 @@ pub const COPY_QUEUE: Index<DomainName> = Index::new(76, "copy_queue");
 pub const DOMAIN_CONTACT: Index<(ContactId, DomainName)> = Index::new(8, "domain_contact");
 /// (host, domain): makes a host `linked`.
 pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host");
-pub const HOST: Table<HostId, Host> = Table::new(10, "host");
-pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name");
+pub const HOST: Table<HostId, Host> = Table::new(10, "host").cached();
+pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name").cached();
 /// (superordinate domain, host)
 pub const HOST_SUPERORDINATE: Index<(DomainName, HostId)> = Index::new(12, "host_superordinate");
-pub const CONTACT: Table<ContactId, Contact> = Table::new(13, "contact");
+pub const CONTACT: Table<ContactId, Contact> = Table::new(13, "contact").cached();
 /// Folded handle → contact.
-pub const CONTACT_HANDLE: Table<String, ContactId> = Table::new(14, "contact_handle");
+pub const CONTACT_HANDLE: Table<String, ContactId> = Table::new(14, "contact_handle").cached();
 /// (instant in ms, kind, object): deadlines.
 pub const DUE: Index<(i64, u8, TaskTarget)> = Index::new(15, "due");
 /// (registrar, message): the message queues.

@@ -19,6 +19,20 @@ struct Slot {
 pub(crate) struct Chunk {
     bytes: Vec<u8>,
     slots: Vec<Slot>,
+    /// The [`tag`] of each key. Scanning these takes less time than the cache misses of a binary search.
+    tags: Vec<u16>,
+}
+
+/// The memory of a row besides its key and value.
+const ROW_OVERHEAD: usize = size_of::<Slot>() + size_of::<u16>();
+
+/// A short hash. Keys with the same one only cost comparisons, at most those of one chunk.
+pub(crate) fn tag(key: &[u8]) -> u16 {
+    let mix = |hash: u64, word: u64| (hash.rotate_left(26) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    let (words, rest) = key.as_chunks();
+    let hash = words.iter().fold(0, |hash, word| mix(hash, u64::from_be_bytes(*word)));
+    let rest = rest.iter().fold(1, |word, byte| word << 8 | u64::from(*byte));
+    (mix(hash, rest) >> 48) as u16
 }
 
 fn offset(bytes: usize) -> u32 {
@@ -36,12 +50,12 @@ impl Chunk {
 
     /// The memory that the rows use.
     pub(crate) fn size(&self) -> usize {
-        self.bytes.len() + size_of_val(self.slots.as_slice())
+        self.bytes.len() + self.len() * ROW_OVERHEAD
     }
 
     /// The memory that one more row would use.
     pub(crate) fn size_of((key, value): Row<'_>) -> usize {
-        key.len() + value.map_or(0, <[u8]>::len) + size_of::<Slot>()
+        key.len() + value.map_or(0, <[u8]>::len) + ROW_OVERHEAD
     }
 
     fn start(&self, n: usize) -> usize {
@@ -61,6 +75,16 @@ impl Chunk {
         let row = &self.bytes[start as usize..self.start(n + 1)];
         let (key, value) = row.split_at((key_len & !TOMBSTONE) as usize);
         (key, (key_len & TOMBSTONE == 0).then_some(value))
+    }
+
+    /// The row with this key, which has this [`tag`].
+    pub(crate) fn get(&self, key: &[u8], tag: u16) -> Option<Row<'_>> {
+        const GROUP: usize = 32;
+        // without an early exit, a group is compared with vector instructions
+        let has_tag = |tags: &[u16]| tags.iter().fold(false, |found, other| found | (*other == tag));
+        let groups = self.tags.chunks(GROUP).enumerate().filter(|(_, tags)| has_tag(tags));
+        let mut rows = groups.flat_map(|(group, tags)| group * GROUP..group * GROUP + tags.len());
+        rows.find(|n| self.tags[*n] == tag && self.key(*n) == key).map(|n| self.row(n))
     }
 
     /// The number of the row with this key, or else of the first row after it.
@@ -89,11 +113,13 @@ impl Chunk {
 
     pub(crate) fn reserve(&mut self, rows: usize, bytes: usize) {
         self.slots.reserve(rows);
+        self.tags.reserve(rows);
         self.bytes.reserve(bytes);
     }
 
     pub(crate) fn shrink_to_fit(&mut self) {
         self.slots.shrink_to_fit();
+        self.tags.shrink_to_fit();
         self.bytes.shrink_to_fit();
     }
 
@@ -101,6 +127,7 @@ impl Chunk {
     pub(crate) fn push(&mut self, (key, value): Row<'_>) {
         let key_len = offset(key.len()) | if value.is_none() { TOMBSTONE } else { 0 };
         self.slots.push(Slot { start: offset(self.bytes.len()), key_len });
+        self.tags.push(tag(key));
         self.bytes.extend_from_slice(key);
         self.bytes.extend_from_slice(value.unwrap_or_default());
     }
@@ -110,6 +137,7 @@ impl Chunk {
         let bytes = from.start(rows.start)..from.start(rows.end);
         let shift = offset(self.bytes.len()).wrapping_sub(offset(bytes.start));
         let moved = |slot: &Slot| Slot { start: slot.start.wrapping_add(shift), ..*slot };
+        self.tags.extend_from_slice(&from.tags[rows.clone()]);
         self.slots.extend(from.slots[rows].iter().map(moved));
         self.bytes.extend_from_slice(&from.bytes[bytes]);
     }
@@ -119,6 +147,7 @@ impl Chunk {
         let bytes = self.start(rows);
         self.bytes.drain(..bytes);
         self.slots.drain(..rows);
+        self.tags.drain(..rows);
         self.slots.iter_mut().for_each(|slot| slot.start -= offset(bytes));
     }
 }

@@ -4,7 +4,7 @@
 //! place. Here a batch copies only the smallest run, and a run that has reached its limit is merged into the next.
 
 use super::{
-    chunk::{Chunk, Row},
+    chunk::{Chunk, Row, tag},
     sorted_run::SortedRun,
 };
 use std::sync::Arc;
@@ -27,7 +27,8 @@ impl RowMap {
     }
 
     pub(crate) fn get(&self, key: &[u8]) -> Option<Row<'_>> {
-        self.runs().find_map(|run| run.get(key))
+        let tag = tag(key);
+        self.runs().find_map(|run| run.get(key, tag))
     }
 
     /// The number of rows and their memory. A row that was replaced counts until its run is merged.

@@ -24,15 +24,13 @@ impl SortedRun {
     pub(crate) fn search(&self, key: &[u8]) -> Result<Position, Position> {
         let (Ok(n) | Err(n)) = self.separators.search(key);
         let Some(chunk) = self.chunks.get(n) else { return Err((0, 0)) };
-        // keys that only rise, such as those of the journal, are searched before they are written
-        if chunk.key(chunk.len() - 1) < key {
-            return Err((n, chunk.len()));
-        }
         chunk.search(key).map(|row| (n, row)).map_err(|row| (n, row))
     }
 
-    pub(crate) fn get(&self, key: &[u8]) -> Option<Row<'_>> {
-        self.search(key).ok().map(|(chunk, row)| self.chunks[chunk].row(row))
+    /// The row with this key, which has this tag.
+    pub(crate) fn get(&self, key: &[u8], tag: u16) -> Option<Row<'_>> {
+        let (Ok(n) | Err(n)) = self.separators.search(key);
+        self.chunks.get(n)?.get(key, tag)
     }
 
     pub(crate) fn end(&self) -> Position {

@@ -12,7 +12,7 @@ pub mod record {
 
 pub use record::Text;
 
-pub const NAMES: Table<(String, u8), Text> = Table::new(1, "names");
+pub const NAMES: Table<(String, u8), Text> = Table::new(1, "names").cached();
 pub const BY_NUMBER: Index<(u16, u64)> = Index::new(7, "by_number");
 pub const LOCAL: Table<u64, Text> = Table::local(3, "own");
 pub const CACHE: Table<u64, Text> = Table::volatile(4, "cache");
