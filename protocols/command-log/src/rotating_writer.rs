@@ -142,13 +142,20 @@ struct Writer {
     counts: Option<Arc<Mutex<DailyCounts>>>,
 }
 
+/// The writer lets records gather for this long. Waking it for each one would cost a session a system call.
+const GATHER_INTERVAL: Duration = Duration::from_millis(5);
+
 impl Writer {
     /// Runs until the last [`CommandLog`] is dropped. If a record can't be written, it is skipped, and a warning is
     /// logged once: EPP must go on.
     fn run(mut self, records: &Receiver<CommandRecord>) {
         let mut is_failing = false;
         loop {
-            let done = match records.recv_timeout(FLUSH_INTERVAL) {
+            let next = records.try_recv().or_else(|_| {
+                std::thread::sleep(GATHER_INTERVAL);
+                records.recv_timeout(FLUSH_INTERVAL)
+            });
+            let done = match next {
                 // a client that retries its login every second would keep it from being flushed
                 Ok(record) if self.counts.is_none() => self.write(&record).and_then(|()| self.flush()),
                 Ok(record) => self.write(&record),
