@@ -2,12 +2,12 @@
 //! readers switch to the file. A thread does this in production. A simulation calls both halves separately.
 
 use crate::{
-    StateHeader, StorageError, Store, View,
+    StateHeader, StorageError, Store,
     key_filter::{ChangeRecorder, FingerprintChange, Fingerprints, Loading},
     lock_ignoring_poison::lock,
     memtable::{Memtable, Row, RowMap},
     read_view::{FrozenMemtable, Layers},
-    state_file::{self, StateFile, TableWriter, convert},
+    state_file::{self, StateFile, TableWriter},
 };
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
@@ -40,6 +40,8 @@ pub enum FlushOutcome {
 pub(crate) struct FlushState {
     /// Committed to the file, but readers don't use it yet.
     pub(crate) committed: Option<CommittedFlush>,
+    /// The file after its conversion, until a flush has followed. Readers still use the plain one.
+    pub(crate) converted: Option<Arc<StateFile>>,
     /// Set while fingerprints are being loaded.
     pub(crate) loading: Option<Loading>,
     /// How often loading has started.
@@ -104,14 +106,15 @@ impl Store {
             return Ok(FlushOutcome::LogBehind { needs });
         }
         let recorder = self.recorder(&state, layers.fingerprints.as_deref());
-        let write = || match convert::is_due(&View { layers: layers.clone() })? {
-            true => self.write_memtable(&convert::to_blocks(&layers.state_file)?, frozen, recorder),
-            false => self.write_memtable(&layers.state_file, frozen, recorder),
+        let write = || {
+            let file = state.converted.clone().unwrap_or_else(|| layers.state_file.clone());
+            state.converted = self.convert_if_due(&file)?.map(Arc::new).or(state.converted.take());
+            self.write_memtable(state.converted.as_ref().unwrap_or(&file), frozen, recorder)
         };
         let written =
             catch_unwind(AssertUnwindSafe(write)).map_err(|panic| StorageError::panicked(&*panic))??;
         let Some(committed) = written else { return Ok(FlushOutcome::Cancelled) };
-        state.committed = Some(committed);
+        (state.committed, state.converted) = (Some(committed), None);
         Ok(FlushOutcome::Done { header: frozen.header.clone(), rows: frozen.rows.rows })
     }
 

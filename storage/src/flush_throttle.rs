@@ -148,6 +148,10 @@ impl FlushThrottle {
         self.is_stopping.store(is_stopping, Ordering::Relaxed);
     }
 
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.is_stopping.load(Ordering::Relaxed)
+    }
+
     /// Pauses a running flush for [`PAUSE_FACTOR`] times the time it worked since its last pause, unless it must hurry.
     /// The pause is short, because a stopping node waits for it.
     pub(crate) fn pause(&self) {

@@ -222,7 +222,7 @@ impl Store {
         let state_file = Arc::new(StateFile::open(Arc::new(db), self.catalog.clone())?);
         let renamed = self.disk.rename(NEW_FILE, STATE_FILE).and_then(|()| self.disk.sync_dir());
         renamed.map_err(|e| StorageError::io("put the new state file in place", &e))?;
-        (flush.committed, flush.loading) = (None, None);
+        (flush.committed, flush.converted, flush.loading) = (None, None, None);
         let fingerprints = self.fingerprints_of_empty(&state_file)?;
         self.publish_with(|l| {
             let (header, active) = (state_file.header.clone(), Arc::new(l.active.cleared()));

@@ -255,3 +255,24 @@ fn a_failure_during_the_conversion_loses_nothing() {
     }
     assert!(failures > 3);
 }
+
+#[test]
+fn the_conversion_waits_for_space_and_gives_way_to_a_stop() {
+    let mut world = World::new(8);
+    world.write_randomly(1000, 0, &[&STORED]);
+    world.flush();
+    world.raise_level(3);
+    world.disk.full_after(world.size().1 / 2);
+    world.flush();
+    world.disk.heal();
+    assert!(!world.has_blocks());
+    world.store.set_stopping(true);
+    world.write_randomly(1, 0, &[&STORED]);
+    world.flush();
+    world.check_file();
+    assert!(!world.has_blocks());
+    world.write_randomly(1, 0, &[&STORED]);
+    world.flush();
+    assert!(world.has_blocks());
+    world.check_file();
+}

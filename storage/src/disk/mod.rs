@@ -52,6 +52,14 @@ pub trait Disk: Debug + Send + Sync + 'static {
     /// # Errors
     /// The operating system's error.
     fn list(&self) -> io::Result<Vec<String>>;
+
+    /// Whether a copy of the file would fit on the disk. `true` if the disk can't tell.
+    ///
+    /// # Errors
+    /// `NotFound`, or the operating system's error.
+    fn has_room_for_copy(&self, _name: &str) -> io::Result<bool> {
+        Ok(true)
+    }
 }
 
 /// An open file with random access. A crash may lose what was not synced.

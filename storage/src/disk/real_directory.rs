@@ -6,7 +6,7 @@ use crate::StorageError;
 use std::{
     fs::{DirBuilder, File, OpenOptions, TryLockError},
     io,
-    os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt},
+    os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt},
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -66,6 +66,13 @@ impl Disk for DirDisk {
 
     fn exists(&self, name: &str) -> io::Result<bool> {
         self.file_path(name)?.try_exists()
+    }
+
+    fn has_room_for_copy(&self, name: &str) -> io::Result<bool> {
+        let disk = rustix::fs::fstatvfs(&self.directory)?;
+        // the file may have holes, which a copy doesn't need either
+        let bytes = self.file_path(name)?.metadata()?.blocks() * 512;
+        Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= bytes)
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {

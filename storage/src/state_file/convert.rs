@@ -1,32 +1,62 @@
 //! Converts a state file from plain rows to blocks, once no release that knows only the former can run any more.
 
-use super::{Layout, StateFile, TableWriter, definition, put_format, put_row_count};
-use crate::{Read, StorageError, View, codec::LEVEL};
+use super::{Layout, STATE_FILE, StateFile, TableWriter, definition, put_format, put_row_count};
+use crate::{Read, StorageError, Store, codec::LEVEL, merge_iterator::Direction};
+use std::{ops::Bound, sync::atomic::Ordering};
 
 /// The feature level from which rows are stored in blocks.
 const BLOCKS_FROM: u64 = 3;
+/// Rows between two checks whether to give up.
+const ROWS_PER_STEP: u64 = 10_000;
 
-/// Whether the state of this view must be stored in blocks, and is not.
-pub(crate) fn is_due(view: &View) -> Result<bool, StorageError> {
-    let file = &view.layers.state_file;
-    let has_level = file.layout == Layout::Plain && file.catalog.slot(LEVEL.meta()).is_ok();
-    Ok(has_level && view.get(&LEVEL, &0)?.is_some_and(|level| level >= BLOCKS_FROM))
+impl Store {
+    /// Converts the file if that is due and possible, and returns the result. Otherwise the next flush tries again:
+    /// plain rows work at every level.
+    pub(crate) fn convert_if_due(&self, file: &StateFile) -> Result<Option<StateFile>, StorageError> {
+        let has_level = file.layout == Layout::Plain && self.catalog.slot(LEVEL.meta()).is_ok();
+        if !has_level || self.view().get(&LEVEL, &0)?.is_none_or(|level| level < BLOCKS_FROM) {
+            return Ok(None);
+        }
+        if !self
+            .disk
+            .has_room_for_copy(STATE_FILE)
+            .map_err(|e| StorageError::io("find the free space", &e))?
+        {
+            tracing::warn!("the state file keeps its slower format until the disk has room for a copy of it");
+            return Ok(None);
+        }
+        to_blocks(file, || self.throttle.is_stopping() || self.cancel_flush.load(Ordering::Acquire))
+    }
 }
 
 /// Writes all rows again, in one transaction. Readers of `plain` are not disturbed.
-pub(crate) fn to_blocks(plain: &StateFile) -> Result<StateFile, StorageError> {
+fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<StateFile>, StorageError> {
     let mut w = plain.db.begin_write()?;
     w.set_quick_repair(true);
+    let mut converted = 0;
     for (slot, meta) in plain.catalog.metas().iter().enumerate() {
         let Some(table) = plain.table(slot) else { continue };
-        tracing::info!(table = meta.name, rows = table.rows, "converting the state file to feature level 3");
+        if table.rows >= ROWS_PER_STEP {
+            tracing::info!(
+                table = meta.name,
+                rows = table.rows,
+                "converting the state file to feature level 3"
+            );
+        }
         w.delete_table(definition(meta))?;
         let mut writer = TableWriter::open(&w, meta, Layout::Blocks)?;
-        table.for_each(|key, value| writer.append(key, value))?;
+        let mut rows = table.scan(Bound::Unbounded, Direction::Ascending)?;
+        while rows.advance()? {
+            writer.append(rows.key(), rows.value())?;
+            converted += 1;
+            if converted % ROWS_PER_STEP == 0 && gives_up() {
+                return Ok(None);
+            }
+        }
         writer.finish()?;
         put_row_count(&w, meta, table.rows)?;
     }
     put_format(&w, Layout::Blocks)?;
     w.commit()?;
-    StateFile::open(plain.db.clone(), plain.catalog.clone())
+    StateFile::open(plain.db.clone(), plain.catalog.clone()).map(Some)
 }

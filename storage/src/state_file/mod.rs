@@ -2,7 +2,7 @@
 //! that readers never need to open one.
 
 mod block_format;
-pub(crate) mod convert;
+mod convert;
 mod table_reader;
 mod table_writer;
 

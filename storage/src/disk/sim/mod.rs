@@ -153,6 +153,12 @@ impl Disk for SimDisk {
         Ok(lock(&self.0).names.contains_key(validate_name(name)?))
     }
 
+    fn has_room_for_copy(&self, name: &str) -> io::Result<bool> {
+        let d = lock(&self.0);
+        let file = *d.names.get(validate_name(name)?).ok_or(io::ErrorKind::NotFound)?;
+        Ok(d.free_bytes.is_none_or(|free| free >= d.files[file].current.len() as u64))
+    }
+
     fn remove(&self, name: &str) -> io::Result<()> {
         let mut d = lock(&self.0);
         d.find(name)?;
