@@ -66,7 +66,8 @@ impl PartitionsFile {
     /// Reads the `cluster.toml` of each partition.
     ///
     /// # Errors
-    /// A file can't be used, its node is not an edge, or two partitions name the same node.
+    /// A file can't be used, its node is not an edge, the first one has no public service, or two partitions name the
+    /// same node.
     pub fn load_clusters(&self) -> Result<Vec<ClusterFile>, ConfigError> {
         let mut files: Vec<ClusterFile> = Vec::new();
         for PartitionSection { name, config, node, .. } in &self.partitions {
@@ -82,6 +83,11 @@ impl PartitionsFile {
             if file.nodes.get(node).is_none_or(|section| section.role != ConfiguredRole::Edge) {
                 let advice = "`namingo-admin cluster add-node --role edge` adds one";
                 return Err(error("node", format!("{shown} has no edge [node.{node}]; {advice}")));
+            }
+            if files.is_empty() && !file.nodes[node].has_query_service() {
+                let advice = "the first partition sets the public addresses, so list the one with them first";
+                let reason = format!("[node.{node}] of {shown} has no whois, das, rdap or rdap_https; {advice}");
+                return Err(error("config", reason));
             }
             let mut earlier = self.partitions.iter().zip(&files);
             if let Some((other, _)) =
@@ -101,6 +107,11 @@ impl PartitionsFile {
 }
 
 impl NodeSection {
+    fn has_query_service(&self) -> bool {
+        let at = &self.addresses;
+        at.whois.is_some() || at.das.is_some() || at.rdap.is_some() || !self.https.rdap_https.is_empty()
+    }
+
     /// Removes the public services. An edge of several partitions opens them once for all.
     pub fn remove_public_services(&mut self) {
         (self.addresses.whois, self.addresses.das, self.addresses.rdap) = (None, None, None);
