@@ -48,6 +48,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::task::JoinSet;
+use tracing::Instrument;
 
 /// How often the leader checks whether it must advance the time or something is due. It does not back off, because the
 /// other nodes are ready only while it commits.
@@ -83,13 +84,14 @@ impl Jobs {
     ) {
         let operator = reseal_migrated_contacts::operator_certificate(bundle);
         tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo.clock().is_some()));
-        tasks.spawn(self.clone().announce_address(file.clone()));
-        tasks.spawn(self.clone().check_readiness());
-        tasks.spawn(self.clone().compare_digests());
-        tasks.spawn(self.clone().log_peer_events());
-        tasks.spawn(self.clone().count_domains());
-        tasks.spawn(self.clone().maintain_das_index());
-        tasks.spawn(self.clone().purge_log(u64::from(file.log_keep_mib) << 20));
+        // These also work on an edge, where the span names the partition in the log.
+        tasks.spawn(self.clone().announce_address(file.clone()).in_current_span());
+        tasks.spawn(self.clone().check_readiness().in_current_span());
+        tasks.spawn(self.clone().compare_digests().in_current_span());
+        tasks.spawn(self.clone().log_peer_events().in_current_span());
+        tasks.spawn(self.clone().count_domains().in_current_span());
+        tasks.spawn(self.clone().maintain_das_index().in_current_span());
+        tasks.spawn(self.clone().purge_log(u64::from(file.log_keep_mib) << 20).in_current_span());
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());
         tasks.spawn(self.clone().reencrypt());
