@@ -66,26 +66,43 @@ struct Progress {
     left: u16,
 }
 
-/// The partitions that allow this caller to search, and those of which that is not known.
+struct Searchable {
+    /// The partitions that allow this caller to search, and those of which that is not known.
+    allowed: PartitionSet,
+    /// Those that allow searches with a token.
+    offered: PartitionSet,
+}
+
+impl Searchable {
+    /// The allowed partitions of `scope`, or the refusal if all of them refuse.
+    fn within(&self, scope: PartitionSet) -> Result<PartitionSet, RdapError> {
+        match PartitionSet(self.allowed.0 & scope.0) {
+            allowed if !allowed.is_empty() || scope.is_empty() => Ok(allowed),
+            _ if PartitionSet(self.offered.0 & scope.0).is_empty() => Err(RdapError::NotImplemented),
+            _ => Err(RdapError::Unauthorized("Searches need the token of a requester account.")),
+        }
+    }
+}
+
 async fn searchable<B: Backend>(
     repositories: &Repositories<B>,
     has_token: bool,
-) -> Result<PartitionSet, RdapError> {
-    let (mut all, current) = (repositories.partitions.all(), repositories.partitions.current());
-    let mut is_offered = false;
+) -> Result<Searchable, RdapError> {
+    let (all, current) = (repositories.partitions.all(), repositories.partitions.current());
+    let (mut allowed, mut offered) = (all, PartitionSet::default());
     for index in 0..repositories.services.len() {
         let Some(Repository { backend, service }) = repositories.get(index) else { continue };
         let tlds = service.cache.tlds(&backend.view(Freshness::Local).await?)?;
-        is_offered |= tlds.any(|policy| policy.rdap_search.allows(true));
+        if tlds.any(|policy| policy.rdap_search.allows(true)) {
+            offered = offered.with(index);
+        }
         if current.contains(index) && !tlds.any(|policy| policy.rdap_search.allows(has_token)) {
-            all = all.without(index);
+            allowed = allowed.without(index);
         }
     }
-    match all.is_empty() {
-        true if is_offered => Err(RdapError::Unauthorized("Searches need the token of a requester account.")),
-        true => Err(RdapError::NotImplemented),
-        false => Ok(all),
-    }
+    let searchable = Searchable { allowed, offered };
+    searchable.within(all)?;
+    Ok(searchable)
 }
 
 /// The partitions that can have results. The domains of `shop*.example` are below `example`.
@@ -114,11 +131,10 @@ pub(crate) async fn respond<B: Backend>(
             .ok_or(RequestError::Parameter("The cursor is not from this search."))?,
         None => Cursor(1, SearchPosition::default(), None),
     };
+    let left = searchable.within(in_scope(repositories, &query, &parameters))?.0;
     client.rate_limit.take(EXTRA_QUERIES).map_err(|seconds| RdapError::TooMany { seconds })?;
     let turn = timeout(WAIT_MAX, TURN.acquire()).await.ok().and_then(Result::ok).ok_or(RdapError::Busy)?;
-    let (partitions, scope) = (repositories.partitions.clone(), in_scope(repositories, &query, &parameters));
-    // If no partition in scope allows searches, one of them still gives the empty page.
-    let left = Some(scope.0 & searchable.0).filter(|left| *left != 0).unwrap_or(scope.0);
+    let partitions = repositories.partitions.clone();
     let Progress { within, left } = progress.unwrap_or(Progress { within: None, left });
     let current = partitions.current();
     let index = PartitionSet(left & current.0).iter().next();
@@ -224,4 +240,19 @@ fn open_cursor(service: &RdapService, target: &str, cursor: &str) -> Option<Curs
         .open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(target), sealed)
         .ok()?;
     serde_json::from_slice(text).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_is_refused_if_all_partitions_in_scope_refuse() {
+        let searchable = Searchable { allowed: PartitionSet(0b001), offered: PartitionSet(0b101) };
+        let within = |scope| searchable.within(PartitionSet(scope));
+        assert!(matches!(within(0b011), Ok(PartitionSet(0b001))));
+        assert!(matches!(within(0b010), Err(RdapError::NotImplemented)));
+        assert!(matches!(within(0b110), Err(RdapError::Unauthorized(_))));
+        assert!(matches!(within(0), Ok(PartitionSet(0))));
+    }
 }
