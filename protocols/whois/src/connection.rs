@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use net::{ClientTimeouts, CloseReason, LineError, LineReader, Partitions, RateLimit, Service, Shutdown};
-use registry::{Backend, Freshness, RegistrarId, reports::Counter};
+use registry::{Backend, DomainName, Freshness, RegistrarId, reports::Counter};
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
     time::timeout,
@@ -100,7 +100,32 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
             None => is_conclusive = false,
         }
     }
+    if !partitions.is_single()
+        && let Query::Any(name) = query
+        && let Some((index, backend)) = find_external_host(partitions, &name).await
+    {
+        let response = lookup_in(backend, &context.partitions[index], &Query::NameServer(name)).await;
+        return response.unwrap_or_else(WhoisResponse::unavailable);
+    }
     first.filter(|_| is_conclusive).unwrap_or_else(WhoisResponse::unavailable)
+}
+
+/// The first partition that has `name` as a host, other than that of its TLD. Those that lack it count no query.
+async fn find_external_host<'p, B: Backend>(
+    partitions: &'p Partitions<B>,
+    name: &DomainName,
+) -> Option<(usize, &'p B)> {
+    let selection = partitions.select_host(name.as_str());
+    let owner = selection.owner?;
+    for (index, backend) in partitions.backends(selection) {
+        if index != owner
+            && let Ok(view) = backend.view(Freshness::Local).await
+            && matches!(registry::view::host(&view, name), Ok(Some(_)))
+        {
+            return Some((index, backend));
+        }
+    }
+    None
 }
 
 /// `None` if the state can't be read.
