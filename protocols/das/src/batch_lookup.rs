@@ -36,6 +36,12 @@ impl<'a, B> BatchLookup<'a, B> {
             _ => return Ok(DasStatus::Unavailable),
         };
         match self.status_in(index, name, scratch) {
+            Ok(DasStatus::Invalid)
+                if self.routes.may_have_unknown_tld(name)
+                    && self.current != self.context.partitions.all() =>
+            {
+                Ok(DasStatus::Unavailable)
+            }
             Ok(status) if status == DasStatus::Registered || self.current.contains(index) => Ok(status),
             Ok(_) => Ok(DasStatus::Unavailable),
             Err(error) if self.context.partitions.is_single() => Err(error),

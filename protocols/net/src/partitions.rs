@@ -105,6 +105,16 @@ impl Routes {
             .as_ref()
             .is_some_and(|table| name.len() <= table.longest && table.by_tld.contains_key(name.as_bytes()))
     }
+
+    /// Whether neither a name nor its parent is one of [`Routes::tlds`]. A partition that is not current may then have
+    /// a longer TLD for it. Never true on a node of one cluster.
+    #[inline]
+    pub fn may_have_unknown_tld(&self, name: &[u8]) -> bool {
+        self.0.as_ref().is_some_and(|table| {
+            let parent = name.splitn(2, |byte| *byte == b'.').last().unwrap_or(name);
+            !table.by_tld.contains_key(parent) && !table.by_tld.contains_key(name)
+        })
+    }
 }
 
 /// The partitions to ask for one query, in turn, until one has the object.
@@ -225,7 +235,8 @@ impl<B> Partitions<B> {
         Selection { owner: None, others: self.all(), is_conclusive: self.current() == self.all() }
     }
 
-    /// For a domain. A foreign name is in doubt while any partition is not current, because that may have a new TLD.
+    /// For a domain. A name that is foreign, or two or more labels below its TLD, is in doubt while any partition is not
+    /// current, because that may have a new TLD.
     pub fn select_domain(&self, name: &str) -> Selection {
         let routes = self.routes();
         let owner = match routes.of(name.as_bytes()) {
@@ -239,6 +250,9 @@ impl<B> Partitions<B> {
             others: PartitionSet::default(),
             is_conclusive: current.contains(owner),
         };
+        if routes.may_have_unknown_tld(name.as_bytes()) {
+            selection.is_conclusive = current == self.all();
+        }
         // The TLD com.xx may also be a domain of xx, which delegates it.
         if routes.is_tld(name)
             && let Some((_, parent)) = name.split_once('.')
@@ -253,13 +267,11 @@ impl<B> Partitions<B> {
     /// For a name server. The partitions of other TLDs may have it as an external host.
     pub fn select_host(&self, name: &str) -> Selection {
         let selection = self.select_domain(name);
-        match selection.owner {
-            // their copies have no addresses, so they can't stand in for the owner's
-            Some(owner) if selection.is_conclusive => {
-                Selection { others: self.all().without(owner), ..selection }
-            }
-            _ => selection,
-        }
+        let Some(owner) = selection.owner.filter(|_| !self.is_single()) else { return selection };
+        let (all, current) = (self.all(), self.current());
+        // their copies have no addresses, so they can't stand in for the owner's
+        let others = if current.contains(owner) { all.without(owner) } else { selection.others };
+        Selection { owner: Some(owner), others, is_conclusive: current == all }
     }
 
     /// The partitions that may have domains below `suffix`. Empty if nobody answers for its TLD.
@@ -340,12 +352,16 @@ mod tests {
         let partitions = two();
         let domain = |name| asked(&partitions, partitions.select_domain(name));
         let host = |name| asked(&partitions, partitions.select_host(name));
-        assert_eq!([domain("a.xx"), host("ns.a.xx")], [("a".into(), true), ("a".into(), true)]);
+        assert_eq!([domain("a.xx"), domain("xx")], [("a".into(), true), ("a".into(), true)]);
+        assert_eq!([host("a.xx"), host("ns.a.xx")], [("a".into(), false), ("a".into(), false)]);
+        assert_eq!(domain("a.unlisted.xx"), ("a".into(), false));
         assert_eq!([domain("a.com.xx"), host("ns.a.yy")], [(String::new(), false), (String::new(), false)]);
         assert_eq!(domain("a.other"), ("a".into(), false));
         partitions.open(1, 'b');
         assert_eq!(domain("a.com.xx"), ("b".into(), false));
+        assert_eq!([host("ns.a.xx"), host("ns.a.yy")], [("ab".into(), false), ("b".into(), false)]);
         partitions.set_current_until(1, Instant::now() + Duration::from_secs(3600));
+        assert_eq!(domain("a.unlisted.xx"), ("a".into(), true));
         assert_eq!([domain("a.com.xx"), domain("com.xx")], [("b".into(), true), ("ba".into(), true)]);
         assert_eq!([domain("a.other"), host("ns.a.yy")], [("ab".into(), true), ("ba".into(), true)]);
         assert_eq!(domain("a.zz"), (String::new(), false));

@@ -98,15 +98,16 @@ impl Setup {
         self.edge.assert_status("shop.xx", "registered");
         self.edge.assert_status("new.xx", "free");
         assert_eq!(self.edge.search("name=s*.example").1, 200);
-        let paths = ["/help", "/entity/9995", "/nameserver/ns1.demo-dns.example", "/nameserver/ns.new.xx"];
-        assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200, 200, 200, 404]);
+        let paths = ["/help", "/entity/9995", "/nameserver/ns1.demo-dns.example"];
+        assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200; 3]);
         assert_eq!(self.readiness(), [200, 200, 503]);
     }
 
     #[track_caller]
     fn assert_south_denies_nothing(&self) {
         assert_eq!((&*self.edge.das("com.xx"), self.edge.rdap("/domain/com.xx").0), ("unavailable", 503));
-        for name in ["new.com.xx", "new.yy", "new.elsewhere"] {
+        assert_eq!(self.edge.rdap("/nameserver/ns.new.xx").0, 503);
+        for name in ["new.com.xx", "new.yy", "new.elsewhere", "new.unlisted.xx"] {
             self.edge.assert_status(name, "unavailable");
         }
         for path in
@@ -138,6 +139,9 @@ impl Setup {
         ];
         assert_eq!(paths.map(|path| self.edge.rdap(path).0), [200, 200, 404, 404]);
         assert!(whois(self.edge.whois, "registrar delta").unwrap().contains("Delta Ltd"));
+        // an external host of south in a TLD of north
+        assert!(whois(self.edge.whois, "ns.host.xx").unwrap().contains("Server Name:"));
+        assert_eq!(self.edge.rdap("/nameserver/ns.new.xx").0, 404);
         assert_eq!(
             self.edge.search("name=shop*"),
             (["shop.xx", "shop.com.xx", "shop.yy"].map(String::from).into(), 200)
@@ -201,7 +205,9 @@ impl Drop for Setup {
 fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     let mut setup = Setup::new();
     admin(&setup.south, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
-    admin(&setup.south, &["host", "create", "ns.host.elsewhere", "--registrar", "alpha", "--reason", "test"]);
+    for host in ["ns.host.elsewhere", "ns.host.xx"] {
+        admin(&setup.south, &["host", "create", host, "--registrar", "alpha", "--reason", "test"]);
+    }
     assert_eq!(setup.south.session(1, "alpha").create("south.example").unwrap().code, 1000);
 
     // never reached
@@ -263,8 +269,10 @@ fn the_edge_runs_without_its_first_partition_but_not_with_a_wrong_file() {
     assert!(refusal().contains("every partition has failed"));
     let path = setup.north.data_dir.join("partitions.toml");
     let (text, south) = (fs::read_to_string(&path).unwrap(), setup.south.data_dir.display().to_string());
+    let without_services = format!("'{south}/cluster.toml'");
     for (old, new, expected) in [
         ("node = 2", "node = 1", "has no edge [node.1]"),
+        ("'cluster.toml'", without_services.as_str(), "has no whois, das, rdap or rdap_https"),
         ("'cluster.toml'", "'gone.toml'", "partition.north.config: there is no file"),
         (&south, setup.north.data_dir.to_str().unwrap(), "is also the directory of north"),
     ] {

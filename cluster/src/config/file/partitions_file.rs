@@ -86,7 +86,8 @@ impl PartitionsFile {
             }
             if files.is_empty() && !file.nodes[node].has_query_service() {
                 let advice = "the first partition sets the public addresses, so list the one with them first";
-                let reason = format!("[node.{node}] of {shown} has no whois, das, rdap or rdap_https; {advice}");
+                let reason =
+                    format!("[node.{node}] of {shown} has no whois, das, rdap or rdap_https; {advice}");
                 return Err(error("config", reason));
             }
             let mut earlier = self.partitions.iter().zip(&files);

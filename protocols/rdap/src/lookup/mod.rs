@@ -221,7 +221,9 @@ impl<'a, B> Lookup<'a, B> {
         }
         let texts = self.page.texts;
         let (status, domain) = (self.status(&name)?, view::domain(db, &service.cache, &name)?);
-        if status == DasStatus::Unavailable && domain.is_none() {
+        let is_in_doubt = self.partitions.routes().may_have_unknown_tld(typed.as_str().as_bytes())
+            && self.current != self.partitions.all();
+        if (status == DasStatus::Unavailable || is_in_doubt) && domain.is_none() {
             return Err(RdapError::Unavailable);
         }
         let mut verdict = Verdict::new(texts, &name, status);
