@@ -9,7 +9,12 @@ use crate::{
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
     transaction::{TableWrites, Writes},
 };
-use std::{any::Any, cell::{Cell, Ref, RefCell}, ops::RangeBounds, sync::Arc};
+use std::{
+    any::Any,
+    cell::{Cell, Ref, RefCell},
+    ops::RangeBounds,
+    sync::Arc,
+};
 
 pub(crate) use crate::merge_iterator::{Bounds, Direction, MergedRows};
 
@@ -108,7 +113,12 @@ impl<'a> ReadSource<'a> {
     }
 
     /// The part of [`ReadSource::find`] that is the same for all types. Also returns the cache that should get the row.
-    fn locate(&self, meta: TableMeta, key: &[u8], hint: LookupHint) -> Result<(Location<'a>, Option<&'a RefCell<CachedRows>>), StorageError> {
+    fn locate(
+        &self,
+        meta: TableMeta,
+        key: &[u8],
+        hint: LookupHint,
+    ) -> Result<(Location<'a>, Option<&'a RefCell<CachedRows>>), StorageError> {
         let slot = self.catalog().slot(meta)?;
         if let Some(value) = self.writes(slot).find_map(|writes| writes.get(key)) {
             return Ok((Location::Memory(value.as_deref()), None));

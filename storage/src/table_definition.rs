@@ -43,7 +43,10 @@ macro_rules! constructors {
     () => {
         /// A table that all nodes share.
         pub const fn new(id: u8, name: &'static str) -> Self {
-            Self { meta: TableMeta { id, name, kind: TableKind::Replicated, is_cached: false }, _t: PhantomData }
+            Self {
+                meta: TableMeta { id, name, kind: TableKind::Replicated, is_cached: false },
+                _t: PhantomData,
+            }
         }
 
         /// A table that is stored on this node only.
@@ -53,7 +56,10 @@ macro_rules! constructors {
 
         /// A table that exists only in memory.
         pub const fn volatile(id: u8, name: &'static str) -> Self {
-            Self { meta: TableMeta { id, name, kind: TableKind::Volatile, is_cached: false }, _t: PhantomData }
+            Self {
+                meta: TableMeta { id, name, kind: TableKind::Volatile, is_cached: false },
+                _t: PhantomData,
+            }
         }
 
         pub const fn meta(&self) -> TableMeta {

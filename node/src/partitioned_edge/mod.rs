@@ -182,7 +182,7 @@ async fn reload_tlds(mut hangups: Option<Signal>, started: PartitionsFile, table
                 "SIGHUP: more than `tlds` has changed in the partitions' file: restart the edge"
             ),
             Err(reason) => {
-                tracing::error!(%reason, "SIGHUP: the partitions' file can't be used, and counts as unchanged")
+                tracing::error!(%reason, "SIGHUP: the partitions' file can't be used, and counts as unchanged");
             }
         }
     }

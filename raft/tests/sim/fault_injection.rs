@@ -116,9 +116,9 @@ impl World {
             for id in self.inject_one() {
                 let is_killed = self.lock().rng.permille(500);
                 if is_killed {
-                    self.kill(id)
+                    self.kill(id);
                 } else {
-                    self.crash(id)
+                    self.crash(id);
                 }
                 let rest = self.lock().downtime_ms();
                 asleep.insert(id, now + ms(rest));

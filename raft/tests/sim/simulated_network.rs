@@ -122,7 +122,7 @@ impl SimNet {
                 inner.message(format_args!("{from} > {to} {lane:?} {bytes} octets, {after_ms} ms"));
             }
             Delivery::Lost | Delivery::Unreachable => {
-                inner.message(format_args!("{from} > {to} {lane:?} lost"))
+                inner.message(format_args!("{from} > {to} {lane:?} lost"));
             }
         }
         fate
