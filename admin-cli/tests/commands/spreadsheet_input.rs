@@ -188,10 +188,8 @@ async fn names_are_reserved_as_they_are_typed() {
     assert_ends(&with_file(&node, reserve, "seventh\na,b\n").await, 2, &["f:2: the row has 2 cells"]);
     let shown = run_ok(&node, &["tld", "show", "example", "--names"]).await;
     let labels = Vec::from_iter(shown.lines().filter_map(|line| Some(line.split_once(".example ")?.0)));
-    assert_eq!(
-        labels,
-        ["365", "fifth", "first", "fourth", "name", "second", "sixth", "third", "xn--bcher-kva"]
-    );
+    assert_eq!(labels, ["365", "fifth", "first", "fourth", "name", "second", "sixth", "third", "bücher"]);
+    assert!(shown.contains("xn--bcher-kva.example"), "{shown}");
 }
 
 #[tokio::test]
