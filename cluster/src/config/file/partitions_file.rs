@@ -81,7 +81,7 @@ impl PartitionsFile {
             }
             let file = ClusterFile::load(&path)?;
             if file.nodes.get(node).is_none_or(|section| section.role != ConfiguredRole::Edge) {
-                let advice = "`namingo-admin cluster add-node --role edge` adds one";
+                let advice = "`cluster add-node --role edge` adds one";
                 return Err(error("node", format!("{shown} has no edge [node.{node}]; {advice}")));
             }
             if files.is_empty() && !file.nodes[node].has_query_service() {
