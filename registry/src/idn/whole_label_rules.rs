@@ -40,8 +40,7 @@ pub enum Matcher {
 impl LabelRule {
     /// Whether the rule matches anywhere in the label. `anchor`: the positions of the code points whose context it is.
     pub(super) fn matches(&self, label: &[char], anchor: Option<&Range<usize>>) -> bool {
-        label.len() <= CHARS_MAX
-            && self.matcher.advance(label, anchor, u64::MAX >> (CHARS_MAX - label.len())) != 0
+        label.len() <= CHARS_MAX && self.matcher.advance(label, anchor, all_positions(label)) != 0
     }
 
     /// Whether it matches only the empty label. Tables switch code points and variants off with such a rule.
@@ -50,11 +49,21 @@ impl LabelRule {
     }
 }
 
+/// The start and the end of a label, and the positions between its code points.
+fn all_positions(label: &[char]) -> u64 {
+    u64::MAX >> (CHARS_MAX - label.len())
+}
+
 impl Matcher {
     fn advance(&self, label: &[char], anchor: Option<&Range<usize>>, from: u64) -> u64 {
         let step = |accepts: &dyn Fn(char) -> bool| {
-            let accepted = label.iter().enumerate().filter(|(at, c)| (from >> at) & 1 == 1 && accepts(**c));
-            accepted.fold(0, |to, (at, _)| to | (2_u64 << at))
+            let (mut open, mut to) = (from & !(1_u64 << label.len()), 0);
+            while open != 0 {
+                let at = open.trailing_zeros();
+                to |= u64::from(accepts(label[at as usize])) << (at + 1);
+                open &= open - 1;
+            }
+            to
         };
         match self {
             _ if from == 0 => 0,
@@ -68,6 +77,12 @@ impl Matcher {
             Matcher::Choice(options) => {
                 options.iter().fold(0, |to, option| to | option.advance(label, anchor, from))
             }
+            // tables enable code points with `<any count="0+"/>`, so a label may need this for each of its own
+            Matcher::Repeat { inner, min: 0, max }
+                if **inner == Matcher::Any && usize::from(*max) >= label.len() =>
+            {
+                all_positions(label) & (u64::MAX << from.trailing_zeros())
+            }
             Matcher::Repeat { inner, min, max } => {
                 let mut reached = (0..*min).fold(from, |at, _| inner.advance(label, anchor, at));
                 let mut new = reached;
@@ -79,6 +94,23 @@ impl Matcher {
                     reached |= new;
                 }
                 reached
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_of_any_code_points_ends_where_single_steps_do() {
+        let repeat = |inner, max| Matcher::Repeat { inner: Box::new(inner), min: 0, max };
+        for (length, max) in [(0, 63), (5, 4), (5, 5), (5, 63), (63, 62), (63, 63)] {
+            let label = vec!['a'; length];
+            let (any, letter) = (repeat(Matcher::Any, max), repeat(Matcher::Char('a'), max));
+            for from in (0..=length).flat_map(|at| [1 << at, 1 << at | 1 << length]) {
+                assert_eq!(any.advance(&label, None, from), letter.advance(&label, None, from), "{from:b}");
             }
         }
     }
