@@ -21,6 +21,9 @@ const RETIRED_MAX: usize = 4;
 /// Rows written between two pauses and checks for cancellation.
 const ROWS_PER_STEP: usize = 1024;
 
+/// A flush of this many rows may rewrite most pages of a table. An extra commit before it saves room for a third copy.
+const RECLAIM_ROWS_MIN: usize = 10_000;
+
 /// The result of a flush.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FlushOutcome {
@@ -144,9 +147,11 @@ impl Store {
         frozen: &FrozenMemtable,
         mut recorder: Option<ChangeRecorder>,
     ) -> Result<Option<CommittedFlush>, StorageError> {
-        let mut w = current.db.begin_write()?;
-        // without this, the next start after a crash takes 21 s for an 8 GB file
-        w.set_quick_repair(true);
+        if frozen.rows.rows >= RECLAIM_ROWS_MIN {
+            // redb reuses the pages that the last flush replaced only after another commit
+            state_file::begin_write(&current.db)?.commit()?;
+        }
+        let w = state_file::begin_write(&current.db)?;
         let _working = self.throttle.start();
         for (slot, meta) in self.catalog.metas().iter().enumerate() {
             let Some(changes) = frozen.rows.map(slot).map(RowMap::to_run) else { continue };

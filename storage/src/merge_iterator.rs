@@ -16,6 +16,14 @@ pub(crate) enum Direction {
     Descending,
 }
 
+impl Direction {
+    /// A scan splits the rows at its bound, and reads those on one side. Whether the row at the bound comes before
+    /// the split, in key order.
+    pub(crate) fn splits_after(self, from: Bound<&[u8]>) -> bool {
+        matches!(from, Bound::Excluded(_)) == (self == Direction::Ascending)
+    }
+}
+
 pub(crate) type Bounds = (Bound<Vec<u8>>, Bound<Vec<u8>>);
 
 /// A key and its value.
@@ -99,7 +107,7 @@ impl<'a> MergedRows<'a> {
         };
         let is_ascending = self.direction == Direction::Ascending;
         let split = match run.search(key) {
-            Ok((chunk, row)) if matches!(from, Bound::Excluded(_)) == is_ascending => (chunk, row + 1),
+            Ok((chunk, row)) if self.direction.splits_after(from) => (chunk, row + 1),
             Ok(at) | Err(at) => at,
         };
         self.push(if is_ascending { run.range(split, run.end()) } else { run.range((0, 0), split) });

@@ -126,15 +126,20 @@ impl World {
         sizes.iter().find(|size| size.name == "stored").map_or((0, 0), |size| (size.rows, size.bytes))
     }
 
-    /// Whether the file says somewhere that it has blocks. The store is closed meanwhile.
+    /// Whether the file says somewhere that it has blocks.
     fn has_blocks(&mut self) -> bool {
+        self.file().windows(15).any(|text| text == b"namingo state 3")
+    }
+
+    /// Reads the state file. The store is closed meanwhile.
+    fn file(&mut self) -> Vec<u8> {
         self.store = Store::memory(&TABLES);
         let file = storage::Disk::open(&self.disk, "state.redb").unwrap();
         let mut bytes = vec![0; usize::try_from(file.size().unwrap()).unwrap()];
         file.read(0, &mut bytes).unwrap();
         drop(file);
         self.store = open(&self.disk);
-        bytes.windows(15).any(|text| text == b"namingo state 3")
+        bytes
     }
 }
 
@@ -184,6 +189,21 @@ fn rows_with_rising_keys_fill_their_pages_however_they_are_flushed() {
     }
     world.check_file();
     assert!(world.size().1 < 1000 * 120, "{:?}", world.size());
+}
+
+#[test]
+fn a_table_that_each_flush_rewrites_has_at_most_two_copies_in_the_file() {
+    let mut world = World::new(5);
+    world.raise_level(3);
+    for letter in ["a", "b", "c", "d"] {
+        let row = |n| ((7, format!("{n:05}")), Some(Text(letter.repeat(100))));
+        world.write((0..12_000).map(row).collect(), &[&STORED]);
+        world.flush();
+    }
+    let table = world.size().1;
+    let written =
+        world.file().chunks(4096).filter(|page| page.iter().any(|byte| *byte != 0)).count() as u64 * 4096;
+    assert!(written < table * 5 / 2, "{written} bytes for a table of {table}");
 }
 
 #[test]

@@ -31,8 +31,7 @@ impl Store {
 
 /// Writes all rows again, in one transaction. Readers of `plain` are not disturbed.
 fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<StateFile>, StorageError> {
-    let mut w = plain.db.begin_write()?;
-    w.set_quick_repair(true);
+    let w = super::begin_write(&plain.db)?;
     let mut converted = 0;
     for (slot, meta) in plain.catalog.metas().iter().enumerate() {
         let Some(table) = plain.table(slot) else { continue };

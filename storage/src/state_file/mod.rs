@@ -119,6 +119,14 @@ pub(crate) fn open_database(
     })
 }
 
+/// Begins a transaction that also saves redb's allocator. Without that, the next start after a crash takes 21 s for an
+/// 8 GB file.
+pub(crate) fn begin_write(db: &Database) -> Result<WriteTransaction, StorageError> {
+    let mut w = db.begin_write()?;
+    w.set_quick_repair(true);
+    Ok(w)
+}
+
 /// Writes the first transaction of a new file. It creates every table, because redb can't read a missing one.
 pub(crate) fn initialize(
     w: &WriteTransaction,

@@ -58,7 +58,7 @@ impl FileTable {
         if let Some((last, bytes)) = &entry {
             let block = Block::new(self.layout, last.value(), bytes.value())?;
             let split = match block.search(key.unwrap_or_default())? {
-                Ok(n) if matches!(from, Bound::Excluded(_)) == is_ascending => n + 1,
+                Ok(n) if direction.splits_after(from) => n + 1,
                 Ok(n) | Err(n) => n,
             };
             remaining = if is_ascending { split..block.len() } else { 0..split };
