@@ -57,7 +57,7 @@ pub struct GenerateServerConfig {
     /// Where the signer reaches the registry; default: the dns addresses of all nodes
     #[arg(long = "primary", value_name = "ADDRESS:PORT")]
     pub primaries: Vec<String>,
-    /// Use timings of seconds, to rehearse rollovers on a test registry
+    /// Use timings of seconds, to try rollovers on a test registry
     #[arg(long)]
     pub short_timings: bool,
     /// An absolute path below which each server keeps its data; default: the directories of Debian's packages
