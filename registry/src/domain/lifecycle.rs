@@ -79,7 +79,7 @@ impl Domain {
     fn next_stage(&self) -> Option<Timestamp> {
         match self.stage {
             // the latest possible expiry, in the year 9999, is never reached
-            DomainStage::Active => Some(self.expiry).filter(|expiry| expiry.plus_years(1) > *expiry),
+            DomainStage::Active => Some(self.expiry).filter(|expiry| *expiry < Timestamp::LAST),
             DomainStage::OnHold { .. } if self.statuses.has(Status::ServerDeleteProhibited) => None,
             DomainStage::PendingCreate(ref pending) => Some(pending.until),
             DomainStage::OnHold { until }

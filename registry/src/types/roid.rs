@@ -9,11 +9,12 @@ use crate::{
     host::Host,
     tld::{Tld, repository_settings},
 };
+use std::fmt::{Display, Write};
 use storage::Read;
 
 /// `D12-TEST`: the suffix is the TLD's.
 pub fn domain(domain: &Domain, tld: &Tld) -> String {
-    imported(domain.roid.as_deref()).unwrap_or_else(|| format!("D{}-{}", domain.id, tld.roid_suffix))
+    imported_or(domain.roid.as_deref(), 'D', domain.id, &tld.roid_suffix)
 }
 
 /// `H12-NAMINGO`: the suffix is the repository's.
@@ -28,16 +29,22 @@ pub fn contact(db: &impl Read, id: ContactId, contact: &Contact) -> Result<Strin
 
 /// A host's ROID, with the repository's suffix.
 pub(crate) fn of_host(id: HostId, host: &Host, suffix: &str) -> String {
-    imported(host.roid.as_deref()).unwrap_or_else(|| format!("H{id}-{suffix}"))
+    imported_or(host.roid.as_deref(), 'H', id, suffix)
 }
 
 /// A contact's ROID, with the repository's suffix.
 pub(crate) fn of_contact(id: ContactId, contact: &Contact, suffix: &str) -> String {
-    imported(contact.roid.as_deref()).unwrap_or_else(|| format!("C{id}-{suffix}"))
+    imported_or(contact.roid.as_deref(), 'C', id, suffix)
 }
 
-fn imported(roid: Option<&str>) -> Option<String> {
-    roid.map(str::to_owned)
+fn imported_or(imported: Option<&str>, kind: char, id: impl Display, suffix: &str) -> String {
+    // with enough room, because every response has ROIDs
+    let mut roid = String::with_capacity(32);
+    let _ = match imported {
+        Some(imported) => roid.write_str(imported),
+        None => write!(roid, "{kind}{id}-{suffix}"),
+    };
+    roid
 }
 
 /// Whether a text is a ROID: 1 to 80 word characters, a hyphen, and a suffix.

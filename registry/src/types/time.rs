@@ -87,7 +87,7 @@ pub struct Month(u32);
 
 impl Month {
     pub fn of(at: Timestamp) -> Month {
-        let date = at.jiff().to_zoned_datetime(TimeZone::UTC).date();
+        let date = TimeZone::UTC.to_datetime(at.jiff());
         Month(u32::from(date.year().unsigned_abs()) * 12 + u32::from(date.month().unsigned_abs()) - 1)
     }
 
@@ -170,8 +170,9 @@ impl From<TimeSpan> for String {
 }
 
 /// RFC 3339 in UTC with milliseconds: `2026-11-24T17:01:34.120Z`. The registry shows all dates like this.
-impl fmt::Display for Timestamp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Timestamp {
+    /// The form of RFC 3339 in UTC, with milliseconds.
+    pub fn to_rfc3339(self) -> [u8; 24] {
         let at = TimeZone::UTC.to_datetime(self.jiff());
         // the clamp keeps the year between 0 and 9999
         let mut bytes = *b"0000-00-00T00:00:00.000Z";
@@ -182,7 +183,13 @@ impl fmt::Display for Timestamp {
         write_digits(&mut bytes[14..16], at.minute().unsigned_abs().into());
         write_digits(&mut bytes[17..19], at.second().unsigned_abs().into());
         write_digits(&mut bytes[20..23], at.millisecond().unsigned_abs());
-        f.write_str(std::str::from_utf8(&bytes).unwrap_or_default())
+        bytes
+    }
+}
+
+impl fmt::Display for Timestamp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(std::str::from_utf8(&self.to_rfc3339()).unwrap_or_default())
     }
 }
 
