@@ -17,7 +17,7 @@ pub(crate) fn respond(
     let Some(tld) = tld::by_name(db, name)? else { return Ok(None) };
     let tables = idn::published_tables(db, &tld)?;
     if let Some(table) = tables.iter().find(|table| *table.file == *file) {
-        return Ok(idn::source(db, table)?.map(|source| RdapResponse::file(table.media_type(), source)));
+        return Ok(idn::source(db, table)?.map(|source| RdapResponse::complete(table.media_type(), source)));
     }
     if tables.is_empty() || !file.is_empty() {
         return Ok(None);
@@ -33,5 +33,5 @@ pub(crate) fn respond(
         );
     }
     let _ = writeln!(text, "\n{}", idn::policy_statement(&tld.policy));
-    Ok(Some(RdapResponse::file("text/plain; charset=utf-8", text)))
+    Ok(Some(RdapResponse::complete("text/plain; charset=utf-8", text)))
 }

@@ -23,7 +23,7 @@ pub struct RdapService {
     icann_preambles: Preambles,
     own_preambles: Preambles,
     /// Encoded registrars for domains' responses.
-    pub(crate) registrars: RevisionCache<Template<1>>,
+    pub(crate) registrars: RevisionCache<Template>,
     pub(crate) response_cache: ResponseCache,
     pub(crate) cache: ViewCache,
     pub(crate) responses: ResponseMetrics,
@@ -182,7 +182,7 @@ mod tests {
     fn the_notice_is_never_empty() {
         let service = service("https://rdap.example/", "https://nic.example/terms").unwrap();
         let mut head = Vec::new();
-        service.preambles(true).other.fill(&mut head, [""]);
+        service.preambles(true).other.fill(&mut head, "");
         let head = String::from_utf8(head).unwrap();
         assert!(head.contains(r#"["The terms of service are at https://nic.example/terms"]"#), "{head}");
     }

@@ -39,25 +39,14 @@ pub(crate) struct Notice<'a> {
 /// RFC 9083 section 4.5.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Event<'a> {
+pub(crate) struct Event {
     pub event_action: &'static str,
-    pub event_date: EventDate<'a>,
+    #[serde(serialize_with = "rfc3339")]
+    pub event_date: Timestamp,
 }
 
-/// A time in a response, as in RFC 3339 and in UTC.
-pub(crate) enum EventDate<'a> {
-    Timestamp(Timestamp),
-    /// Already formatted.
-    Formatted(&'a str),
-}
-
-impl Serialize for EventDate<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            EventDate::Timestamp(at) => serializer.collect_str(at),
-            EventDate::Formatted(text) => serializer.serialize_str(text),
-        }
-    }
+fn rfc3339<S: Serializer>(at: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(at)
 }
 
 /// RFC 9083 section 4.8.
@@ -82,7 +71,7 @@ pub(crate) struct Entity<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub entities: Vec<Entity<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub events: Vec<Event<'a>>,
+    pub events: Vec<Event>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<Link<'a>>,
 }
@@ -104,7 +93,7 @@ pub(crate) struct NameServer<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub entities: Vec<Entity<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub events: Vec<Event<'a>>,
+    pub events: Vec<Event>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<Link<'a>>,
 }
@@ -163,7 +152,7 @@ pub(crate) struct Redacted<T> {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct DomainEnd<'a> {
-    pub events: Vec<Event<'a>>,
+    pub events: Vec<Event>,
     pub nameservers: Vec<NameServer<'a>>,
     #[serde(rename = "secureDNS")]
     pub secure_dns: SecureDns,

@@ -1,5 +1,4 @@
-//! Caches the responses for domains that are queried repeatedly. They are stored encoded, with gaps for the URI and the
-//! time of the data.
+//! Caches the responses for domains that are queried repeatedly, by the URI of the query.
 //!
 //! A cached answer is always correct. It is valid until something is written to one of its tables, or until time alone
 //! changes the domain. So the cache helps when there are many queries and few writes.
@@ -12,44 +11,50 @@ use std::{
     },
 };
 
+use bytes::Bytes;
+use memchr::memmem::rfind;
 use registry::{
-    DomainName, Timestamp,
+    Timestamp,
     engine::tables::{CONTACT, DOMAIN, HOST, IDN_LABEL, REGISTRAR, REPOSITORY, TLD},
-    view::PublicDomain,
 };
 use storage::{RevisionCache, StorageError, View};
-
-use super::domain::EncodedDomain;
 
 /// Most responses in the cache.
 const ENTRIES_MAX: usize = 32_768;
 /// Largest response in the cache, in bytes. With [`ENTRIES_MAX`] answers that makes 192 MiB.
 const BYTES_MAX: usize = 6 * 1024;
+/// What precedes the time of the data. No text in a response can contain it, because its quotes would be escaped.
+const BEFORE_TIME: &[u8] = br#""last update of RDAP database","eventDate":""#;
 
 /// The cache of one RDAP service.
 pub(crate) struct ResponseCache {
     entries: RevisionCache<CachedResponse>,
-    /// For each slot in the cache: the tag of the last query, which stands for its name and the version of the tables.
+    /// For each slot in the cache: the tag of the last query, which stands for its URI and the version of the tables.
     last_tags: Box<[AtomicU64]>,
-    /// Random, so that nobody outside knows which names share a slot.
+    /// Random, so that nobody outside knows which URIs share a slot.
     hasher: RandomState,
 }
 
-/// A cached response.
-pub(crate) struct CachedResponse {
-    name: DomainName,
-    /// The tag of the view that it was made from, and of every view in which it is valid.
-    mark: u64,
+struct CachedResponse {
+    uri: Box<str>,
+    /// The time of the data in `body`.
     since: Timestamp,
-    /// [`PublicDomain::until`].
+    /// When time alone changes the domain.
     until: Option<Timestamp>,
-    pub parts: EncodedDomain,
+    body: Box<[u8]>,
+    /// Where `since` is in `body`.
+    time_offset: usize,
 }
 
-impl CachedResponse {
-    fn is_valid_at(&self, at: Timestamp) -> bool {
-        self.since <= at && self.until.is_none_or(|until| at < until)
-    }
+/// The place of one query in the cache.
+pub(crate) struct CacheSlot<'a> {
+    cache: &'a ResponseCache,
+    db: &'a View,
+    uri: &'a str,
+    hash: u64,
+    /// Whether this was also the previous query for its slot, with no write since. Only then is its answer worth
+    /// caching, and may replace another.
+    is_repeated: bool,
 }
 
 impl Default for ResponseCache {
@@ -72,63 +77,44 @@ impl Default for ResponseCache {
 }
 
 impl ResponseCache {
-    /// Returns the cached response for a name if it is valid in this view at this time.
-    pub(crate) fn find(
-        &self,
-        db: &View,
-        name: &DomainName,
-        at: Timestamp,
-    ) -> Result<Option<Arc<CachedResponse>>, StorageError> {
-        let hash = self.hash(name);
-        let cached = self.entries.find(db, hash)?;
-        let cached = cached.filter(|cached| cached.name == *name && cached.is_valid_at(at));
-        if let Some(cached) = &cached {
-            let last = self.last(hash);
-            if last.load(Ordering::Relaxed) != cached.mark {
-                last.store(cached.mark, Ordering::Relaxed);
-            }
-        }
-        Ok(cached)
-    }
-
-    /// Whether the same name was also the previous query for its slot, with no write since. Only then is its answer
-    /// worth caching, and may replace another.
-    pub(crate) fn is_repeated(&self, db: &View, name: &DomainName) -> Result<bool, StorageError> {
-        let hash = self.hash(name);
-        let mark = self.tag(db, hash)?;
-        Ok(self.last(hash).swap(mark, Ordering::Relaxed) == mark)
-    }
-
-    /// Combines a name and the version of the tables. If two tags are equal by chance, an answer is cached for
-    /// nothing.
-    fn tag(&self, db: &View, hash: u64) -> Result<u64, StorageError> {
-        Ok(hash ^ self.entries.revision(db)?.wrapping_mul(0x9e37_79b9_7f4a_7c15))
-    }
-
-    fn last(&self, hash: u64) -> &AtomicU64 {
+    pub(crate) fn slot<'a>(&'a self, db: &'a View, uri: &'a str) -> Result<CacheSlot<'a>, StorageError> {
+        let hash = self.hasher.hash_one(uri);
+        // If two tags are equal by chance, an answer is cached for nothing.
+        let tag = hash ^ self.entries.revision(db)?.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // The remainder is less than the number of slots.
-        &self.last_tags[(hash % ENTRIES_MAX as u64) as usize]
-    }
-
-    /// Caches a response that was made from this view, unless it is too long.
-    pub(crate) fn insert(
-        &self,
-        db: &View,
-        domain: &PublicDomain,
-        at: Timestamp,
-        parts: EncodedDomain,
-    ) -> Result<(), StorageError> {
-        if parts.len() > BYTES_MAX {
-            return Ok(());
+        let last = &self.last_tags[(hash % ENTRIES_MAX as u64) as usize];
+        let is_repeated = last.load(Ordering::Relaxed) == tag;
+        if !is_repeated {
+            last.store(tag, Ordering::Relaxed);
         }
-        let hash = self.hash(&domain.name);
-        let mark = self.tag(db, hash)?;
-        let cached =
-            CachedResponse { name: domain.name.clone(), mark, since: at, until: domain.next_change, parts };
-        self.entries.insert(db, hash, Arc::new(cached))
+        Ok(CacheSlot { cache: self, db, uri, hash, is_repeated })
+    }
+}
+
+impl CacheSlot<'_> {
+    /// Returns the cached body with `at` as the time of the data, if it is valid then.
+    pub(crate) fn get(&self, at: Timestamp) -> Result<Option<Bytes>, StorageError> {
+        let is_valid = |cached: &Arc<CachedResponse>| {
+            *cached.uri == *self.uri && cached.since <= at && cached.until.is_none_or(|until| at < until)
+        };
+        Ok(self.cache.entries.find(self.db, self.hash)?.filter(is_valid).map(|cached| {
+            let (mut body, time) = (cached.body.to_vec(), at.to_rfc3339());
+            body[cached.time_offset..][..time.len()].copy_from_slice(&time);
+            body.into()
+        }))
     }
 
-    fn hash(&self, name: &DomainName) -> u64 {
-        self.hasher.hash_one(name)
+    /// Caches a body that was made from this view at `since`, unless it is too long or its query is rare.
+    pub(crate) fn offer(
+        &self,
+        body: &[u8],
+        since: Timestamp,
+        until: Option<Timestamp>,
+    ) -> Result<(), StorageError> {
+        let is_wanted = self.is_repeated && body.len() + self.uri.len() <= BYTES_MAX;
+        let Some(found) = is_wanted.then(|| rfind(body, BEFORE_TIME)).flatten() else { return Ok(()) };
+        let time_offset = found + BEFORE_TIME.len();
+        let cached = CachedResponse { uri: self.uri.into(), since, until, body: body.into(), time_offset };
+        self.cache.entries.insert(self.db, self.hash, Arc::new(cached))
     }
 }

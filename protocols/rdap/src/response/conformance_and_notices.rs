@@ -20,18 +20,18 @@ const PAGING: &str = "paging";
 /// The preambles of responses: the first members of the main object, without its closing brace.
 #[derive(Debug)]
 pub(crate) struct Preambles {
-    pub domain: Template<1>,
+    pub domain: Template,
     /// For a domain with redacted data.
-    pub redacted: Template<1>,
-    pub help: Template<1>,
+    pub redacted: Template,
+    pub help: Template,
     /// For a service that offers searches.
-    pub help_with_search: Template<1>,
+    pub help_with_search: Template,
     /// For a contact.
-    pub contact: Template<1>,
+    pub contact: Template,
     /// For the last page of a search, and for the others.
-    pub search: Template<1>,
-    pub partial_search: Template<1>,
-    pub other: Template<1>,
+    pub search: Template,
+    pub partial_search: Template,
+    pub other: Template,
 }
 
 #[derive(Serialize)]
@@ -66,17 +66,17 @@ impl Preambles {
         };
         let help = format!("{base_url}help");
         Preambles {
-            domain: Template::new(|[uri]| domain(uri, &plain)),
-            redacted: Template::new(|[uri]| domain(uri, &redacted)),
+            domain: Template::new(|uri| domain(uri, &plain)),
+            redacted: Template::new(|uri| domain(uri, &redacted)),
             // help lists every extension of the service (RFC 9083 section 4.1)
-            help: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri), query_guide(uri, &help)])),
-            help_with_search: Template::new(|[uri]| {
+            help: Template::new(|uri| preamble(&redacted, &[terms.notice(uri), query_guide(uri, &help)])),
+            help_with_search: Template::new(|uri| {
                 preamble(&paged, &[terms.notice(uri), query_guide(uri, &help), search_guide()])
             }),
-            contact: Template::new(|[uri]| preamble(&redacted, &[terms.notice(uri)])),
-            search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri)])),
-            partial_search: Template::new(|[uri]| preamble(&paged, &[terms.notice(uri), more_pages()])),
-            other: Template::new(|[uri]| preamble(&plain, &[terms.notice(uri)])),
+            contact: Template::new(|uri| preamble(&redacted, &[terms.notice(uri)])),
+            search: Template::new(|uri| preamble(&paged, &[terms.notice(uri)])),
+            partial_search: Template::new(|uri| preamble(&paged, &[terms.notice(uri), more_pages()])),
+            other: Template::new(|uri| preamble(&plain, &[terms.notice(uri)])),
         }
     }
 }

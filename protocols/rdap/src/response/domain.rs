@@ -1,7 +1,5 @@
 //! A registered domain (RFC 9083 section 5.3; response profile, section 2).
 
-use std::sync::Arc;
-
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     DomainName, RuleError, Timestamp,
@@ -40,40 +38,20 @@ impl<'a> VisibleDomain<'a> {
     }
 }
 
-/// An encoded response in parts, in the order in which they follow the head.
-pub(crate) struct EncodedDomain {
-    icann: bool,
-    is_redacted: bool,
-    start: Box<[u8]>,
-    registrar: Arc<Template<1>>,
-    /// Has gaps for the URI and the time of the data.
-    end: Template<2>,
-}
-
-impl EncodedDomain {
-    /// Size in bytes. Includes the registrar's part, although answers share it until it changes.
-    pub(crate) fn len(&self) -> usize {
-        self.start.len() + self.registrar.len() + self.end.len()
-    }
-}
-
 impl ResponseContext<'_> {
     /// Returns the response for a domain, or `None` if it is not registered.
     pub(crate) fn domain(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
-        let (cache, at) = (&self.service.response_cache, Timestamp(db.header().state_time));
-        if let Some(cached) = cache.find(db, name, at)? {
-            return Ok(Some(self.assemble(&cached.parts, at)));
+        let at = Timestamp(db.header().state_time);
+        let cached = self.service.response_cache.slot(db, &self.uri)?;
+        if let Some(body) = cached.get(at)? {
+            return Ok(Some(RdapResponse::complete(JSON, body)));
         }
         let Some(domain) = view::domain(db, &self.service.cache, name)? else { return Ok(None) };
         let registrar = self.registrar_template(db, &domain.registrar)?;
         let visible = VisibleDomain::new(&domain, self.service.panel_url.as_deref());
-        if cache.is_repeated(db, name)? {
-            let parts = self.encode(&visible, registrar);
-            let response = self.assemble(&parts, at);
-            cache.insert(db, &domain, at, parts)?;
-            return Ok(Some(response));
-        }
-        Ok(Some(RdapResponse::found(self.write_domain(&visible, &registrar, at))))
+        let response = RdapResponse::found(self.write_domain(&visible, &registrar, at));
+        cached.offer(&response.body, at, domain.next_change)?;
+        Ok(Some(response))
     }
 
     /// Returns the response for a domain with disclosed data. It never enters the cache.
@@ -90,41 +68,17 @@ impl ResponseContext<'_> {
         RdapResponse::found(body)
     }
 
-    fn write_domain(&self, visible: &VisibleDomain<'_>, registrar: &Template<1>, at: Timestamp) -> Vec<u8> {
-        let mut body = self.domain_head(visible.domain.icann, !visible.redacted.is_empty());
+    fn write_domain(&self, visible: &VisibleDomain<'_>, registrar: &Template, at: Timestamp) -> Vec<u8> {
+        let heads = self.service.preambles(visible.domain.icann);
+        let mut body = self.begin(if visible.redacted.is_empty() { &heads.domain } else { &heads.redacted });
         write_start(&mut body, visible.domain);
-        registrar.fill(&mut body, [&self.escaped]);
-        self.write_end(&mut body, visible, &at.to_string());
+        registrar.fill(&mut body, self.escaped_uri());
+        self.write_end(&mut body, visible, at);
         body
     }
 
-    fn encode(&self, visible: &VisibleDomain<'_>, registrar: Arc<Template<1>>) -> EncodedDomain {
-        let mut first = Vec::new();
-        write_start(&mut first, visible.domain);
-        let end = Template::new(|[uri, at]| {
-            let mut end = Vec::new();
-            ResponseContext::for_uri(self.service, uri.to_owned()).write_end(&mut end, visible, at);
-            end
-        });
-        let (icann, is_redacted) = (visible.domain.icann, !visible.redacted.is_empty());
-        EncodedDomain { icann, is_redacted, start: first.into(), registrar, end }
-    }
-
-    fn assemble(&self, parts: &EncodedDomain, at: Timestamp) -> RdapResponse {
-        let mut body = self.domain_head(parts.icann, parts.is_redacted);
-        body.extend_from_slice(&parts.start);
-        parts.registrar.fill(&mut body, [&self.escaped]);
-        parts.end.fill(&mut body, [&self.escaped, &at.to_string()]);
-        RdapResponse::found(body)
-    }
-
-    fn domain_head(&self, icann: bool, is_redacted: bool) -> Vec<u8> {
-        let heads = self.service.preambles(icann);
-        self.begin(if is_redacted { &heads.redacted } else { &heads.domain })
-    }
-
-    /// Writes what follows the registrar, without the closing brace. `at` is the time of the data as text.
-    fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: &str) {
+    /// Writes what follows the registrar, without the closing brace. `at` is the time of the data.
+    fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: Timestamp) {
         for (role, found) in &visible.contacts {
             out.push(b',');
             let mut entity = self.contact(vec![role.as_str()], found);
@@ -155,7 +109,7 @@ impl ResponseContext<'_> {
     fn domain_links(&self, domain: &PublicDomain) -> Vec<Link<'_>> {
         let mut links = vec![self.topmost_self("domain", domain.name.as_str())];
         if let Some(base) = &domain.registrar.profile.rdap_url {
-            links.push(self.link("related", format!("{base}domain/{}", domain.name), JSON));
+            links.push(self.link("related", [base, "domain/", domain.name.as_str()].concat(), JSON));
         }
         links
     }

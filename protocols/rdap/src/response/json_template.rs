@@ -1,66 +1,47 @@
-//! JSON templates: JSON that differs only in a few texts, such as the URI of the query. It is encoded once and then
-//! copied.
+//! JSON templates: JSON that differs only in the URI of the query. It is encoded once and then copied.
 
-use memchr::memmem::find;
+use memchr::memmem::{find, find_iter};
 use serde::Serialize;
 
-/// Encoded JSON with gaps for `N` texts.
+/// Encoded JSON with gaps for one text.
 #[derive(Debug)]
-pub(crate) struct Template<const N: usize> {
+pub(crate) struct Template {
     bytes: Box<[u8]>,
-    /// The position of each gap, and which text belongs there.
-    gaps: Box<[(usize, usize)]>,
+    gaps: Box<[usize]>,
 }
 
-impl<const N: usize> Template<N> {
-    /// Creates a template. `encode` writes the JSON for the texts it gets.
-    pub(crate) fn new(encode: impl Fn([&str; N]) -> Vec<u8>) -> Template<N> {
-        let plain = encode([""; N]);
-        // Find placeholders that appear nowhere else and that JSON does not escape.
-        let mut unused =
-            (0u32..).map(|n| format!("<{n}>")).filter(|text| find(&plain, text.as_bytes()).is_none());
-        let placeholders: [String; N] = std::array::from_fn(|_| unused.next().unwrap_or_default());
-        let marked = encode(placeholders.each_ref().map(String::as_str));
-        let (mut bytes, mut gaps) = (Vec::with_capacity(plain.len()), Vec::new());
-        let mut rest = marked.as_slice();
-        let next = |rest: &[u8]| {
-            let found =
-                placeholders.iter().enumerate().map(|(which, mark)| (find(rest, mark.as_bytes()), which));
-            found.filter_map(|(at, which)| Some((at?, which))).min()
-        };
-        while let Some((at, which)) = next(rest) {
-            bytes.extend_from_slice(&rest[..at]);
-            gaps.push((bytes.len(), which));
-            rest = &rest[at + placeholders[which].len()..];
-        }
-        bytes.extend_from_slice(rest);
-        Template { bytes: bytes.into(), gaps: gaps.into() }
+impl Template {
+    /// Creates a template. `encode` writes the JSON for the text it gets.
+    pub(crate) fn new(encode: impl Fn(&str) -> Vec<u8>) -> Template {
+        let bytes = encode("");
+        // Find a placeholder that appears nowhere else and that JSON does not escape.
+        let mut placeholders = (0u32..).map(|n| format!("<{n}>"));
+        let unused = placeholders.find(|text| find(&bytes, text.as_bytes()).is_none()).unwrap_or_default();
+        let marked = encode(&unused);
+        let gaps = find_iter(&marked, &unused).enumerate().map(|(n, at)| at - n * unused.len()).collect();
+        Template { bytes: bytes.into(), gaps }
     }
 
-    pub(crate) fn len(&self) -> usize {
-        self.bytes.len() + size_of_val(&*self.gaps)
-    }
-
-    /// Appends the JSON with these texts, which must be escaped already.
-    pub(crate) fn fill(&self, out: &mut Vec<u8>, texts: [&str; N]) {
+    /// Appends the JSON with this text, which must be escaped already.
+    pub(crate) fn fill(&self, out: &mut Vec<u8>, text: &str) {
         let mut from = 0;
-        for (to, which) in &self.gaps {
+        for to in &self.gaps {
             out.extend_from_slice(&self.bytes[from..*to]);
-            out.extend_from_slice(texts[*which].as_bytes());
+            out.extend_from_slice(text.as_bytes());
             from = *to;
         }
         out.extend_from_slice(&self.bytes[from..]);
     }
 }
 
-/// Escapes text for use inside a JSON string.
-pub(crate) fn escaped(text: &str) -> String {
+/// Escapes text for use inside a JSON string. Returns `None` if it can stay as it is.
+pub(crate) fn escaped(text: &str) -> Option<String> {
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\')) {
-        return text.to_owned();
+        return None;
     }
     let mut quoted = Vec::with_capacity(text.len() + 2);
     encode_onto(&mut quoted, &text);
-    String::from_utf8_lossy(&quoted[1..quoted.len() - 1]).into_owned()
+    Some(String::from_utf8_lossy(&quoted[1..quoted.len() - 1]).into_owned())
 }
 
 pub(crate) fn encode_onto(out: &mut Vec<u8>, value: &impl Serialize) {
@@ -84,15 +65,13 @@ mod tests {
     use serde_json::{Value, json};
 
     #[test]
-    fn texts_fill_the_right_gaps() {
-        let of = |[a, b]: [&str; 2]| json!({"a": a, "b": ["<0> <1>", a], "c": format!("{a}/x{b}"), "d": b, "e": a});
-        let template = Template::new(|texts| serde_json::to_vec(&of(texts)).unwrap());
-        for texts in
-            [["", ""], ["https://a.example/domain/b", "c"], ["a\"\\\u{1}<2>é", "<3>"], ["<3>", "<2>"]]
-        {
+    fn the_text_fills_each_gap() {
+        let of = |a: &str| json!({"a": a, "b": ["<0> <1>", a], "c": format!("{a}/x{a}"), "d": a});
+        let template = Template::new(|text| serde_json::to_vec(&of(text)).unwrap());
+        for text in ["", "https://a.example/domain/b", "a\"\\\u{1}<2>é", "<3>"] {
             let mut out = Vec::new();
-            template.fill(&mut out, texts.map(escaped).each_ref().map(String::as_str));
-            assert_eq!(serde_json::from_slice::<Value>(&out).unwrap(), of(texts), "{texts:?}");
+            template.fill(&mut out, escaped(text).as_deref().unwrap_or(text));
+            assert_eq!(serde_json::from_slice::<Value>(&out).unwrap(), of(text), "{text}");
         }
     }
 

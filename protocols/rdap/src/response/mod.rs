@@ -30,7 +30,7 @@ use json_template::{escaped, extend};
 
 use crate::{
     RdapService,
-    object::{Event, EventDate, JSON, Link},
+    object::{Event, JSON, Link},
 };
 
 /// Typical size of a domain's response in bytes.
@@ -54,8 +54,8 @@ pub(crate) struct ResponseContext<'a> {
     /// too.
     icann: bool,
     uri: String,
-    /// The URI, escaped for [`Template::fill`].
-    escaped: String,
+    /// The URI in JSON, if it has to be escaped.
+    escaped: Option<String>,
 }
 
 impl<'a> ResponseContext<'a> {
@@ -64,15 +64,17 @@ impl<'a> ResponseContext<'a> {
         let relative = path.strip_prefix('/').unwrap_or(path);
         let tlds = db.and_then(|db| service.cache.tlds(db).ok());
         let icann = tlds.is_some_and(|tlds| tlds.any(|policy| policy.icann));
-        ResponseContext {
-            icann,
-            ..ResponseContext::for_uri(service, format!("{}{relative}", service.base_url))
-        }
+        ResponseContext { icann, ..ResponseContext::for_uri(service, [&service.base_url, relative].concat()) }
     }
 
     /// For parts of responses, which have no preamble.
     fn for_uri(service: &'a RdapService, uri: String) -> ResponseContext<'a> {
         ResponseContext { service, icann: false, escaped: escaped(&uri), uri }
+    }
+
+    /// The URI for [`Template::fill`].
+    fn escaped_uri(&self) -> &str {
+        self.escaped.as_ref().unwrap_or(&self.uri)
     }
 
     /// The help of a server that has a TLD under contract with ICANN, or one that allows searches.
@@ -97,9 +99,9 @@ impl<'a> ResponseContext<'a> {
         body
     }
 
-    fn begin(&self, head: &Template<1>) -> Vec<u8> {
+    fn begin(&self, head: &Template) -> Vec<u8> {
         let mut body = Vec::with_capacity(BODY_CAPACITY);
-        head.fill(&mut body, [&self.escaped]);
+        head.fill(&mut body, self.escaped_uri());
         body
     }
 
@@ -120,7 +122,7 @@ impl<'a> ResponseContext<'a> {
     }
 
     fn object_url(&self, kind: &str, handle: &str) -> String {
-        format!("{}{kind}/{handle}", self.service.base_url)
+        [&self.service.base_url, kind, "/", handle].concat()
     }
 }
 
@@ -135,21 +137,19 @@ impl RdapResponse {
         RdapResponse { status, media_type: JSON, body: body.into(), label }
     }
 
-    /// A file that is not JSON.
-    pub(crate) fn file(media_type: &'static str, text: String) -> RdapResponse {
-        RdapResponse { status: StatusCode::OK, media_type, body: text.into(), label: "found" }
+    /// A body that is sent as it is.
+    pub(crate) fn complete(media_type: &'static str, body: impl Into<Bytes>) -> RdapResponse {
+        RdapResponse { status: StatusCode::OK, media_type, body: body.into(), label: "found" }
     }
 }
 
-/// Returns the events that have a date, and the time of the data, which is already text. The names are those of RFC
-/// 9083 section 10.2.3.
-fn events<'a>(dated: &[(&'static str, Option<Timestamp>)], at: &'a str) -> Vec<Event<'a>> {
-    let last = Event { event_action: "last update of RDAP database", event_date: EventDate::Formatted(at) };
-    dated_events(dated).chain([last]).collect()
+/// Returns the events that have a date, and the time of the data. The names are those of RFC 9083 section 10.2.3.
+fn events(dated: &[(&'static str, Option<Timestamp>)], at: Timestamp) -> Vec<Event> {
+    dated_events(dated)
+        .chain([Event { event_action: "last update of RDAP database", event_date: at }])
+        .collect()
 }
 
-fn dated_events<'a>(dated: &[(&'static str, Option<Timestamp>)]) -> impl Iterator<Item = Event<'a>> {
-    dated
-        .iter()
-        .filter_map(|&(event_action, at)| Some(Event { event_action, event_date: EventDate::Timestamp(at?) }))
+fn dated_events(dated: &[(&'static str, Option<Timestamp>)]) -> impl Iterator<Item = Event> {
+    dated.iter().filter_map(|&(event_action, at)| Some(Event { event_action, event_date: at? }))
 }

@@ -20,9 +20,9 @@ impl ResponseContext<'_> {
         name: &DomainName,
     ) -> Result<Option<RdapResponse>, RuleError> {
         let Some(host) = view::host(db, name)? else { return Ok(None) };
-        let at = view::state_time(db).to_string();
+        let at = view::state_time(db);
         let mut object = self.host_object(&host, self.topmost_self("nameserver", host.name.as_str()));
-        object.events = events(&[("registration", Some(host.created)), ("last changed", host.updated)], &at);
+        object.events = events(&[("registration", Some(host.created)), ("last changed", host.updated)], at);
         Ok(Some(self.found(&object)))
     }
 

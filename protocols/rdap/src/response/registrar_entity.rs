@@ -18,19 +18,19 @@ use crate::object::{Address, Entity, EntitySelector, HTML, JCard, JSON, Link, Pu
 impl ResponseContext<'_> {
     /// Finds a registrar by IANA ID or clID, or else a contact by ROID. `None` if there is none.
     pub(crate) fn entity(&self, db: &View, handle: &str) -> Result<Option<RdapResponse>, RuleError> {
-        let at = view::state_time(db).to_string();
+        let at = view::state_time(db);
         if let Some(found) =
             view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found))
         {
             let link = self.topmost_self("entity", &found.rdap_handle());
             let mut object = self.registrar(&found, link);
             let dated = [("registration", Some(found.created)), ("last changed", found.updated)];
-            object.events = events(&dated, &at);
+            object.events = events(&dated, at);
             return Ok(Some(self.found(&object)));
         }
         let Some(found) = view::entity(db, &self.service.cache, handle)? else { return Ok(None) };
         let mut object = self.standalone_contact(&found);
-        object.events = events(&[], &at);
+        object.events = events(&[], at);
         let mut body = self.begin(&self.service.preambles(self.icann).contact);
         extend(
             &mut body,
@@ -44,12 +44,12 @@ impl ResponseContext<'_> {
         &self,
         db: &View,
         registrar: &PublicRegistrar,
-    ) -> Result<Arc<Template<1>>, StorageError> {
+    ) -> Result<Arc<Template>, StorageError> {
         self.service.registrars.get(db, registrar.id.0, || Ok(self.encode_registrar(registrar)))
     }
 
-    pub(super) fn encode_registrar(&self, registrar: &PublicRegistrar) -> Template<1> {
-        Template::new(|[uri]| {
+    pub(super) fn encode_registrar(&self, registrar: &PublicRegistrar) -> Template {
+        Template::new(|uri| {
             let context = ResponseContext::for_uri(self.service, uri.to_owned());
             let mut json = Vec::new();
             encode_onto(&mut json, &context.inner_registrar(registrar));

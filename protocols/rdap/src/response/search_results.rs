@@ -18,7 +18,7 @@ use crate::{
 struct DomainSummary<'a> {
     #[serde(flatten)]
     begin: DomainBegin<'a>,
-    events: Vec<Event<'a>>,
+    events: Vec<Event>,
     nameservers: Vec<NameServer<'a>>,
     links: [Link<'a>; 1],
 }
