@@ -1,6 +1,6 @@
 //! Looks up the names of one batch, each in the view of its partition.
 
-use net::{PARTITIONS_MAX, PartitionSet, Route, Routes};
+use net::{PartitionSet, Route, Routes};
 use registry::view::{DasLookup, DasStatus};
 use storage::{StorageError, View};
 use tracing::error;
@@ -16,13 +16,20 @@ pub(crate) struct BatchLookup<'a, B> {
     /// Those whose state could not be read.
     damaged: PartitionSet,
     /// Each is prepared for the first name that needs it.
-    lookups: [Option<DasLookup<'a>>; PARTITIONS_MAX],
+    lookups: Vec<Option<DasLookup<'a>>>,
 }
 
 impl<'a, B> BatchLookup<'a, B> {
     pub(crate) fn new(context: &'a DasContext<B>, views: &'a [Option<View>], current: PartitionSet) -> Self {
         let (routes, damaged) = (context.partitions.routes(), PartitionSet::default());
-        BatchLookup { context, views, routes, current, damaged, lookups: [const { None }; PARTITIONS_MAX] }
+        BatchLookup {
+            context,
+            views,
+            routes,
+            current,
+            damaged,
+            lookups: views.iter().map(|_| None).collect(),
+        }
     }
 
     /// As [`DasLookup::status`]. A partition that is not current only confirms registered names.
