@@ -42,6 +42,7 @@ const HTTP_LIMITS: HttpLimits = HttpLimits {
     write_timeout: Duration::from_secs(10),
     max_age: Duration::from_secs(600),
     close_timeout: Duration::from_secs(10),
+    allows_half_close: false,
 };
 
 pub const PLAIN: &str = "text/plain; charset=utf-8";

@@ -43,6 +43,7 @@ const HTTP_LIMITS: HttpLimits = HttpLimits {
     write_timeout: Duration::from_secs(30),
     max_age: Duration::from_secs(3600),
     close_timeout: Duration::from_secs(10),
+    allows_half_close: false,
 };
 
 /// The address of the client.

@@ -22,6 +22,7 @@ const LIMITS: HttpLimits = HttpLimits {
     write_timeout: Duration::from_secs(10),
     max_age: Duration::from_secs(60),
     close_timeout: Duration::from_secs(5),
+    allows_half_close: false,
 };
 
 /// Serves until the shutdown is requested. Only requests for `own_names` are redirected; each may have a port.

@@ -43,6 +43,8 @@ pub struct HttpLimits {
     pub max_age: Duration,
     /// Time to finish that last request.
     pub close_timeout: Duration,
+    /// Whether a request is still answered when the client has stopped sending. Otherwise that cancels it.
+    pub allows_half_close: bool,
 }
 
 /// The service that owns the connections, and the metrics that count how they end.
@@ -69,6 +71,7 @@ pub async fn serve_connection<W, S, B>(
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new())
         .header_read_timeout(limits.head_timeout)
+        .half_close(limits.allows_half_close)
         .max_buf_size(limits.head_bytes)
         .max_headers(limits.headers);
     let mut connection = pin!(http.serve_connection(stream, service));
@@ -185,6 +188,7 @@ mod tests {
         write_timeout: Duration::from_secs(30),
         max_age: Duration::from_secs(600),
         close_timeout: Duration::from_secs(10),
+        allows_half_close: false,
     };
 
     /// Returns the client's end of a connection, and the metrics after it has ended. Responses have 4 KiB; the pipe

@@ -52,6 +52,7 @@ const LIMITS: HttpLimits = HttpLimits {
     write_timeout: RESPONSE_TIMEOUT,
     max_age: CONNECTION_TIMEOUT,
     close_timeout: OPERATION_TIMEOUT,
+    allows_half_close: false,
 };
 
 /// The body of a response.

@@ -91,7 +91,7 @@ impl Server {
         TcpStream::connect(self.address).await.unwrap()
     }
 
-    /// Sends bytes and returns everything that comes back.
+    /// Sends bytes, closes its side of the connection, and returns everything that comes back.
     pub async fn raw(&self, sent: &[u8]) -> Vec<u8> {
         let (mut read, mut write) = self.connect().await.into_split();
         let sent = sent.to_vec();
