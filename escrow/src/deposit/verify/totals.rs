@@ -102,7 +102,9 @@ impl Verifier<'_> {
             namespace.strip_prefix("rde").or(namespace.strip_prefix("csv")).map(str::to_owned)
         };
         for kind in required() {
-            if self.total(kind) == 0 || !header.iter().any(|it| kind_of(it).as_deref() == Some(kind)) {
+            // rde-08, rde-09 and rde-11 look for objects of the other kinds
+            let is_empty = matches!(kind, "Domain" | "Registrar" | "EppParams") && self.total(kind) == 0;
+            if is_empty || !header.iter().any(|it| kind_of(it).as_deref() == Some(kind)) {
                 self.findings.add(5, "RDE_MISSING_OBJECT_URI", || format!("the header counts no rde{kind}"));
             }
         }
