@@ -187,6 +187,9 @@ pub struct ReservedRecord {
     pub class: Option<String>,
     /// When it was created.
     pub created: Option<RecordTime>,
+    /// Only for an internationalized name. Imports ignore it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idn: Option<IdnRecord>,
 }
 
 /// An individual or an organisation. Its texts are personal data, so `Debug` shows none.
@@ -303,7 +306,7 @@ pub struct DomainRecord {
     pub class: Option<String>,
     /// The transfer secret.
     pub authinfo: Option<String>,
-    /// Only for an internationalized name.
+    /// Only for an internationalized name, or a variant of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idn: Option<IdnRecord>,
 }

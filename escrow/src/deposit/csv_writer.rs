@@ -175,7 +175,11 @@ const TABLES: &[Table] = &[
             "rdeCsv:fUpDate",
         ],
     ),
-    ("csvNNDN", "NNDN", &["csvNNDN:fAName", "csvNNDN:fNameState", "rdeCsv:fCrDate"]),
+    (
+        "csvNNDN",
+        "NNDN",
+        &["csvNNDN:fAName", "csvNNDN:fNameState", "rdeCsv:fCrDate", "rdeCsv:fUName", "rdeCsv:fIdnTableId"],
+    ),
     ("csvIDN", "idnLanguage", &["rdeCsv:fIdnTableId isRequired=\"true\"", "rdeCsv:fUrl isRequired=\"true\""]),
 ];
 
@@ -225,7 +229,13 @@ impl CsvDepositWriter {
             ObjectRecord::Registrar(registrar) => self.registrar(registrar),
             ObjectRecord::Reserved(reserved) => {
                 let state = name_state(&reserved.state).unwrap_or_default();
-                self.row("NNDN", &[&reserved.name, state, &time(reserved.created)])
+                let idn = reserved.idn.as_ref();
+                let (unicode, table) =
+                    (idn.and_then(|idn| idn.unicode_name.as_ref()), idn.map(|idn| &idn.table));
+                self.row(
+                    "NNDN",
+                    &[&reserved.name, state, &time(reserved.created), text(unicode), text(table)],
+                )
             }
         }
     }

@@ -2,8 +2,9 @@
 
 use super::{DISCLOSED, URN};
 use crate::{
-    AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
-    RecordKind, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord, TransferRecord, error::SourceError,
+    AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, IdnRecord, ObjectRecord,
+    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord, TransferRecord,
+    error::SourceError,
 };
 use std::{
     borrow::Cow,
@@ -216,11 +217,7 @@ impl XmlWriter {
         self.raw("<rdeDomain:domain>")?;
         self.leaf("rdeDomain:name", &domain.name)?;
         self.optional_leaf("rdeDomain:roid", domain.past.roid.as_ref())?;
-        if let Some(idn) = &domain.idn {
-            self.optional_leaf("rdeDomain:uName", idn.unicode_name.as_ref())?;
-            self.leaf("rdeDomain:idnTableId", &idn.table)?;
-            self.optional_leaf("rdeDomain:originalName", idn.original_name.as_ref())?;
-        }
+        self.idn("rdeDomain", domain.idn.as_ref())?;
         self.statuses("rdeDomain", &domain.past)?;
         for rgp in &domain.rgp {
             self.leaf(&format!("rdeDomain:rgpStatus s=\"{}\"", escape(&rgp.status)), &rgp.text())?;
@@ -374,10 +371,18 @@ impl XmlWriter {
         self.raw("</rdeRegistrar:registrar>")
     }
 
+    fn idn(&mut self, prefix: &str, idn: Option<&IdnRecord>) -> Result<(), SourceError> {
+        let Some(idn) = idn else { return Ok(()) };
+        self.optional_leaf(&format!("{prefix}:uName"), idn.unicode_name.as_ref())?;
+        self.leaf(&format!("{prefix}:idnTableId"), &idn.table)?;
+        self.optional_leaf(&format!("{prefix}:originalName"), idn.original_name.as_ref())
+    }
+
     fn reserved(&mut self, reserved: &ReservedRecord) -> Result<(), SourceError> {
         let Some(state) = name_state(&reserved.state) else { return Ok(()) };
         self.raw("<rdeNNDN:NNDN>")?;
         self.leaf("rdeNNDN:aName", &reserved.name)?;
+        self.idn("rdeNNDN", reserved.idn.as_ref())?;
         self.leaf("rdeNNDN:nameState", state)?;
         self.time("rdeNNDN:crDate", reserved.created)?;
         self.raw("</rdeNNDN:NNDN>")

@@ -172,7 +172,14 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
             return Err(RecordError::Keyword { text: state, allowed }.context("state"));
         }
     }
-    Ok(ReservedRecord { name: row.required("name")?, state, note, class, created: row.time("created")? })
+    Ok(ReservedRecord {
+        name: row.required("name")?,
+        state,
+        note,
+        class,
+        created: row.time("created")?,
+        idn: None,
+    })
 }
 
 fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {

@@ -14,7 +14,7 @@ use registry::{
     crypto::seal::Keys,
     domain::{self, DomainStage, TransferInfo},
     engine::tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST},
-    host, registrar,
+    host, idn, registrar,
     tld::{self, DnssecInterface, ReservationType, Tld},
     types::{epp_status::Statuses, roid},
     verification::{self, RegistrantKind},
@@ -102,9 +102,9 @@ impl<'v> Exporter<'v> {
             let Some(tld) = tld::by_name(self.view, name)? else { continue };
             for row in tld::label_entries(self.view, tld.id, String::new())? {
                 let (label, entry) = row?;
-                if self.deposit.is_some()
-                    && let Ok(full) = DomainName::parse(&format!("{label}.{name}"))
-                    && self.view.get(&DOMAIN, &full)?.is_some()
+                let full = name.child(&label);
+                if let (Some(_), Some(full)) = (&self.deposit, &full)
+                    && self.view.has(&DOMAIN, full)?
                 {
                     continue;
                 }
@@ -120,6 +120,7 @@ impl<'v> Exporter<'v> {
                     note: Some(entry.note).filter(|note| !note.is_empty()),
                     class: entry.class.map(String::from),
                     created: Some(time(entry.since)),
+                    idn: full.map(|full| self.idn(&full, &tld)).transpose()?.flatten(),
                 }))?;
             }
         }
@@ -279,12 +280,17 @@ impl<'v> Exporter<'v> {
         })
     }
 
+    /// An ASCII variant has the table of its original.
     fn idn(&self, name: &DomainName, tld: &Tld) -> Result<Option<IdnRecord>, ApiError> {
-        let Some(table) = registry::idn::table_of(self.view, tld, name.label())? else { return Ok(None) };
-        Ok(Some(IdnRecord {
+        let original = idn::original_name(self.view, tld, name)?;
+        let table = match (idn::table_of(self.view, tld, name.label())?, &original) {
+            (None, Some(original)) => idn::table_of(self.view, tld, original.label())?,
+            (own, _) => own,
+        };
+        Ok(table.map(|table| IdnRecord {
             table: table.tag().to_owned(),
             unicode_name: registry::view::to_unicode(name),
-            original_name: registry::idn::original_name(self.view, tld, name)?.map(|name| name.to_string()),
+            original_name: original.map(|name| name.to_string()),
         }))
     }
 

@@ -83,10 +83,15 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         fill(&registry, &agent, tld, index + 1);
     }
     let table = "<lgr xmlns=\"urn:ietf:params:xml:ns:lgr-1.0\"><meta><version>1</version><language>de</language></meta>\
-        <data><range first-cp=\"0061\" last-cp=\"007A\"/><char cp=\"00FC\"/></data></lgr>";
+        <data><range first-cp=\"0061\" last-cp=\"007A\"/><char cp=\"00FC\"/>\
+        <char cp=\"00DF\"><var cp=\"0073 0073\" type=\"allocatable\"/></char>\
+        <char cp=\"0073 0073\"><var cp=\"00DF\" type=\"blocked\"/></char></data></lgr>";
     fs::write(registry.data_dir.join("de.xml"), table).unwrap();
-    registry.set_policy("minimum", &[("idn", "[\"de.xml\"]")]);
-    assert_eq!(registry.session(1, "alpha").create("xn--bcher-kva.minimum").unwrap().code, 1000);
+    registry.set_policy("minimum", &[("idn", "[\"de.xml\"]"), ("variants", "\"registrant\"")]);
+    for label in ["xn--bcher-kva", "xn--strae-oqa", "strasse"] {
+        assert_eq!(registry.session(1, "alpha").create(&format!("{label}.minimum")).unwrap().code, 1000);
+    }
+    run(&registry, 1, "tld reserve minimum grün", &[]);
     let mut all = BTreeSet::new();
     for (tld, ..) in PROFILES {
         set_destination(&registry, &agent, &format!("escrow {tld}"));
@@ -96,10 +101,13 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         assert_eq!(deposit["warnings"], serde_json::json!([]));
         let name = deposit["files"][0]["name"].as_str().unwrap();
         let xml = valid_xml(&agent.open(name.trim_end_matches(".ryde")));
-        assert_eq!(
-            xml.contains("uName>bücher.minimum</rdeDomain:uName><rdeDomain:idnTableId>de<"),
-            tld == "minimum"
-        );
+        for expected in [
+            "uName>bücher.minimum</rdeDomain:uName><rdeDomain:idnTableId>de<",
+            "roid><rdeDomain:idnTableId>de</rdeDomain:idnTableId><rdeDomain:originalName>xn--strae-oqa.minimum<",
+            "uName>grün.minimum</rdeNNDN:uName><rdeNNDN:idnTableId>de<",
+        ] {
+            assert_eq!(xml.contains(expected), tld == "minimum", "{expected}");
+        }
         let (ryde, secret, signer) = (
             agent.path(&format!("in box/{name}")),
             agent.path("agent-secret.asc"),
