@@ -18,6 +18,7 @@ use operations::{
     DepositWeekday, DestinationView, DutiesView, DutyKind, DutyView, ListDuties, RemoveDestination,
     ResendDelivery, Secret, SetIcannAccount, SetSftpDestination, SignatureFormat,
 };
+use registry::view::both_forms;
 use std::{
     fmt::Write,
     path::{Path, PathBuf},
@@ -158,7 +159,11 @@ impl DutyCommand {
             }
             DutyCommand::Show(show) => show.run(&client).await,
             DutyCommand::Resend(request) => {
-                let what = format!("the {} of {} will be sent again", request.kind.as_str(), request.tld);
+                let what = format!(
+                    "the {} of {} will be sent again",
+                    request.kind.as_str(),
+                    both_forms(&request.tld)
+                );
                 CommandOutput::receipt(&client.call(&request).await?, &what)
             }
             DutyCommand::Set(set) => set.run(&client).await,
@@ -239,7 +244,7 @@ impl ShowArgs {
             format!("{}, {} bytes, SHA-256 {}", file.name, file.bytes, file.sha256)
         };
         let text = KeyValues::default()
-            .with("duty", &format!("{} of {} for {}", duty.kind.as_str(), duty.tld, duty.period))
+            .with("duty", &format!("{} of {} for {}", duty.kind.as_str(), both_forms(&duty.tld), duty.period))
             .with("deadline", &duty.deadline)
             .with("status", &status(duty))
             .with_optional("revision", duty.revision)
@@ -273,7 +278,7 @@ fn render_list(view: &DutiesView) -> String {
     let row = |duty: &DutyView| {
         let (kind, revision) = (duty.kind.as_str().to_owned(), or_dash(duty.revision));
         [
-            duty.tld.clone(),
+            both_forms(&duty.tld).into_owned(),
             kind,
             duty.period.clone(),
             duty.deadline.to_string(),
@@ -291,11 +296,22 @@ fn render_list(view: &DutiesView) -> String {
     for same in view.duties.chunk_by(|one, other| (&one.tld, one.kind) == (&other.tld, other.kind)) {
         let Some(duty) = same.iter().find(|duty| duty.revision.is_some()) else { continue };
         for note in notes(duty) {
-            let _ = write!(text, "\n{} of {} for {}: {note}", duty.kind.as_str(), duty.tld, duty.period);
+            let _ = write!(
+                text,
+                "\n{} of {} for {}: {note}",
+                duty.kind.as_str(),
+                both_forms(&duty.tld),
+                duty.period
+            );
         }
     }
     for missing in view.destinations.iter().filter(|it| it.address.is_none()) {
-        let _ = write!(text, "\n{} has icann = true, and no destination {}", missing.tld, missing.kind);
+        let _ = write!(
+            text,
+            "\n{} has icann = true, and no destination {}",
+            both_forms(&missing.tld),
+            missing.kind
+        );
     }
     text
 }
@@ -303,7 +319,7 @@ fn render_list(view: &DutiesView) -> String {
 fn render_destination(destination: &DestinationView) -> String {
     let word = |value: &dyn std::fmt::Debug| format!("{value:?}").to_lowercase();
     KeyValues::default()
-        .with("destination", &format!("{} of {}", destination.kind, destination.tld))
+        .with("destination", &format!("{} of {}", destination.kind, both_forms(&destination.tld)))
         .with("address", destination.address.as_deref().unwrap_or("not set"))
         .with_optional("since", destination.since)
         .with_each("host keys", &destination.host_keys)

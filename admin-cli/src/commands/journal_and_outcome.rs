@@ -112,7 +112,7 @@ fn table_rows(view: &JournalView) -> Vec<[String; 6]> {
             placed.index.to_string(),
             row.at.to_string(),
             author(row),
-            format!("{} {}", row.verb, row.object),
+            format!("{} {}", row.verb, registry::view::both_forms(&row.object)),
             row.outcome.clone(),
             row.svtrid.clone(),
         ]
