@@ -269,6 +269,14 @@ mod tests {
     }
 
     #[test]
+    fn an_internationalized_tld_is_named_in_both_forms() {
+        let mut invoice = invoice(TaxTreatment::Standard, false);
+        let item = invoice.items.keys().next().unwrap().clone();
+        invoice.items.insert(InvoiceItem { tld: "xn--qxam".into(), price: 0, ..item }, 1);
+        assert!(invoice_xml(&invoice).contains(" in .ελ (xn--qxam), 1 year<"));
+    }
+
+    #[test]
     fn what_is_payable_has_payment_means() {
         let paid = invoice(TaxTreatment::Standard, false);
         assert!(!invoice_xml(&paid).contains("PaymentMeans"));

@@ -229,7 +229,7 @@ mod tests {
             let language = MailLanguage::from_tag(tag);
             assert_eq!(language.tag(), tag);
             let args: Vec<TemplateArg> = vec![
-                ("name", "shop.example".into()),
+                ("name", domain_text(&registry::DomainName::parse("xn--caf-dma.example").unwrap()).into()),
                 ("others", 2.into()),
                 ("claims", language.list(vec![language.t("claim-email"), language.t("claim-phone")]).into()),
                 ("date", language.day("2027-03-01").into()),
@@ -242,7 +242,7 @@ mod tests {
                 registrar: Some("Alpha Ltd".into()),
             };
             let (subject, text) = content.render();
-            assert!(subject.contains("shop.example"), "{subject}");
+            assert!(subject.contains("café.example (xn--caf-dma.example)"), "{subject}");
             assert!(text.contains("2027") && text.contains("Alpha Ltd"), "{text}");
             assert_eq!(text.matches("://").count(), 1, "{text}");
             assert!(text.lines().all(|line| line == link || line.chars().count() <= WIDTH), "{text}");
