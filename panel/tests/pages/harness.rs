@@ -319,17 +319,23 @@ impl Harness {
         );
     }
 
+    /// Returns its ID. Its name and address have `mark` in them.
+    pub fn add_contact(&self, mark: &str, sponsor: &str) -> String {
+        let contact = format!("{mark}-owner");
+        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
+        let data =
+            PreparedContact::new(&self.keys, &repository, &contact, [3; 12], &contact_data(mark)).unwrap();
+        let mut create = ContactCreate::new(contact.clone(), data, empty_authinfo());
+        create.sponsor = Some(sponsor.to_owned());
+        self.run_ok(&Actor::operator("test"), Command::ContactCreate(Box::new(create)));
+        contact
+    }
+
     /// A domain in each TLD, a host and a contact, all named after the registrar.
     fn add_objects(&self, handle: &str) {
         let operator = Actor::operator("test");
         let sponsor = || Some(handle.to_owned());
-        let data = contact_data(handle);
-        let contact = format!("{handle}-owner");
-        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
-        let data = PreparedContact::new(&self.keys, &repository, &contact, [3; 12], &data).unwrap();
-        let mut create = ContactCreate::new(contact.clone(), data, empty_authinfo());
-        create.sponsor = sponsor();
-        self.run_ok(&operator, Command::ContactCreate(Box::new(create)));
+        let contact = self.add_contact(handle, handle);
         self.run_ok(&operator, domain(&format!("{handle}-name.test"), handle, Some(contact.clone())));
         self.run_ok(&operator, domain(&format!("{handle}-asked.secure"), handle, Some(contact)));
         self.run_ok(&operator, Harness::create_domain(&format!("{handle}-dns.example"), handle));

@@ -21,6 +21,7 @@ mod long_reserved_lists;
 mod monthly_reports;
 mod own_account;
 mod payments;
+mod personal_data;
 mod preview_and_confirm;
 mod registration_rules;
 mod review_amounts;

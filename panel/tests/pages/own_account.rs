@@ -121,26 +121,3 @@ async fn a_reset_request_reveals_nothing_and_is_limited() {
     }
     assert_eq!(ask("support").await.status, 429);
 }
-
-#[tokio::test]
-async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
-    let harness = Harness::new();
-    let ask = async |reason: &str, format: &str| {
-        harness
-            .post(
-                "support",
-                "/privacy/request",
-                &[("emails", "person@alpha.test"), ("reason", reason), ("as", format)],
-            )
-            .await
-    };
-    let (before, refused) = (harness.index(), ask("", "").await);
-    assert!(refused.status == 422 && !refused.text.contains("Person of"), "{}", refused.text);
-    let page = ask("ticket 5", "").await;
-    assert!(page.text.contains("Person of alpha") && page.text.contains("alpha-name.test"), "{}", page.text);
-    assert!(!page.text.contains("Person of beta") && !page.text.contains("/privacy/erase"), "{}", page.text);
-    assert!(ask("ticket 5", "csv").await.text.contains("contact,alpha-owner,name,Person of alpha\r\n"));
-    let fields = [("name", "alpha-name.test"), ("on", "2026-01-01"), ("reason", "court")];
-    assert!(harness.post("support", "/privacy/registrant", &fields).await.text.contains("Person of alpha"));
-    assert_eq!(harness.index(), before + 3);
-}
