@@ -98,6 +98,17 @@ async fn a_slow_request_times_out() {
 }
 
 #[tokio::test]
+async fn a_client_that_has_stopped_sending_gets_all_its_responses() {
+    let server = server().await;
+    let mut client = server.connect().await;
+    client.write_all(&b"GET /domain/example.test HTTP/1.1\r\nHost: a\r\n\r\n".repeat(2)).await.unwrap();
+    client.shutdown().await.unwrap();
+    let mut responses = String::new();
+    client.read_to_string(&mut responses).await.unwrap();
+    assert_eq!(responses.matches("HTTP/1.1 200 OK").count(), 2, "{responses}");
+}
+
+#[tokio::test]
 async fn an_idle_connection_is_closed() {
     let server = server().await;
     let mut client = server.connect().await;
