@@ -21,9 +21,6 @@ const RETIRED_MAX: usize = 4;
 /// Rows written between two pauses and checks for cancellation.
 const ROWS_PER_STEP: usize = 1024;
 
-/// A flush of this many rows may rewrite most pages of a table. An extra commit before it saves room for a third copy.
-const RECLAIM_ROWS_MIN: usize = 10_000;
-
 /// The result of a flush.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FlushOutcome {
@@ -147,7 +144,7 @@ impl Store {
         frozen: &FrozenMemtable,
         mut recorder: Option<ChangeRecorder>,
     ) -> Result<Option<CommittedFlush>, StorageError> {
-        if frozen.rows.rows >= RECLAIM_ROWS_MIN {
+        if frozen.rows.rows >= self.options.reclaim_rows {
             // redb reuses the pages that the last flush replaced only after another commit
             state_file::begin_write(&current.db)?.commit()?;
         }

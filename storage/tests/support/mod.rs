@@ -22,7 +22,7 @@ pub const TABLES: [TableMeta; 5] = [NAMES.meta(), BY_NUMBER.meta(), LOCAL.meta()
 
 #[allow(dead_code, reason = "not every test binary needs it")]
 pub fn options() -> StoreOptions {
-    StoreOptions { assert_fresh: true, cache_bytes: 4 << 20, ..StoreOptions::default() }
+    StoreOptions { assert_fresh: true, cache_bytes: 4 << 20, reclaim_rows: 100, ..StoreOptions::default() }
 }
 
 #[allow(dead_code, reason = "not every test binary needs it")]
