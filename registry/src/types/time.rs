@@ -169,9 +169,8 @@ impl From<TimeSpan> for String {
     }
 }
 
-/// RFC 3339 in UTC with milliseconds: `2026-11-24T17:01:34.120Z`. The registry shows all dates like this.
 impl Timestamp {
-    /// The form of RFC 3339 in UTC, with milliseconds.
+    /// RFC 3339 in UTC with milliseconds: `2026-11-24T17:01:34.120Z`. The registry shows all dates like this.
     pub fn to_rfc3339(self) -> [u8; 24] {
         let at = TimeZone::UTC.to_datetime(self.jiff());
         // the clamp keeps the year between 0 and 9999
