@@ -1,6 +1,6 @@
 //! One connection: reads what has arrived, answers the complete lines, and repeats.
 
-use std::{io, time::Instant};
+use std::{future::poll_fn, io, pin::pin, task::Poll};
 
 use net::{ClientTimeouts, CloseReason, ConnectionDeadline, Interrupted, PartitionSet, RateLimit, Shutdown};
 use registry::{Backend, view::DasStatus};
@@ -8,6 +8,7 @@ use storage::{StorageError, View};
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
     task::yield_now,
+    time::Instant,
 };
 use tracing::{debug, error, warn};
 
@@ -75,7 +76,6 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
             }
             while self.buffer.is_ready() {
                 self.answer(Lines::Ready, &mut deadline).await?;
-                deadline.reset(self.timeouts.idle);
             }
             self.buffer.bytes.reserve(READ_BYTES);
             let read = self.stream.read_buf(&mut self.buffer.bytes);
@@ -106,15 +106,28 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
         })?;
         let started = Instant::now();
         let result = self.compose(current, lines);
-        self.context.record_duration(started.elapsed());
+        let ended = Instant::now();
+        self.context.record_duration(ended - started);
         self.views.clear();
         result.map_err(|error| {
             error!(service = "das", %error, "a query failed because the state is damaged");
             self.failed(error)
         })?;
-        deadline.reset(self.timeouts.write);
-        let written = deadline.with_timeout(self.stream.write_all(&self.out)).await;
-        written.map_err(|_| self.context.record_close(CloseReason::Stalled))?
+        self.send(ended, deadline).await
+    }
+
+    /// Writes the responses, and starts the idle time. They nearly always fit into the socket's buffer at once, and then
+    /// the clock need not be read again.
+    async fn send(&mut self, mut now: Instant, deadline: &mut ConnectionDeadline) -> io::Result<()> {
+        let mut write = pin!(self.stream.write_all(&self.out));
+        if poll_fn(|cx| Poll::Ready(write.as_mut().poll(cx))).await?.is_pending() {
+            deadline.reset_to(now + self.timeouts.write);
+            let written = deadline.with_timeout(write).await;
+            written.map_err(|_| self.context.record_close(CloseReason::Stalled))??;
+            now = Instant::now();
+        }
+        deadline.reset_to(now + self.timeouts.idle);
+        Ok(())
     }
 
     fn compose(&mut self, current: PartitionSet, lines: Lines) -> Result<(), StorageError> {

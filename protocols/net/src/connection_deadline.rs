@@ -48,7 +48,12 @@ impl ConnectionDeadline {
 
     /// Moves the deadline to `time` from now.
     pub fn reset(&mut self, time: Duration) {
-        self.deadline = Instant::now() + time;
+        self.reset_to(Instant::now() + time);
+    }
+
+    /// Moves the deadline without reading the clock.
+    pub fn reset_to(&mut self, deadline: Instant) {
+        self.deadline = deadline;
         if self.deadline < self.timer.deadline() {
             self.timer.as_mut().reset(self.deadline);
         }

@@ -36,7 +36,9 @@ impl DurationHistogram {
         let micros = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
         let bucket = BOUNDS.iter().position(|bound| micros <= *bound).unwrap_or(BOUNDS.len());
         self.0.within[bucket].fetch_add(1, Ordering::Relaxed);
-        self.0.micros.fetch_add(micros, Ordering::Relaxed);
+        if micros > 0 {
+            self.0.micros.fetch_add(micros, Ordering::Relaxed);
+        }
     }
 }
 

@@ -30,7 +30,14 @@ pub struct ViewCache {
     access: RevisionCache<Option<AccessRules>>,
     poll_head: RevisionCache<Option<PollHead>>,
     policies: RevisionCache<PolicyHistory>,
-    is_due: RevisionCache<bool>,
+    das: RevisionCache<DasInputs>,
+}
+
+/// What every batch of DAS queries needs. It is one entry, because a batch often has only one query.
+pub(super) struct DasInputs {
+    pub(super) tlds: Arc<TldCache>,
+    /// Whether there are overdue tasks at the view's state time, perhaps a purge.
+    pub(super) is_due: bool,
 }
 
 /// Policies, newest first, each with the instant at which it began.
@@ -54,7 +61,7 @@ impl Default for ViewCache {
             access: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
             poll_head: RevisionCache::new(&[POLL_QUEUE.meta()], REGISTRARS),
             policies: RevisionCache::new(&[TLD.meta()], TLDS),
-            is_due: RevisionCache::new(&[DUE.meta(), DUE_HEAD.meta()], 1),
+            das: RevisionCache::new(&[TLD.meta(), DUE.meta(), DUE_HEAD.meta()], 1),
         }
     }
 }
@@ -70,10 +77,10 @@ impl ViewCache {
         self.repository.get(view, 0, || repository_settings::load(view))
     }
 
-    /// Whether a task is due at the view's state time.
-    pub(crate) fn is_due(&self, view: &View) -> Result<bool, StorageError> {
+    pub(super) fn das(&self, view: &View) -> Result<Arc<DasInputs>, StorageError> {
         let at = super::state_time(view);
-        self.is_due.get(view, at.0.cast_unsigned(), || scheduler::is_due(view, at)).map(|is_due| *is_due)
+        let load = || Ok(DasInputs { tlds: self.tlds(view)?, is_due: scheduler::is_due(view, at)? });
+        self.das.get(view, at.0.cast_unsigned(), load)
     }
 
     /// The policies that a TLD has had, at most the newest 200.

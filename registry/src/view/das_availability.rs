@@ -1,12 +1,12 @@
 //! Answers in one word whether a name can be registered.
 
 use crate::{
-    Actor, DomainName, Refusal, RuleError, TldId,
+    Actor, DomainName, Refusal, RuleError,
     domain::{check, find_effective},
     engine::tables::{DOMAIN, LABEL_ENTRY, VARIANT_SET},
-    tld::{RegistrableRef, ReservationType, TldCache},
+    tld::{RegistrableRef, ReservationType},
     types::domain_name::has_reserved_hyphens,
-    view::ViewCache,
+    view::{ViewCache, cache::DasInputs},
 };
 use std::sync::Arc;
 use storage::{KeyFilter, StorageError, View};
@@ -78,26 +78,13 @@ pub fn das(db: &View, name: &str) -> Result<DasStatus, StorageError> {
 /// a free name is, too, with the probability that [`KeyFilter`] states.
 pub struct DasLookup<'v> {
     view: &'v View,
-    tlds: Arc<TldCache>,
+    inputs: Arc<DasInputs>,
     domains: KeyFilter<'v, DomainName>,
-    labels: KeyFilter<'v, (TldId, String)>,
-    variants: KeyFilter<'v, (TldId, String)>,
-    /// Whether there are overdue tasks, perhaps a purge.
-    is_due: bool,
 }
 
 impl<'v> DasLookup<'v> {
     pub fn new(view: &'v View, cache: &ViewCache) -> Result<DasLookup<'v>, StorageError> {
-        let tlds = cache.tlds(view)?;
-        let is_due = cache.is_due(view)?;
-        Ok(DasLookup {
-            view,
-            tlds,
-            domains: view.key_filter(&DOMAIN)?,
-            labels: view.key_filter(&LABEL_ENTRY)?,
-            variants: view.key_filter(&VARIANT_SET)?,
-            is_due,
-        })
+        Ok(DasLookup { view, inputs: cache.das(view)?, domains: view.key_filter(&DOMAIN)? })
     }
 
     fn is_gone(&self, name: &[u8]) -> Result<bool, StorageError> {
@@ -107,16 +94,17 @@ impl<'v> DasLookup<'v> {
 
     /// The status of a name in lower case. Reuse `scratch` for the next name.
     pub fn status(&self, name: &[u8], scratch: &mut Vec<u8>) -> Result<DasStatus, StorageError> {
-        let Some(RegistrableRef { name: key, label, tld }) = self.tlds.registrable(name) else {
+        let DasInputs { tlds, is_due } = &*self.inputs;
+        let Some(RegistrableRef { name: key, label, tld }) = tlds.registrable(name) else {
             return Ok(DasStatus::Invalid);
         };
-        if self.domains.may_contain(&key, scratch)? && !(self.is_due && self.is_gone(name)?) {
+        if self.domains.may_contain(&key, scratch)? && !(*is_due && self.is_gone(name)?) {
             return Ok(DasStatus::Registered);
         }
         // the rules decide about A-labels, their variants, lengths and patterns
         let concerns_tables = !tld.policy.idn.is_empty()
             && (name.windows(4).any(|part| part == b"xn--")
-                || self.variants.may_contain(&(tld.id, label), scratch)?);
+                || self.view.key_filter(&VARIANT_SET)?.may_contain(&(tld.id, label), scratch)?);
         if concerns_tables || tld.policy.restricts_labels() {
             return das(self.view, &String::from_utf8_lossy(name));
         }
@@ -127,10 +115,10 @@ impl<'v> DasLookup<'v> {
             return Ok(DasStatus::Reserved);
         }
         // a change to the lists that is being written is overdue work
-        let is_pending = self.is_due && crate::tld::pending_change(self.view, tld.id)?.is_some();
+        let is_pending = *is_due && crate::tld::pending_change(self.view, tld.id)?.is_some();
         let unlisted =
             if tld.policy.dns.has_records_in(name) { DasStatus::Reserved } else { DasStatus::Free };
-        if !is_pending && !self.labels.may_contain(&(tld.id, label), scratch)? {
+        if !is_pending && !self.view.key_filter(&LABEL_ENTRY)?.may_contain(&(tld.id, label), scratch)? {
             return Ok(unlisted);
         }
         let label = String::from_utf8_lossy(label);
