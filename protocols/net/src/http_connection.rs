@@ -243,6 +243,27 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_slow_response_reaches_a_half_closed_client_only_if_that_is_allowed() {
+        for allows_half_close in [false, true] {
+            let (mut client, server) = duplex(1024);
+            client.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+            client.shutdown().await.unwrap();
+            let metrics = Metrics::register(&mut Registry::default());
+            let ((_trigger, shutdown), metrics) =
+                (shutdown(), ConnectionMetrics { service: Service::Rdap, metrics });
+            let slow = service_fn(|_| async {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                Ok(Response::new(Full::<Bytes>::default()))
+            });
+            serve_connection(server, slow, HttpLimits { allows_half_close, ..LIMITS }, &metrics, shutdown)
+                .await;
+            let mut response = String::new();
+            client.read_to_string(&mut response).await.unwrap();
+            assert_eq!(response.starts_with("HTTP/1.1 200 "), allows_half_close, "{response}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn input_that_is_not_http_gets_400() {
         let (mut client, served) = served();
         client.write_all(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 garbage\r\n\r\n").await.unwrap();

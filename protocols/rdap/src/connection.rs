@@ -1,6 +1,11 @@
 //! One HTTP/1.1 or HTTP/2 connection with its limits.
 
-use std::{convert::Infallible, sync::Arc, time::Duration};
+use std::{
+    cell::Cell,
+    convert::Infallible,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use hyper::{Request, body::Incoming, service::service_fn};
 use net::{
@@ -23,6 +28,15 @@ const HEADERS_MAX: usize = 64;
 const CONNECTION_TIME: Duration = Duration::from_secs(600);
 /// Time to answer that last request, including the client's time to read the response.
 const ENDING_TIME: Duration = Duration::from_secs(10);
+/// A thread is under load when its requests follow each other within this time.
+const LOAD_INTERVAL: Duration = Duration::from_micros(200);
+
+/// Call it once for each request.
+fn is_under_load() -> bool {
+    thread_local!(static LAST_REQUEST: Cell<Option<Instant>> = const { Cell::new(None) });
+    let now = Instant::now();
+    LAST_REQUEST.replace(Some(now)).is_some_and(|last| now - last < LOAD_INTERVAL)
+}
 
 /// What is known about the other side of a connection.
 pub(crate) struct Client {
@@ -58,10 +72,15 @@ pub(crate) async fn serve_connection<W, B>(
         let (shared, (request, _)) = (Arc::clone(&shared), request.into_parts());
         async move {
             // Under load, a thread reads all waiting requests, then answers them all, then sends the responses. Each
-            // step finds its code in the processor's cache, which gives about a quarter more responses.
-            yield_now().await;
+            // step finds its code in the processor's cache. A lone request would only wait behind other services.
+            let is_batched = is_under_load();
+            if is_batched {
+                yield_now().await;
+            }
             let response = http_handler::respond(&request, &shared.0, &shared.1).await;
-            yield_now().await;
+            if is_batched {
+                yield_now().await;
+            }
             Ok::<_, Infallible>(response)
         }
     });
