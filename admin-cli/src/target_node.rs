@@ -3,14 +3,14 @@
 use crate::output::output_and_error::CliError;
 use admin::Client;
 use clap::Args;
-use cluster::{ClusterFile, TlsCredentials, command_hint, environment, paths};
+use config::{ClusterFile, TlsCredentials, command_hint, environment, paths};
 use std::{
     fs,
     os::unix::net::UnixStream,
     path::{Path, PathBuf},
 };
 
-pub use cluster::environment::config as cluster_file;
+pub use config::environment::config as cluster_file;
 
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Which node to ask")]

@@ -2,7 +2,7 @@
 
 use crate::fatal_error::FatalError;
 use admin::{Server, TlsSocket, UnixSocket};
-use cluster::{NodeBundle, paths};
+use config::{NodeBundle, paths};
 use futures_util::future::OptionFuture;
 use net::Shutdown;
 use operations::Services;
@@ -22,7 +22,7 @@ pub async fn serve_admin(
     let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
     let shared =
         socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
-    let tls = TlsSocket::bind(address, cluster::pki::tls::server_config(bundle)?).await?;
+    let tls = TlsSocket::bind(address, config::pki::tls::server_config(bundle)?).await?;
     let server = Server::new(services, metrics);
     Ok(async move {
         let ending = shutdown.clone();

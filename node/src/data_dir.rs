@@ -1,8 +1,7 @@
 //! A node's files: `DIR/node-N/REPOSITORY/` has the log and the state. It is locked while the node runs.
 
 use crate::{fatal_error::FatalError, metrics::NodeMetrics};
-use cluster::{ClusterFile, NodeBundle};
-use migrate::CheckedDataDir;
+use config::{ClusterFile, NodeBundle};
 use raft::Flusher;
 use registry::engine::tables;
 use std::{
@@ -16,6 +15,7 @@ use storage::{
     Store, StoreOptions,
 };
 use tokio::sync::mpsc;
+use upgrade::CheckedDataDir;
 
 /// Says which node the files belong to.
 const OWNER_FILE: &str = "owner";
@@ -61,7 +61,7 @@ impl NodeData {
         let disk = Arc::new(DirDisk::open(&dir)?);
         ensure_file(&dir, OWNER_FILE, &owner_line(bundle))?;
         // It only improves an error message, so a full disk must not end the node here.
-        if let Err(error) = ensure_file(&dir, migrate::VERSION_FILE, &format!("{}\n", migrate::VERSION)) {
+        if let Err(error) = ensure_file(&dir, upgrade::VERSION_FILE, &format!("{}\n", upgrade::VERSION)) {
             tracing::warn!(%error, "the version could not be recorded");
         }
         // Log and state are on the same disk, so they share this.
@@ -119,7 +119,7 @@ impl NodeData {
 pub fn check(bundle: &NodeBundle) -> Result<CheckedDataDir, FatalError> {
     let dir = bundle.dir.join(&bundle.manifest.repository.name);
     ensure_owner(&dir, &owner_line(bundle))?;
-    Ok(migrate::check(&dir, bundle.node)?)
+    Ok(upgrade::check(&dir, bundle.node)?)
 }
 
 /// Migrates the files of a node if they need that, and unlocks them.

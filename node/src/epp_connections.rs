@@ -1,7 +1,7 @@
 //! Tells the control panel how registrars connect to EPP, and who is connected.
 
 use crate::raft_startup::RaftNode;
-use cluster::{CertificateSource, ClusterFile, ServerChain, TlsService, paths};
+use config::{CertificateSource, ClusterFile, ServerChain, TlsService, paths};
 use epp::OpenSessions;
 use futures_util::future::join_all;
 use operations::{EppEndpoint, EppSessions};
@@ -70,8 +70,8 @@ pub fn endpoint(file: &ClusterFile, node: u64) -> Option<EppEndpoint> {
     let cluster_ca = || fs::read_to_string(file.node_dir(node).join(paths::CA_CERTIFICATE)).ok();
     let own_address = (!listen.ip().is_unspecified()).then(|| listen.ip().to_string());
     let (host, port) = match &file.epp_public_address {
-        Some(cluster::NodeAddress::Name(host, port)) => (Some(host.clone()), *port),
-        Some(cluster::NodeAddress::Ip(address)) => (Some(address.ip().to_string()), address.port()),
+        Some(config::NodeAddress::Name(host, port)) => (Some(host.clone()), *port),
+        Some(config::NodeAddress::Ip(address)) => (Some(address.ip().to_string()), address.port()),
         // the only name of the built-in certificate is localhost
         None if is_built_in => (own_address, listen.port()),
         None => (chain.names.into_iter().next().or(own_address), listen.port()),

@@ -49,10 +49,10 @@ macro_rules! impl_from {
 
 impl_from!(
     admin::SocketError,
-    cluster::ConfigError,
-    cluster::BundleError,
-    cluster::InitError,
-    migrate::Error,
+    config::ConfigError,
+    config::BundleError,
+    config::InitError,
+    upgrade::Error,
     raft::StartError,
     storage::StorageError,
     net::BindError,

@@ -2,7 +2,7 @@
 //! then.
 
 use crate::fatal_error::FatalError;
-use cluster::ClusterFile;
+use config::ClusterFile;
 use job::Speedup;
 use raft::{
     NodeInfo,

@@ -1,7 +1,7 @@
 //! How a node joins the cluster, catches up before it serves clients, and hands over leadership before it stops.
 
 use crate::raft_startup::RaftNode;
-use cluster::{NodeAddress, NodeBundle};
+use config::{NodeAddress, NodeBundle};
 use raft::{StartError, bootstrap::InitialMember};
 use registry::{Backend, Freshness};
 use std::{collections::BTreeMap, time::Duration};
@@ -34,11 +34,11 @@ pub async fn bootstrap_or_join(
     }
 }
 
-fn initial_member(listed: &cluster::NodeSpec) -> InitialMember {
+fn initial_member(listed: &config::NodeSpec) -> InitialMember {
     let role = match listed.role {
-        cluster::ConfiguredRole::Voter => raft::RaftRole::Voter,
-        cluster::ConfiguredRole::Standby => raft::RaftRole::Standby,
-        cluster::ConfiguredRole::Edge => raft::RaftRole::Edge,
+        config::ConfiguredRole::Voter => raft::RaftRole::Voter,
+        config::ConfiguredRole::Standby => raft::RaftRole::Standby,
+        config::ConfiguredRole::Edge => raft::RaftRole::Edge,
     };
     InitialMember { role, raft: listed.addresses.raft.to_string() }
 }
@@ -46,13 +46,13 @@ fn initial_member(listed: &cluster::NodeSpec) -> InitialMember {
 /// Waits until this node has applied everything that a leader confirms as committed after the start. So after a restart
 /// it never serves older data than before. If an edge finds no leader for a while, it serves the data that it has, if
 /// any.
-pub async fn catch_up(cluster: &RaftNode, role: cluster::ConfiguredRole) {
+pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
     let fresh = async {
         while let Err(reason) = cluster.view(Freshness::Linearizable).await {
             tracing::info!(%reason, "waiting to catch up");
         }
     };
-    if role != cluster::ConfiguredRole::Edge {
+    if role != config::ConfiguredRole::Edge {
         return fresh.await;
     }
     let stale = async {

@@ -48,7 +48,7 @@ mod translation_files;
 mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
-use cluster::{command_hint, environment};
+use config::{command_hint, environment};
 use fatal_error::FatalError;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};

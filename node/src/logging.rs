@@ -3,7 +3,7 @@
 //! The reader of the log may be slow, blocked or gone. The node never waits for it. If the queue is full or a write
 //! fails, lines are dropped and counted.
 
-use cluster::command_hint;
+use config::command_hint;
 use std::{
     fmt,
     io::{self, BufWriter, IsTerminal, stderr},

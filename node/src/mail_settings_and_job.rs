@@ -6,7 +6,7 @@ use crate::{
     jobs::{JobError, Jobs},
     raft_startup::may_act_externally,
 };
-use cluster::{ClusterFile, MailTls};
+use config::{ClusterFile, MailTls};
 use job::JobSpec;
 use mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls, VerificationProvider, smtp::read_password};
 use registry::tld;

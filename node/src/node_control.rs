@@ -5,8 +5,8 @@ use crate::{
     metrics::NodeMetrics, raft_startup::RaftNode,
 };
 use async_trait::async_trait;
-use cluster::BootstrapManifest;
 use command_log::{CommandLog, CommandMatches, CommandQuery};
+use config::BootstrapManifest;
 use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
     DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView,
@@ -42,7 +42,7 @@ pub struct NodeController {
     pub command_log: Option<CommandLog>,
     pub rdap_url: Option<String>,
     pub epp_sessions: epp::OpenSessions,
-    pub file: Arc<cluster::ClusterFile>,
+    pub file: Arc<config::ClusterFile>,
 }
 
 impl NodeController {

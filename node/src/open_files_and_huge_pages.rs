@@ -1,6 +1,6 @@
 //! Settings of the process: the limit on open files, because every connection is one, and small memory pages.
 
-use cluster::LimitsConfig;
+use config::LimitsConfig;
 use rustix::{
     process::{Resource, Rlimit, getrlimit, setrlimit},
     thread::disable_transparent_huge_pages,

@@ -1,7 +1,7 @@
 //! The partitions of an edge that follows several clusters: the state of each, and which of them answers for a TLD.
 
 use crate::{certificates::ChallengeExchange, public_servers, raft_startup::RaftNode};
-use cluster::{NodeSection, PartitionSection};
+use config::{NodeSection, PartitionSection};
 use net::{Partitions, Route, Shutdown};
 use registry::{Backend, Freshness, view::ViewCache};
 use serde::Serialize;
@@ -16,7 +16,7 @@ const CONFIRM_INTERVAL: Duration = Duration::from_millis(250);
 /// The oldest confirmation with which a partition still says that a name is free. An election takes less.
 const CONFIRMATION_AGE_MAX: Duration = Duration::from_secs(5);
 
-const _: () = assert!(cluster::PARTITIONS_MAX == net::PARTITIONS_MAX);
+const _: () = assert!(config::PARTITIONS_MAX == net::PARTITIONS_MAX);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PartitionState {

@@ -8,8 +8,8 @@ use crate::{
     metrics::NodeMetrics,
     raft_startup::RaftNode,
 };
-use cluster::{ClusterFile, NodeBundle, NodeSection, ServiceLimits, TlsService};
 use command_log::CommandLog;
+use config::{ClusterFile, NodeBundle, NodeSection, ServiceLimits, TlsService};
 use net::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Partitions, PlainTcp, QueryRates, Service,
     Shutdown, http_connection::ConnectionMetrics,
@@ -347,13 +347,13 @@ fn epp_context(
     }
 }
 
-fn access(own: &cluster::AccessConfig) -> net::AccessList {
-    let cluster::AccessConfig { proxies, refused, unlimited } = own.clone();
+fn access(own: &config::AccessConfig) -> net::AccessList {
+    let config::AccessConfig { proxies, refused, unlimited } = own.clone();
     net::AccessList { proxies, refused, unlimited }
 }
 
 /// Returns the limits of a public service from the file. Other services have theirs elsewhere.
-fn service_limits(all: &cluster::LimitsConfig, service: Service) -> ServiceLimits {
+fn service_limits(all: &config::LimitsConfig, service: Service) -> ServiceLimits {
     match service {
         Service::Whois => all.whois,
         Service::Das => all.das,

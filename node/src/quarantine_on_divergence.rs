@@ -1,7 +1,7 @@
 //! Quarantines a node whose state differs from the cluster's. The node stops, and refuses to start again.
 
 use crate::{data_dir::write_durably, fatal_error::FatalError};
-use cluster::paths::QUARANTINE_MARKER as FILE;
+use config::paths::QUARANTINE_MARKER as FILE;
 use std::{fs, io, path::Path};
 
 /// Writes the file and returns the error for the operator.

@@ -9,7 +9,7 @@ use crate::{
     random::random_u128,
     registry_clock,
 };
-use cluster::{ClusterFile, NodeBundle};
+use config::{ClusterFile, NodeBundle};
 use raft::{
     Cluster, LiveConfig, NodeRelease, RaftConfig, WriteLimits,
     transport::{CertificateStatusFn, PeerAcceptor, TlsNetwork},
@@ -59,8 +59,8 @@ pub async fn start(
         release: NodeRelease::default(),
         cluster: file.name.clone(),
         profile: match file.profile {
-            cluster::ElectionProfile::Region => raft::TimingProfile::REGION,
-            cluster::ElectionProfile::Continent => raft::TimingProfile::CONTINENT,
+            config::ElectionProfile::Region => raft::TimingProfile::REGION,
+            config::ElectionProfile::Continent => raft::TimingProfile::CONTINENT,
         },
         incarnation: random_u128(),
         time: registry_clock::registry_clock(data.store.clone(), wall.clone(), demo.clock()),
@@ -79,7 +79,7 @@ pub async fn start(
     };
     let bundle_copy = bundle.clone();
     let peer_tls = Arc::new(move |to| {
-        let peer_tls = cluster::pki::tls::client_config(&bundle_copy, to).map_err(io::Error::other)?;
+        let peer_tls = config::pki::tls::client_config(&bundle_copy, to).map_err(io::Error::other)?;
         Ok((peer_tls.config, peer_tls.name))
     });
     let net = FaultyNet {
@@ -117,14 +117,13 @@ pub fn serve_peers(
     faults: &FaultInjector,
     (metrics, threads): (&net::Metrics, &runtime::Handle),
 ) -> NodeResult {
-    let tls = cluster::pki::tls::server_config(bundle)?;
-    let node_of =
-        Arc::new(|certificate: &rustls::pki_types::CertificateDer<'_>| match cluster::pki::tls::identity_of(
-            certificate,
-        ) {
-            Some(cluster::PeerIdentity::Node(id)) => Some(id),
+    let tls = config::pki::tls::server_config(bundle)?;
+    let node_of = Arc::new(|certificate: &rustls::pki_types::CertificateDer<'_>| {
+        match config::pki::tls::identity_of(certificate) {
+            Some(config::PeerIdentity::Node(id)) => Some(id),
             _ => None,
-        });
+        }
+    });
     let listener = listener.into_std().and_then(|l| {
         let _inside = threads.enter();
         TcpListener::from_std(l)

@@ -32,8 +32,8 @@ use crate::{
     self_restart, stop_signal, tokio_runtimes,
     zone_metrics::ZoneCollector,
 };
-use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
 use command_log::CommandLog;
+use config::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
 use futures_util::future::OptionFuture;
 use operations::Services;
 use prometheus_client::registry::Registry;
@@ -101,7 +101,7 @@ fn publish_node_info(
     for (name, certificate) in
         [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
     {
-        metrics.set_certificate_expiry(name, cluster::expiry_of(certificate));
+        metrics.set_certificate_expiry(name, config::expiry_of(certificate));
     }
 }
 

@@ -44,8 +44,6 @@ mod user_invitation;
 mod verification_cases;
 mod zone;
 
-pub use self::cluster::*;
-pub use ::cluster::{CertificateError, ClientCertificate, command_hint};
 pub use api_error::*;
 pub use approval::*;
 pub use audit::*;
@@ -53,7 +51,9 @@ pub use billing::*;
 pub use branding::*;
 pub use cases::*;
 pub use catalog::*;
+pub use cluster::*;
 pub use command_effects_preview::*;
+pub use config::{CertificateError, ClientCertificate, command_hint};
 pub use contact::*;
 pub use contact_search::*;
 pub use context::*;

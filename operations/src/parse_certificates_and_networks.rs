@@ -1,7 +1,7 @@
 //! Parses and formats the certificates and networks that operators enter.
 
 use crate::{ApiError, DateTime, domain::parse_contacts_ns_ds::decode_hex};
-use cluster::ClientCertificate;
+use config::ClientCertificate;
 use ipnet::IpNet;
 use registry::{Timestamp, registrar::AcceptedCertificate};
 use schemars::JsonSchema;

@@ -68,7 +68,8 @@ impl From<Page> for PageResponse {
 pub fn csv<'t>(rows: impl IntoIterator<Item = Vec<std::borrow::Cow<'t, str>>>) -> String {
     let mut out = String::new();
     for row in rows {
-        let cells: Vec<_> = row.iter().map(|cell| table::CsvCell::number_or_text(cell).to_csv()).collect();
+        let cells: Vec<_> =
+            row.iter().map(|cell| spreadsheet::CsvCell::number_or_text(cell).to_csv()).collect();
         out.push_str(&cells.join(","));
         out.push_str("\r\n");
     }

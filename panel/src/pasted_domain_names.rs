@@ -1,19 +1,20 @@
 //! Parses domain names that a user typed into a field, or pasted from a file or a spreadsheet.
 
 use crate::{components::Line, request_context::RequestContext};
-use table::{TableLayout, TableReader, TableSource};
+use spreadsheet::{TableLayout, TableReader, TableSource};
 
 /// The names in a text: the column of names if it is a table with a header, and otherwise all its words.
 ///
 /// # Errors
 /// A row of the table can't be read.
 pub fn parse(ctx: &RequestContext, text: &str) -> Result<Vec<String>, Line> {
-    let unreadable =
-        |error: table::Error| ctx.t_args("names-unreadable", &[("why", error.to_string().into())]).into();
+    let unreadable = |error: spreadsheet::Error| {
+        ctx.t_args("names-unreadable", &[("why", error.to_string().into())]).into()
+    };
     parse_column(text).unwrap_or_else(|| Ok(split_words(text))).map_err(unreadable)
 }
 
-fn parse_column(text: &str) -> Option<Result<Vec<String>, table::Error>> {
+fn parse_column(text: &str) -> Option<Result<Vec<String>, spreadsheet::Error>> {
     let layout = TableLayout::new([operations::label_list_columns::LABEL])
         .comments()
         .short_rows()

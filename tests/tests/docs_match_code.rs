@@ -79,7 +79,7 @@ fn sources(folder: &Path, found: &mut Vec<(String, String)>) {
 fn every_deviation_is_listed() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
     let mut all = Vec::new();
-    for folder in ["protocols", "registry"] {
+    for folder in ["lib", "protocols", "registry"] {
         sources(&root.join(folder), &mut all);
     }
     let page = read("docs/reference/epp.md");

@@ -2,7 +2,7 @@
 //! like a sealed record, at every byte of a full backup. A backup has every row of the state.
 
 use crate::mail::create;
-use cluster::SealingKeys;
+use config::SealingKeys;
 use registry::{
     contact,
     crypto::seal::{Keys, Sealed},

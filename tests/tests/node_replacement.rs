@@ -1,7 +1,7 @@
 //! A voter loses its disk and is replaced, and a node's stolen key is revoked. The test uses the operator's programs
 //! and commands.
 
-use cluster::{NodeBundle, pki::tls};
+use config::{NodeBundle, pki::tls};
 use raft::{
     NodeInfo,
     network_trait::{Network, TrafficClass},

@@ -1,7 +1,7 @@
 //! Tests connections between nodes over real sockets: connections that die silently, peers that reconnect, and
 //! certificates that are no longer valid.
 
-use cluster::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
+use config::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
 use raft::{
     NodeInfo,
     network_trait::{Network, PeerCallError, PeerService, TrafficClass},

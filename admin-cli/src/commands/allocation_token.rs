@@ -9,7 +9,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{CreateToken, ListTokens, RemoveToken};
 
 #[derive(Debug, Subcommand)]

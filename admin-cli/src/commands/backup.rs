@@ -12,7 +12,7 @@ use crate::{
 };
 use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
 use clap::{Args, Subcommand};
-use cluster::{ClusterFile, NodeBundle, command_hint::quote};
+use config::{ClusterFile, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
 use registry::Timestamp;
 use serde::Serialize;

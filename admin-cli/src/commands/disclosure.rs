@@ -11,7 +11,7 @@ use crate::{
 };
 use admin::CallError;
 use clap::Subcommand;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{
     ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided, DisclosureDetails,
     DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount,

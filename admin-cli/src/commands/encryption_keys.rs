@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use cluster::{command_hint, export_keys, import_keys};
+use config::{command_hint, export_keys, import_keys};
 use operations::{EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};

@@ -105,8 +105,11 @@ impl ReportCommand {
 fn figures_csv(rows: &[FiguresView]) -> String {
     let names: Vec<String> = Figure::columns().into_iter().map(|(name, _)| name).collect();
     let line = |first: [&str; 2], rest: &[String]| {
-        table::line(
-            first.into_iter().chain(rest.iter().map(String::as_str)).map(table::CsvCell::number_or_text),
+        spreadsheet::line(
+            first
+                .into_iter()
+                .chain(rest.iter().map(String::as_str))
+                .map(spreadsheet::CsvCell::number_or_text),
         )
     };
     let row = |row: &FiguresView| {

@@ -5,7 +5,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{DiscardHeldEffects, JobsStatus, ResumeJobs, ShowJobs};
 
 #[derive(Debug, Subcommand)]

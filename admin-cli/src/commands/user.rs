@@ -14,7 +14,7 @@ use crate::{
     target_node::{TargetNode, cluster_file},
 };
 use clap::{Args, Subcommand};
-use cluster::PendingUserCertificate;
+use config::PendingUserCertificate;
 use operations::{
     AddUser, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation,
     ShowUser, UpdateUser, UserView,

@@ -11,7 +11,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use cluster::command_hint;
+use config::command_hint;
 use operations::{
     AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderKey,
     ProviderServer, PublicationDecision, RemoveProvider, SecondaryView, Secret, UpdateProvider, ZoneState,

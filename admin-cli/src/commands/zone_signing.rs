@@ -89,7 +89,7 @@ impl ConfigArgs {
             NameServerSoftware::Nsd => ("nsd -d", "/etc/nsd/nsd.conf"),
         };
         if self.local {
-            format!("{command} -c {}", cluster::command_hint::quote(path))
+            format!("{command} -c {}", config::command_hint::quote(path))
         } else {
             installed.to_owned()
         }

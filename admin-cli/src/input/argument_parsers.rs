@@ -2,7 +2,7 @@
 
 use super::{SMALL_FILE_MAX, read_bytes};
 use crate::output::output_and_error::CliError;
-use cluster::{CertificateError, ClientCertificate};
+use config::{CertificateError, ClientCertificate};
 use registry::auth::TotpSecret;
 use std::{path::Path, sync::Arc};
 

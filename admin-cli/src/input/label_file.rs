@@ -2,8 +2,8 @@
 
 use crate::{input::table_file, output::output_and_error::CliError};
 use operations::label_list_columns;
+use spreadsheet::{NoticeEffect, TableNotice, same_word};
 use std::{collections::HashSet, path::Path};
-use table::{NoticeEffect, TableNotice, same_word};
 
 #[derive(Debug, thiserror::Error)]
 #[error("the name is empty")]

@@ -1,8 +1,8 @@
 //! Reads a table that a command names, and reports on it as `FILE:LINE: message`.
 
 use crate::{input, output, output::output_and_error::CliError};
+use spreadsheet::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
 use std::{fmt::Display, path::Path};
-use table::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
 
 /// How many errors of a file are printed.
 const ERRORS_MAX: usize = 50;

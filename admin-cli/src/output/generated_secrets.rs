@@ -3,7 +3,7 @@
 
 use super::output_and_error::{CliError, CommandOutput};
 use admin::CallError;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{ApiError, ApiErrorKind, Receipt};
 use serde::Serialize;
 use std::path::Path;

@@ -9,7 +9,7 @@ use clap::{Parser, error::ErrorKind};
 use std::{fs, path::Path};
 
 const PROGRAM: &str = "namingo-admin ";
-const SKIPPED: [&str; 5] = ["target", "tests", "bench", "fuzz", "CHANGELOG.md"];
+const SKIPPED: [&str; 4] = ["target", "tests", "bench", "CHANGELOG.md"];
 const SOURCES: [&str; 5] = ["rs", "ftl", "html", "yml", "json"];
 /// The text of a refusal is part of the journal's digest, so it keeps its words.
 const IN_THE_JOURNAL: &str = "say who sells first: `namingo-admin money seller`";

@@ -17,7 +17,7 @@ mod support;
 mod zone_publishing;
 
 use admin::TlsSocket;
-use cluster::{ClusterFile, NodeBundle, TlsCredentials, paths};
+use config::{ClusterFile, NodeBundle, TlsCredentials, paths};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use registry::{
     Actor, Command, SvTrid,
@@ -228,14 +228,14 @@ async fn a_cluster_is_bootstrapped_and_reached_over_tls() {
     let file = ClusterFile::load(&path).unwrap();
     let bundle = NodeBundle::load(&file.node_dir(1), 1).unwrap();
     let node = Node::start().await;
-    let config = cluster::pki::tls::server_config(&bundle).unwrap();
+    let config = config::pki::tls::server_config(&bundle).unwrap();
     let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
     let url = format!("https://{}", socket.address());
     node.serve_tls(socket);
     let admin_dir = paths::admin_dir(&file.data_dir());
     let files = ["admin.crt", "admin.key", "ca.crt"].map(|name| admin_dir.join(name));
     let own = TlsCredentials::load(&files[0], &files[1], &files[2]).unwrap();
-    node.add_user(cluster::OPERATOR, Role::Administrator, &own);
+    node.add_user(config::OPERATOR, Role::Administrator, &own);
     let remote = ["--endpoint", &url, "--admin-cert-dir", admin_dir.to_str().unwrap()];
     let output = run(dir.path(), "", &[&["tld", "create", "test"], &remote[..]].concat()).await;
     assert_eq!(output.status, 0, "{}", output.err);

@@ -36,8 +36,10 @@ async fn with_account() -> Node {
 /// `AMOUNT REFERENCE` for each entry of the statement, the oldest first.
 async fn entries(node: &Node) -> Vec<String> {
     let text = run_ok(node, &["money", "statement", "alpha", "EUR"]).await;
-    let rows =
-        table::CsvRecords::new(table::TableSource::text(&text), ',').unwrap().skip(1).map(Result::unwrap);
+    let rows = spreadsheet::CsvRecords::new(spreadsheet::TableSource::text(&text), ',')
+        .unwrap()
+        .skip(1)
+        .map(Result::unwrap);
     let mut all = Vec::from_iter(rows.map(|row| format!("{} {}", row.cells[9], row.cells[14])));
     all.reverse();
     all
@@ -73,7 +75,10 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
         (b"\"alpha\",\"1.00\",\"EUR\",\"quoted\",\"\",\"\"\n", &["1.00 quoted"]),
         (b"alpha,-1.00,EUR,-2+3\n", &["-1.00 '-2+3"]),
         (b"alpha;-\x801.250,50;EUR;M\xe4rz\nTotal;-1.250,50;;", &["-1250.50 März"]),
-        (include_bytes!("../../../table/tests/data/payments.xlsx"), &["1250.50 4711", "0.30 two, lines"]),
+        (
+            include_bytes!("../../../formats/spreadsheet/tests/data/payments.xlsx"),
+            &["1250.50 4711", "0.30 two, lines"],
+        ),
     ];
     for (content, booked) in files {
         assert_ends(
@@ -177,7 +182,7 @@ async fn names_are_reserved_as_they_are_typed() {
         ("third.example\nFOURTH.EXAMPLE.\nthird\n".into(), ""),
         (utf16("Domain\nbücher.example\nfifth.example\n"), "f:1: skipped the header"),
         ("name\nsixth\n".into(), "f:1: \"name\" is taken as a name"),
-        (include_bytes!("../../../table/tests/data/premium.xlsx").into(), "ignored the column"),
+        (include_bytes!("../../../formats/spreadsheet/tests/data/premium.xlsx").into(), "ignored the column"),
     ] {
         let output = with_file(&node, reserve, content).await;
         // the workbook has a name of another TLD
@@ -203,7 +208,8 @@ async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
     for content in [Vec::from("label;class\r\ncars;gold\r\n"), utf16("cars\tgold")] {
         assert_eq!(added(&plan(&node, "premium", content).await), ["cars: class gold"]);
     }
-    let output = plan(&node, "premium", include_bytes!("../../../table/tests/data/premium.xlsx")).await;
+    let output =
+        plan(&node, "premium", include_bytes!("../../../formats/spreadsheet/tests/data/premium.xlsx")).await;
     assert_eq!(added(&output), ["365: class gold", "cars: class gold"]);
 
     let output = plan(&node, "reserved", "nic,Operator,ours,,\nwww,reserved,ours\n").await;

@@ -11,7 +11,7 @@ use crate::{jobs::Jobs, metrics::NodeMetrics, raft_startup::RaftNode};
 use backup::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource, ClusterMarker,
 };
-use cluster::{BackupConfig, ClusterFile, NodeBundle};
+use config::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime};
 use registry::tld::repository_settings;

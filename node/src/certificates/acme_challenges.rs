@@ -3,7 +3,7 @@
 
 use crate::raft_startup::RaftNode;
 use acme::{Challenge, Challenges};
-use cluster::ClusterFile;
+use config::ClusterFile;
 use futures_util::future::join_all;
 use raft::{EDGE_REQUEST, HandlerResult, RaftRole};
 use std::{sync::Arc, time::Duration};

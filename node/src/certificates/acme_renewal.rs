@@ -3,7 +3,7 @@
 use super::{Certificates, ChallengeExchange, ServerCertificate, acme_file, acme_names};
 use crate::{fatal_error::FatalError, raft_startup::RaftNode};
 use acme::{AcmeError, CertificateFile, Client, Settings};
-use cluster::{CertificateSource, ClusterFile, TlsService, paths};
+use config::{CertificateSource, ClusterFile, TlsService, paths};
 use job::{Job, JobRegistry, JobSpec};
 use net::{Partitions, Shutdown};
 use std::{

@@ -10,7 +10,7 @@ pub use acme_renewal::client as acme_client;
 pub use reload::{Reloader, listen_for_sighup};
 
 use crate::{fatal_error::FatalError, metrics::NodeMetrics};
-use cluster::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
+use config::{CertificateSource, ClusterFile, TlsService, expiry_of, paths};
 use hyper::http::uri::Authority;
 use net::{
     Fingerprint, Tls,

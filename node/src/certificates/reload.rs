@@ -3,7 +3,7 @@
 
 use super::{Certificates, ServerCertificate};
 use crate::{dev_mode::DevMode, fatal_error::FatalError};
-use cluster::{CertificateSource, ClusterFile};
+use config::{CertificateSource, ClusterFile};
 use net::Shutdown;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 

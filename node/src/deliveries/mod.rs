@@ -9,7 +9,7 @@ mod reports;
 pub use metrics::DutyCollector;
 
 use crate::jobs::{JobError, Jobs};
-use cluster::ClusterFile;
+use config::ClusterFile;
 use job::JobSpec;
 use operations::{ApiError, DepositServices, DestinationCredentials};
 use registry::{

@@ -4,7 +4,7 @@ use crate::{
     dev_mode::DevSettings,
     fatal_error::{FatalError, NodeResult},
 };
-use cluster::{ClusterFile, ConfiguredRole, PartitionsFile};
+use config::{ClusterFile, ConfiguredRole, PartitionsFile};
 
 use std::{
     env,

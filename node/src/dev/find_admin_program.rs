@@ -1,6 +1,6 @@
 //! Formats the commands that `dev` prints, so that a shell in the same directory runs them.
 
-use cluster::command_hint::quote;
+use config::command_hint::quote;
 use std::{
     env,
     path::{Path, PathBuf},

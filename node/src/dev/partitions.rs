@@ -2,7 +2,7 @@
 
 use super::{DevOptions, prepare_data_dir};
 use crate::{demo, dev_mode::PARTITION_PREFIX, fatal_error::FatalError};
-use cluster::{ClusterFile, ConfiguredRole, PartitionSection, PartitionsFile, command_hint::quote, paths};
+use config::{ClusterFile, ConfiguredRole, PartitionSection, PartitionsFile, command_hint::quote, paths};
 use std::{fs, net::SocketAddr};
 
 /// Difference between the ports of two partitions.

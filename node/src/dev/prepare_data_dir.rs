@@ -7,7 +7,7 @@ use crate::{
     dev_mode::{CLUSTER_NAME, PARTITION_PREFIX},
     fatal_error::FatalError,
 };
-use cluster::{
+use config::{
     CertificateSource, ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB,
     DEFAULT_STATE_CACHE_MIB, ElectionProfile, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle,
     NodeSection, RepositoryConfig, TermsOfUse, paths,
@@ -42,7 +42,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         ensure_dir_empty(options)?;
         fs::create_dir_all(&options.data_dir)
             .map_err(|e| FatalError::with_context(options.data_dir.display(), e))?;
-        cluster::init(&requested)?;
+        config::init(&requested)?;
         write_passwords(&options.data_dir, (!options.is_minimal).then_some(MAIN_REGISTRAR))?;
         if !options.is_minimal {
             let marker = options.data_dir.join(INCOMPLETE_MARKER);
@@ -182,10 +182,10 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
             documentation_addresses: true,
         },
         terms: TermsOfUse::default(),
-        access: cluster::AccessConfig::default(),
+        access: config::AccessConfig::default(),
         limits: limits(),
-        dns_checks: cluster::DnsChecksConfig::default(),
-        backup: (!options.is_minimal).then(|| cluster::BackupConfig::to("backups")),
+        dns_checks: config::DnsChecksConfig::default(),
+        backup: (!options.is_minimal).then(|| config::BackupConfig::to("backups")),
         mail: None,
         service: None,
         feeds: std::collections::BTreeMap::new(),
@@ -197,11 +197,9 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
 
 /// RDAP over HTTPS has the port after that of plain RDAP. Edges borrow the test certificate of node 1.
 fn https(role: ConfiguredRole, addresses: &NodeAddresses) -> HttpsConfig {
-    let dir = cluster::paths::node_dir("".as_ref(), 1);
-    let borrowed = CertificateSource::Files(
-        dir.join(cluster::paths::EPP_CERTIFICATE),
-        dir.join(cluster::paths::EPP_KEY),
-    );
+    let dir = config::paths::node_dir("".as_ref(), 1);
+    let borrowed =
+        CertificateSource::Files(dir.join(config::paths::EPP_CERTIFICATE), dir.join(config::paths::EPP_KEY));
     HttpsConfig {
         rdap_https: Vec::from_iter(addresses.rdap.map(|at| SocketAddr::new(at.ip(), at.port() + 1))),
         rdap: (!role.holds_keys()).then_some(borrowed),

@@ -3,7 +3,7 @@
 use super::DevOptions;
 use crate::fatal_error::FatalError;
 use admin::Client;
-use cluster::{command_hint::quote, paths};
+use config::{command_hint::quote, paths};
 use operations::{
     AddProvider, GenerateServerConfig, ListProviders, ListZones, ProviderServer, ServerConfigFile,
     UpdateProvider, ZoneView,

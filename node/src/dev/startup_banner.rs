@@ -3,7 +3,7 @@
 use super::{DevOptions, find_admin_program};
 use crate::demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use cluster::{ClusterFile, command_hint::quote, paths};
+use config::{ClusterFile, command_hint::quote, paths};
 use registry::auth::TotpSecret;
 use std::{
     fmt::Write as _,

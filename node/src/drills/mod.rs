@@ -17,7 +17,7 @@ use crate::{
     raft_startup::RaftNode,
     random::random_u64,
 };
-use cluster::{ClusterFile, NodeBundle};
+use config::{ClusterFile, NodeBundle};
 pub use error::DrillError;
 pub use fault_requests::DRILL_REQUEST;
 use fault_requests::DrillRequest;

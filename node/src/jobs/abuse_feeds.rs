@@ -3,7 +3,7 @@
 
 use super::{JobError, Jobs};
 use crate::random::random;
-use cluster::{ClusterFile, FeedConfig};
+use config::{ClusterFile, FeedConfig};
 use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{

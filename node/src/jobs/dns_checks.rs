@@ -2,7 +2,7 @@
 
 use super::Jobs;
 use crate::raft_startup::{RaftNode, may_act_externally};
-use cluster::DnsChecksConfig;
+use config::DnsChecksConfig;
 use dns::checks::{CheckError, CheckResult, CheckSettings, Scanner, ZoneWatch, now_s};
 use job::{JobProgress, JobSpec};
 use operations::DelegationCheckError;

@@ -33,7 +33,7 @@ use crate::{
     metrics::NodeMetrics,
     raft_startup::{RaftNode, may_act_externally},
 };
-use cluster::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};
+use config::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};
 use futures_util::FutureExt;
 use job::{Job, JobProgress, JobRegistry, JobSpec};
 use registry::{
@@ -101,7 +101,7 @@ impl Jobs {
         }
         tasks.spawn(self.clone().scan_delegations());
         tasks.spawn(self.clone().close_months());
-        self.start_deliveries(tasks, bundle.dir.join(cluster::paths::DEPOSITS));
+        self.start_deliveries(tasks, bundle.dir.join(config::paths::DEPOSITS));
         tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().apply_retention());

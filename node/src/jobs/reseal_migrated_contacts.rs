@@ -2,11 +2,11 @@
 
 use super::Jobs;
 use crate::{fatal_error::FatalError, random::random};
-use cluster::{NodeBundle, paths};
-use migrate::legacy::reseal_contacts;
+use config::{NodeBundle, paths};
 use registry::{Actor, Command, ContactId, Outcome, RuleError};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::time::Duration;
+use upgrade::legacy::reseal_contacts;
 
 const PAUSE: Duration = Duration::from_millis(50);
 

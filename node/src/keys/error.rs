@@ -36,7 +36,7 @@ pub enum KeyRingError {
     #[error(transparent)]
     Request(#[from] raft::AppRequestError),
     #[error(transparent)]
-    Files(#[from] cluster::BundleError),
+    Files(#[from] config::BundleError),
     #[error(transparent)]
     Storage(#[from] StorageError),
     #[error(transparent)]

@@ -7,7 +7,7 @@
 
 use super::{KeyRing, KeyRingError, Secret};
 use crate::raft_startup::RaftNode;
-use cluster::SealingKeys;
+use config::SealingKeys;
 use futures_util::future::join_all;
 use raft::RaftRole;
 use registry::crypto::{
@@ -82,7 +82,7 @@ impl KeyRing {
     }
 
     fn accept_key(&self, epoch: u32, secret: &Secret) -> Result<KeyResponse, KeyRingError> {
-        let offered = KeyFingerprint(cluster::fingerprint(secret));
+        let offered = KeyFingerprint(config::fingerprint(secret));
         if self.lock().get(&epoch) == Some(&offered) {
             return Ok(KeyResponse::Taken);
         }

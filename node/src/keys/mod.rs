@@ -10,7 +10,7 @@ mod exchange;
 pub use error::KeyRingError;
 
 use crate::{fatal_error::FatalError, random::random};
-use cluster::{NodeBundle, SealingKeys};
+use config::{NodeBundle, SealingKeys};
 use job::{JobRegistry, JobSpec};
 use registry::{
     crypto::{
@@ -222,7 +222,7 @@ impl KeyRing {
 
     fn store_key(&self, epoch: u32, secret: &Secret) -> Result<KeyFingerprint, KeyRingError> {
         SealingKeys::store(&self.bundle.dir, epoch, secret)?;
-        let fingerprint = KeyFingerprint(cluster::fingerprint(secret));
+        let fingerprint = KeyFingerprint(config::fingerprint(secret));
         self.keys.insert(epoch, secret);
         self.lock().insert(epoch, fingerprint);
         tracing::info!(epoch, %fingerprint, "holds the sealing key of this epoch");
@@ -239,7 +239,7 @@ impl KeyRing {
             KeyMismatch::Different { epoch, expected, actual } => format!(
                 "node {node} holds another sealing key of epoch {epoch} ({actual}) than the cluster ({expected}); remove \
                  {} and run `{import}`",
-                self.bundle.dir.join(cluster::paths::KEYS).join(cluster::paths::epoch_file(*epoch)).display()
+                self.bundle.dir.join(config::paths::KEYS).join(config::paths::epoch_file(*epoch)).display()
             ),
             KeyMismatch::Storage(error) => format!("the key epochs can't be read: {error}"),
         }

@@ -13,7 +13,7 @@ use crate::{
     start_and_stop::{self, AfterStop},
     stop_signal, tokio_runtimes,
 };
-use cluster::{ClusterFile, NodeBundle, PartitionSection, PartitionsFile};
+use config::{ClusterFile, NodeBundle, PartitionSection, PartitionsFile};
 use futures_util::future::OptionFuture;
 use std::{
     fs,
@@ -117,7 +117,7 @@ fn run_member(
     socket_dir: Option<PathBuf>,
     demo: DevMode,
 ) -> Result<AfterStop, FatalError> {
-    file.nodes.entry(bundle.node).and_modify(cluster::NodeSection::remove_public_services);
+    file.nodes.entry(bundle.node).and_modify(config::NodeSection::remove_public_services);
     let create = |dir: PathBuf| {
         let created = fs::create_dir_all(&dir)
             .and_then(|()| fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)));

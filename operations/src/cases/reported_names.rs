@@ -106,8 +106,8 @@ pub fn listed_names(text: &str) -> Vec<String> {
 }
 
 /// Like [`listed_names`], for a text file in any usual encoding, or a workbook.
-pub fn names_in_file(bytes: &[u8]) -> Result<Vec<String>, table::Error> {
-    let (text, _) = table::to_text(bytes, &label_list_columns::layout([label_list_columns::LABEL]))?;
+pub fn names_in_file(bytes: &[u8]) -> Result<Vec<String>, spreadsheet::Error> {
+    let (text, _) = spreadsheet::to_text(bytes, &label_list_columns::layout([label_list_columns::LABEL]))?;
     Ok(listed_names(&text))
 }
 

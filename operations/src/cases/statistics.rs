@@ -10,8 +10,8 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use spreadsheet::CsvCell;
 use std::collections::BTreeMap;
-use table::CsvCell;
 
 /// Counts cases and their domains by month of receipt, category and registrar.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

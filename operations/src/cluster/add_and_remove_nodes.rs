@@ -48,7 +48,7 @@ pub struct NodeAllocated {
     pub id: u64,
     /// The addresses at which nodes reach the voters. A new node contacts them.
     #[schemars(with = "BTreeMap<u64, String>")]
-    pub contacts: BTreeMap<u64, cluster::NodeAddress>,
+    pub contacts: BTreeMap<u64, config::NodeAddress>,
 }
 
 /// Removes a node from the cluster for good.
@@ -151,7 +151,7 @@ pub struct ClusterMembership {
     pub highest: u64,
     pub roles: BTreeMap<u64, NodeRole>,
     /// The addresses at which nodes reach the voters. A new node contacts them.
-    pub contacts: BTreeMap<u64, cluster::NodeAddress>,
+    pub contacts: BTreeMap<u64, config::NodeAddress>,
     pub voters: BTreeSet<u64>,
     /// The members that don't answer.
     pub unreachable: BTreeSet<u64>,

@@ -1,7 +1,7 @@
 //! The CSV columns of premium and reserved lists, and the labels in any list of names.
 
 use registry::view::to_ascii;
-use table::{ColumnSpec, TableLayout};
+use spreadsheet::{ColumnSpec, TableLayout};
 
 /// The first column of every list of names.
 pub const LABEL: ColumnSpec =

@@ -38,7 +38,7 @@ fn every_text_id_is_defined_and_used() {
     let mut source = String::new();
     sources(&root.join("src"), &mut source);
     sources(&root.join("templates"), &mut source);
-    sources(&root.join("../translations/src"), &mut source);
+    sources(&root.join("../lib/translations/src"), &mut source);
     let texts = CATALOG.source("en");
     let ids: Vec<&str> = texts
         .lines()

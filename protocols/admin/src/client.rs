@@ -2,7 +2,7 @@
 
 use crate::{SOCKET_PATH_MAX, size_limits};
 use bytes::Bytes;
-use cluster::{PeerIdentity, TlsCredentials, pki::tls};
+use config::{PeerIdentity, TlsCredentials, pki::tls};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::{
     Method, Request, StatusCode,

@@ -451,11 +451,11 @@ async fn a_stopped_node_is_unreachable() {
 async fn tls_requires_a_certificate_of_the_cluster() {
     let node = Node::start().await;
     let ours = Certificates::new();
-    let config = cluster::pki::tls::server_config(&ours.node()).unwrap();
+    let config = config::pki::tls::server_config(&ours.node()).unwrap();
     let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
     let url = format!("https://{}", socket.address());
     let taken =
-        TlsSocket::bind(socket.address(), cluster::pki::tls::server_config(&ours.node()).unwrap()).await;
+        TlsSocket::bind(socket.address(), config::pki::tls::server_config(&ours.node()).unwrap()).await;
     assert!(matches!(taken, Err(SocketError::InUse { .. })));
     node.serve_tls(socket);
 
@@ -523,7 +523,7 @@ async fn node_certificates_take_no_operator_slot() {
     let ours = Certificates::new();
     let address = ours.serve(&node).await;
     let as_node =
-        tokio_rustls::TlsConnector::from(cluster::pki::tls::admin_config(&ours.node().credentials).unwrap());
+        tokio_rustls::TlsConnector::from(config::pki::tls::admin_config(&ours.node().credentials).unwrap());
     let mut nodes = Vec::new();
     for nth in 0..40 {
         let tcp = connect_from(2 + nth / 14, address).await;

@@ -2,7 +2,7 @@
 
 use crate::support::{Certificates, Node};
 use admin::{CallError, Client};
-use cluster::TlsCredentials;
+use config::TlsCredentials;
 use operations::{ApiErrorKind, Operation};
 use registry::{
     Actor, Command, Outcome, SvTrid,
@@ -62,7 +62,7 @@ async fn read_only_role_changes_nothing() {
 #[tokio::test]
 async fn a_withdrawn_certificate_is_refused_on_an_open_connection() {
     let (node, _, address, own) = node_with_user(Role::Auditor).await;
-    let connector = TlsConnector::from(cluster::pki::tls::admin_config(&own).unwrap());
+    let connector = TlsConnector::from(config::pki::tls::admin_config(&own).unwrap());
     let tcp = TcpStream::connect(address).await.unwrap();
     let mut stream = connector.connect(address.ip().into(), tcp).await.unwrap();
     let mut ask = async || {

@@ -6,15 +6,15 @@ use crate::architecture::{assert_none, source_scanner::rust};
 /// The crates that run inside `namingo-admin`.
 const CRATES: [&str; 10] = [
     "admin-cli/src",
-    "backup/src",
-    "cluster/src",
-    "escrow/src",
+    "cluster/backup/src",
+    "cluster/config/src",
+    "formats/escrow/src",
     "operations/src",
     "protocols/admin/src",
     "protocols/epp-client/src",
     "registry/src",
-    "rst/src",
-    "table/src",
+    "protocols/rst/src",
+    "formats/spreadsheet/src",
 ];
 
 /// The lines outside unit tests that have one of `patterns`.
@@ -49,13 +49,13 @@ fn whole_files_are_read_with_a_limit() {
         "admin-cli/src/tests/printed_commands.rs",
         "admin-cli/src/input/mod.rs",
         "admin-cli/src/commands/mail.rs",
-        "cluster/src/bounded_read.rs",
+        "cluster/config/src/bounded_read.rs",
         "protocols/epp-client/src/tls.rs",
     ];
-    let folders = ["admin-cli/src", "cluster/src", "protocols/epp-client/src"];
+    let folders = ["admin-cli/src", "cluster/config/src", "protocols/epp-client/src"];
     assert!(!uses(&folders, &[], &reading).is_empty(), "the search finds nothing");
     assert_none(
         &uses(&folders, &bounded, &reading),
-        "read with admin-cli/src/input/mod.rs or cluster/src/bounded_read.rs",
+        "read with admin-cli/src/input/mod.rs or cluster/config/src/bounded_read.rs",
     );
 }

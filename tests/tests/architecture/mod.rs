@@ -15,7 +15,7 @@ use source_scanner::{files, functions, lines_with, root, rust};
 use std::{
     collections::{BTreeMap, BTreeSet},
     env,
-    path::PathBuf,
+    path::{Path, PathBuf},
     process::Command,
 };
 
@@ -25,7 +25,10 @@ const FILE_LINES: usize = 600;
 const FUNCTION_LINES: usize = 90;
 /// Longer files and functions, as `path` or `path: function`, with the reason.
 const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
-    ("cluster/tests/config.rs: each_error_names_file_line_and_key", "a table of errors, one after the other"),
+    (
+        "cluster/config/tests/config.rs: each_error_names_file_line_and_key",
+        "a table of errors, one after the other",
+    ),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
     ("registry/src/auth/permissions_and_builtin_roles.rs: permissions", "a list for each role"),
@@ -40,16 +43,16 @@ const WRAPPED_CRATES: [(&str, &[&str]); 5] = [
     // bench compares our log with other stores, and one of them is redb.
     ("redb", &["storage", "bench"]),
     ("bincode", &["storage"]),
-    ("pgp", &["openpgp"]),
+    ("pgp", &["formats/openpgp"]),
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
-    ("cluster", &["tls-provider"]),
+    ("config", &["tls-provider"]),
     ("raft", &["storage", "registry"]),
-    ("migrate", &["storage", "registry"]),
+    ("upgrade", &["storage", "registry"]),
     ("tls-provider", &[]),
     ("acme", &["net", "tls-provider"]),
     ("net", &["tls-provider"]),
@@ -61,7 +64,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("rdap", &["net", "registry", "storage", "translations"]),
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
-    ("backup", &["tls-provider", "cluster", "migrate", "raft", "registry", "storage"]),
+    ("backup", &["tls-provider", "config", "upgrade", "raft", "registry", "storage"]),
     (
         "panel",
         &[
@@ -73,7 +76,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "operations",
             "registry",
             "storage",
-            "table",
+            "spreadsheet",
             "translations",
         ],
     ),
@@ -81,7 +84,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
         "operations",
         &[
             "finance",
-            "cluster",
+            "config",
             "command-log",
             "escrow",
             "lgr",
@@ -89,14 +92,14 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "openpgp",
             "registry",
             "storage",
-            "table",
+            "spreadsheet",
         ],
     ),
-    ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
-    ("table", &[]),
-    ("finance", &["registry", "table", "translations"]),
+    ("admin", &["config", "escrow", "net", "operations", "registry", "storage"]),
+    ("spreadsheet", &[]),
+    ("finance", &["registry", "spreadsheet", "translations"]),
     ("lgr", &["registry", "storage"]),
-    ("escrow", &["table"]),
+    ("escrow", &["spreadsheet"]),
     ("openpgp", &[]),
     ("delivery", &["escrow", "openpgp"]),
     ("mail", &["finance", "tls-provider", "job", "registry", "storage", "translations"]),
@@ -108,7 +111,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "finance",
             "admin",
             "backup",
-            "cluster",
+            "config",
             "delivery",
             "epp-client",
             "escrow",
@@ -119,7 +122,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "registry",
             "rst",
             "storage",
-            "table",
+            "spreadsheet",
         ],
     ),
 ];
@@ -193,7 +196,7 @@ fn external_crates_stay_in_their_wrappers() {
         for (name, dependencies) in &manifests {
             let named = dependencies.iter().any(|(dependency, _)| *dependency == package);
             assert!(
-                !named || homes.contains(&name.as_str()),
+                !named || homes.iter().any(|home| Path::new(home).ends_with(name)),
                 "{name} depends on {package}, which is kept in {homes:?}"
             );
         }

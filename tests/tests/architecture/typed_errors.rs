@@ -3,7 +3,7 @@
 use super::{assert_none, source_scanner::rust};
 
 /// Code that is only for tests and measurements.
-const NOT_PRODUCT: [&str; 4] = ["admin-cli/src/tests", "bench", "fuzz", "tests"];
+const NOT_PRODUCT: [&str; 3] = ["admin-cli/src/tests", "bench", "tests"];
 /// Files that may have a text as an error, with the reason.
 const EXCEPTIONS: [(&str, &str); 1] =
     [("node/src/lib.rs", "value parsers, whose errors only clap sees and prints")];

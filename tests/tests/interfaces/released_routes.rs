@@ -36,7 +36,7 @@ fn exchange(mut stream: impl Read + Write, method: &str, path: &str, body: &str)
 
 /// Sends a request to the API's socket. Returns status and body.
 pub fn call(registry: &TestCluster, method: &str, path: &str, body: &str) -> (u16, String) {
-    let socket = UnixStream::connect(::cluster::paths::admin_socket(&registry.data_dir, 1)).unwrap();
+    let socket = UnixStream::connect(::config::paths::admin_socket(&registry.data_dir, 1)).unwrap();
     socket.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
     let (status, _, body) = exchange(socket, method, path, body);
     (status, body)

@@ -1,7 +1,7 @@
 //! The keys of `cluster.toml`, as its parser lists them, and their defaults.
 
 use super::{Page, code, table};
-use cluster::{ClusterFile, LimitsConfig};
+use config::{ClusterFile, LimitsConfig};
 use std::{collections::BTreeMap, path::Path};
 
 /// Every section, with the keys that it needs.
@@ -24,7 +24,7 @@ const SECTIONS: [(&str, &str); 15] = [
 ];
 
 /// Parses the smallest file that has every section, with one more line in one of them.
-fn parse(section: &str, line: &str) -> Result<ClusterFile, cluster::ConfigError> {
+fn parse(section: &str, line: &str) -> Result<ClusterFile, config::ConfigError> {
     let text = |(name, keys): (&str, &str)| {
         format!("[{name}]\n{keys}\n{}\n", if name == section { line } else { "" })
     };

@@ -28,7 +28,7 @@ fn row<'p>(page: &'p Page, name: &str) -> (String, Vec<&'p str>) {
 #[test]
 fn metrics_reference_is_current() {
     let (page, mut names) = (Page::read("metrics.md"), BTreeSet::new());
-    for folder in ["node/src", "job/src", "protocols/net/src"] {
+    for folder in ["node/src", "lib/job/src", "lib/net/src"] {
         declared(&root().join(folder), &mut names);
     }
     let rows = names.iter().map(|name| {

@@ -1,7 +1,7 @@
 //! Runs the project's example cluster on separate ports, with the commands in the documentation.
 
 use crate::runbooks::s3_mock::{LOCATION, S3Mock};
-use cluster::ClusterFile;
+use config::ClusterFile;
 use std::{
     fs::{self, File, OpenOptions},
     net::SocketAddr,

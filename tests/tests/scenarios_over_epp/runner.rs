@@ -5,7 +5,7 @@ use crate::scenarios_over_epp::{
     scenario_parser::{Scenario, Step},
 };
 use admin::{CallError, Client};
-use cluster::paths::admin_socket;
+use config::paths::admin_socket;
 use operations::{
     AdvanceClock, ApplyPolicy, DeleteDomain, MoveDomain, Operation, PlanPolicy, PolicyApplied, PolicyPlanned,
     UpdateDomain,

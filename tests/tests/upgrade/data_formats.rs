@@ -1,7 +1,6 @@
 //! A node changes no data that it can't read, and a migration can be interrupted anywhere.
 
 use super::before_feature_levels::{answers, unpack, use_ports};
-use migrate::legacy::OLD_FILES;
 use registry::{
     DomainName,
     engine::{
@@ -21,6 +20,7 @@ use std::{
 use storage::{DirDisk, Log, LogMetaKey, Read, StateHeader, Store, StoreOptions, Table, TableMeta, Tx};
 use tempfile::TempDir;
 use tests::test_cluster::{PortRange, THIS_RELEASE, program};
+use upgrade::legacy::OLD_FILES;
 
 fn unpacked(name: &str) -> TempDir {
     let dir = TempDir::new().unwrap();
@@ -33,7 +33,7 @@ fn data(dir: &TempDir, node: u64) -> PathBuf {
 }
 
 fn migrate(dir: &Path, node: u64) {
-    migrate::check(dir, node).unwrap().migrate(&mut |_| {}).unwrap();
+    upgrade::check(dir, node).unwrap().migrate(&mut |_| {}).unwrap();
 }
 
 fn open(dir: &Path, tables: &[TableMeta]) -> Store {
@@ -134,7 +134,7 @@ fn a_migration_that_is_killed_at_any_step_loses_nothing() {
     let mut old_files = files(&data);
     old_files.retain(|name, _| !["lock", "owner"].map(Path::new).contains(&name.as_path()));
     let mut kills = Vec::new();
-    migrate::check(&data, 2)
+    upgrade::check(&data, 2)
         .unwrap()
         .migrate(&mut |step| kills.push((step.to_owned(), copy(&data))))
         .unwrap();
@@ -148,7 +148,7 @@ fn a_migration_that_is_killed_at_any_step_loses_nothing() {
             assert!(is_kept, "after \"{step}\", {} is lost", name.display());
         }
         migrate(killed, 2);
-        assert!(!migrate::check(killed, 2).unwrap().needs_migration(), "{step}");
+        assert!(!upgrade::check(killed, 2).unwrap().needs_migration(), "{step}");
         assert!(files(&killed.join(OLD_FILES)) == old_files, "{step}");
         assert_eq!((header(killed), log(killed)), expected, "{step}");
     }
@@ -220,7 +220,7 @@ fn newer_data_is_refused_with_the_level_or_version_that_it_needs() {
         change(&open(data, &[tables::ALL, &[LATER.meta()]].concat()), |tx| {
             tx.insert(&LATER, &0, &1).unwrap();
         });
-        fs::write(data.join(migrate::VERSION_FILE), "12.0.0\n").unwrap();
+        fs::write(data.join(upgrade::VERSION_FILE), "12.0.0\n").unwrap();
     });
 }
 

@@ -50,7 +50,7 @@ impl ImportStatementArgs {
         if self.dry_run {
             text += "This is a dry run. Nothing was imported.\n";
         } else if waiting > 0 {
-            text += &cluster::command_hint::complete(
+            text += &config::command_hint::complete(
                 "`namingo-admin billing transactions --unassigned` lists what is left.\n",
             );
         }

@@ -384,5 +384,5 @@ fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
         &e.reason,
         &e.svtrid,
     ];
-    table::line(cells.map(table::CsvCell::number_or_text))
+    spreadsheet::line(cells.map(spreadsheet::CsvCell::number_or_text))
 }

@@ -9,7 +9,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Args;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport};
 use std::fmt::Write;
 
@@ -94,8 +94,9 @@ fn render(report: &MonthReconciled) -> String {
 
 pub async fn report(client: &Client, request: &ShowReport) -> Result<CommandOutput, CliError> {
     let report = client.call(request).await?;
-    let line =
-        |cells: &Vec<String>| table::line(cells.iter().map(|text| table::CsvCell::number_or_text(text)));
+    let line = |cells: &Vec<String>| {
+        spreadsheet::line(cells.iter().map(|text| spreadsheet::CsvCell::number_or_text(text)))
+    };
     let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
     CommandOutput::data(&report, text)
 }

@@ -11,8 +11,8 @@ use crate::{
 use admin::{CallError, Client};
 use operations::{CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment, label_list_columns};
 use registry::billing::{Currency, Money};
+use spreadsheet::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, parse_amount, same_word};
 use std::{collections::BTreeMap, path::Path};
-use table::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, parse_amount, same_word};
 
 const NOTHING_POSTED: &str = "Nothing was posted.";
 
@@ -36,7 +36,7 @@ enum RowError {
     #[error("{0:?} is not a currency: put quotes around an amount with a comma")]
     SplitAmount(String),
     #[error(transparent)]
-    Amount(#[from] table::ParseAmountError),
+    Amount(#[from] spreadsheet::ParseAmountError),
     #[error("the reference is missing: a row is registrar,amount,currency,reference")]
     MissingReference,
     #[error("the reference {0} has lost digits in a spreadsheet: format the column as text")]

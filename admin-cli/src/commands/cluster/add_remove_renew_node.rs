@@ -7,7 +7,7 @@ use crate::{
 };
 use admin::CallError;
 use clap::Args;
-use cluster::{CertificateRenewal, NodeAddress, NodeAddresses, PendingNode, ProvisionError};
+use config::{CertificateRenewal, NodeAddress, NodeAddresses, PendingNode, ProvisionError};
 use operations::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode};
 use serde::Serialize;
 use std::{
@@ -23,7 +23,7 @@ pub struct AddNodeArgs {
     config: PathBuf,
     /// What the node is for: voter, standby or edge
     #[arg(long, value_name = "ROLE")]
-    role: cluster::ConfiguredRole,
+    role: config::ConfiguredRole,
     /// Where its peers reach it
     #[arg(long, value_name = "ADDR")]
     raft: NodeAddress,
@@ -127,11 +127,11 @@ impl RenewCertificateArgs {
     }
 }
 
-pub fn api_role(role: cluster::ConfiguredRole) -> NewNodeRole {
+pub fn api_role(role: config::ConfiguredRole) -> NewNodeRole {
     match role {
-        cluster::ConfiguredRole::Voter => NewNodeRole::Voter,
-        cluster::ConfiguredRole::Standby => NewNodeRole::Standby,
-        cluster::ConfiguredRole::Edge => NewNodeRole::Edge,
+        config::ConfiguredRole::Voter => NewNodeRole::Voter,
+        config::ConfiguredRole::Standby => NewNodeRole::Standby,
+        config::ConfiguredRole::Edge => NewNodeRole::Edge,
     }
 }
 

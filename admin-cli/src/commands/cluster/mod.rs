@@ -13,7 +13,7 @@ use crate::{
     target_node::{TargetNode, cluster_file},
 };
 use clap::Subcommand;
-use cluster::{ClusterFile, command_hint};
+use config::{ClusterFile, command_hint};
 use operations::{
     ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberStatus, RemoveNode, ShowClusterStatus,
     TransferLeader,
@@ -156,7 +156,7 @@ impl ClusterCommand {
 
 fn init(config: &std::path::Path) -> Result<CommandOutput, CliError> {
     let file = ClusterFile::load(config).map_err(|e| CliError::Failed(e.to_string()))?;
-    let created = cluster::init(&file).map_err(|e| CliError::Failed(e.to_string()))?;
+    let created = config::init(&file).map_err(|e| CliError::Failed(e.to_string()))?;
     let json = InitReport {
         cluster_id: &created.cluster_id,
         data_dir: &created.data_dir,

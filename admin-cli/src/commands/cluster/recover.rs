@@ -9,7 +9,7 @@ use crate::{
 };
 use backup::{RecoveryLoss, RestoredCluster, UncertainCommand};
 use clap::Args;
-use cluster::command_hint::quote;
+use config::command_hint::quote;
 use serde::Serialize;
 use std::path::PathBuf;
 

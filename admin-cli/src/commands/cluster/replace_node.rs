@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use cluster::{
+use config::{
     ClusterFile, ConfiguredRole, NodeReplacement,
     command_hint::{self, quote},
 };

@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Args;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
 use serde::Serialize;
 

@@ -6,7 +6,7 @@ use crate::{
     target_node::{TargetNode, cluster_file},
 };
 use clap::Args;
-use cluster::{ClusterFile, paths};
+use config::{ClusterFile, paths};
 use epp_client::{Identity, Login, Server, Trust, tls};
 use rustls::ClientConfig;
 use std::{

@@ -12,7 +12,7 @@ use crate::output::{
     output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
-use cluster::command_hint::quote;
+use config::command_hint::quote;
 use escrow::RecordKind;
 use operations::ImportEffect;
 use serde::Serialize;

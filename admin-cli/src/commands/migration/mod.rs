@@ -32,7 +32,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use cluster::command_hint;
+use config::command_hint;
 use escrow::SourceError;
 use operations::{FinishImport, ListAccounts, ListImports, ListRegistrars};
 use std::path::PathBuf;

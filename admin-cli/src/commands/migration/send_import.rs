@@ -18,7 +18,7 @@ use crate::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use cluster::command_hint::quote;
+use config::command_hint::quote;
 use escrow::{FileLocation, ObjectRecord, RecordKind};
 use operations::{ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, SendImportBatch};
 use serde::Serialize;

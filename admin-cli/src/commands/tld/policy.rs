@@ -11,7 +11,7 @@ use crate::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use cluster::command_hint;
+use config::command_hint;
 use operations::{
     ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy, PolicyApplied,
     PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
@@ -116,7 +116,7 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
         let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
         let path = file.with_file_name(&name);
         let bytes = input::read_bytes(&path, operations::LIST_BYTES_MAX as u64)?;
-        let (text, notices) = table::to_text(&bytes, &layout)
+        let (text, notices) = spreadsheet::to_text(&bytes, &layout)
             .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);
         if texts.get(&name).is_some_and(|premium| *premium != text) {

@@ -6,11 +6,11 @@ use registry::{
     billing::STANDARD,
     tld::{self, NOTE_MAX, ReservationType},
 };
+use spreadsheet::{CsvCell, CsvWriter, Error, TableLayout, TableReader, TableRow, TableSource};
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
     io,
 };
-use table::{CsvCell, CsvWriter, Error, TableLayout, TableReader, TableRow, TableSource};
 
 /// The words in a list of reserved names. The first word of a kind is the one that is written.
 const KINDS: [(&str, ReservationType); 4] = [
@@ -111,7 +111,7 @@ pub(crate) fn parse_reservation(
     row: &TableRow,
 ) -> Result<(ReservationType, String), LabelRowError> {
     let (word, note) = (row.get("kind"), row.exact("note"));
-    let Some((_, kind)) = KINDS.iter().find(|(known, _)| table::same_word(known, word)) else {
+    let Some((_, kind)) = KINDS.iter().find(|(known, _)| spreadsheet::same_word(known, word)) else {
         return Err(LabelRowError::UnknownKind { label: label.into(), kind: word.into() });
     };
     if note.chars().count() > NOTE_MAX {

@@ -34,9 +34,10 @@ impl PolicyLists {
         let tld = file.tld.as_deref().unwrap_or_default();
         let (diagnostics, notices) = (&mut lists.diagnostics, &mut lists.notices);
         if let Some((name, text)) = premium {
-            let (list, class) = (LabelFile { name, text, tld }, |label: &str, row: &table::TableRow| {
-                parse_class(file, label, row)
-            });
+            let (list, class) =
+                (LabelFile { name, text, tld }, |label: &str, row: &spreadsheet::TableRow| {
+                    parse_class(file, label, row)
+                });
             lists.premium = Some(list.read(&label_list_columns::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {

@@ -6,7 +6,7 @@
 
 use super::{Server, authenticate_caller::Caller, http};
 use crate::SOCKET_PATH_MAX;
-use cluster::{PeerIdentity, pki::tls::identity_of};
+use config::{PeerIdentity, pki::tls::identity_of};
 use net::{CloseReason, Shutdown, SourceLimiter};
 use nix::unistd::{Uid, User, geteuid};
 use rustls::ServerConfig;
@@ -246,7 +246,7 @@ impl fmt::Debug for TlsSocket {
 }
 
 impl TlsSocket {
-    /// Binds the port. `config` comes from [`cluster::pki::tls::server_config`].
+    /// Binds the port. `config` comes from [`config::pki::tls::server_config`].
     ///
     /// # Errors
     /// The port is in use, or can't be bound.

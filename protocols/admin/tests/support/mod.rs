@@ -5,7 +5,7 @@
 
 use admin::{Client, Server, TlsSocket, UnixSocket};
 use async_trait::async_trait;
-use cluster::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, init, paths};
+use config::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, init, paths};
 use net::ShutdownTrigger;
 use operations::{
     BackupStatus, BackupView, ClusterMembership, ClusterStatus, ControlError, CreateDomain, CreateRegistrar,
@@ -368,7 +368,7 @@ impl Certificates {
 
     /// Makes the node serve TLS with these certificates, and returns its address.
     pub async fn serve(&self, node: &Node) -> std::net::SocketAddr {
-        let config = cluster::pki::tls::server_config(&self.node()).unwrap();
+        let config = config::pki::tls::server_config(&self.node()).unwrap();
         let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
         let address = socket.address();
         node.serve_tls(socket);

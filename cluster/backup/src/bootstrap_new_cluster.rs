@@ -1,0 +1,182 @@
+//! Bootstraps a new cluster on a loaded state: runs the first commands, and allocates its nodes.
+
+use crate::BackupError;
+use config::{ConfiguredRole, InitializedCluster, Rebootstrap, SealingKeys};
+use registry::{
+    Actor, Command, Outcome, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
+    cluster::{
+        node,
+        node::{NodeAllocate, NodeRole},
+        restore_hold::RestoreHold,
+    },
+    crypto::keys,
+    engine::{
+        apply::{CommittedEntry, apply_batch},
+        feature_level,
+    },
+};
+use ring::rand::{SecureRandom, SystemRandom};
+use std::{collections::BTreeMap, path::Path, sync::Arc};
+use storage::{DirDisk, Log, Read, StorageError, Store, StoreOptions, View};
+
+/// A new cluster that continues with another cluster's data.
+#[derive(Clone, Debug)]
+pub struct RestoredCluster {
+    pub cluster: InitializedCluster,
+    /// The node that has the data; the others join it.
+    pub first: u64,
+    /// The old and the new number of each node section in the configuration file, which was rewritten.
+    pub renumbered: BTreeMap<u64, u64>,
+    /// The last entry of the old log that the state includes.
+    pub index: u64,
+    pub time: Timestamp,
+    /// The digest of that state, in hexadecimal.
+    pub digest: String,
+}
+
+/// The files of the first node while they are being built.
+pub(crate) struct RestoreTarget {
+    pub(crate) store: Arc<Store>,
+    log: Log,
+    staging: Rebootstrap,
+}
+
+impl RestoreTarget {
+    /// # Errors
+    /// The configuration has a mistake, or the file system reports an error.
+    pub(crate) fn prepare(config: &Path, is_dry_run: bool) -> Result<RestoreTarget, BackupError> {
+        let mut staging = Rebootstrap::prepare(config)?;
+        if is_dry_run {
+            staging.dry_run();
+        }
+        let disk = Arc::new(DirDisk::open(staging.data())?);
+        let log = Log::open(disk.clone())?;
+        let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?);
+        Ok(RestoreTarget { store, log, staging })
+    }
+
+    /// Creates the cluster. `highest`: the highest known node number of the old cluster. `reason`: the reason for the
+    /// journal.
+    ///
+    /// # Errors
+    /// The state doesn't match its digest, a key is missing, or the file system reports an error.
+    pub(crate) fn bootstrap(
+        self,
+        keys: &SealingKeys,
+        highest: u64,
+        reason: &str,
+    ) -> Result<RestoredCluster, BackupError> {
+        let RestoreTarget { store, log, mut staging } = self;
+        let view = store.view();
+        storage::verify_digest(&view)?;
+        let level = feature_level::current(&view)?;
+        if level > feature_level::readable() {
+            return Err(StorageError::Newer { level }.into());
+        }
+        ensure_keys_open_state(&view, keys)?;
+        let mut removed = Vec::new();
+        for (id, _) in staging.nodes() {
+            removed.extend(node::is_removed(&view, id)?.then_some(id));
+        }
+        staging.skip_removed(&removed)?;
+        let header = view.header().clone();
+        drop(view);
+        let mut commands = BootstrapCommands::new(&store, reason)?;
+        commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
+        let mut numbers = BTreeMap::new();
+        for (old, role) in staging.nodes() {
+            let allocate = NodeAllocate { role: role_of(role), at_least: highest };
+            match commands.execute(Command::NodeAllocate(allocate))? {
+                Reply::NodeAllocated { id } => drop(numbers.insert(old, id)),
+                other => return Err(BackupError::state(format!("a node's number came to {other:?}"))),
+            }
+        }
+        let (first, address) = staging.first_voter();
+        let first = numbers[&first];
+        raft::bootstrap_from_state(&store, &log, (first, address.to_string()), random()?)?;
+        drop((store, log));
+        Ok(RestoredCluster {
+            cluster: staging.complete(&numbers, keys)?,
+            first,
+            renumbered: numbers,
+            index: header.index,
+            time: Timestamp(header.state_time),
+            digest: format!("{:032x}", header.digest),
+        })
+    }
+}
+
+fn role_of(role: ConfiguredRole) -> NodeRole {
+    match role {
+        ConfiguredRole::Voter => NodeRole::Voter,
+        ConfiguredRole::Standby => NodeRole::Standby,
+        ConfiguredRole::Edge => NodeRole::Edge,
+    }
+}
+
+fn random() -> Result<u128, BackupError> {
+    let mut bytes = [0; 16];
+    SystemRandom::new()
+        .fill(&mut bytes)
+        .map_err(|_| BackupError::state("the system's random source failed"))?;
+    Ok(u128::from_le_bytes(bytes))
+}
+
+/// # Errors
+/// These keys can't decrypt everything in the state.
+fn ensure_keys_open_state(view: &View, keys: &SealingKeys) -> Result<(), BackupError> {
+    let needed = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
+    let needed = needed.map(|(number, epoch)| (number, epoch.fingerprint.to_string())).collect();
+    ensure_keys_present(&needed, keys)
+}
+
+/// # Errors
+/// An epoch's key is missing or different.
+pub(crate) fn ensure_keys_present(
+    needed: &BTreeMap<u32, String>,
+    keys: &SealingKeys,
+) -> Result<(), BackupError> {
+    let available = keys.fingerprints();
+    for (epoch, fingerprint) in needed {
+        let found = available.get(epoch).map(|bytes| crate::checksum::hex(bytes));
+        if found.as_ref() != Some(fingerprint) {
+            let instead =
+                found.map_or_else(|| "there is none".to_owned(), |found| format!("there is {found}"));
+            let reason = format!(
+                "the sealing key of epoch {epoch} with the fingerprint {fingerprint} is needed, and {instead}; take the \
+                 file that `keys export` wrote last"
+            );
+            return Err(BackupError::Refused(reason));
+        }
+    }
+    Ok(())
+}
+
+/// Commands that are applied to the state before the cluster starts.
+struct BootstrapCommands<'a> {
+    store: &'a Store,
+    svtrids: SvTridGenerator,
+    by: Actor,
+}
+
+impl BootstrapCommands<'_> {
+    fn new<'a>(store: &'a Store, reason: &str) -> Result<BootstrapCommands<'a>, BackupError> {
+        // no node has the number 0
+        let svtrids = SvTridGenerator::new(0, random()? as u64);
+        Ok(BootstrapCommands { store, svtrids, by: Actor::operator("restore").with_reason(reason) })
+    }
+
+    /// Uses the old state time. The new cluster runs the scheduled tasks that have become due since.
+    fn execute(&mut self, command: Command) -> Result<Reply, BackupError> {
+        let header = self.store.view().header().clone();
+        let at = Timestamp(header.state_time);
+        let name = command.name();
+        let request = Request { svtrid: self.svtrids.next(), issued: at, by: self.by.clone(), command };
+        let entry = Some(StampedRequest { at, request });
+        let step = CommittedEntry { index: header.index + 1, meta: header.meta, entry };
+        match apply_batch(self.store, &[step])?.pop().flatten() {
+            Some(Outcome::Done(reply)) => Ok(reply),
+            other => Err(BackupError::state(format!("{name} came to {other:?}"))),
+        }
+    }
+}

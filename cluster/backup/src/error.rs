@@ -1,0 +1,52 @@
+//! Why a backup could not be made or used.
+
+use std::fmt;
+use storage::{SnapshotError, StorageError};
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum BackupError {
+    /// A file is missing, was cut or was changed.
+    #[error("{file} is damaged: {reason}")]
+    Damaged { file: String, reason: String },
+    /// The location can't be read or written.
+    #[error("{location}: {reason}")]
+    Location { location: String, reason: String },
+    /// The request is impossible with the existing data.
+    #[error("{0}")]
+    Refused(String),
+    /// A state could not be read or built.
+    #[error("{0}")]
+    State(String),
+}
+
+impl BackupError {
+    pub(crate) fn damaged(file: &str, reason: impl fmt::Display) -> BackupError {
+        BackupError::Damaged { file: file.to_owned(), reason: reason.to_string() }
+    }
+
+    pub(crate) fn location(location: &str, reason: impl fmt::Display) -> BackupError {
+        BackupError::Location { location: location.to_owned(), reason: reason.to_string() }
+    }
+
+    pub(crate) fn state(reason: impl fmt::Display) -> BackupError {
+        BackupError::State(reason.to_string())
+    }
+}
+
+macro_rules! state_errors {
+    ($($error:ty),* $(,)?) => {
+        $(impl From<$error> for BackupError {
+            fn from(error: $error) -> BackupError {
+                BackupError::state(error)
+            }
+        })*
+    };
+}
+
+state_errors!(
+    StorageError,
+    SnapshotError,
+    config::ProvisionError,
+    config::BundleError,
+    tokio::task::JoinError
+);

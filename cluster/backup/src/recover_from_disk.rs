@@ -1,0 +1,192 @@
+//! Bootstraps a new cluster from the disk of one node, for when most nodes of the old cluster are lost for good.
+//!
+//! The disk may have entries after the last one that it knows to be committed. They may have been acknowledged, so they
+//! are kept, and each of these commands is listed. Commands that only the other nodes had are lost, and can't be
+//! listed.
+
+use crate::{BackupError, RestoredCluster, bootstrap_new_cluster::RestoreTarget, restore::replay};
+use config::{NodeBundle, SealingKeys, load_keys, paths};
+use raft::RecoveredLog;
+use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
+use std::{fs, io, path::Path, sync::Arc, thread};
+use storage::{Log, Read, Store, StoreOptions, View};
+use upgrade::{CheckedDataDir, OverlayDisk};
+
+/// What a recovery from a disk would lose, as far as the disk shows.
+#[derive(Clone, Debug, Default)]
+pub struct RecoveryLoss {
+    /// The cluster that the data belongs to.
+    pub cluster_id: String,
+    /// The last entry on the disk, and its time. Anything that other nodes acknowledged later is lost.
+    pub index: u64,
+    pub time: Timestamp,
+    /// Commands that were perhaps never answered, or answered differently. They are kept.
+    pub uncertain: Vec<UncertainCommand>,
+}
+
+/// A command whose outcome the disk doesn't show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UncertainCommand {
+    pub index: u64,
+    pub at: Timestamp,
+    pub svtrid: String,
+    /// Its name in the journal.
+    pub command: &'static str,
+    pub object: String,
+    /// The registrar that sent it.
+    pub registrar: Option<String>,
+}
+
+impl UncertainCommand {
+    fn from_entry(index: u64, entry: &StampedRequest, view: &View) -> Option<UncertainCommand> {
+        let command = &entry.request;
+        let handle = |id: RegistrarId| match view.get(&tables::REGISTRAR, &id) {
+            Ok(Some(registrar)) => registrar.handle,
+            _ => format!("registrar {id}"),
+        };
+        command.command.is_journalled().then(|| UncertainCommand {
+            index,
+            at: entry.at,
+            svtrid: command.svtrid.to_string(),
+            command: command.command.name(),
+            object: command.command.object(),
+            registrar: command.by.registrar().map(handle),
+        })
+    }
+}
+
+/// The files of a stopped node. They are only read.
+struct StoppedNode {
+    bundle: NodeBundle,
+    store: Store,
+    log: Log,
+    /// Keeps the node from starting.
+    _lock: CheckedDataDir,
+}
+
+impl StoppedNode {
+    fn open(dir: &Path) -> Result<StoppedNode, BackupError> {
+        let name = dir.file_name().and_then(|name| name.to_str()).and_then(|name| name.strip_prefix("node-"));
+        let id = name.and_then(|id| id.parse().ok()).ok_or_else(|| {
+            BackupError::Refused(format!(
+                "{} is not the directory of a node, such as data/node-1",
+                dir.display()
+            ))
+        })?;
+        if !dir.try_exists().unwrap_or(true) {
+            return Err(BackupError::Refused(format!("{} does not exist; check --from", dir.display())));
+        }
+        let bundle = NodeBundle::load(dir, id)?;
+        if let Ok(reason) = config::bounded_read::read_text(&dir.join(paths::QUARANTINE_MARKER)) {
+            return Err(BackupError::Refused(format!("{} is no basis: {}", dir.display(), reason.trim())));
+        }
+        let data = dir.join(&bundle.manifest.repository.name);
+        if !data.is_dir() {
+            return Err(BackupError::Refused(format!("{} is missing: this node never ran", data.display())));
+        }
+        let lock = upgrade::check(&data, id).map_err(BackupError::state)?;
+        if lock.needs_migration() {
+            return Err(BackupError::Refused(format!(
+                "{} is from before feature levels: start this node once, which migrates it, then stop it and try again",
+                data.display()
+            )));
+        }
+        // Opening repairs the files and adds this version's tables. The overlay keeps that in memory.
+        let disk = Arc::new(OverlayDisk::open_dir(&data).map_err(BackupError::state)?);
+        let log = Log::open(disk.clone())?;
+        let store = Store::open(disk, tables::ALL, StoreOptions::default())?;
+        Ok(StoppedNode { bundle, store, log, _lock: lock })
+    }
+
+    fn loss(&self) -> Result<RecoveryLoss, BackupError> {
+        let recovered = RecoveredLog::open(&self.log, &self.store)?;
+        let view = self.store.view();
+        let mut loss = RecoveryLoss {
+            cluster_id: self.bundle.cluster_id().to_owned(),
+            index: recovered.last,
+            time: Timestamp(view.header().state_time),
+            uncertain: Vec::new(),
+        };
+        let mut next = self.store.applied() + 1;
+        loop {
+            let entries = recovered.read(next).map_err(BackupError::state)?;
+            let Some((last, _)) = entries.last() else { return Ok(loss) };
+            next = last + 1;
+            for (index, entry) in entries.iter().filter_map(|(index, entry)| Some((*index, entry.as_ref()?)))
+            {
+                loss.time = loss.time.max(entry.at);
+                if index > recovered.committed {
+                    loss.uncertain.extend(UncertainCommand::from_entry(index, entry, &view));
+                }
+            }
+        }
+    }
+}
+
+/// Bootstraps the cluster that the file `config` describes, with the data in a node's directory. The data there is not
+/// changed, but the old node can never start again. `keys` is needed if the node was an edge.
+///
+/// A dry run does all the work in a temporary directory, and then deletes it.
+///
+/// # Errors
+/// The node is running, or its files are damaged; the configuration has a mistake; a key is missing. In these cases, no
+/// new files are left behind.
+pub fn recover(
+    dir: &Path,
+    keys: Option<&Path>,
+    config: &Path,
+    is_dry_run: bool,
+) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
+    let old = StoppedNode::open(dir)?;
+    let loss = old.loss()?;
+    let keys: SealingKeys = match keys {
+        Some(file) => load_keys(file)?,
+        None if old.bundle.keys.is_empty() => {
+            let reason = "is an edge and has no keys; pass the file that `keys export` wrote with --keys";
+            return Err(BackupError::Refused(format!("{} {reason}", dir.display())));
+        }
+        None => old.bundle.keys.clone(),
+    };
+    let marker = dir.join(paths::QUARANTINE_MARKER);
+    let unwritable =
+        |e| BackupError::state(format!("{}: {e}; the old node must be marked as replaced", marker.display()));
+    let probe = marker.with_extension("new");
+    fs::write(&probe, "").and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
+    let target = RestoreTarget::prepare(config, is_dry_run)?;
+    copy(&old.store, &target.store)?;
+    raft::rebuild_outcomes(&target.store)?;
+    let recovered = RecoveredLog::open(&old.log, &old.store)?;
+    loop {
+        let entries = recovered.read(target.store.applied() + 1).map_err(BackupError::state)?;
+        if entries.is_empty() {
+            break;
+        }
+        replay(&target.store, entries, None)?;
+    }
+    let highest = raft::highest_member(old.store.view().header())?;
+    let highest = highest.max(old.bundle.manifest.node.keys().copied().max().unwrap_or(0));
+    let bootstrapped = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
+    if !is_dry_run {
+        let reason = format!("its data went on in cluster {}\n", bootstrapped.cluster.cluster_id);
+        fs::write(&marker, reason).map_err(unwritable)?;
+    }
+    Ok((loss, bootstrapped))
+}
+
+/// Streams a state from one store to another.
+fn copy(from: &Store, to: &Store) -> Result<(), BackupError> {
+    let snapshot = from.snapshot();
+    let header = snapshot.header().clone();
+    let (mut reader, mut writer) = io::pipe().map_err(BackupError::state)?;
+    thread::scope(|scope| {
+        let writing = scope.spawn(move || snapshot.write(&mut writer));
+        let built = to.import(&mut reader, &header);
+        drop(reader);
+        let written = writing.join().unwrap_or_else(|_| {
+            Err(storage::SnapshotError::Refused("reading the old state ended early".into()))
+        });
+        // if the import fails, writing fails, too, because nobody reads
+        built?;
+        Ok(written?)
+    })
+}

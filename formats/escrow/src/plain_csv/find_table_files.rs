@@ -1,0 +1,162 @@
+//! Finds the tables among the files of a folder and the sheets of its workbooks.
+
+use super::{columns::columns, read, table_name};
+use crate::{
+    RecordKind,
+    error::{FileLocation, SourceError, display_name},
+    list_input_files,
+    read_any_format::ParsedRecord,
+    read_notices_and_counts::{Diagnostics, sanitize},
+};
+use spreadsheet::{FileKind, same_word};
+use std::{
+    fs::File,
+    io::Read,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// A file or a sheet.
+#[derive(Debug)]
+pub(super) struct TableFile {
+    pub kind: RecordKind,
+    pub path: PathBuf,
+    pub sheet: Option<String>,
+}
+
+impl TableFile {
+    /// What messages call it.
+    pub fn name(&self) -> Arc<str> {
+        self.with_sheet(&display_name(&self.path)).into()
+    }
+
+    /// Its key in the census.
+    pub fn census_key(&self) -> String {
+        self.with_sheet(&list_input_files::file_name(&self.path))
+    }
+
+    fn with_sheet(&self, file: &str) -> String {
+        self.sheet.as_ref().map_or_else(|| file.to_owned(), |sheet| format!("{file}[{}]", sanitize(sheet)))
+    }
+
+    /// Exports of 0.2.0 have no columns `escaped` and `identity_*`, and never write `NULL` for nothing. Their header tells them.
+    fn is_old_export(&self) -> bool {
+        let names = columns(self.kind).into_iter().map(|(name, _)| name);
+        let names: Vec<_> = names.filter(|name| !name.starts_with("identity_")).collect();
+        let header = names.join(",") + "\n";
+        let mut start = vec![0; header.len()];
+        File::open(&self.path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+            && start == header.as_bytes()
+    }
+}
+
+/// The tables of a folder, or of one workbook.
+#[derive(Debug, Default)]
+pub(crate) struct TableSet {
+    tables: Vec<TableFile>,
+    /// Sheets with values that are none of the tables.
+    unread: Vec<(PathBuf, String)>,
+}
+
+impl TableSet {
+    pub fn open(path: &Path, entries: &[PathBuf]) -> Result<TableSet, SourceError> {
+        let mut found = TableSet::default();
+        for entry in entries
+            .iter()
+            .filter(|entry| list_input_files::has_extension(entry, &["csv", "tsv", "txt", "xlsx"]))
+        {
+            if list_input_files::kind(entry)? == Some(FileKind::Workbook) {
+                found.add_workbook(entry)?;
+            } else if let Some(kind) = kind_of_file(entry) {
+                found.add(TableFile { kind, path: entry.clone(), sheet: None })?;
+            }
+        }
+        found.with_domains().ok_or_else(|| list_input_files::without_domains(path, entries))
+    }
+
+    pub fn from_workbook(path: &Path) -> Result<TableSet, SourceError> {
+        let mut found = TableSet::default();
+        found.add_workbook(path)?;
+        let message =
+            "this workbook has no sheet \"domains\": rename the sheet, or name the folder with all tables";
+        found.with_domains().ok_or_else(|| SourceError::in_file(path, message))
+    }
+
+    fn with_domains(mut self) -> Option<TableSet> {
+        self.tables.sort_by_key(|table| table.kind);
+        self.tables.iter().any(|table| table.kind == RecordKind::Domain).then_some(self)
+    }
+
+    fn add(&mut self, table: TableFile) -> Result<(), SourceError> {
+        if let Some(other) = self.tables.iter().find(|other| other.kind == table.kind) {
+            let message = format!(
+                "{} also holds the {}: remove one of the two",
+                other.census_key(),
+                table.kind.plural()
+            );
+            return Err(SourceError::at(&FileLocation { file: table.name(), line: 0 }, message));
+        }
+        self.tables.push(table);
+        Ok(())
+    }
+
+    /// The names of its sheets tell what they hold. The file's name tells it for the only sheet with a fitting header.
+    fn add_workbook(&mut self, path: &Path) -> Result<(), SourceError> {
+        let sheets = spreadsheet::TableSource::path(path).and_then(spreadsheet::sheet_names);
+        let sheets = sheets.map_err(|error| SourceError::from_table(&display_name(path), error))?;
+        let table =
+            |kind, sheet: &String| TableFile { kind, path: path.to_owned(), sheet: Some(sheet.clone()) };
+        let mut tables: Vec<_> =
+            sheets.iter().filter_map(|sheet| Some(table(kind_of(sheet)?, sheet))).collect();
+        let mut others: Vec<_> = sheets.into_iter().filter(|sheet| kind_of(sheet).is_none()).collect();
+        let of_file = kind_of_file(path).filter(|kind| tables.iter().all(|table| table.kind != *kind));
+        if let Some(kind) = of_file.filter(|_| !others.is_empty()) {
+            let is_readable =
+                |at: &usize| others.len() == 1 || read::open(&table(kind, &others[*at]), true).is_ok();
+            let [at] = (0..others.len()).filter(is_readable).collect::<Vec<_>>()[..] else {
+                let message =
+                    format!("the workbook has several sheets: name the one to read {:?}", table_name(kind));
+                return Err(SourceError::in_file(path, message));
+            };
+            tables.push(table(kind, &others.remove(at)));
+        }
+        if !tables.is_empty() {
+            self.unread.extend(others.into_iter().map(|sheet| (path.to_owned(), sheet)));
+        }
+        tables.into_iter().try_for_each(|table| self.add(table))
+    }
+
+    pub fn files(&self) -> impl Iterator<Item = &Path> {
+        self.tables.iter().map(|table| table.path.as_path())
+    }
+
+    pub fn read<E: From<SourceError>>(
+        &self,
+        kinds: &[RecordKind],
+        log: &Diagnostics,
+        visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<(), E> {
+        for (path, sheet) in &self.unread {
+            let message = format!(
+                "the sheet {:?}, which the import doesn't know: rename or remove it",
+                sanitize(sheet)
+            );
+            log.lost(&FileLocation { file: display_name(path), line: 0 }, message);
+        }
+        let is_old_export =
+            self.tables.iter().any(|table| table.kind == RecordKind::Domain && table.is_old_export());
+        let mut tables = self.tables.iter().filter(|table| kinds.contains(&table.kind));
+        tables
+            .try_for_each(|table| read::objects(table, !(is_old_export && table.is_old_export()), log, visit))
+    }
+}
+
+fn kind_of(name: &str) -> Option<RecordKind> {
+    RecordKind::ALL
+        .into_iter()
+        .find(|kind| same_word(name, table_name(*kind)) || same_word(name, kind.plural()))
+}
+
+fn kind_of_file(path: &Path) -> Option<RecordKind> {
+    kind_of(path.file_stem()?.to_str()?)
+}

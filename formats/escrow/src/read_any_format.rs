@@ -1,0 +1,230 @@
+//! Reads the objects of a registry from any of the formats.
+
+use crate::{
+    ObjectRecord, RecordError, RecordKind, RecordTime, cocca,
+    deposit::Deposit,
+    error::{FileLocation, SourceError},
+    input_file::{DepositArchive, InputFile},
+    list_input_files,
+    plain_csv::TableSet,
+    read_notices_and_counts::{Diagnostics, SourceReport},
+};
+use ring::digest::{Context, SHA256};
+use spreadsheet::FileKind;
+use std::{
+    collections::BTreeMap,
+    fmt,
+    io::Read,
+    path::{Path, PathBuf},
+};
+
+/// A file format for the objects of a registry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DataFormat {
+    /// An escrow deposit in one XML file.
+    XmlDeposit,
+    /// An escrow deposit in an XML file and CSV files.
+    CsvDeposit,
+    /// Plain CSV files with simple column names.
+    PlainCsv,
+    /// The CSV exports of CoCCA, which can only be read.
+    Cocca,
+}
+
+impl fmt::Display for DataFormat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            DataFormat::XmlDeposit => "escrow deposit (XML)",
+            DataFormat::CsvDeposit => "escrow deposit (CSV)",
+            DataFormat::PlainCsv => "plain CSV files",
+            DataFormat::Cocca => "CoCCA export",
+        })
+    }
+}
+
+/// An object and its location. `Err`: why it could not be read.
+#[derive(Debug)]
+pub struct ParsedRecord {
+    pub location: FileLocation,
+    pub kind: RecordKind,
+    pub object: Result<ObjectRecord, RecordError>,
+}
+
+/// What a file says of itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SourceSummary {
+    pub tld: Option<String>,
+    /// How many objects of each kind it has, as it says.
+    pub counts: Vec<(RecordKind, u64)>,
+}
+
+/// Files to read.
+#[derive(Debug)]
+pub struct RecordSource {
+    input: Input,
+    /// Everything in the folder, if a folder was named.
+    entries: Vec<PathBuf>,
+}
+
+#[derive(Debug)]
+enum Input {
+    Deposit(Deposit),
+    Folder(TableSet),
+    Cocca(cocca::CoccaExport),
+}
+
+impl RecordSource {
+    /// Opens a deposit's XML file, a workbook, or a folder with a deposit, plain files or an export of CoCCA.
+    ///
+    /// # Errors
+    /// There is no such file, or it is in none of the formats.
+    pub fn open(path: &Path) -> Result<RecordSource, SourceError> {
+        if !path.metadata().map_err(SourceError::io(path))?.is_dir() {
+            return Ok(RecordSource { input: open_file(path)?, entries: Vec::new() });
+        }
+        let entries = list_input_files::entries(path)?;
+        let xml: Vec<_> =
+            entries.iter().filter(|entry| list_input_files::has_extension(entry, &["xml"])).collect();
+        let input = match xml[..] {
+            [] => match cocca::CoccaExport::find(&entries) {
+                Some(export) => Input::Cocca(export),
+                None => Input::Folder(TableSet::open(path, &entries)?),
+            },
+            [file] => open_file(file)?,
+            _ => {
+                return Err(SourceError::in_file(
+                    path,
+                    "several XML files are here: name the one of the deposit",
+                ));
+            }
+        };
+        Ok(RecordSource { input, entries })
+    }
+
+    /// Opens the deposit in an archive.
+    ///
+    /// # Errors
+    /// The archive holds no deposit.
+    pub fn open_archive(archive: &DepositArchive) -> Result<RecordSource, SourceError> {
+        Ok(RecordSource { input: Input::Deposit(Deposit::open(&archive.xml()?)?), entries: Vec::new() })
+    }
+
+    /// Sets the IDs of the registry's registrars by IANA ID, for a deposit that names sponsors by that ID alone.
+    pub fn set_registrars(&mut self, handles: BTreeMap<u32, String>) {
+        if let Input::Deposit(deposit) = &mut self.input {
+            deposit.registrars = handles;
+        }
+    }
+
+    pub fn format(&self) -> DataFormat {
+        match &self.input {
+            Input::Deposit(deposit) if deposit.has_tables() => DataFormat::CsvDeposit,
+            Input::Deposit(_) => DataFormat::XmlDeposit,
+            Input::Folder(_) => DataFormat::PlainCsv,
+            Input::Cocca(_) => DataFormat::Cocca,
+        }
+    }
+
+    /// When the registry was in this state, if the files say so.
+    pub fn watermark(&self) -> Option<RecordTime> {
+        match &self.input {
+            Input::Deposit(deposit) => deposit.watermark,
+            Input::Folder(_) | Input::Cocca(_) => None,
+        }
+    }
+
+    /// Gives `visit` the objects of some kinds. Within a kind, they come in the order of the file, always the same.
+    ///
+    /// # Errors
+    /// The error of `visit`; a file can't be read, or is malformed so that nothing can be read any further.
+    pub fn read<E: From<SourceError>>(
+        &self,
+        kinds: &[RecordKind],
+        mut visit: impl FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<SourceSummary, E> {
+        self.read_with(kinds, &Diagnostics::default(), &mut visit)
+    }
+
+    /// Gives `visit` all objects, and accounts for everything else in the files. This reads them a second time.
+    ///
+    /// # Errors
+    /// As for [`RecordSource::read`].
+    pub fn audit<E: From<SourceError>>(
+        &self,
+        mut visit: impl FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<SourceReport, E> {
+        let log = Diagnostics::enabled();
+        let files = self.files();
+        let paths: Vec<&Path> = files.iter().map(|file| file.path.as_path()).collect();
+        list_input_files::report_unread(&self.entries, &paths, &log);
+        let summary = self.read_with(&RecordKind::ALL, &log, &mut visit)?;
+        Ok(log.finish(summary))
+    }
+
+    fn read_with<E: From<SourceError>>(
+        &self,
+        kinds: &[RecordKind],
+        log: &Diagnostics,
+        visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<SourceSummary, E> {
+        match &self.input {
+            Input::Deposit(deposit) => deposit.read(kinds, log, visit),
+            Input::Folder(folder) => folder.read(kinds, log, visit).map(|()| SourceSummary::default()),
+            Input::Cocca(export) => export.read(kinds, log, visit).map(|()| SourceSummary::default()),
+        }
+    }
+
+    fn files(&self) -> Vec<InputFile> {
+        match &self.input {
+            Input::Deposit(deposit) => deposit.files().cloned().collect(),
+            Input::Folder(folder) => folder.files().map(InputFile::on_disk).collect(),
+            Input::Cocca(export) => export.files().map(InputFile::on_disk).collect(),
+        }
+    }
+
+    /// SHA-256 of all its files.
+    pub fn digest(&self) -> Result<[u8; 32], SourceError> {
+        let mut files = self.files();
+        files.sort_by(|one, other| one.path.cmp(&other.path));
+        files.dedup_by(|one, other| one.path == other.path);
+        let mut context = Context::new(&SHA256);
+        let mut buffer = vec![0; 1 << 20];
+        for input in &files {
+            let path = &input.path;
+            let mut file = input.open().map_err(SourceError::io(path))?;
+            loop {
+                let read = file.read(&mut buffer).map_err(SourceError::io(path))?;
+                if read == 0 {
+                    break;
+                }
+                context.update(&buffer[..read]);
+            }
+        }
+        let mut digest = [0; 32];
+        digest.copy_from_slice(context.finish().as_ref());
+        Ok(digest)
+    }
+}
+
+/// The content of a file tells what it is.
+fn open_file(path: &Path) -> Result<Input, SourceError> {
+    let metadata = path.metadata().map_err(SourceError::io(path))?;
+    if !metadata.is_file() {
+        return Err(SourceError::in_file(
+            path,
+            "an import reads its files several times: name a regular file",
+        ));
+    }
+    match list_input_files::kind(path)? {
+        Some(FileKind::Xml | FileKind::Html) => Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?)),
+        Some(FileKind::Workbook) => Ok(Input::Folder(TableSet::from_workbook(path)?)),
+        Some(kind) => Err(list_input_files::unreadable(path, kind)),
+        None if metadata.len() == 0 => Err(SourceError::in_file(path, "the file is empty")),
+        None if list_input_files::has_extension(path, &["xml"]) => {
+            Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?))
+        }
+        None => {
+            Err(SourceError::in_file(path, "this is one table, not a deposit: name the folder that holds it"))
+        }
+    }
+}

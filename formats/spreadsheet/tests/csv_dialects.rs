@@ -1,0 +1,178 @@
+//! Files with one meaning are read, and the others are refused with their line.
+
+use crate::{check, loose, read, strict, utf16};
+use spreadsheet::{
+    ColumnSpec, CsvCell, CsvRecords, CsvWriter, FileKind, ROW_BYTES_MAX, TableLayout, TableReader,
+    TableSource, file_kind,
+};
+
+#[test]
+fn the_header_is_found_and_decides_the_order() {
+    check("Note;Price_Class;DOMAIN-NAME;\r\na, b;gold;cars;\r\n;;;\r\n", &strict(), &["2 cars|gold|a, b"]);
+    check("sep=:\nlabel:class\ncars:gold", &strict(), &["3 cars|gold|"]);
+    let skipped = "? line 1: skipped 2 lines above the header, beginning with \"Premium names\"";
+    check("Premium names,,\nClass,all\n\nlabel,class\ncars,gold", &strict(), &["5 cars|gold|", skipped]);
+    let repeated = "? line 3: skipped a repetition of the header";
+    check("label,class\na,b\n\u{feff}label,class\nc,d", &strict(), &["2 a|b|", "4 c|d|", repeated]);
+    check("", &strict(), &[]);
+    check("label,class\n", &strict(), &[]);
+}
+
+#[test]
+fn a_header_that_does_not_fit_is_refused() {
+    check("cars,gold", &strict(), &["! line 1: the header is missing"]);
+    check("label,note\na,b", &strict(), &["! line 1: the header lacks the column \"class\""]);
+    check("label,class,price\na,b,c", &strict(), &["! line 1: unknown column \"price\""]);
+    check("label,class,Class\na,b,c", &strict(), &["! line 1: two columns mean \"class\""]);
+    check(
+        "cars,gold\nlabel,class\nwine,gold",
+        &loose(),
+        &["! line 1: this row stands above the header in line 2"],
+    );
+    check("label,class,price\na,b,c", &loose(), &["2 a|b|", "? line 1: ignored the column \"price\""]);
+}
+
+#[test]
+fn a_list_needs_no_header() {
+    check("label,gold\nnote,class", &loose(), &["1 label|gold|", "2 note|class|"]);
+    check(
+        "# ours, \"all\n\ncars;gold;a, b, c\n\"# more; later\";;\n#wine;gold",
+        &loose(),
+        &["3 cars|gold|a, b, c"],
+    );
+    check("\tcars\tgold\n\twine\tgold\t\t", &loose(), &["1 cars|gold|", "2 wine|gold|"]);
+    check("cars,gold,a, b,,", &loose().last_takes_rest(), &["1 cars|gold|a, b"]);
+}
+
+#[test]
+fn a_value_that_begins_like_a_comment_is_not_dropped() {
+    check("note,label,class\n\"#12\",cars,gold\n# later", &loose(), &["2 cars|gold|#12"]);
+    check("note,label,class\n#12,cars,gold", &loose(), &["! line 2: the # can begin a comment or a value"]);
+    check("#N/A,gold\ncars,#REF!", &loose(), &["! line 1: label is #N/A", "! line 2: class is #REF!"]);
+}
+
+#[test]
+fn cells_in_the_wrong_column_are_refused() {
+    let many =
+        "! line 2: the row has 4 cells, and the header has 3: put quotes around a value that contains ','";
+    check("label,class,note\na,b,Washington, DC\nc,d,e", &strict(), &[many, "3 c|d|e"]);
+    check("label,class,note,\na,b,c,d", &strict(), &["! line 2: the row has 4 cells"]);
+    check("label,class,note\na,b", &strict(), &["! line 2: the row has 2 cells"]);
+    check(
+        "label,class,note\na,b,\nc,d,e,",
+        &strict(),
+        &["2 a|b|", "! line 3: the row has 4 cells, line 2 has 3"],
+    );
+    check("label,,class\na,x,b", &strict(), &["! line 2: column 2 has a value but no name"]);
+    check("a,b,c,d", &loose(), &["! line 1: the row has 4 cells, and a row is label,class,note"]);
+}
+
+#[test]
+fn stray_quotes_swallow_no_rows() {
+    check(
+        "a,b,c\nd,e,\"f\ng,h,i\n",
+        &loose(),
+        &["1 a|b|c", "! line 2: the quote in this line is never closed"],
+    );
+    check("a,b,\"c\nd,e,\"f\"\n", &loose(), &["! line 1: the quote in this line is never closed"]);
+    check("a,b,\"Big\" Joe\nd,e,5\"", &loose(), &["! line 1: the quotes don't match", "2 d|e|5\""]);
+    let closed = "! line 1: the quote in this line is not closed until line 3";
+    check("a,b,\"Big Joe\nc,d\ne,f,the 5\"\ng,h", &loose(), &[closed, "4 g|h|"]);
+    check("\"a,b\nc,d\ne\",f", &loose(), &[closed]);
+    let continues = "? line 1: a value in quotes continues on the next line";
+    check("a,b,\"1 Road\r\nLeeds, UK\"\r\nc,d", &loose(), &["1 a|b|1 Road\nLeeds, UK", "3 c|d|", continues]);
+}
+
+#[test]
+fn encodings_are_recognized_or_refused() {
+    let text = "label\tclass\r\nbücher\t金\r\n";
+    for mark in ["", "\u{feff}"] {
+        let text = format!("{mark}{text}");
+        for bytes in [utf16(&text, u16::to_le_bytes), utf16(&text, u16::to_be_bytes), text.into_bytes()] {
+            check(bytes, &strict(), &["2 bücher|金|"]);
+        }
+    }
+    let assumed = "? line 2: the file is not in UTF-8 and was read as Windows-1252, which gives \"ü\" here";
+    check(b"a,b\rb\xfccher,\x80 5", &loose(), &["1 a|b|", "2 bücher|€ 5|", assumed]);
+    // a mixture, and Windows-1251
+    for bytes in [&b"\xc3\xbc,a\n\xfc,b"[..], b"a,b\nc,\xcc\xee\xf1\xea\xe2\xe0", b"\xef\xbb\xbfa,b\n\xfc,b"]
+    {
+        check(bytes, &loose(), &["! line 2: this line is not in UTF-8"]);
+    }
+    assert_eq!(spreadsheet::decode(&utf16("\u{feff}ä", u16::to_le_bytes)).unwrap().0, "ä");
+    assert_eq!(spreadsheet::decode(b"\xef\xbb\xbfa\n\xfc").unwrap_err().line, Some(2));
+}
+
+#[test]
+fn names_other_file_types() {
+    let xml = "<?xml version=\"1.0\"?>\n<a/>";
+    check(xml, &loose(), &["! this is XML, and CSV is needed"]);
+    check(b"\x1f\x8b\x08\0", &loose(), &["! this is a gzip archive, and CSV is needed: unpack it first"]);
+    for (bytes, kind) in [
+        (&utf16(xml, u16::to_le_bytes)[..], FileKind::Xml),
+        (b"%PDF-1.7", FileKind::Pdf),
+        (b"[\n {\"a\": 1}]", FileKind::Json),
+        (b"<!DOCTYPE html>", FileKind::Html),
+        (b"\xd0\xcf\x11\xe0\xa1", FileKind::OldWorkbook),
+        (b"\x85\x02\x0c\x03", FileKind::Pgp),
+        (&[0; 100], FileKind::Binary),
+    ] {
+        assert_eq!(file_kind(bytes), Some(kind));
+    }
+    assert_eq!(file_kind(b"[March]\nlabel,class"), None);
+}
+
+#[test]
+fn a_long_file_is_read_across_its_chunks_and_a_long_row_is_refused() {
+    let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
+    // rows of 11 bytes, so that the ends of the chunks fall on every byte of a row
+    std::fs::write(&path, "label,class\r\n".to_owned() + &"金,😀x\r\n".repeat(70_000)).unwrap();
+    let rows = TableReader::new(TableSource::path(&path).unwrap(), &strict()).unwrap().map(Result::unwrap);
+    let lines = rows.inspect(|row| assert_eq!([row.get("label"), row.get("class")], ["金", "😀x"]));
+    assert!(lines.map(|row| row.line).eq(2..70_002));
+    check("x".repeat(ROW_BYTES_MAX + 1), &loose(), &["! line 1: the line is longer than 1 MiB"]);
+    let open = "a,\"b\n".to_owned() + &("c".repeat(1000) + "\n").repeat(1100) + "\"";
+    check(open, &loose(), &["! line 1: the quote in this line is never closed"]);
+}
+
+#[test]
+fn a_given_dialect_is_read_as_it_is() {
+    let records =
+        |text: &str| Vec::from_iter(CsvRecords::new(TableSource::text(text), '\t').unwrap().columns(2));
+    let read = records("#a \t \"b\"\n\n\"c\td\"\tNULL\n\t\n");
+    let cells: Vec<_> = read.into_iter().map(Result::unwrap).map(|r| (r.line, r.cells.join("|"))).collect();
+    assert_eq!(cells, [(1, "#a | \"b\"".into()), (3, "c\td|NULL".into()), (4, "|".to_owned())]);
+    for text in ["a\t\"b\nc\td\n", "a\t\"b\nc\td\"\n"] {
+        assert_eq!(records(text).remove(0).unwrap_err().line, Some(1));
+    }
+}
+
+#[test]
+fn only_our_own_exports_are_unescaped() {
+    let layout = TableLayout::new([ColumnSpec::required("name"), ColumnSpec::optional("voice")]).nulls();
+    let values = |text: &str| {
+        let rows = TableReader::new(TableSource::text(text), &layout).unwrap().map(Result::unwrap);
+        Vec::from_iter(rows.map(|row| row.value("name").unwrap_or("nothing").to_owned()))
+    };
+    assert_eq!(values("name\n'=1+1\n't Hooft\nNULL\n\\N"), ["'=1+1", "'t Hooft", "nothing", "nothing"]);
+    let mut writer = CsvWriter::export(Vec::new(), &["name", "voice"]).unwrap();
+    let names = ["=1+1", "'=1+1", "NULL"];
+    for name in names {
+        writer.row([CsvCell::Text(name), CsvCell::Plain("+1.2025550100")]).unwrap();
+    }
+    let text = String::from_utf8(writer.finish().unwrap()).unwrap();
+    assert_eq!(
+        text,
+        "name,voice,escaped\n'=1+1,+1.2025550100,name\n'=1+1,+1.2025550100,\nNULL,+1.2025550100,name\n"
+    );
+    assert_eq!(values(&text), names);
+    // as a spreadsheet saves it again
+    assert_eq!(values(&text.replace(',', ";").replace('\n', "\r\n")), names);
+    assert_eq!(read("label,class\na,NULL", &strict()), ["2 a|NULL|"]);
+}
+
+#[test]
+fn reports_have_no_formulas() {
+    let cells = ["-12.00", "-2+3", "=1", " @a", "a;=b", "a\"b", "-", "7"].map(CsvCell::number_or_text);
+    assert_eq!(spreadsheet::line(cells), "-12.00,'-2+3,'=1,' @a,\"a;=b\",\"a\"\"b\",'-,7\n");
+}
