@@ -166,7 +166,8 @@ impl TargetNode {
     /// How to reach the nodes of a file other than `except`: as [`TargetNode::clients_at`], and then through their
     /// `admin` addresses, if an administrator's certificate is here.
     pub fn clients_except(&self, file: &ClusterFile, except: u64) -> Result<Vec<Client>, CliError> {
-        let (dir, others) = (file.data_dir(), file.nodes.iter().filter(|(id, _)| **id != except));
+        let dir = file.data_dir();
+        let others = file.nodes.iter().filter(|(id, _)| **id != except);
         let mut clients = self.clients_at(&dir, others.clone().map(|(id, _)| *id))?;
         if self.endpoint.is_none() {
             let urls = others.map(|(_, node)| format!("https://{}", node.addresses.admin));

@@ -60,7 +60,8 @@ impl Settings {
         let accounts = create_registrars::ensure(&self.accounts, &dev.data_dir)?;
         let writers = Epp::new(leader, accounts, false, &EppWorkload::Create)?;
         writers.create_fixtures().await?;
-        let (writers, nobody) = (Arc::new(writers), Processes::default());
+        let writers = Arc::new(writers);
+        let nobody = Processes::default();
         let plan = LoadPlan {
             connections: 8,
             seconds: self.seconds,
@@ -74,11 +75,13 @@ impl Settings {
                 &load::run(writers.clone(), &plan, &nobody).await?,
             ))
         };
-        let (mut idle, mut busy) = (Vec::new(), Vec::new());
+        let mut idle = Vec::new();
+        let mut busy = Vec::new();
         for _ in 0..IDLE_SLICES {
             idle.push(slice().await?);
         }
-        let (memory, started) = (process_stats::memory(pid), Instant::now());
+        let memory = process_stats::memory(pid);
+        let started = Instant::now();
         admin(&dev, "duty set escrow moved", &agent.options())?;
         let depositing = async {
             loop {
@@ -97,7 +100,8 @@ impl Settings {
             idle.push(slice().await?);
         }
         let time = |value: &Value| value.as_str().and_then(registry::Timestamp::parse).map_or(0, |at| at.0);
-        let (names, took_ms) = (self.names, time(&duty["receipt"]["at"]) - time(&duty["watermark"]));
+        let names = self.names;
+        let took_ms = time(&duty["receipt"]["at"]) - time(&duty["watermark"]);
         eprintln!(
             "{names} domains and contacts: {took_ms} ms, {} bytes; the leader had {} MiB before, and at most {} MiB",
             duty["files"][0]["bytes"],

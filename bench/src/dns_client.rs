@@ -63,7 +63,9 @@ pub fn transfer(at: SocketAddr, zone: &str, key: Arc<Key>) -> io::Result<ZoneTra
     let mut stream = TcpStream::connect(at)?;
     stream.write_all(request.finish().as_stream_slice())?;
     let mut stream = BufReader::with_capacity(READ_BYTES, stream);
-    let (mut bytes, mut records, mut ends) = (0, 0, 0);
+    let mut bytes = 0;
+    let mut records = 0;
+    let mut ends = 0;
     // the SOA record is the first and the last one
     while ends < 2 {
         let mut length = [0; 2];
@@ -130,7 +132,9 @@ mod tests {
     fn recognizes_only_referrals() {
         let header = |flags: [u8; 2], authority| [0, 0, flags[0], flags[1], 0, 1, 0, 0, 0, authority, 0, 0];
         assert!(is_referral(&header([0x80, 0], 2)));
-        let (no_such_name, authoritative, not_loaded) = ([0x84, 3], [0x84, 0], [0x80, 2]);
+        let no_such_name = [0x84, 3];
+        let authoritative = [0x84, 0];
+        let not_loaded = [0x80, 2];
         for flags in [no_such_name, authoritative, not_loaded] {
             assert!(!is_referral(&header(flags, 1)), "{flags:?}");
         }

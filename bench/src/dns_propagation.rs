@@ -99,9 +99,11 @@ impl Settings {
         let follower = dev.at(TargetNodes::Follower).addresses(EPP).await?;
         let epp = Epp::new(follower, Accounts { registrars: 1 }.list(), true, &EppWorkload::Create)?;
         epp.create_fixtures().await?;
-        let (mut session, mut create) = (epp.session(0).await?, epp.create_frame(0));
+        let mut session = epp.session(0).await?;
+        let mut create = epp.create_frame(0);
         let mut times: Vec<Samples> = servers.iter().map(|_| Samples::default()).collect();
-        let (run, mut waiting) = (epp::run(), Waiting::new());
+        let run = epp::run();
+        let mut waiting = Waiting::new();
         let mut due = interval(Duration::from_millis(self.every_ms));
         due.set_missed_tick_behavior(MissedTickBehavior::Delay);
         for number in 0..=self.creates {

@@ -82,7 +82,8 @@ impl Members {
         let mut builder = tempfile::Builder::new();
         builder.prefix("namingo-bench-etcd");
         let dir = dir.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
-        let (peers, clients) = (free_addresses()?, free_addresses()?);
+        let peers = free_addresses()?;
+        let clients = free_addresses()?;
         let cluster: Vec<String> =
             peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
         let mut programs = Vec::new();

@@ -94,7 +94,9 @@ impl Settings {
         }
         dev.stop()?;
         let disk = DiskUsage::measure(&folder.join("node-1/main"))?;
-        let (nodes, connections, about) = (self.nodes, self.connections, creates.description());
+        let nodes = self.nodes;
+        let connections = self.connections;
+        let about = creates.description();
         let report = Report {
             title: format!("EPP create over TLS, {nodes} voters, {connections} connections, {about}"),
             steps,
@@ -111,12 +113,16 @@ impl Settings {
     async fn grow(&self, dev: &DevCluster, creates: &RealCreates) -> Result<Vec<Step>, Box<dyn Error>> {
         let missing = seed_domains::missing_labels(&dev.endpoints, REAL_TLD, self.names).await?;
         let mut pool = creates.pool(self.connections.into()).await?;
-        let (processes, existing) = (dev.processes(), self.names - missing.len() as u64);
+        let processes = dev.processes();
+        let existing = self.names - missing.len() as u64;
         let cpu = || processes.time().ok_or("a node has ended");
-        let (mut steps, mut from) = (Vec::new(), existing);
+        let mut steps = Vec::new();
+        let mut from = existing;
         for to in step_ends(existing, self.names, self.step) {
             let labels = missing[(from - existing) as usize..(to - existing) as usize].to_vec();
-            let (started, cpu_before, count) = (Instant::now(), cpu()?, labels.len() as f64);
+            let started = Instant::now();
+            let cpu_before = cpu()?;
+            let count = labels.len() as f64;
             pool.register(labels).await?;
             let step = Step {
                 from,

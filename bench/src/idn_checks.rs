@@ -96,7 +96,8 @@ fn longest(letter: char) -> String {
 }
 
 fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> {
-    let (name, roid_suffix) = ("main".into(), "BENCH".into());
+    let name = "main".into();
+    let roid_suffix = "BENCH".into();
     let repository =
         RepositoryCreate { name, roid_suffix, documentation_addresses: false, still_clock: false };
     let mut commands =
@@ -112,7 +113,8 @@ fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> 
         roid_suffix: "SHOP".into(),
         policy,
     })));
-    let (at, svtrids) = (Timestamp(1), SvTridGenerator::new(1, 1));
+    let at = Timestamp(1);
+    let svtrids = SvTridGenerator::new(1, 1);
     let backend = Standalone::new(Arc::new(Store::memory(tables::ALL)), Arc::new(move || at));
     for command in commands {
         let request = Request { svtrid: svtrids.next(), issued: at, by: Actor::operator("bench"), command };

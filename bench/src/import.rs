@@ -87,7 +87,8 @@ impl Settings {
         }
         let response = import.wait_with_output()?;
         let brought: serde_json::Value = serde_json::from_slice(&response.stdout)?;
-        let (objects, seconds) = (brought["brought"].as_f64(), brought["seconds"].as_f64());
+        let objects = brought["brought"].as_f64();
+        let seconds = brought["seconds"].as_f64();
         let (objects, seconds) = objects.zip(seconds).ok_or("the import did not say how long it took")?;
         #[allow(clippy::cast_precision_loss, reason = "a rate needs no more digits")]
         let names = self.names as f64 / seconds;

@@ -229,7 +229,8 @@ mod tests {
     #[test]
     fn sources_differ_and_those_of_two_draws_are_alike() {
         let sampler = || NameSampler::new(&Population { names: 1 << 30, zipf: None, free: 0.0 });
-        let (one, other) = (sampler(), sampler());
+        let one = sampler();
+        let other = sampler();
         let first = one.source().next();
         assert_eq!(first, other.source().next());
         assert_ne!(first, one.clone().source().next(), "who connects again asks for other names");

@@ -73,11 +73,13 @@ impl Settings {
         epp::create_fixtures(dev.endpoints.node(1, EPP)?, crowd).await?;
         let others = self.others(&dev, other).await?;
         let crowds = self.noisy_loads(&dev, crowd).await?;
-        let (mut felt, mut sent) = (vec![Rows::new(); others.len()], Rows::new());
+        let mut felt = vec![Rows::new(); others.len()];
+        let mut sent = Rows::new();
         for slice in 1..=self.slices {
             collect_rows(&mut felt, "idle", measure_slice(&others, &self.plan(1.0)).await?);
             for crowd in &crowds {
-                let (asking, sending) = (self.plan(LOGINS), self.noisy_plan());
+                let asking = self.plan(LOGINS);
+                let sending = self.noisy_plan();
                 let (answered, row) =
                     tokio::try_join!(measure_slice(&others, &asking), crowd.slice(&sending))?;
                 collect_rows(&mut felt, crowd.name(), answered);

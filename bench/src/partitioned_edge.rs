@@ -49,7 +49,8 @@ pub async fn seed(
     seeds: Seeds,
     accounts: &Accounts,
 ) -> Result<(), Box<dyn Error>> {
-    let (status, das) = (address(dev, STATUS)?, address(dev, DAS)?);
+    let status = address(dev, STATUS)?;
+    let das = address(dev, DAS)?;
     let labels: Vec<_> = (0..seeds.names).map(label).collect();
     for (number, tld) in (1..=partitions).zip(tlds(partitions, seeds.thick)) {
         let port_offset = dev.endpoints.port_offset + PORT_STEP * (number - 1);

@@ -115,7 +115,9 @@ impl Settings {
     fn print(&self, cpu_us: [f64; 2]) {
         let rows = [(Feature::Nothing.title(), cpu_us[0]), (self.with.title(), cpu_us[1])];
         let ratio = cpu_us[1] / cpu_us[0];
-        let (creates, nodes, connections) = (grouped(self.creates), self.nodes, self.connections);
+        let creates = grouped(self.creates);
+        let nodes = self.nodes;
+        let connections = self.connections;
         let title = format!("{creates} EPP creates on each side, {nodes} voters, {connections} connections");
         if self.json {
             let rows = rows.map(|(what, us)| json!({ "what": what, "server_cpu_us": us }));

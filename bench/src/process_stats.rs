@@ -83,7 +83,8 @@ pub fn memory(id: u32) -> u64 {
 
 /// Does some work, and returns the highest memory of a process meanwhile.
 pub async fn memory_during<T>(id: u32, work: impl Future<Output = T>) -> (T, u64) {
-    let (mut work, mut max) = (pin!(work), memory(id));
+    let mut work = pin!(work);
+    let mut max = memory(id);
     loop {
         tokio::select! {
             done = &mut work => return (done, max.max(memory(id))),
@@ -172,7 +173,8 @@ mod tests {
         let socket = TcpListener::bind("127.0.0.1:0").unwrap();
         let found = Processes::listening_on(&[socket.local_addr().unwrap()]);
         assert!(found.0.contains(&std::process::id()), "{found:?}");
-        let (before, started) = (Processes::this().time().unwrap(), Instant::now());
+        let before = Processes::this().time().unwrap();
+        let started = Instant::now();
         // uses two ticks of processor time, however long that takes on a busy machine
         while Processes::this().time().unwrap() < before + Duration::from_millis(20) {
             assert!(started.elapsed() < Duration::from_secs(60));

@@ -104,8 +104,11 @@ impl Settings {
             rate,
             threads: None,
         };
-        let (asking, writing) = (plan(self.connections, None), plan(WRITERS, Some(self.creates)));
-        let (mut idle, mut busy, mut written) = (Vec::new(), Vec::new(), Vec::new());
+        let asking = plan(self.connections, None);
+        let writing = plan(WRITERS, Some(self.creates));
+        let mut idle = Vec::new();
+        let mut busy = Vec::new();
+        let mut written = Vec::new();
         for slice in 1..=self.slices {
             idle.push(service.slice(&asking).await?);
             let nobody = Processes::default();

@@ -39,7 +39,9 @@ pub async fn prepare(
 ) -> Result<RealCreates, Box<dyn Error>> {
     let started = Instant::now();
     tld_setup::open_accounts(&dev.data_dir, &accounts)?;
-    let (zone, price, dns) = (format!("{REAL_TLD:?}"), tld_setup::price_list(), tld_setup::dns(REAL_TLD));
+    let zone = format!("{REAL_TLD:?}");
+    let price = tld_setup::price_list();
+    let dns = tld_setup::dns(REAL_TLD);
     let keys = [
         ("zone", zone.as_str()),
         ("roid_suffix", r#""SHOP""#),
@@ -80,7 +82,8 @@ pub async fn verify(data_dir: &Path, creates: &RealCreates) -> Result<String, Bo
     let started = Instant::now();
     let sample = creates.verified_sample().await?;
     let names = loop {
-        let (charged, delegated) = (charged_cents(data_dir)?, delegations(data_dir)?);
+        let charged = charged_cents(data_dir)?;
+        let delegated = delegations(data_dir)?;
         if delegated > 0 && charged == delegated * tld_setup::PRICE_CENTS {
             break delegated;
         }

@@ -115,13 +115,17 @@ impl NameServerKind {
     fn configuration(&self, at: SocketAddr, source: &ZoneSource<'_>, dir: &Path) -> String {
         let mut text = self.config.replace("example", source.zone).replace("quay", PROVIDER);
         for (node, to) in (1..).zip(source.nodes) {
-            let (from, ip, port) = (format!("192.0.2.{node}"), to.ip(), to.port());
+            let from = format!("192.0.2.{node}");
+            let ip = to.ip();
+            let port = to.port();
             text = text
                 .replace(&format!("{from}@7053"), &format!("{ip}@{port}"))
                 .replace(&format!("{from} port 7053"), &format!("{ip} port {port}"))
                 .replace(&format!("{from} "), &format!("{ip} "));
         }
-        let (from, ip, port) = (self.listen, at.ip(), at.port());
+        let from = self.listen;
+        let ip = at.ip();
+        let port = at.port();
         text = text
             .replace(&format!("{from}@53"), &format!("{ip}@{port}"))
             .replace(&format!("listen-on port 53 {{ {from}"), &format!("listen-on port {port} {{ {ip}"));

@@ -101,7 +101,8 @@ pub async fn seed_tld(
         };
         sessions.spawn(fill(epp.clone(), work.clone(), number, creates));
     }
-    let (started, mut progress) = (Instant::now(), time::interval(PROGRESS_INTERVAL));
+    let started = Instant::now();
+    let mut progress = time::interval(PROGRESS_INTERVAL);
     progress.tick().await;
     loop {
         tokio::select! {

@@ -123,7 +123,8 @@ impl Settings {
         let unwatched = Processes::default();
         let load = load::run(epp, &plan, &unwatched);
         let (measured, timeline) = tokio::join!(load, self.orchestrate(&dev));
-        let (record, timeline) = (measured?.record, timeline?);
+        let record = measured?.record;
+        let timeline = timeline?;
         let elections = dev.endpoints.term().await?.saturating_sub(term);
         dev.stop()?;
         Report::new(&record, &timeline, elections).print(self.json)
@@ -134,7 +135,8 @@ impl Settings {
         let until = Instant::now() + Duration::from_secs_f64(self.seconds);
         let part = Duration::from_secs_f64(self.seconds / 6.0);
         let [leader, follower] = [TargetNodes::Leader, TargetNodes::Follower].map(|at| dev.at(at));
-        let (leader, follower) = (Node::at(&leader).await?, Node::at(&follower).await?);
+        let leader = Node::at(&leader).await?;
+        let follower = Node::at(&follower).await?;
         sleep(part).await;
         let had = follower.metric("namingo_raft_applied_index").await?;
         let paused = Paused::new(follower.process);
@@ -150,7 +152,8 @@ impl Settings {
         }
         let memory_before = process_stats::memory(leader.process);
         drop(paused);
-        let (continued, mut memory_most) = (Instant::now(), memory_before);
+        let continued = Instant::now();
+        let mut memory_most = memory_before;
         loop {
             sleep(POLL_INTERVAL).await;
             memory_most = memory_most.max(process_stats::memory(leader.process));

@@ -31,7 +31,8 @@ impl DiskUsage {
     /// A file is missing or locked.
     pub fn measure(dir: &Path) -> Result<DiskUsage, Box<dyn Error>> {
         let state = dir.join("state.redb");
-        let (state_file, log_file) = (blocks(&state)?, log_blocks(dir)?);
+        let state_file = blocks(&state)?;
+        let log_file = log_blocks(dir)?;
         let store = Store::open(Arc::new(DirDisk::open(dir)?), tables::ALL, StoreOptions::default())?;
         let mut tables = store.table_sizes()?;
         tables.sort_by_key(|table| std::cmp::Reverse(table.bytes));

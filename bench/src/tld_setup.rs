@@ -59,7 +59,8 @@ pub fn add_idn_tables(
     let labels: String = (0..500).map(|n| format!("straße-{n},blocked\n")).collect();
     fs::write(folder.path().join("reserved.csv"), format!("label,kind\n{labels}"))?;
     let names = format!("{:?}", Vec::from_iter(tables.iter().map(|(name, _)| name)));
-    let (path, policy) = (folder.path().join("policy.toml"), admin(data_dir, &["tld", "export", zone], "")?);
+    let path = folder.path().join("policy.toml");
+    let policy = admin(data_dir, &["tld", "export", zone], "")?;
     fs::write(&path, edited(&policy, &[("idn", &names), ("reserved", "\"reserved.csv\"")]))?;
     apply(data_dir, &path.to_string_lossy(), "")
 }

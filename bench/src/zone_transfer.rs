@@ -184,7 +184,8 @@ impl Settings {
 
 impl Secondary {
     async fn transfer(&self) -> Result<ZoneTransferStats, Box<dyn Error>> {
-        let (from, key) = (self.from, self.key.clone());
+        let from = self.from;
+        let key = self.key.clone();
         Ok(spawn_blocking(move || dns_client::transfer(from, epp::tld(true), key)).await??)
     }
 
@@ -229,7 +230,8 @@ impl Report {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());
         }
-        let (transfer, mib) = (&self.transfer, |bytes: u64| bytes >> 20);
+        let transfer = &self.transfer;
+        let mib = |bytes: u64| bytes >> 20;
         println!("A transfer of a zone with {} delegations (AXFR with TSIG)", grouped(self.delegations));
         println!("  time              {:.2} s", transfer.seconds);
         println!("  octets            {}", grouped(transfer.octets));

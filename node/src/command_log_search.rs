@@ -42,7 +42,8 @@ pub async fn search_cluster(
         (*id, reply.ok().and_then(|reply| serde_json::from_slice::<CommandMatches>(&reply).ok()))
     });
     let (own, others) = tokio::join!(search_command_log(command_log, query.clone()), join_all(requests));
-    let (mut all, mut unreachable) = (own.unwrap_or_default(), Vec::new());
+    let mut all = own.unwrap_or_default();
+    let mut unreachable = Vec::new();
     for (id, reply) in others {
         match reply {
             Some(found) => all.merge(found, query.most),

@@ -46,7 +46,8 @@ pub async fn cluster_sessions(
         let response = cluster.request(*id, request.clone(), TIMEOUT).await;
         (*id, response.ok().and_then(|bytes| codec::decode::<Vec<EppSessions>>(&bytes).ok()))
     });
-    let (mut all, mut unreachable) = (local_sessions(sessions, status.id, registrar), Vec::new());
+    let mut all = local_sessions(sessions, status.id, registrar);
+    let mut unreachable = Vec::new();
     for (id, response) in join_all(requests).await {
         match response {
             Some(found) => all.extend(found),

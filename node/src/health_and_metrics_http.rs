@@ -140,7 +140,8 @@ impl StatusServer {
         address: SocketAddr,
         cluster: RaftNode,
     ) -> Result<impl Future<Output = ()> + use<>, BindError> {
-        let (readiness, dir) = (self.readiness.clone(), self.dir.clone());
+        let readiness = self.readiness.clone();
+        let dir = self.dir.clone();
         let stats = move || NodeStats {
             status: cluster.status(),
             has_quorum: readiness.has_quorum(),

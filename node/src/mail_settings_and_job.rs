@@ -62,8 +62,9 @@ impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn send_mail(self, settings: Option<MailSettings>, is_dev: bool) {
         let Some(settings) = settings else { return self.report_missing_server(is_dev).await };
-        let (backend, keys, svtrids) =
-            (self.cluster.clone(), self.key_ring.keys().clone(), self.svtrids.clone());
+        let backend = self.cluster.clone();
+        let keys = self.key_ring.keys().clone();
+        let svtrids = self.svtrids.clone();
         Box::pin(
             MailDispatcher { backend, keys, svtrids, settings }
                 .run(self.job_registry, move || may_act_externally(&self.cluster)),

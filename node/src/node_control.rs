@@ -178,7 +178,8 @@ impl NodeControl for NodeController {
     }
 
     async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
-        let (file, node) = (self.file.clone(), self.cluster.id());
+        let file = self.file.clone();
+        let node = self.cluster.id();
         tokio::task::spawn_blocking(move || crate::epp_connections::endpoint(&file, node)).await.ok()?
     }
 

@@ -163,7 +163,8 @@ impl PartitionTable {
     }
 
     pub fn status(&self) -> Vec<PartitionStatus> {
-        let (entries, current) = (self.lock(), self.partitions.current());
+        let entries = self.lock();
+        let current = self.partitions.current();
         let routes = routes(&entries);
         let status = |(index, entry): (usize, &Entry)| {
             let state = match self.partitions.get(index) {
@@ -220,7 +221,9 @@ impl PartitionMember {
     /// Lets the partition answer, and keeps checking that it is current. A linearizable read proves that, whatever the
     /// clocks say and however far behind the node was. Never returns.
     pub async fn follow(&self, cluster: &RaftNode) {
-        let (partitions, cache, mut was_current) = (&self.table.partitions, ViewCache::default(), None);
+        let partitions = &self.table.partitions;
+        let cache = ViewCache::default();
+        let mut was_current = None;
         public_servers::offer_counters(cluster, &self.public);
         loop {
             let asked = Instant::now();

@@ -24,18 +24,25 @@ pub fn register_handler(
     challenges: ChallengeExchange,
     command_log: Option<CommandLog>,
 ) {
-    let (key_ring, drills, job_registry) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
-    let (epp_sessions, node) = (jobs.epp_sessions.clone(), jobs.cluster.id());
-    let (counters, svtrids) = (jobs.cluster.counters().cloned().unwrap_or_default(), jobs.svtrids.clone());
+    let key_ring = jobs.key_ring.clone();
+    let drills = drills.clone();
+    let job_registry = jobs.job_registry.clone();
+    let epp_sessions = jobs.epp_sessions.clone();
+    let node = jobs.cluster.id();
+    let counters = jobs.cluster.counters().cloned().unwrap_or_default();
+    let svtrids = jobs.svtrids.clone();
     let store = jobs.cluster.store().clone();
     let handler: RequestHandler = Arc::new(move |from, role, request| {
         if request.first() == Some(&COUNTERS_REQUEST) {
             let page = counters_page(&counters, &store.view(), &svtrids, &request);
             return Box::pin(std::future::ready(Ok(page)));
         }
-        let (key_ring, drills, command_log) = (key_ring.clone(), drills.clone(), command_log.clone());
+        let key_ring = key_ring.clone();
+        let drills = drills.clone();
+        let command_log = command_log.clone();
         let challenges = challenges.clone();
-        let (job_registry, epp_sessions) = (job_registry.clone(), epp_sessions.clone());
+        let job_registry = job_registry.clone();
+        let epp_sessions = epp_sessions.clone();
         Box::pin(async move {
             match request.first() {
                 Some(&EPP_SESSIONS_REQUEST) => {

@@ -22,7 +22,8 @@ impl Collector for PendingCreateCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let view = self.0.view();
         let tomorrow = Timestamp(view.header().state_time).plus_days(1);
-        let (mut soon, mut later) = (0_u32, 0_u32);
+        let mut soon = 0_u32;
+        let mut later = 0_u32;
         for item in domain::pending_creates(&view).take(COUNT_MAX) {
             let (deadline, _) = item.map_err(|_| fmt::Error)?;
             *(if deadline <= tomorrow { &mut soon } else { &mut later }) += 1;

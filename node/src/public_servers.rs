@@ -150,7 +150,8 @@ impl Servers {
             open.spawn(dns::serve((listener, datagrams), cluster.clone(), context, shutdown.clone()));
         }
         if let Some((address, certificate)) = addresses.panel.zip(certificates.get(TlsService::Panel)) {
-            let (listener, metrics) = (bind(Service::Panel, address).await?, deps.metrics.clone());
+            let listener = bind(Service::Panel, address).await?;
+            let metrics = deps.metrics.clone();
             let context = panel::PanelContext {
                 node,
                 services: deps.services.clone(),
@@ -175,8 +176,10 @@ impl Servers {
         deps: QueryDependencies<'_>,
         shutdown: &Shutdown,
     ) -> Result<(Servers, Certificates), FatalError> {
-        let (file, node, partitions, mut open) =
-            (&deps.files[0], deps.node, &deps.partitions, JoinSet::new());
+        let file = &deps.files[0];
+        let node = deps.node;
+        let partitions = &deps.partitions;
+        let mut open = JoinSet::new();
         let addresses = &file.nodes[&node].addresses;
         let bind = |service, address| listen(file, service, address, deps.metrics.clone());
         if let Some(address) = addresses.whois {
@@ -186,7 +189,8 @@ impl Servers {
             open.spawn(whois::serve(listener, partitions.clone(), context, shutdown.clone()));
         }
         if let Some(address) = addresses.das {
-            let (listener, metrics) = (bind(Service::Das, address).await?, deps.metrics.clone());
+            let listener = bind(Service::Das, address).await?;
+            let metrics = deps.metrics.clone();
             let format =
                 if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
             open.spawn(das::serve(listener, partitions.clone(), format, metrics, shutdown.clone()));
@@ -258,7 +262,8 @@ async fn open_rdap(
     let section = &file.nodes[&deps.node];
     let bind = |address| listen(file, Service::Rdap, address, deps.metrics.clone());
     let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
-    let (mut rate_limiter, mut services) = (None, std::collections::BTreeMap::new());
+    let mut rate_limiter = None;
+    let mut services = std::collections::BTreeMap::new();
     for (address, certificate) in secure.chain(section.addresses.rdap.map(|at| (at, None))) {
         let base = section.addresses.rdap_url.clone().unwrap_or_else(|| match certificate {
             Some(_) => format!("https://{}/", section.https.rdap_https[0]),
@@ -270,7 +275,8 @@ async fn open_rdap(
         }
         let listener = bind(address).await?;
         let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
-        let (listener, services) = (listener.with_rate_limiter(shared), services[&base].clone());
+        let listener = listener.with_rate_limiter(shared);
+        let services = services[&base].clone();
         let partitions = deps.partitions.clone();
         match certificate {
             Some(it) => {
@@ -280,8 +286,8 @@ async fn open_rdap(
         };
     }
     for address in &section.https.acme_http {
-        let (answers, names) =
-            (deps.challenges.answers.clone(), certificates::web_authorities(file, deps.node));
+        let answers = deps.challenges.answers.clone();
+        let names = certificates::web_authorities(file, deps.node);
         let metrics = ConnectionMetrics { service: Service::Rdap, metrics: deps.metrics.clone() };
         open.spawn(acme::serve(bind(*address).await?, answers, names.into(), metrics, shutdown.clone()));
     }
@@ -294,7 +300,8 @@ fn rdap_service(
     base: &str,
     deps: &QueryDependencies<'_>,
 ) -> Result<rdap::RdapService, FatalError> {
-    let (file, partitions) = (&deps.files[index], deps.partitions.clone());
+    let file = &deps.files[index];
+    let partitions = deps.partitions.clone();
     let service = rdap::RdapService::new(base, terms_url(file, base), terms(file), deps.metrics.clone());
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
     let disclosure = deps.services.map(|services| rdap::DisclosureKeys {
@@ -322,7 +329,8 @@ fn epp_context(
     deps: &ServerDependencies,
 ) -> epp::EppService {
     let cores = available_parallelism().map_or(1, usize::from);
-    let (limits, cluster) = (file.limits.epp, cluster.clone());
+    let limits = file.limits.epp;
+    let cluster = cluster.clone();
     epp::EppService {
         name: server_id(&file.name, cluster.id()),
         svtrids: deps.services.svtrids.clone(),

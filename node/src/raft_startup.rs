@@ -86,7 +86,8 @@ pub async fn start(
         peers: TlsNetwork::new(peer_tls, certificate_check(&data.store)),
         faults: faults.clone(),
     };
-    let (store, log) = (data.store.clone(), data.log.clone());
+    let store = data.store.clone();
+    let log = data.log.clone();
     let started = threads.spawn(async move { Cluster::start(config, store, log, net).await });
     Ok(started.await.map_err(|e| FatalError::with_context("consensus", e))??)
 }

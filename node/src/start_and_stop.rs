@@ -52,7 +52,8 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> 
     load_translations(&file)?;
     let bundle = load_bundle(&file, id)?;
     open_files_and_huge_pages::prepare(&file.limits);
-    let (threads, consensus) = (tokio_runtimes::serve()?, tokio_runtimes::consensus()?);
+    let threads = tokio_runtimes::serve()?;
+    let consensus = tokio_runtimes::consensus()?;
     let result = threads.block_on(serve((&file, &bundle), socket_dir, demo, consensus.handle(), None));
     tokio_runtimes::shutdown(threads);
     tokio_runtimes::shutdown(consensus);
@@ -69,7 +70,8 @@ pub fn load_translations(file: &ClusterFile) -> NodeResult {
 /// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
 fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions {
     let absolute = |path: &Path| std::path::absolute(path).ok();
-    let (config, data_dir) = (absolute(&file.path), absolute(&file.data_dir()));
+    let config = absolute(&file.path);
+    let data_dir = absolute(&file.data_dir());
     command_hint::ConnectionOptions {
         config,
         data_dir,
@@ -80,7 +82,8 @@ fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions 
 
 pub fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
     let mut registry = Registry::default();
-    let (node, services) = (NodeMetrics::register(&mut registry), net::Metrics::register(&mut registry));
+    let node = NodeMetrics::register(&mut registry);
+    let services = net::Metrics::register(&mut registry);
     (registry, node, services)
 }
 
@@ -211,12 +214,14 @@ pub async fn serve(
     tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
-        let (readiness, metrics) = (jobs.readiness.clone(), service_metrics.clone());
+        let readiness = jobs.readiness.clone();
+        let metrics = service_metrics.clone();
         let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
         tasks.spawn(page.open(address, cluster.clone()).await?);
     }
 
-    let (mut open, stop) = (None, partition.map(|member| member.stop.clone()));
+    let mut open = None;
+    let stop = partition.map(|member| member.stop.clone());
     let serving = async {
         become_ready(&jobs, bundle, section, demo).await?;
         let parts = public_servers::ServerDependencies {
@@ -303,7 +308,8 @@ fn build_services(
     (mail, command_log): (&Option<::mail::MailSettings>, &Option<CommandLog>),
 ) -> Arc<Services> {
     let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
-    let (keys, repository) = (key_ring.keys().clone(), bundle.manifest.repository.name.clone());
+    let keys = key_ring.keys().clone();
+    let repository = bundle.manifest.repository.name.clone();
     let control = Arc::new(NodeController {
         cluster: cluster.clone(),
         bootstrap: Arc::new(bundle.manifest.clone()),

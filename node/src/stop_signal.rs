@@ -49,7 +49,8 @@ pub async fn wait_for_stop(
 pub async fn wait_for_signal() -> NodeResult {
     let listen =
         |kind| signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e));
-    let (mut term, mut int) = (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?);
+    let mut term = listen(SignalKind::terminate())?;
+    let mut int = listen(SignalKind::interrupt())?;
     tokio::select! {
         biased;
         _ = term.recv() => Ok(()),

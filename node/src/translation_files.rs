@@ -28,7 +28,8 @@ fn misplaced(dir: &Path) -> Result<Vec<String>, FatalError> {
     let mut messages = Vec::new();
     for entry in fs::read_dir(dir).map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
-        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        let path = entry.path();
+        let name = entry.file_name().to_string_lossy().into_owned();
         let is_expected = name.starts_with('.') || CATALOGS.iter().any(|catalog| catalog.name() == name);
         if !is_expected && (path.is_dir() || path.extension().is_some_and(|end| end == "ftl")) {
             messages.push(format!(

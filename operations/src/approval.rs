@@ -29,7 +29,8 @@ pub struct ListApprovals {
 
 impl Query for ListApprovals {
     async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
-        let (view, at) = (context.view().await?, context.services().backend.now());
+        let view = context.view().await?;
+        let at = context.services().backend.now();
         let approvals =
             if self.all { approval::newest(&view, None, LIST_MAX)? } else { approval::pending(&view, at)? };
         let views = approvals.into_iter().map(|(number, pending)| to_view(&view, number, pending, at));
@@ -47,7 +48,9 @@ pub struct ShowApproval {
 
 impl Query for ShowApproval {
     async fn run(self, context: &Context) -> Result<ApprovalDetails, ApiError> {
-        let (view, number, at) = (context.view().await?, self.number, context.services().backend.now());
+        let view = context.view().await?;
+        let number = self.number;
+        let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;
         let command = stored.planned.clone().filter(|_| stored.is_pending(at));
         let mut reply = ApprovalDetails {

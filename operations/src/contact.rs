@@ -40,7 +40,8 @@ impl Workflow for RevealContact {
             let view = context.view().await?;
             let (id, found, visibility) = info::find(&view, context.actor(), &self.handle)?;
             let found = info::info(&view, id, found, visibility)?;
-            let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
+            let handle = &found.contact.handle;
+            let sealed = &found.contact.sealed;
             let data = contact::open(&services.keys, &services.repository, handle, sealed)?;
             (found, data)
         };
@@ -69,7 +70,9 @@ pub struct UpdateContact {
 
 impl Mutation for UpdateContact {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let (handle, add, rem) = (self.handle, self.add, self.remove);
+        let handle = self.handle;
+        let add = self.add;
+        let rem = self.remove;
         let update = contact::ContactUpdate { handle, add, rem, ..contact::ContactUpdate::default() };
         Ok(Prepared::with_reason(Command::ContactUpdate(Box::new(update)), self.reason))
     }
@@ -86,8 +89,8 @@ pub struct CreateContact {
 
 impl Mutation for CreateContact {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (keys, repository) =
-            (&context.services().keys, repository_settings::load(&context.view().await?)?);
+        let keys = &context.services().keys;
+        let repository = repository_settings::load(&context.view().await?)?;
         let data = contact::PreparedContact::new(keys, &repository, &self.handle, random()?, &self.data);
         let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let create = contact::ContactCreate::new(self.handle, data.map_err(|_| no_keys())?, unset);

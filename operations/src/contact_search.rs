@@ -76,7 +76,8 @@ pub async fn find_contacts(
         return Err(ApiError::bad_request("text", message));
     }
     let services = context.services();
-    let (keys, repository) = (services.keys.clone(), services.repository.clone());
+    let keys = services.keys.clone();
+    let repository = services.repository.clone();
     // searches wait here, and not on a blocking thread each
     let mut filters = services.contact_index.0.clone().lock_owned().await;
     scan(view, move |view| {
@@ -166,7 +167,8 @@ impl Filters {
         let candidates = self.contacts.iter().filter(|(_, (sponsor, filter))| {
             filter[0] & low == low && filter[1] & high == high && is_own(*sponsor)
         });
-        let (mut contacts, mut is_partial) = (Vec::new(), false);
+        let mut contacts = Vec::new();
+        let mut is_partial = false;
         for (opened, (id, _)) in candidates.enumerate() {
             if opened == OPENED_MAX {
                 return Ok(ContactMatches { contacts, is_partial: true });
@@ -247,7 +249,8 @@ pub struct FoundContact {
 impl Workflow for SearchContacts {
     /// Returns the results only after the journal has recorded them.
     async fn execute(self, context: &Context) -> Result<ContactsFound, ApiError> {
-        let (view, own) = (context.view().await?, context.actor().registrar());
+        let view = context.view().await?;
+        let own = context.actor().registrar();
         let found = find_contacts(context, view.clone(), &self.text, own, ContactSearch::FOUND_MAX).await?;
         let mut contacts = Vec::new();
         for (id, contact, _) in found.contacts {

@@ -67,7 +67,8 @@ impl Context {
     /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
     /// don't wait for a leader. The panel's routes check the user's permissions.
     pub fn for_session(services: Arc<Services>, user: &User, view: View) -> Context {
-        let (actor, user) = (user.actor(""), Some(Arc::new(user.clone())));
+        let actor = user.actor("");
+        let user = Some(Arc::new(user.clone()));
         Context { services, actor, user, source: ViewSource::Session(view) }
     }
 
@@ -179,7 +180,8 @@ fn ensure_any(view: &View, user: Option<&User>, permissions: &[Permission]) -> R
             return Ok(());
         }
     }
-    let (role, permission) = (auth::role_name(view, user.role)?, first.to_string());
+    let role = auth::role_name(view, user.role)?;
+    let permission = first.to_string();
     let refusal = Refusal::NotPermitted { name: user.name.clone(), role, permission };
     Err(ApiError { kind: ApiErrorKind::Forbidden, ..refusal.into() })
 }

@@ -53,7 +53,8 @@ impl Query for ShowFigures {
                 Some(name) => vec![load_tld(view, name)?],
                 None => tld::all(view)?,
             };
-            let (mut columns, mut rows) = (Figure::columns(), Vec::new());
+            let mut columns = Figure::columns();
+            let mut rows = Vec::new();
             if !reports::is_closed(view, month)? {
                 columns.retain(|(_, figure)| !matches!(figure, Figure::Domains | Figure::NameServers));
             }
@@ -141,10 +142,8 @@ impl Query for ShowMonthlyReports {
         let month = parse_month(&self.month)?;
         scan(context.view().await?, move |view| {
             let (name, tld) = load_tld(view, &self.tld)?;
-            let (transactions, activity) = (
-                reports::transactions_report(view, &tld, month)?,
-                reports::activity_report(view, &tld, month)?,
-            );
+            let transactions = reports::transactions_report(view, &tld, month)?;
+            let activity = reports::activity_report(view, &tld, month)?;
             let dns = reports::staff_figures(view, tld.id, month)?.dns.into_iter();
             let dns = dns.map(|(provider, it)| {
                 (provider, [it.udp_received, it.udp_responded, it.tcp_received, it.tcp_responded])
@@ -200,8 +199,8 @@ impl MonthlyReportView {
 
 impl Mutation for SendMonthlyReports {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (month, tld) =
-            (parse_month(&self.month)?, load_tld(&context.view().await?, &self.tld)?.0.to_string());
+        let month = parse_month(&self.month)?;
+        let tld = load_tld(&context.view().await?, &self.tld)?.0.to_string();
         let shown = ShowMonthlyReports { tld: self.tld, month: self.month }.run(context).await?;
         let both = [shown.transactions, shown.activity];
         if !both.iter().any(MonthlyReportView::can_be_sent) {
@@ -234,7 +233,8 @@ async fn set_figures(
     month: &str,
     change: StaffFiguresChange,
 ) -> Result<Prepared, ApiError> {
-    let (month, tld) = (parse_month(month)?, load_tld(&context.view().await?, tld)?.0.to_string());
+    let month = parse_month(month)?;
+    let tld = load_tld(&context.view().await?, tld)?.0.to_string();
     Ok(Prepared::new(Command::StaffFiguresSet(Box::new(StaffFiguresSet { tld, month, change }))))
 }
 
@@ -354,7 +354,8 @@ impl Mutation for DecideExemption {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         scan(context.view().await?, move |view| {
             let DecideExemption { tld, month, registrar, requested, granted, reason } = self;
-            let (month, (name, tld)) = (parse_month(&month)?, load_tld(view, &tld)?);
+            let month = parse_month(&month)?;
+            let (name, tld) = load_tld(view, &tld)?;
             let mut charges =
                 reports::exemptable_charges(view, registrar_id(view, &registrar)?, &tld, month)?;
             charges.truncate(granted as usize);

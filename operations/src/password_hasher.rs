@@ -46,7 +46,8 @@ impl PasswordHasher {
     async fn hash(&self, owner: String, password: Secret, seal: Seal) -> Result<Sealed, ApiError> {
         // The semaphore is never closed.
         let _permit = self.permits.acquire().await.map_err(|_| internal_error())?;
-        let (keys, repository) = (self.keys.clone(), self.repository.clone());
+        let keys = self.keys.clone();
+        let repository = self.repository.clone();
         let fresh = (random()?, random::<NONCE_BYTES>()?);
         tokio::task::spawn_blocking(move || seal(&keys, &repository, &owner, fresh, password.expose()))
             .await

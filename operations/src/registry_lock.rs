@@ -231,7 +231,8 @@ impl Query for ShowRegistryLock {
 
 impl Query for ListRegistryLocks {
     async fn run(self, context: &Context) -> Result<Vec<RegistryLockView>, ApiError> {
-        let (view, own) = (context.view().await?, context.actor().registrar());
+        let view = context.view().await?;
+        let own = context.actor().registrar();
         let after =
             self.after.as_deref().map(|text| registry::CommandField::Object.parse_name(text)).transpose()?;
         let mut all = Vec::new();

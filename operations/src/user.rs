@@ -167,7 +167,8 @@ pub struct ListUsers {
 
 impl Query for ListUsers {
     async fn run(self, context: &Context) -> Result<Vec<UserView>, ApiError> {
-        let (view, at) = (context.view().await?, context.services().backend.now());
+        let view = context.view().await?;
+        let at = context.services().backend.now();
         let employer = match self.registrar {
             Some(handle) => {
                 let found = registrar::by_handle(&view, &handle)?;
@@ -190,7 +191,8 @@ pub struct ShowUser {
 
 impl Query for ShowUser {
     async fn run(self, context: &Context) -> Result<UserView, ApiError> {
-        let (view, at) = (context.view().await?, context.services().backend.now());
+        let view = context.view().await?;
+        let at = context.services().backend.now();
         let found = auth::user_by_name(&view, &self.name)?;
         let user = found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.name })?;
         Ok(to_view(context, &view, user, at)?)
@@ -259,7 +261,8 @@ impl Context {
             "the secret of one-time codes is base 32: 26 or more of the letters A to Z and digits 2 to 7";
         let secret =
             TotpSecret::parse(secret.expose()).ok_or_else(|| ApiError::bad_request("code_secret", form))?;
-        let (keys, repository) = (&self.services().keys, &self.services().repository);
+        let keys = &self.services().keys;
+        let repository = &self.services().repository;
         let sealed = auth::seal_totp_secret(keys, repository, name, random()?, &secret);
         sealed.map(Some).map_err(|_| no_keys())
     }

@@ -109,7 +109,8 @@ pub struct InvitationView {
 
 impl Query for ShowInvitation {
     async fn run(self, context: &Context) -> Result<InvitationView, ApiError> {
-        let (services, found) = (context.services(), sign_in::load(&context.view().await?, &self.name)?);
+        let services = context.services();
+        let found = sign_in::load(&context.view().await?, &self.name)?;
         let link = found.link(UserLinkKind::Invitation).filter(|link| services.backend.now() < link.until());
         // with a colleague's link, one person could become two and approve their own changes
         let Some(link) = link.filter(|link| link.issuer.as_deref() == context.actor().user_name()) else {

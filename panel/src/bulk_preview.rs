@@ -110,8 +110,11 @@ fn preview_page(
     mut batch: BulkProposal,
     before: Vec<Step>,
 ) -> Result<Page, PageError> {
-    let (mut included, mut skipped, mut planned) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut commands, mut needs_approval) = (Vec::new(), false);
+    let mut included = Vec::new();
+    let mut skipped = Vec::new();
+    let mut planned = Vec::new();
+    let mut commands = Vec::new();
+    let mut needs_approval = false;
     skipped.extend(
         batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
     );
@@ -130,7 +133,8 @@ fn preview_page(
         }
     }
     batch.commands = commands;
-    let (by, at) = (ctx.current_user()?.user.actor(""), ctx.panel.services.backend.now());
+    let by = ctx.current_user()?.user.actor("");
+    let at = ctx.panel.services.backend.now();
     needs_approval |= exceeds_daily_holds(view, &by, batch.commands.iter().map(|(_, command)| command), at)?;
     let mut page = Page::new("domains", batch.title.clone())
         .subtitle(ctx.t("plan-lede"))
@@ -266,7 +270,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     drop_executed(&mut ticket.before, &known);
     known.retain(|id, _| ticket.planned.iter().any(|(planned, _)| planned == id));
     if preview::is_expired(&ctx, ticket.at) && known.is_empty() {
-        let (task, alert) = (ctx.clone(), Alert::new(Severity::Warn, ctx.t("plan-stale")));
+        let task = ctx.clone();
+        let alert = Alert::new(Severity::Warn, ctx.t("plan-stale"));
         let page = run_blocking(move || preview_page(&task, &view, ticket.batch, ticket.before)).await?;
         return Ok(PageResponse::InvalidForm(Box::new(page.alert(alert))));
     }
@@ -368,10 +373,8 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     }
     let number =
         |predicate: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|item| predicate(item)).count() as u64;
-    let (done, unknown) = (
-        number(|item| matches!(item, ItemOutcome::Done | ItemOutcome::AwaitsApproval)),
-        number(|item| matches!(item, ItemOutcome::Unknown(_))),
-    );
+    let done = number(|item| matches!(item, ItemOutcome::Done | ItemOutcome::AwaitsApproval));
+    let unknown = number(|item| matches!(item, ItemOutcome::Unknown(_)));
     let id = if ticket.needs_approval { "batch-waits" } else { "batch-done" };
     let text = ctx.t_args(id, &[("n", done.into()), ("all", (outcomes.len() as u64).into())]);
     let mut page = Page::new("domains", ticket.batch.title.clone())

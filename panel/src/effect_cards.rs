@@ -118,7 +118,8 @@ fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
     let title = ctx.t("rules-that-change");
     let mut columns = vec![Column::key(ctx.t("rule"))];
     columns.extend(["before", "after", "rule-applies"].map(|id| Column::new(ctx.t(id))));
-    let (mut table, mut not_shown) = (Table::new(title.clone(), columns), 0);
+    let mut table = Table::new(title.clone(), columns);
+    let mut not_shown = 0;
     for PolicyChange { key, old, new, rows, omitted, effect, .. } in changes {
         let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
         let shown: Vec<String> = ['-', '~', '+'].into_iter().flat_map(with_sign).cloned().collect();
@@ -142,7 +143,8 @@ fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
 fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
     match effect.clone() {
         Effect::Post { registrar, money, kind } => {
-            let (amount, kind) = (group_digits(&money.to_string()), account_statement::kind_label(ctx, kind));
+            let amount = group_digits(&money.to_string());
+            let kind = account_statement::kind_label(ctx, kind);
             vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
         }
         Effect::Case(effect) => crate::pages::cases::review::effect_rows(ctx, effect),

@@ -180,8 +180,10 @@ pub async fn build(
         let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
         return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
     }
-    let (svtrid, at) = (ctx.panel.services.svtrids.next(), ctx.panel.services.backend.now());
-    let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
+    let svtrid = ctx.panel.services.svtrids.next();
+    let at = ctx.panel.services.backend.now();
+    let fingerprint = fingerprint(&review.main);
+    let needs_approval = review.needs_approval;
     let ticket = Ticket { command, reason, dialog, svtrid, at, fingerprint, needs_approval };
     Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
 }
@@ -194,7 +196,8 @@ pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, for
         Ok(prepared) => prepared,
         Err(error) => return refused(error_alert(ctx, error)?),
     };
-    let (by, services) = (ctx.current_user()?.user.actor(&prepared.reason), &ctx.panel.services);
+    let by = ctx.current_user()?.user.actor(&prepared.reason);
+    let services = &ctx.panel.services;
     let svtrid = services.svtrids.next();
     match services.backend.submit(prepared.command, by, svtrid).await? {
         Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
@@ -250,7 +253,8 @@ async fn preview_page(
     ticket: &Ticket,
     review: &Review,
 ) -> Result<Page, PageError> {
-    let (dialog, needs_approval) = (&ticket.dialog, ticket.needs_approval);
+    let dialog = &ticket.dialog;
+    let needs_approval = ticket.needs_approval;
     let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
     let mut page = Page::new("", dialog.title.clone())
         .subtitle(crate::components::Line::from(dialog.explanation.clone()).and(ctx.t("plan-lede")))
@@ -321,8 +325,10 @@ pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError>
 /// Executes a confirmed command.
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket").to_owned();
-    let (mut ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
-    let (by, now) = (current.user.actor(&ticket.reason), ctx.panel.services.backend.now());
+    let mut ticket = open_ticket(&ctx, &text)?;
+    let current = ctx.current_user()?;
+    let by = current.user.actor(&ticket.reason);
+    let now = ctx.panel.services.backend.now();
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
@@ -346,7 +352,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         if let Some(refusal) = review.refusal() {
             return outcome_response(&ctx, &ticket, Outcome::Refused(refusal.clone())).await;
         }
-        let (fingerprint, needs_approval) = (fingerprint(&review.main), review.needs_approval);
+        let fingerprint = fingerprint(&review.main);
+        let needs_approval = review.needs_approval;
         if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
             || is_expired(&ctx, ticket.at)
         {

@@ -92,7 +92,8 @@ pub fn stats(
     let is_transfer = changes.any(|change| change.field == "transfer");
     let mut all = Vec::new();
     for ((movement, currency), (sum, registrars)) in sums {
-        let (key, units) = (movement.as_str(), if movement == Movement::Posted { sum } else { sum.abs() });
+        let key = movement.as_str();
+        let units = if movement == Movement::Posted { sum } else { sum.abs() };
         let mut about = match movement {
             Movement::Charged => services(ctx, previews.iter().flat_map(|preview| &preview.charges)),
             Movement::Refunded => services(ctx, previews.iter().flat_map(|preview| &preview.refunds)),
@@ -110,7 +111,8 @@ pub fn stats(
     }
     all.extend(funds_afterwards(ctx, net)?);
     if needs_approval {
-        let (label, value) = (ctx.t("plan-approval"), ctx.t("plan-approval-one"));
+        let label = ctx.t("plan-approval");
+        let value = ctx.t("plan-approval-one");
         all.push(Stat { key: "approval", ..Stat::new(label, value, ctx.t("plan-approval-one-text")) });
     }
     let notices = previews.iter().flat_map(|preview| &preview.notices);

@@ -54,7 +54,8 @@ pub struct PeerAddress(pub IpAddr);
 pub async fn serve(listener: Listener, tls: Tls, shutdown: Shutdown, panel: PanelContext, metrics: Metrics) {
     let app = TowerToHyperService::new(app(Arc::new(panel)));
     let connection = move |stream, peer: net::Peer, shutdown| {
-        let (app, metrics) = (app.clone(), metrics.clone());
+        let app = app.clone();
+        let metrics = metrics.clone();
         async move {
             let connection_metrics = ConnectionMetrics { service: Service::Panel, metrics };
             let answer =
@@ -216,7 +217,8 @@ async fn build_context(
         && session.wants_touch(user, now)
     {
         let command = Command::SessionTouch(auth::SessionTouch { user: user.name.clone(), token: *token });
-        let (panel, by) = (panel.clone(), user.actor(""));
+        let panel = panel.clone();
+        let by = user.actor("");
         // the request doesn't wait for this
         tokio::spawn(async move {
             panel.services.backend.submit(command, by, panel.services.svtrids.next()).await.is_ok()
@@ -246,8 +248,8 @@ async fn build_context(
 }
 
 async fn has_session(panel: &PanelContext, headers: &HeaderMap) -> bool {
-    let (backend, token) =
-        (&panel.services.backend, session_secret(headers).map(|secret| auth::token(&secret)));
+    let backend = &panel.services.backend;
+    let token = session_secret(headers).map(|secret| auth::token(&secret));
     let found = backend.view(Freshness::Local).await.ok().zip(token);
     found.is_some_and(|(view, token)| matches!(auth::session(&view, &token, backend.now()), Ok(Some(_))))
 }

@@ -67,7 +67,8 @@ pub async fn by_week(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageE
     if !is_due {
         return Ok(cached);
     }
-    let (panel, view) = (Arc::clone(&ctx.panel), ctx.view.clone());
+    let panel = Arc::clone(&ctx.panel);
+    let view = ctx.view.clone();
     let counting = tokio::task::spawn_blocking(move || {
         let began = Instant::now();
         let weeks = view::expiries_by_week(&view, registrar);

@@ -208,7 +208,8 @@ mod tests {
         let permit = limiter.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
         let mut waiting = Vec::new();
         for n in 0..5 {
-            let (limiter, order) = (limiter.clone(), order.clone());
+            let limiter = limiter.clone();
+            let order = order.clone();
             waiting.push(tokio::spawn(async move {
                 let _permit =
                     limiter.acquire_write::<LiveConfig>(&Actor::Registrar(RegistrarId(n))).await.unwrap();
@@ -239,7 +240,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_full_memory_is_waited_for() {
-        let (limiter, full) = (backpressure(1, 1), Arc::new(AtomicBool::new(true)));
+        let limiter = backpressure(1, 1);
+        let full = Arc::new(AtomicBool::new(true));
         let is_full = || full.load(Ordering::Relaxed);
         assert_eq!(
             limiter.acquire_proposal::<LiveConfig>(&ALPHA, is_full).await.unwrap_err(),
@@ -256,11 +258,14 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn writes_in_progress_never_exceed_the_limit() {
-        let (limiter, now, max) =
-            (backpressure(3, 3), Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+        let limiter = backpressure(3, 3);
+        let now = Arc::new(AtomicUsize::new(0));
+        let max = Arc::new(AtomicUsize::new(0));
         let mut all = Vec::new();
         for n in 0..50 {
-            let (limiter, now, max) = (limiter.clone(), now.clone(), max.clone());
+            let limiter = limiter.clone();
+            let now = now.clone();
+            let max = max.clone();
             all.push(tokio::spawn(async move {
                 let _permit =
                     limiter.acquire_write::<LiveConfig>(&Actor::Registrar(RegistrarId(n))).await.unwrap();

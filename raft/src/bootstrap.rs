@@ -195,7 +195,8 @@ async fn poll_voters<C: TypeConfig, N: Network>(
                 return Ok(RoundOutcome::Wait);
             }
             Ok(hello) => {
-                let (incarnation, raft) = (hello.incarnation, member.raft.clone());
+                let incarnation = hello.incarnation;
+                let raft = member.raft.clone();
                 members.insert(id, NodeInfo { role: RaftRole::Voter, incarnation, raft });
             }
             Err(error) => {

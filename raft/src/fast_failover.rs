@@ -142,7 +142,8 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
     /// The vote of the leader that this voter follows, if that leader has no connection to it.
     fn disconnected_leader(&self) -> Option<Vote> {
         let vote = self.node.raft.metrics().borrow_watched().vote;
-        let (own, leader) = (self.node.id, vote.leader_id.node_id);
+        let own = self.node.id;
+        let leader = vote.leader_id.node_id;
         let follows = vote.committed && leader != own && self.node.voters().contains(&own);
         (follows && !self.state().connections.contains_key(&leader)).then_some(vote)
     }
@@ -155,7 +156,8 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
         let grace = Duration::from_millis(self.profile.heartbeat_ms);
         // the lease and the longest election timeout
         let until = C::now() + Duration::from_millis(2 * self.profile.election_max_ms);
-        let (mut has_refused, mut refusing_since) = (false, None);
+        let mut has_refused = false;
+        let mut refusing_since = None;
         while C::now() < until && self.disconnected_leader() == Some(leader) {
             match probe(&self.node, id, &address, self.call_timeout()).await {
                 Ok(()) => break,
@@ -190,7 +192,8 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
 
     /// The voters other than this node and the leader.
     fn other_voters(&self, leader: u64) -> BTreeMap<u64, NodeInfo> {
-        let (voters, mut members) = (self.node.voters(), self.node.members());
+        let voters = self.node.voters();
+        let mut members = self.node.members();
         members.retain(|id, _| voters.contains(id) && ![leader, self.node.id].contains(id));
         members
     }
@@ -198,7 +201,8 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
     /// Opens the connections that an election needs, so that their handshakes overlap with the wait for the leader.
     fn connect_to_voters(&self, leader: u64) {
         for (id, address) in self.other_voters(leader) {
-            let (node, limit) = (self.node.clone(), self.call_timeout());
+            let node = self.node.clone();
+            let limit = self.call_timeout();
             drop(C::spawn(async move { probe(&node, id, &address, limit).await }));
         }
     }

@@ -51,7 +51,8 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         if self.bootstrap.is_settled() && self.has_role(self.node.id, own.role) {
             return Ok(());
         }
-        let (incarnation, release) = (self.node.incarnation, self.node.release.clone());
+        let incarnation = self.node.incarnation;
+        let release = self.node.release.clone();
         let request = JoinRequest { role: own.role, raft: own.raft, incarnation, release };
         let mut attempt = JoinAttempt { members: self, request, contacts, turn: 0, leader: None };
         attempt.run().await
@@ -70,7 +71,8 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
     async fn run(&mut self) -> Result<(), StartError> {
         let bootstrap = &self.members.bootstrap;
         let id = self.members.node.id;
-        let (mut rounds, mut learns) = (0_u64, false);
+        let mut rounds = 0_u64;
+        let mut learns = false;
         if !self.contacts.keys().any(|contact| *contact != id) {
             return Err(StartError::Config(format!("node {id} knows no other node that it could ask")));
         }

@@ -90,7 +90,8 @@ pub(crate) struct Eligibility<C: TypeConfig, N: Network> {
 
 impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     pub(crate) fn new(node: Arc<Node<C, N>>, tolerance: ClockTolerance) -> Eligibility<C, N> {
-        let (shutting_down, stalled) = (AtomicBool::new(false), AtomicBool::new(false));
+        let shutting_down = AtomicBool::new(false);
+        let stalled = AtomicBool::new(false);
         Eligibility { node, clocks: ClockMonitor::new(tolerance), shutting_down, stalled }
     }
 
@@ -174,7 +175,8 @@ impl<C: TypeConfig> StallDetector<C> {
     /// Detects a disk that stalls without an error. Entries could be committed with the other voters' disks, but not
     /// flushed here.
     fn check<N: Network>(&mut self, own: &Eligibility<C, N>) {
-        let (upto, now) = (own.node.log.synced(), C::now());
+        let upto = own.node.log.synced();
+        let now = C::now();
         // an empty log waits for nothing
         let nothing_waits = upto.unwrap_or(0) >= own.node.last_log();
         if upto != self.upto || nothing_waits {
@@ -197,7 +199,8 @@ impl<C: TypeConfig> StallDetector<C> {
 
 /// Asks the other voters, evaluates their answers and acts on them until the node is gone.
 pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibility<C, N>>) {
-    let (mut elects, mut is_logged) = (false, false);
+    let mut elects = false;
+    let mut is_logged = false;
     let mut durable = StallDetector::<C> { upto: None, since: C::now() };
     loop {
         let Some(own) = eligibility.upgrade() else { return };
@@ -206,11 +209,13 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
         let voters = own.node.voters();
         let responses = probe_voters(&own.node, &voters).await;
         let clock = own.clocks.evaluate(&responses, voters.len(), voters.contains(&own.node.id), since);
-        let (ineligible, may_lead) = (own.is_ineligible(), own.may_lead());
+        let ineligible = own.is_ineligible();
+        let may_lead = own.may_lead();
         if elects != may_lead {
             elects = may_lead;
             if voters.contains(&own.node.id) && !own.is_shutting_down() {
-                let (not, disk_full) = (if elects { "" } else { "not " }, own.node.store.space().is_full());
+                let not = if elects { "" } else { "not " };
+                let disk_full = own.node.store.space().is_full();
                 tracing::info!(%clock, disk_full, "this node may {not}lead");
             }
             own.node.raft.runtime_config().elect(elects);

@@ -75,7 +75,8 @@ pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 /// # Errors
 /// The log can't be read.
 pub fn read_commands(log: &Log, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
-    let (mut taken, mut found) = (0, Vec::new());
+    let mut taken = 0;
+    let mut found = Vec::new();
     for from in range.clone().step_by(READ_STEP) {
         let step = log.read(from..range.end.min(from + READ_STEP as u64))?;
         if step.is_empty() {

@@ -157,7 +157,8 @@ fn other_voters(own: u64, members: &BTreeMap<u64, NodeInfo>) -> BTreeMap<u64, No
 
 impl<C: TypeConfig, N: Network> Members<C, N> {
     pub(crate) fn new(node: Arc<Node<C, N>>) -> Members<C, N> {
-        let (bootstrap, unknown_peers) = (Bootstrap::default(), UnknownPeers::default());
+        let bootstrap = Bootstrap::default();
+        let unknown_peers = UnknownPeers::default();
         Members { node, bootstrap, unknown_peers, changing: AtomicBool::new(false) }
     }
 

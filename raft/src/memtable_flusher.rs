@@ -43,7 +43,9 @@ impl Flusher {
         store.space().resume();
         store.set_stopping(false);
         let stop = Arc::new(AtomicBool::new(false));
-        let (s, l, halt) = (store.clone(), log.clone(), stop.clone());
+        let s = store.clone();
+        let l = log.clone();
+        let halt = stop.clone();
         let thread = thread::Builder::new().name("drain".into()).spawn(move || {
             while !halt.load(Ordering::Acquire) {
                 if let Err(error) = step(&s, &l, &on_flush) {

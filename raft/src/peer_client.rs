@@ -122,7 +122,8 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         }
         let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
         let limit = option.soft_ttl().max(APPEND_TIMEOUT);
-        let (sent, last) = (SentAppend::new(&rpc), rpc.entries.last().map(|entry| entry.log_id.index));
+        let sent = SentAppend::new(&rpc);
+        let last = rpc.entries.last().map(|entry| entry.log_id.index);
         let response = self.call(&PeerRequest::Append(rpc), limit).await?;
         let has = || self.leader_state.matched(self.id).max(self.acknowledged);
         let reported =

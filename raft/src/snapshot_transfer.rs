@@ -102,7 +102,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             }
             StreamingError::Unreachable(Unreachable::new(&e))
         })?;
-        let (index, begin) = (announced.index, PeerRequest::SnapshotBegin(Box::new(announced)));
+        let index = announced.index;
+        let begin = PeerRequest::SnapshotBegin(Box::new(announced));
         let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await?;
         let sent = self.parts((vote, transfer, index), source, permit).await;
         if sent.is_err() {
@@ -119,12 +120,15 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let mut parts = read_parts(source, permit, self.work);
-        let (mut number, mut sent, began) = (0, 0, C::now());
+        let mut number = 0;
+        let mut sent = 0;
+        let began = C::now();
         while let Some(part) = parts.recv().await {
             let bytes = part.map_err(|e| StreamingError::Unreachable(Unreachable::new(&e)))?;
             sent += bytes.len() as u64;
             let request = PeerRequest::<C>::SnapshotPart { transfer, number, bytes };
-            let (asked, before) = (C::now(), self.leader_state.announced());
+            let asked = C::now();
+            let before = self.leader_state.announced();
             let () = self.call(&request, PART_TIMEOUT).await?;
             number += 1;
             self.yield_to_voter()?;

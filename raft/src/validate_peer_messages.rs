@@ -296,7 +296,8 @@ pub(crate) fn validate_vote_response<C: TypeConfig>(
     if peer != RaftRole::Voter {
         return Err(InvalidMessage::NotAVoter);
     }
-    let (own, reported) = (request.vote.leader_id, response.vote.leader_id);
+    let own = request.vote.leader_id;
+    let reported = response.vote.leader_id;
     response.last_log_id.iter().try_for_each(|id| validate_log_id(id, &response.vote))?;
     match response.vote_granted {
         // a peer keeps its current vote when it answers a pre-vote
@@ -397,7 +398,8 @@ mod tests {
 
     #[test]
     fn rejects_partial_success_and_impossible_conflicts() {
-        let (own, prev) = (vote(7, 1, true), id(7, 1, 20));
+        let own = vote(7, 1, true);
+        let prev = id(7, 1, 20);
         let response = |rpc: &AppendEntriesRequest<LiveConfig>, response, has| {
             SentAppend::new(rpc).validate(RaftRole::Voter, &response, || has).is_ok()
         };

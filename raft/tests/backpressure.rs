@@ -104,7 +104,8 @@ async fn a_follower_whose_memory_is_full_takes_no_more_entries_and_can_be_stoppe
         assert!(matches!(done, Ok(Outcome::Done(_))), "the others go on: {done:?}");
     }
     assert_eq!(full.store().pressure(), WritePressure::Full);
-    let (its, all) = (full.status().last_log, leader.status().last_log);
+    let its = full.status().last_log;
+    let all = leader.status().last_log;
     assert!(its + 500 < all, "it took {its} of {all} entries");
     tokio::time::timeout(Duration::from_secs(10), full.stop())
         .await

@@ -72,7 +72,8 @@ async fn the_answers_of_a_learner_depose_nobody() {
         let all: Vec<_> = terms(stage.term)
             .flat_map(|term| forged_message_fixtures::forged_responses(4, leader, term))
             .collect();
-        let (count, sent) = (all.len(), Arc::new(AtomicUsize::new(0)));
+        let count = all.len();
+        let sent = Arc::new(AtomicUsize::new(0));
         let next = sent.clone();
         stage
             .harness
@@ -99,7 +100,8 @@ async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
     let all: Vec<_> = terms(stage.term)
         .flat_map(|term| forged_message_fixtures::forged_responses(edge, leader, term))
         .collect();
-    let (count, sent) = (all.len(), Arc::new(AtomicUsize::new(0)));
+    let count = all.len();
+    let sent = Arc::new(AtomicUsize::new(0));
     let next = sent.clone();
     // each response twice: to the announcement and to what follows
     stage

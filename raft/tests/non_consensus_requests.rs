@@ -10,7 +10,8 @@ const LIMIT: Duration = Duration::from_secs(20);
 async fn the_handler_learns_the_sender_and_its_errors_are_returned() {
     let harness = Harness::new(&[RaftRole::Voter, RaftRole::Voter, RaftRole::Voter]).await;
     harness.seed().await;
-    let (a, b) = (harness.node(1), harness.node(2));
+    let a = harness.node(1);
+    let b = harness.node(2);
     let early = a.request(2, b"hello".to_vec(), LIMIT).await.unwrap_err().to_string();
     assert!(early.contains("still starting"), "{early}");
     let handler: RequestHandler = Arc::new(|from, role, request| {

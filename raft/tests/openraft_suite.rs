@@ -39,7 +39,8 @@ impl StoreBuilder<LiveConfig, LogStore<LiveConfig>, StateMachine<LiveConfig>, Ba
         let writer = log.spawn_writer().expect("a thread");
         let store = Arc::new(Store::memory(tables::ALL));
         let stop = Arc::new(AtomicBool::new(false));
-        let (flushed, halt) = (store.clone(), stop.clone());
+        let flushed = store.clone();
+        let halt = stop.clone();
         thread::spawn(move || {
             while !halt.load(Ordering::Acquire) {
                 flushed.flush(Some(u64::MAX)).expect("memory takes every row");

@@ -18,7 +18,8 @@ async fn every_node_writes_and_reads_what_the_others_wrote() {
     harness.seed().await;
     let nodes = harness.nodes();
     for round in 0..150_usize {
-        let (writer, reader) = (&nodes[round % 3], &nodes[(round + 1) % 3]);
+        let writer = &nodes[round % 3];
+        let reader = &nodes[(round + 1) % 3];
         let outcome = harness.submit(writer, Harness::reserve(&format!("name{round}"))).await.unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
         let view = reader.view(Freshness::Linearizable).await.unwrap();
@@ -34,7 +35,8 @@ async fn every_node_writes_and_reads_what_the_others_wrote() {
 async fn resent_command_is_executed_once() {
     let harness = Harness::new(&VOTERS).await;
     harness.seed().await;
-    let (a, b) = (harness.node(1), harness.node(2));
+    let a = harness.node(1);
+    let b = harness.node(2);
     let id = harness.svtrid(1);
     let by = || registry::Actor::operator("lab");
     let first = a.submit(Harness::reserve("once"), by(), id).await.unwrap();

@@ -119,8 +119,8 @@ impl FlushThrottle {
     /// a quarter of it is the rows passed on, a quarter the bytes written, and half the elapsed time. The previous
     /// flush tells how many bytes and how much time to expect.
     pub(crate) fn ceiling(&self) -> f64 {
-        let ([rows, bytes, begun], [rows_last, bytes_last, micros_last]) =
-            (self.current.get(), self.last.get());
+        let [rows, bytes, begun] = self.current.get();
+        let [rows_last, bytes_last, micros_last] = self.last.get();
         let part = |done: u64, of: f64| if of > 0.0 { (done as f64 / of).min(1.0) } else { 0.0 };
         let expected = |last: u64| last as f64 * rows as f64 / rows_last.max(1) as f64;
         let done = part(self.rows_done.load(Ordering::Relaxed), rows as f64) / 4.0
@@ -171,8 +171,10 @@ mod tests {
 
     #[test]
     fn pause_is_proportional_to_work_and_bounded() {
-        let (now, rested) = (Arc::new(Mutex::new(Duration::ZERO)), Arc::new(Mutex::new(Vec::new())));
-        let (clock, rests) = (now.clone(), rested.clone());
+        let now = Arc::new(Mutex::new(Duration::ZERO));
+        let rested = Arc::new(Mutex::new(Vec::new()));
+        let clock = now.clone();
+        let rests = rested.clone();
         let clock: MonotonicClock = Arc::new(move || *lock(&clock));
         let throttle =
             FlushThrottle::new(Some(Arc::new(move |time| lock(&rests).push(time.as_millis()))), clock);

@@ -177,7 +177,8 @@ mod tests {
     use std::fmt::Debug;
 
     fn assert_order_preserved<K: Key + Debug>(a: &K, b: &K) -> Result<(), TestCaseError> {
-        let (x, y) = (to_bytes(a), to_bytes(b));
+        let x = to_bytes(a);
+        let y = to_bytes(b);
         prop_assert_eq!(x.cmp(&y), a.cmp(b), "{:?} {:?}", a, b);
         prop_assert_eq!(&from_bytes::<K>(&x).unwrap(), a);
         prop_assert_eq!(&from_bytes::<K>(&y).unwrap(), b);

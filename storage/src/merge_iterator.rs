@@ -145,7 +145,8 @@ impl<'a> MergedRows<'a> {
             }
         }
         let Some(top) = self.cursors.first() else { return Ok(None) };
-        let (mut key, mut at_key) = (top.key(), 1);
+        let mut key = top.key();
+        let mut at_key = 1;
         for (n, cursor) in self.cursors.iter().enumerate().skip(1) {
             match self.compare(cursor.key(), key) {
                 Ordering::Less => (key, at_key) = (cursor.key(), 1 << n),

@@ -101,7 +101,8 @@ impl Store {
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
         match built {
             Ok((db, space, layout)) => {
-                let (header, disk) = (expected.clone(), self.disk.clone());
+                let header = expected.clone();
+                let disk = self.disk.clone();
                 Ok(StagedSnapshot { db: Some(db), space, header, layout, disk, _guard: guard })
             }
             Err(e) => {
@@ -205,7 +206,8 @@ impl Store {
     fn copy_local(&self, w: &WriteTransaction, layout: Layout) -> Result<(), StorageError> {
         let view = self.view();
         for &meta in self.catalog.metas().iter().filter(|m| m.kind == TableKind::Local) {
-            let (mut table, mut count) = (TableWriter::open(w, &meta, layout)?, 0);
+            let mut table = TableWriter::open(w, &meta, layout)?;
+            let mut count = 0;
             let all = (Bound::Unbounded, Bound::Unbounded);
             let mut rows = MergedRows::new(&view.source(), meta, all, Direction::Ascending)?;
             while let Some((key, value)) = rows.next_row()? {
@@ -225,7 +227,8 @@ impl Store {
         (flush.committed, flush.converted, flush.loading) = (None, None, None);
         let fingerprints = self.fingerprints_of_empty(&state_file)?;
         self.publish_with(|l| {
-            let (header, active) = (state_file.header.clone(), Arc::new(l.active.cleared()));
+            let header = state_file.header.clone();
+            let active = Arc::new(l.active.cleared());
             Some(Layers { header, active, flushing: None, state_file, fingerprints })
         });
         Ok(())
@@ -352,7 +355,8 @@ impl<'a> StateFileBuilder<'a> {
             return Err(refused(&format!("it has {} rows instead of {stated_rows}", self.rows)));
         }
         if self.digest != expected.digest {
-            let (have, want) = (self.digest, expected.digest);
+            let have = self.digest;
+            let want = expected.digest;
             return Err(refused(&format!("its rows hash to {have:032x}, its header says {want:032x}")));
         }
         match self.open.take() {

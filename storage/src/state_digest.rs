@@ -46,7 +46,8 @@ pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
 /// # Errors
 /// `StorageError::Corrupt` if it doesn't, and any error while reading.
 pub fn verify_digest(view: &View) -> Result<(), StorageError> {
-    let (have, want) = (compute_digest(view)?, view.header().digest);
+    let have = compute_digest(view)?;
+    let want = view.header().digest;
     if have == want {
         return Ok(());
     }

@@ -40,7 +40,8 @@ fn may_contain(view: &View, name: &Name) -> bool {
 }
 
 fn check(store: &Store) {
-    let (view, batch) = (store.view(), store.begin());
+    let view = store.view();
+    let batch = store.begin();
     for name in all_names() {
         let row = view.get(&NAMES, &name).unwrap();
         assert_eq!(may_contain(&view, &name), row.is_some(), "{name:?}");
@@ -169,7 +170,8 @@ impl World {
         other.begin().commit(self.store.applied(), Arc::from(*b"as far"));
         write(&other, &mut self.rows, writes);
         flush(&other);
-        let (snapshot, mut stream) = (other.snapshot(), Vec::new());
+        let snapshot = other.snapshot();
+        let mut stream = Vec::new();
         snapshot.write(&mut stream).unwrap();
         self.store.import(&mut stream.as_slice(), snapshot.header()).unwrap();
     }
@@ -251,7 +253,8 @@ fn falls_back_to_the_file_over_the_memory_limit() {
 fn a_view_keeps_the_fingerprints_of_its_instant() {
     let store = Store::open(Arc::new(SimDisk::new()), &TABLES, options_with_limit(LARGE_LIMIT)).unwrap();
     add_names(&store, 1);
-    let (before, name) = (store.view(), (String::from("n0"), 0));
+    let before = store.view();
+    let name = (String::from("n0"), 0);
     let old = before.get(&NAMES, &name).unwrap().unwrap();
     let mut tx = store.begin();
     tx.remove(&NAMES, &name, &old).unwrap();
@@ -274,7 +277,8 @@ fn an_install_ends_loading() {
         let other = Store::memory(&TABLES);
         other.begin().commit(90, Arc::from(*b"as far"));
         flush(&other);
-        let (snapshot, mut stream) = (other.snapshot(), Vec::new());
+        let snapshot = other.snapshot();
+        let mut stream = Vec::new();
         snapshot.write(&mut stream).unwrap();
         world.borrow().store.import(&mut stream.as_slice(), snapshot.header()).unwrap();
         true

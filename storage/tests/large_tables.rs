@@ -103,10 +103,12 @@ impl World {
         assert!(view.range(table, ..).map(Result::unwrap).eq(all.clone()));
         assert!(view.range_rev(table, ..).map(Result::unwrap).eq(all.rev()));
         for _ in 0..300 {
-            let (key, bound) = (self.key(), self.bound());
+            let key = self.key();
+            let bound = self.bound();
             assert_eq!(view.get(table, &key).unwrap().as_ref(), self.rows.get(&key));
             assert_eq!(view.has(table, &key).unwrap(), self.rows.contains_key(&key));
-            let (above, below) = ((bound.clone(), Bound::Unbounded), (Bound::Unbounded, bound));
+            let above = (bound.clone(), Bound::Unbounded);
+            let below = (Bound::Unbounded, bound);
             let keys = view.row_keys(table, above.clone()).map(Result::unwrap);
             assert!(keys.take(5).eq(self.rows.range(above).map(|row| row.0.clone()).take(5)));
             let keys = view.range_rev(table, below.clone()).map(|row| row.unwrap().0);
@@ -148,7 +150,8 @@ fn a_memtable_of_several_megabytes_equals_the_map() {
     let mut world = World::new(1);
     for removals_in_ten in [0, 3, 9] {
         world.write_randomly(900, removals_in_ten, &[&STORED, &VOLATILE]);
-        let (view, rows) = (world.store.view(), world.rows.clone());
+        let view = world.store.view();
+        let rows = world.rows.clone();
         world.write_randomly(100, 5, &[&STORED, &VOLATILE]);
         world.check(&world.store.view(), &STORED);
         world.check(&world.store.view(), &VOLATILE);
@@ -217,7 +220,8 @@ fn the_file_is_converted_at_level_3_and_not_before() {
     let mut world = World::new(4);
     world.write_randomly(300, 1, &[&STORED]);
     world.flush();
-    let (view, rows) = (world.store.view(), world.rows.clone());
+    let view = world.store.view();
+    let rows = world.rows.clone();
     world.raise_level(3);
     world.write_randomly(2, 5, &[&STORED]);
     world.flush();
@@ -235,7 +239,8 @@ fn a_snapshot_of_blocks_is_installed_as_blocks() {
     world.raise_level(3);
     world.write_randomly(900, 0, &[&STORED]);
     world.flush();
-    let (snapshot, mut stream) = (world.store.snapshot(), Vec::new());
+    let snapshot = world.store.snapshot();
+    let mut stream = Vec::new();
     snapshot.write(&mut stream).unwrap();
     assert!(stream.len() > 1 << 20, "more than one frame");
     let mut copy = World::new(6);

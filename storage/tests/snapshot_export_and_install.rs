@@ -248,7 +248,8 @@ fn a_damaged_stream_is_refused_wherever_it_is_damaged() {
 #[test]
 fn every_crash_point_of_an_install_leaves_the_old_or_the_new_state() {
     let (header, stream) = export(&source(10));
-    let (mut old, mut new) = (0, 0);
+    let mut old = 0;
+    let mut new = 0;
     for syncs in 0..60 {
         for writes in [None, Some(syncs * 3)] {
             let disk = SimDisk::new();
@@ -294,7 +295,9 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
     let store = Arc::new(open(&disk));
     for room in [40_000, 1_000, 0] {
         disk.full_after(room);
-        let (receiver, stream, header) = (store.clone(), stream.clone(), header.clone());
+        let receiver = store.clone();
+        let stream = stream.clone();
+        let header = header.clone();
         let staged = within(LIMIT, move || receiver.stage(&mut stream.as_slice(), &header).map(drop));
         let reason = staged.expect("it waits for room that it takes itself").unwrap_err();
         assert!(matches!(&reason, SnapshotError::Refused(w) if w.contains("no space")), "{room}: {reason}");

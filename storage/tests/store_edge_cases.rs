@@ -89,8 +89,10 @@ fn pressure_rises_only_during_a_flush() {
 #[test]
 fn flush_pauses_while_memory_is_free() {
     // this clock advances by a second each time it is read
-    let (now, rested) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicU64::new(0)));
-    let (clock, slept) = (now.clone(), rested.clone());
+    let now = Arc::new(AtomicU64::new(0));
+    let rested = Arc::new(AtomicU64::new(0));
+    let clock = now.clone();
+    let slept = rested.clone();
     let store = open(
         &SimDisk::new(),
         StoreOptions {
@@ -277,7 +279,8 @@ fn a_crash_while_the_file_is_made_leaves_a_usable_directory() {
 
 #[test]
 fn crash_during_flush_leaves_old_or_new_header() {
-    let (mut old, mut new) = (0, 0);
+    let mut old = 0;
+    let mut new = 0;
     for writes in 0..200 {
         let disk = SimDisk::new();
         let store = open(&disk, StoreOptions { sync_every_bytes: 4096, ..options() }).unwrap();

@@ -43,7 +43,8 @@ proptest! {
         let mut kept = BTreeMap::new();
         for (n, ops) in batches.iter().enumerate() {
             let mut tx = store.begin();
-            let (mut now, mut id) = (kept.clone(), tx.next_id());
+            let mut now = kept.clone();
+            let mut id = tx.next_id();
             tx.keep();
             for op in ops {
                 match op {

@@ -72,10 +72,12 @@ impl EscrowAgent {
              Subsystem sftp internal-sftp\nForceCommand internal-sftp\n"
         );
         fs::write(agent.path("sshd_config"), config).unwrap();
-        let (home, gate) = (agent.folder.path().to_owned(), agent.gate.clone());
+        let home = agent.folder.path().to_owned();
+        let gate = agent.gate.clone();
         thread::spawn(move || {
             for stream in listener.incoming().flatten() {
-                let (home, gate) = (home.clone(), gate.clone());
+                let home = home.clone();
+                let gate = gate.clone();
                 thread::spawn(move || serve(stream, &home, &gate));
             }
         });
@@ -178,8 +180,9 @@ fn serve(mut stream: TcpStream, home: &Path, gate: &Gate) -> io::Result<()> {
     let mut sshd = Command::new(SSHD);
     sshd.args(["-i", "-E"]).arg(home.join("sshd.log")).arg("-f").arg(home.join("sshd_config"));
     let mut sshd = sshd.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let (mut input, mut output, mut back) =
-        (sshd.stdin.take().unwrap(), sshd.stdout.take().unwrap(), stream.try_clone()?);
+    let mut input = sshd.stdin.take().unwrap();
+    let mut output = sshd.stdout.take().unwrap();
+    let mut back = stream.try_clone()?;
     thread::spawn(move || {
         let mut buffer = vec![0; 1 << 16];
         while let Ok(length @ 1..) = output.read(&mut buffer)

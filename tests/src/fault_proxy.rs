@@ -63,7 +63,8 @@ impl FaultProxy {
         let at = tcp.local_addr().expect("an address");
         let shared =
             Arc::new(Shared { service, mode: Mutex::new(ProxyMode::Pass), hits: AtomicUsize::new(0) });
-        let (for_tcp, for_udp) = (shared.clone(), shared.clone());
+        let for_tcp = shared.clone();
+        let for_udp = shared.clone();
         thread::spawn(move || {
             for client in tcp.incoming().flatten() {
                 let shared = for_tcp.clone();
@@ -130,7 +131,9 @@ impl Shared {
 
     /// Copies one direction until it ends.
     fn copy(&self, (mut from, mut to): (&TcpStream, &TcpStream), is_dead: &AtomicBool, is_response: bool) {
-        let (mut buffer, mut saw_text, mut total) = (vec![0; 64 << 10], false, 0);
+        let mut buffer = vec![0; 64 << 10];
+        let mut saw_text = false;
+        let mut total = 0;
         while let Ok(length @ 1..) = from.read(&mut buffer) {
             if is_dead.load(Ordering::Acquire) {
                 continue;

@@ -74,7 +74,8 @@ impl MailServer {
             0 => ("Debian-exim".to_owned(), "  user = Debian-exim\n  group = Debian-exim\n"),
             user => (user.to_string(), ""),
         };
-        let (dir, port) = (self.dir.path().display(), self.port);
+        let dir = self.dir.path().display();
+        let port = self.port;
         let mut out = format!(
             "exim_user = {own}\ndeliver_drop_privilege = {}\nspool_directory = {dir}/spool\n\
              log_file_path = {dir}/spool/%slog\npid_file_path = {dir}/spool/pid\nprimary_hostname = mx.example\n\

@@ -136,7 +136,9 @@ impl NameServer {
     pub fn start_fake_signer(zone: &str, ports: &NameServerPorts) -> NameServer {
         let dir = tempfile::tempdir().expect("a temporary folder");
         fs::write(dir.path().join("example.zone"), zone).expect("a zone file");
-        let (own, at, to) = (dir.path().display(), ports.address("192.0.2.31"), ports.address("192.0.2.41"));
+        let own = dir.path().display();
+        let at = ports.address("192.0.2.31");
+        let to = ports.address("192.0.2.41");
         let text = format!(
             "server:\n    listen: 127.0.0.1@{}\n    rundir: \"{own}\"\nlog:\n  - target: stderr\n    any: info\n\
              database:\n    storage: \"{own}\"\nkey:\n  - id: chain\n    algorithm: hmac-sha256\n    secret: {CHAIN_KEY}\n\
@@ -206,7 +208,8 @@ impl NameServer {
 
     /// What `kdig` prints of a response.
     pub fn dig(&self, arguments: &[&str]) -> String {
-        let (at, port) = (format!("@{}", self.at.ip()), self.at.port().to_string());
+        let at = format!("@{}", self.at.ip());
+        let port = self.at.port().to_string();
         let output = Command::new("kdig")
             .args([
                 &at,

@@ -401,7 +401,8 @@ impl TestCluster {
 
     /// Runs `namingo-admin` as if from another machine, with the certificate in `own`.
     pub fn admin_remote(&self, node: u64, own: &Path, arguments: &[&str]) -> (bool, String) {
-        let (url, own) = (format!("https://{}", self.at(node, 7091)), own.display().to_string());
+        let url = format!("https://{}", self.at(node, 7091));
+        let own = own.display().to_string();
         self.run_admin(&["--endpoint", &url, "--admin-cert-dir", &own], arguments)
     }
 

@@ -30,8 +30,11 @@ impl WriteLoad {
         let at: Vec<SocketAddr> = (1..=3).map(|node| registry.at(node, 7700)).collect();
         let workers = (0..writers)
             .map(|n| {
-                let (stop, created, next) = (stop.clone(), created.clone(), next.clone());
-                let (at, prefix) = (at.clone(), prefix.to_owned());
+                let stop = stop.clone();
+                let created = created.clone();
+                let next = next.clone();
+                let at = at.clone();
+                let prefix = prefix.to_owned();
                 thread::spawn(move || write(n, &at, &prefix, &stop, &created, &next))
             })
             .collect();
@@ -44,7 +47,8 @@ impl WriteLoad {
 
     /// Waits until `more` names were acknowledged, which shows that the cluster accepts writes.
     pub fn wait_for(&self, more: usize, registry: &TestCluster) {
-        let (from, until) = (self.count(), Instant::now() + Duration::from_secs(60));
+        let from = self.count();
+        let until = Instant::now() + Duration::from_secs(60);
         while self.count() < from + more {
             assert!(Instant::now() < until, "no writes for a minute; log:\n{}", registry.log());
             thread::sleep(Duration::from_millis(10));

@@ -108,7 +108,8 @@ async fn progress_extends_the_deadline_but_excuses_only_a_first_try() {
 
 #[tokio::test(start_paused = true)]
 async fn a_follower_neither_runs_a_leaders_job_nor_is_overdue() {
-    let (job_registry, leads) = (JobRegistry::default(), Arc::new(AtomicBool::new(true)));
+    let job_registry = JobRegistry::default();
+    let leads = Arc::new(AtomicBool::new(true));
     let condition = leads.clone();
     let mut job = job_registry.register("upload", SPEC).only_while(move || condition.load(Ordering::Relaxed));
     fail(&mut job, "down").await;

@@ -38,8 +38,8 @@ fn the_registrant_can_be_edited_however_the_transfer_completes() {
     let mut registry = TestCluster::start_with_fixed_clock(3, "2027-03-01T12:00:00Z");
     let leader = registry.leader();
     let followers: Vec<u64> = registry.nodes().filter(|node| *node != leader).collect();
-    let (mut alpha, mut beta) =
-        (registry.session(followers[0], "alpha"), registry.session(followers[1], "beta"));
+    let mut alpha = registry.session(followers[0], "alpha");
+    let mut beta = registry.session(followers[1], "beta");
     let unanswered: Vec<String> = (0..40).map(|n| format!("unanswered-{n}.test")).collect();
     for name in unanswered.iter().map(String::as_str).chain(["approved.test"]) {
         create(&mut alpha, name);

@@ -143,7 +143,8 @@ fn incoming(registry: &TestCluster, node: u64) -> PathBuf {
 
 /// Waits until the leader has purged everything that is in its log now.
 fn wait_for_purge(registry: &TestCluster) {
-    let (leader, until) = (registry.leader(), Instant::now() + Duration::from_secs(120));
+    let leader = registry.leader();
+    let until = Instant::now() + Duration::from_secs(120);
     let held = registry.metric(leader, "namingo_raft_last_log_index");
     while registry.metric(leader, "namingo_raft_purged_index") < held {
         assert!(Instant::now() < until, "nothing was purged; log:\n{}", registry.log());

@@ -156,7 +156,8 @@ fn assert_serves(root: &Path, unit: &str) {
 
 /// Other users can't read S3 keys, even if an earlier version had them in the service's environment.
 fn assert_secrets_private(root: &Path, package: &Path) {
-    let (credentials, default) = (root.join("etc/namingo/s3-credentials"), root.join("etc/default/namingo"));
+    let credentials = root.join("etc/namingo/s3-credentials");
+    let default = root.join("etc/default/namingo");
     let modes =
         || [&credentials, &default].map(|file| fs::metadata(file).unwrap().permissions().mode() & 0o777);
     assert_eq!(modes(), [0o640, 0o644]);

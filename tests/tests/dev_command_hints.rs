@@ -46,7 +46,8 @@ impl Dev {
 
     /// `data_dir` is the value of NAMINGO_DATA_DIR.
     fn start_with(bin: &Path, here: &Path, path: &str, more: &[&str], data_dir: &str) -> Dev {
-        let (ports, log) = (PortRange::take(), tempfile::NamedTempFile::new().unwrap());
+        let ports = PortRange::take();
+        let log = tempfile::NamedTempFile::new().unwrap();
         let mut command = Command::new(bin.join("namingo-node"));
         command
             .args(["dev", "--minimal", "--port-offset", &ports.offset.to_string()])
@@ -56,7 +57,8 @@ impl Dev {
         let child =
             command.stdout(log.as_file().try_clone().unwrap()).stderr(log.as_file().try_clone().unwrap());
         let status = ([127, 0, 0, 1], 7090 + ports.offset).into();
-        let (here, path) = (here.to_owned(), path.to_owned());
+        let here = here.to_owned();
+        let path = path.to_owned();
         let mut dev = Dev { child: child.spawn().unwrap(), here, path, output: String::new(), _ports: ports };
         let until = Instant::now() + Duration::from_secs(60);
         while !fs::read_to_string(&log).unwrap().contains("Ctrl-C") {
@@ -93,14 +95,16 @@ impl Dev {
 
 #[test]
 fn installed_programs_are_named_as_the_path_finds_them() {
-    let ((_root, bin), here) = (install("bin", &PROGRAMS), tempfile::tempdir().unwrap());
+    let (_root, bin) = install("bin", &PROGRAMS);
+    let here = tempfile::tempdir().unwrap();
     let dev = Dev::start_with(&bin, here.path(), bin.to_str().unwrap(), &[], "from the variable");
     dev.run_commands("namingo-admin --data-dir 'from the variable' ", 1);
 }
 
 #[test]
 fn the_program_beside_the_node_comes_before_another_in_the_path() {
-    let ((_root, bin), here) = (install("Ada's programs", &PROGRAMS), tempfile::tempdir().unwrap());
+    let (_root, bin) = install("Ada's programs", &PROGRAMS);
+    let here = tempfile::tempdir().unwrap();
     let (_other, path) = install("bin", &["namingo-admin"]);
     let more = ["--data-dir", "my $data", "--clock", "2027-03-01"];
     Dev::start_with(&bin, here.path(), path.to_str().unwrap(), &more, "unused").run_commands("\"/", 2);
@@ -126,7 +130,8 @@ fn after_cargo_run_the_commands_build_what_is_missing() {
 
 #[test]
 fn a_node_that_was_installed_alone_says_what_is_missing() {
-    let ((_root, bin), here) = (install("bin", &["namingo-node"]), tempfile::tempdir().unwrap());
+    let (_root, bin) = install("bin", &["namingo-node"]);
+    let here = tempfile::tempdir().unwrap();
     let dev = Dev::start(&bin, here.path(), "", &[]);
     assert!(dev.output.contains("need namingo-admin: install it"), "{}", dev.output);
 }

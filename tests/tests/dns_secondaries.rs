@@ -140,7 +140,8 @@ fn interrupted_zone_transfer_keeps_old_zone() {
         wait_resolves(&server, "old.example");
 
         others.iter().for_each(|proxy| proxy.set(ProxyMode::Pass));
-        let (until, mut serial) = (Instant::now() + Duration::from_secs(90), before);
+        let until = Instant::now() + Duration::from_secs(90);
+        let mut serial = before;
         while !has(&names[99]) {
             let now = server.serial().unwrap();
             assert!(now >= serial, "the serial fell from {serial} to {now}");
@@ -176,7 +177,8 @@ fn badly_signed_zone_is_not_distributed() {
         public.wait_for(&["example", "SOA", "+dnssec"], "RRSIG");
 
         // the signer goes wrong: a new serial under an old signature
-        let (serial, good) = (public.serial().unwrap(), signer.transfer());
+        let serial = public.serial().unwrap();
+        let good = signer.transfer();
         drop(signer);
         let records: Vec<&str> =
             good.lines().filter(|line| !line.starts_with(';') && !line.is_empty()).collect();
@@ -221,8 +223,8 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
     let registry = TestCluster::start(1, 0);
     registry.set_policy("example", &[("dns", DNS)]);
     let ports = NameServerPorts::default();
-    let (to_signer, to_registry) =
-        (FaultProxy::start(ports.address("192.0.2.31")), FaultProxy::start(registry.at(1, 7053)));
+    let to_signer = FaultProxy::start(ports.address("192.0.2.31"));
+    let to_registry = FaultProxy::start(registry.at(1, 7053));
     let secret = registry.provider("quay", &[to_signer.at], &[]);
     let location = ("knot-signer.conf", "192.0.2.31");
     let mut signer = NameServer::start_behind([to_registry.at; 3], location, &ports, ("quay", &secret));
@@ -275,8 +277,9 @@ fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
     if !are_installed(&["knotd", "kdig"]) {
         return;
     }
-    let (former, registry, ports) =
-        (TestCluster::start(1, 0), TestCluster::start(1, 0), NameServerPorts::default());
+    let former = TestCluster::start(1, 0);
+    let registry = TestCluster::start(1, 0);
+    let ports = NameServerPorts::default();
     let location = ("knot-secondary.conf", "192.0.2.23");
     former.set_policy("example", &[("dns", DNS)]);
     let secret = former.provider("quay", &[ports.address(location.1)], &[]);

@@ -67,7 +67,9 @@ fn real_labels_survive_two_leader_crashes() {
     let workers: Vec<_> = (0..3 * SESSIONS_PER_NODE)
         .map(|n| {
             let at: Vec<SocketAddr> = registry.nodes().map(|node| registry.at(node, 7700)).collect();
-            let (labels, next, results) = (labels.clone(), next.clone(), results.clone());
+            let labels = labels.clone();
+            let next = next.clone();
+            let results = results.clone();
             thread::spawn(move || work(n, &at, &labels, &next, &results))
         })
         .collect();

@@ -60,7 +60,8 @@ fn domain_expires_on_clock_advance_and_restart_keeps_time() {
 fn clock_advances_on_all_nodes_under_any_leader() {
     let mut registry = TestCluster::start_with_fixed_clock(3, START);
     let leader = registry.leader();
-    let (second, third) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let second = leader % 3 + 1;
+    let third = (leader + 1) % 3 + 1;
     assert_eq!(created(&mut registry.session(second, "alpha"), "shop.example"), "2027-03-01T12:00:00.000Z");
     advance(&registry, second, "1y");
     // Public queries use each node's own state.

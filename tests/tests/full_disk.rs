@@ -111,7 +111,8 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
 
 /// Creates names at node 1 while another node takes over from `full`. Returns them.
 fn until_another_leads(registry: &TestCluster, full: u64) -> Vec<String> {
-    let (mut created, mut n) = (Vec::new(), 0);
+    let mut created = Vec::new();
+    let mut n = 0;
     let mut session = registry.session(1, "alpha");
     wait_until("another leader", registry, || {
         for _ in 0..100 {

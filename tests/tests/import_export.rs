@@ -112,7 +112,8 @@ fn write_files(folder: &Path, tld: &str, names: usize) {
                        name_servers,ds,rgp\n"
         .to_owned();
     for n in 0..names {
-        let (c, ds) = (n / 4, "A5".repeat(32));
+        let c = n / 4;
+        let ds = "A5".repeat(32);
         let (status, servers, ds, rgp) = match n % 5 {
             0 => ("clientHold serverRenewProhibited", format!("ns1.n0.{tld} ns.outside.invalid"), "", ""),
             1 => ("", "ns.outside.invalid".into(), ds.as_str(), ""),

@@ -293,7 +293,8 @@ fn rotation_reencrypts_all_and_frees_old_key() {
 
     // The node can start without the retired key, but not without the other one.
     let key = |epoch: u32| registry.data_dir.join(format!("node-3/keys/epoch-{epoch}.key"));
-    let (old, new) = (key(1), key(2));
+    let old = key(1);
+    let new = key(2);
     registry.kill(3);
     fs::remove_file(old).unwrap();
     registry.start_node(3);
@@ -389,7 +390,8 @@ fn a_new_certificate_is_shown_after_sighup_while_sessions_go_on() {
     let mut open = registry.session(2, "alpha");
     let before = open.certificate();
     let node = registry.data_dir.join("node-2");
-    let (certificate, key) = (node.join("epp.crt"), node.join("epp.key"));
+    let certificate = node.join("epp.crt");
+    let key = node.join("epp.key");
     let sound = (fs::read(&certificate).unwrap(), fs::read(&key).unwrap());
 
     // A certificate without its key is ignored, and the old one stays in use.

@@ -20,7 +20,8 @@ fn status_reports_leader_and_lost_nodes() {
     assert!(!done && output.contains("nobody leads") && output.contains("until 2 of 3 run"), "{output}");
 
     // The first node returns, and serves WHOIS on another port.
-    let (old, new) = (registry.at(first, 7043).to_string(), registry.at(first, 7050).to_string());
+    let old = registry.at(first, 7043).to_string();
+    let new = registry.at(first, 7050).to_string();
     registry.configure(&old, &new);
     registry.start_node(first);
     registry.wait_logged(&format!("node {first} answers again"));

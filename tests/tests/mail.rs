@@ -101,7 +101,8 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 
     // the page changes nothing before its button is pressed
     let mail = mails.iter().find(|mail| header(mail, "To").contains("secret-0@")).unwrap();
-    let (path, node) = (link(mail), registry.leader());
+    let path = link(mail);
+    let node = registry.leader();
     let wanted = |expected: bool| {
         let (_, output) = registry.admin(node, &["verification", "show", "h-name-0", "--json"]);
         assert_eq!(output.contains("\"wanted\""), expected, "{output}");

@@ -172,7 +172,8 @@ fn verifying_registry() -> Fixture {
         want: [Claim::Email].into(),
         names: PendingState::In,
     };
-    let (verify, verify_on) = (vec![level], [VerifyOn::Create].into());
+    let verify = vec![level];
+    let verify_on = [VerifyOn::Create].into();
     let policy = Policy { data: DataModel::Maximum, verify, verify_on, ..Policy::default() };
     fixture.done(&fixture::operator(), fixture::set_policy(&fixture, "test", policy));
     fixture
@@ -180,7 +181,8 @@ fn verifying_registry() -> Fixture {
 
 /// Runs the mail queue until the runtime is dropped.
 fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
-    let (host, own_name) = ("127.0.0.1".into(), String::new());
+    let host = "127.0.0.1".into();
+    let own_name = String::new();
     let server = SmtpServer {
         host,
         port: exim.port,
@@ -191,8 +193,10 @@ fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runti
     };
     let settings =
         MailSettings::new(server, ("noreply@registry.example", None), None, LINK_BASE.into()).unwrap();
-    let (keys, svtrids) = (Arc::new(fixture::keys()), Arc::new(SvTridGenerator::new(2, 7)));
-    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::JobRegistry::default());
+    let keys = Arc::new(fixture::keys());
+    let svtrids = Arc::new(SvTridGenerator::new(2, 7));
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let frame = job::JobRegistry::default();
     runtime.spawn(MailDispatcher { backend, keys, svtrids, settings }.run(frame.clone(), || true));
     (runtime, frame)
 }

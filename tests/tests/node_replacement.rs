@@ -40,7 +40,8 @@ fn refusal(registry: &TestCluster, node: u64) -> String {
 #[test]
 fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     let mut registry = TestCluster::start(3, 0);
-    let (names, lost) = (names(), 2);
+    let names = names();
+    let lost = 2;
     let mut session = registry.session(1, "alpha");
     for name in &names {
         assert_eq!(session.create(name).unwrap().code, 1000, "{name}");
@@ -67,7 +68,11 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
 
     let config = registry.data_dir.join("cluster.toml");
     let at = |base: u16| format!("127.0.0.1:{}", base + 300 + registry.ports.offset);
-    let (raft, admin, metrics, epp, answers) = (at(7001), at(7091), at(7090), at(7700), at(7044));
+    let raft = at(7001);
+    let admin = at(7091);
+    let metrics = at(7090);
+    let epp = at(7700);
+    let answers = at(7044);
     let add = ["cluster", "add-node", "--role", "voter", "--config", config.to_str().unwrap()];
     let services =
         ["--raft", &raft, "--admin", &admin, "--metrics", &metrics, "--epp", &epp, "--das", &answers];
@@ -134,7 +139,8 @@ impl Thief {
 #[test]
 fn stolen_key_is_refused_after_rekey_or_removal() {
     let mut registry = TestCluster::start(3, 1);
-    let (edge, dir) = (4, registry.data_dir.join("node-4"));
+    let edge = 4;
+    let dir = registry.data_dir.join("node-4");
     let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
     assert!((1..=3).all(|node| thief.is_accepted(&registry, node)), "an edge may ask that");
 

@@ -30,7 +30,8 @@ struct Collector {
 impl Collector {
     fn open() -> Collector {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let (at, received) = (listener.local_addr().unwrap(), Arc::new(Mutex::new(Vec::new())));
+        let at = listener.local_addr().unwrap();
+        let received = Arc::new(Mutex::new(Vec::new()));
         let kept = received.clone();
         thread::spawn(move || {
             for stream in listener.incoming().flatten() {
@@ -119,7 +120,9 @@ fn collector_gets_spans_from_all_nodes_without_personal_data() {
     let built = Command::new(cargo).args(build).arg(&target).current_dir(root).status().unwrap();
     assert!(built.success());
 
-    let (collector, ports, dir) = (Collector::open(), PortRange::take(), tempfile::tempdir().unwrap());
+    let collector = Collector::open();
+    let ports = PortRange::take();
+    let dir = tempfile::tempdir().unwrap();
     let _dev = Dev(Command::new(target.join("debug/namingo-node"))
         .args(["dev", "--minimal", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
         .arg(dir.path().join("dev"))

@@ -402,7 +402,8 @@ fn many_sessions_create_in_parallel_without_failure() {
     let begin = Arc::new(AtomicBool::new(false));
     let ready = AtomicUsize::new(0);
     let failures: Vec<String> = thread::scope(|scope| {
-        let (registry, ready) = (&registry, &ready);
+        let registry = &registry;
+        let ready = &ready;
         let threads: Vec<_> = all
             .iter()
             .enumerate()

@@ -81,7 +81,8 @@ impl Proxy {
     async fn to(server: SocketAddr) -> Proxy {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let at = listener.local_addr().unwrap();
-        let (live, held) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+        let live = Arc::new(AtomicUsize::new(0));
+        let held = Arc::new(AtomicUsize::new(0));
         let (cut, cuts) = watch::channel(0);
         let counts = (live.clone(), held.clone());
         tokio::spawn(async move {
@@ -93,7 +94,8 @@ impl Proxy {
                 live.fetch_add(1, Ordering::SeqCst);
                 held.fetch_add(1, Ordering::SeqCst);
                 tokio::spawn(async move {
-                    let (mut near, mut far) = (near, far);
+                    let mut near = near;
+                    let mut far = far;
                     let was_cut = tokio::select! {
                         _ = tokio::io::copy_bidirectional(&mut near, &mut far) => false,
                         _ = cuts.changed() => true,
@@ -258,7 +260,8 @@ async fn the_service_learns_of_each_connection_and_of_its_end() {
         };
         tokio::time::timeout(Duration::from_secs(20), fallen).await.unwrap();
     };
-    let (first, second) = (pair.client(), pair.client());
+    let first = pair.client();
+    let second = pair.client();
     assert!(pair.call(&first).await.is_ok() && pair.call(&second).await.is_ok());
     assert_eq!(open(), 2);
     *pair.of_second.lock().unwrap() = PeerCertificateStatus::Withdrawn;

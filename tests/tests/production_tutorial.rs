@@ -75,7 +75,8 @@ struct Machines {
 
 impl Machines {
     fn new() -> Machines {
-        let (dir, reserved) = (TempDir::new().unwrap(), PortRange::take());
+        let dir = TempDir::new().unwrap();
+        let reserved = PortRange::take();
         for machine in ["1", "2", "3"] {
             DIRECTORIES
                 .iter()
@@ -150,7 +151,8 @@ impl Machines {
                 node
             }
             "nsd" | "knot" => {
-                let (path, own) = (root.join(format!("etc/{service}/{service}.conf")), root.display());
+                let path = root.join(format!("etc/{service}/{service}.conf"));
+                let own = root.display();
                 let mut config = fs::read_to_string(&path).unwrap().replace(": \"/", &format!(": \"{own}/"));
                 if service == "nsd" {
                     let state = format!("{own}/var/lib/nsd");
@@ -209,7 +211,9 @@ fn the_tutorial_leads_from_empty_machines_to_a_validated_answer() {
         return;
     }
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/tutorial/production-cluster.md");
-    let (mut machines, mut output, mut is_secure) = (Machines::new(), String::new(), false);
+    let mut machines = Machines::new();
+    let mut output = String::new();
+    let mut is_secure = false;
     for (on, commands) in blocks(&fs::read_to_string(page).unwrap()) {
         let plan = output.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
         let commands = commands.replace("NUMBER", plan.unwrap_or("NUMBER"));

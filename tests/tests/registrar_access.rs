@@ -16,7 +16,8 @@ fn client_certificate(registry: &TestCluster, name: &str) -> ClientCertificate {
     let certificate = CertificateParams::new(vec![name.to_owned()]).unwrap().self_signed(&key).unwrap();
     let file = registry.data_dir.join(format!("{name}.crt"));
     fs::write(&file, certificate.pem()).unwrap();
-    let (certificate, key) = (certificate.der().to_vec(), key.serialize_der());
+    let certificate = certificate.der().to_vec();
+    let key = key.serialize_der();
     ClientCertificate { certificate, key, file: file.to_str().unwrap().to_owned() }
 }
 
@@ -32,7 +33,8 @@ fn update(registry: &TestCluster, change: &[&str]) {
 #[test]
 fn certificate_rotates_without_outage_and_old_one_is_refused() {
     let registry = TestCluster::start(3, 0);
-    let (old, new) = (client_certificate(&registry, "old"), client_certificate(&registry, "new"));
+    let old = client_certificate(&registry, "old");
+    let new = client_certificate(&registry, "new");
     update(&registry, &["--add-certificate", &old.file]);
     let login = |node, certificate: &ClientCertificate| {
         let mut session = open(&registry, node, certificate);

@@ -42,7 +42,8 @@ fn render_jobs(status: &JobsStatus) -> String {
     let time = |at: &Option<DateTime>| at.as_ref().map_or_else(|| "never".to_owned(), ToString::to_string);
     let row = |job: &JobView| {
         let error = job.last_error.as_ref().map(|error| format!("{}: {error}", time(&job.last_error_at)));
-        let (node, state) = (job.node.to_string(), job.state().to_owned());
+        let node = job.node.to_string();
+        let state = job.state().to_owned();
         [node, job.name.clone(), state, time(&job.last_success), error.unwrap_or_default()]
     };
     let mut jobs: Vec<&JobView> = status.jobs.iter().collect();

@@ -152,7 +152,8 @@ impl BackupCommand {
                 }
                 let pruned = backup::prune(&catalog, before).await?;
                 let removed: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
-                let (backups, files) = (removed.len(), pruned.log_files);
+                let backups = removed.len();
+                let files = pruned.log_files;
                 CommandOutput::new(
                     &removed,
                     format!("{notice}removed {backups} backups and {files} files of the archived log"),

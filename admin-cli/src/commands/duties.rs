@@ -237,7 +237,8 @@ impl ShowArgs {
                 && self.period.as_ref().map_or(duty.status != "upcoming", |it| *it == duty.period)
         };
         let Some(duty) = all.iter().find(is_wanted) else {
-            let (tld, kind) = (&self.tld, self.kind.as_str());
+            let tld = &self.tld;
+            let kind = self.kind.as_str();
             return Err(CliError::Failed(format!("{tld} has no such {kind}: see `namingo-admin duty list`")));
         };
         let file = |file: &operations::DepositFileView| {
@@ -276,7 +277,8 @@ fn notes(duty: &DutyView) -> Vec<String> {
 
 fn render_list(view: &DutiesView) -> String {
     let row = |duty: &DutyView| {
-        let (kind, revision) = (duty.kind.as_str().to_owned(), or_dash(duty.revision));
+        let kind = duty.kind.as_str().to_owned();
+        let revision = or_dash(duty.revision);
         [
             both_forms(&duty.tld).into_owned(),
             kind,

@@ -296,7 +296,9 @@ impl RstArgs {
     }
 
     fn inputs(&self, endpoint: &EppEndpoint) -> Result<RstInputs, CliError> {
-        let (one, two, registry) = (&self.one, &self.two, &self.registry);
+        let one = &self.one;
+        let two = &self.two;
+        let registry = &self.registry;
         let extension =
             registry.login_extension.as_ref().map(|path| input::read_text(path, input::SMALL_FILE_MAX));
         let extension = extension.transpose()?;

@@ -84,7 +84,8 @@ fn render_outcome(row: &JournalRowView) -> String {
 
 impl JournalArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let (client, wanted) = (target.client()?, usize::from(self.request.rows));
+        let client = target.client()?;
+        let wanted = usize::from(self.request.rows);
         let mut query = self.request;
         let mut view = client.call(&query).await?;
         // a page may end early if many rows had to be searched

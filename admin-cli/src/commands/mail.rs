@@ -147,7 +147,8 @@ fn render_queue(queue: &MailQueueView) -> String {
         return fields.text();
     }
     let row = |mail: &operations::RefusedMail| {
-        let (since, next) = (mail.since.to_string(), mail.next.to_string());
+        let since = mail.since.to_string();
+        let next = mail.next.to_string();
         [mail.mail.clone(), since, mail.tries.to_string(), next, mail.error.clone()]
     };
     let rows: Vec<_> = queue.refused.iter().map(row).collect();

@@ -57,7 +57,8 @@ impl HistoryCommand {
             HistoryCommand::Tld(args) => (HistoryObjectKind::Tld, args),
             HistoryCommand::User(args) => (HistoryObjectKind::Person, args),
         };
-        let (client, max) = (target.client()?, usize::from(args.changes));
+        let client = target.client()?;
+        let max = usize::from(args.changes);
         let mut all = HistoryView::default();
         loop {
             let page = ShowHistory { kind, name: args.name.clone(), from: all.next.take() };

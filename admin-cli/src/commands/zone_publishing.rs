@@ -230,7 +230,8 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         write_advice(&mut text, zone);
         text.extend(zone.dnssec.as_ref().map(|signing| zone_signing::describe(&zone.zone, signing)));
         if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
-            let (name, shown) = (&zone.zone, both_forms(&zone.zone));
+            let name = &zone.zone;
+            let shown = both_forms(&zone.zone);
             let _ = write!(
                 text,
                 "\nA server of {shown} has a higher serial than the registry, for example after a migration or a restore.\n  \
@@ -251,7 +252,8 @@ fn serial_ahead(zone: &ZoneView, server: &SecondaryView) -> Option<u32> {
 
 /// Explains what stops a zone, and what to do.
 fn write_advice(text: &mut String, zone: &ZoneView) {
-    let (name, check_failure) = (&zone.zone, zone.concern.as_deref().unwrap_or_default());
+    let name = &zone.zone;
+    let check_failure = zone.concern.as_deref().unwrap_or_default();
     let advice = match zone.state {
         ZoneState::Published => return,
         ZoneState::Frozen => {

@@ -52,7 +52,8 @@ impl ConfigArgs {
                 Some(std::path::absolute(&output).map_err(failed)?.display().to_string());
         }
         let configs = client.call(&self.request).await?;
-        let (mut files, mut rows) = (Vec::new(), Vec::new());
+        let mut files = Vec::new();
+        let mut rows = Vec::new();
         for file in &configs.files {
             let path = self.write(file).map_err(failed)?;
             rows.push([path.display().to_string(), file.address.clone(), self.usage(file.software, &path)]);
@@ -120,7 +121,8 @@ pub fn describe(zone: &str, signing: &SigningView) -> String {
         let in_parent =
             signing.parent_ds.as_ref().map_or("unknown", |_| if key.in_parent { "yes" } else { "no" });
         let is_ksk = key.role != "ZSK";
-        let (in_parent, ds) = (or_dash(is_ksk.then_some(in_parent)), or_dash(is_ksk.then_some(&key.ds)));
+        let in_parent = or_dash(is_ksk.then_some(in_parent));
+        let ds = or_dash(is_ksk.then_some(&key.ds));
         [key.tag.to_string(), key.role.clone(), key.algorithm.to_string(), signs.to_owned(), in_parent, ds]
     };
     if !signing.keys.is_empty() {

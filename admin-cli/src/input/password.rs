@@ -163,7 +163,8 @@ mod tests {
 
     #[test]
     fn generated_passwords_have_full_length_and_differ() {
-        let (a, b) = (generate().unwrap(), generate().unwrap());
+        let a = generate().unwrap();
+        let b = generate().unwrap();
         assert_ne!(a, b);
         assert_eq!(a.expose().len(), GENERATED_LENGTH);
         assert!(a.expose().bytes().all(|c| ALPHABET.contains(&c)));

@@ -15,7 +15,8 @@ pub fn read<T, E: Display>(
     mut parse: impl FnMut(&TableRow) -> Result<Option<T>, E>,
 ) -> Result<Vec<T>, CliError> {
     let bytes = input::read_bytes(file, input::FILE_MAX)?;
-    let (mut values, mut errors) = (Vec::new(), FileErrors::new(file));
+    let mut values = Vec::new();
+    let mut errors = FileErrors::new(file);
     match TableReader::new(TableSource::bytes(&bytes), layout) {
         Ok(mut reader) => {
             for row in reader.by_ref() {

@@ -89,7 +89,8 @@ fn every_printed_command_parses() {
 /// Looks at whole commands, and at those that are only mentioned between backticks.
 #[test]
 fn messages_and_pages_use_no_hidden_alias() {
-    let (program, mut hidden) = (command_line(), Vec::new());
+    let program = command_line();
+    let mut hidden = Vec::new();
     for (file, text) in files(&[&SOURCES[..], &["md"]].concat()) {
         let text = text.replace(IN_THE_JOURNAL, "");
         let lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));

@@ -12,19 +12,23 @@ async fn run(variables: &[(&str, &str)], arguments: &str) -> RunOutput {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn variables_choose_the_node_and_flags_win() {
-    let (node, empty) = (Node::start().await, tempfile::tempdir().unwrap());
-    let (dir, empty) = (node.data_dir().to_str().unwrap(), empty.path().to_str().unwrap());
+    let node = Node::start().await;
+    let empty = tempfile::tempdir().unwrap();
+    let dir = node.data_dir().to_str().unwrap();
+    let empty = empty.path().to_str().unwrap();
     let config = format!("{empty}/other.toml");
     let text = format!(
         "[cluster]\nname = \"x\"\ndata_dir = \"{dir}\"\n[repository]\nname = \"main\"\nroid_suffix = \"X\"\n\
          [node.1]\nrole = \"voter\"\nraft = \"127.0.0.1:7001\"\nadmin = \"127.0.0.1:7091\"\n"
     );
     std::fs::write(&config, text).unwrap();
-    let (data_dir, list) = (("NAMINGO_DATA_DIR", dir), "tld list");
+    let data_dir = ("NAMINGO_DATA_DIR", dir);
+    let list = "tld list";
     // Without a certificate in this directory, no connection is made.
     let remote =
         [("NAMINGO_ENDPOINT", "https://127.0.0.1:7091"), ("NAMINGO_ADMIN_CERT_DIR", empty), data_dir];
-    let (local, certificate) = (format!("--data-dir {dir} {list}"), format!("{empty}/admin."));
+    let local = format!("--data-dir {dir} {list}");
+    let certificate = format!("{empty}/admin.");
     for (variables, arguments, status, error) in [
         (&[data_dir][..], list, 0, ""),
         (&[("NAMINGO_CONFIG", config.as_str())][..], list, 0, ""),

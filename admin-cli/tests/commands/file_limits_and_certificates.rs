@@ -72,10 +72,12 @@ async fn the_clients_certificate_is_found_in_any_form() {
     let node = Node::start().await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha", "--certificate", &"ab".repeat(32)])
         .await;
-    let (ca_key, key) = (KeyPair::generate().unwrap(), KeyPair::generate().unwrap());
+    let ca_key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate().unwrap();
     let ca = params("CA", true).self_signed(&ca_key).unwrap().pem();
     let client = params("alpha", false).signed_by(&key, &Issuer::new(params("CA", true), ca_key)).unwrap();
-    let (pem, expected) = (client.pem(), net::Fingerprint::of(client.der()).to_string());
+    let pem = client.pem();
+    let expected = net::Fingerprint::of(client.der()).to_string();
     let utf16 =
         format!("\u{feff}{}", pem.replace('\n', "\r\n")).encode_utf16().flat_map(u16::to_le_bytes).collect();
     let forms: [Vec<u8>; 5] = [

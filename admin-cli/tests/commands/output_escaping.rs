@@ -59,7 +59,8 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
 async fn disclosure_requests_are_escaped() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
-    let (keys, code) = ((&*KEYS, "main"), CollectionCode::hash(&CollectionCode::format([1; 12])));
+    let keys = (&*KEYS, "main");
+    let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let reason = format!("case 1\u{1b}[2J\u{1b}]0;title\u{7}\n{HOSTILE}");
     let petition = DisclosureApplication {
         name: HOSTILE.into(),

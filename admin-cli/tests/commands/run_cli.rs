@@ -27,7 +27,8 @@ impl From<Output> for RunOutput {
 
 /// Runs the program on a separate thread, so that the runtime's threads can serve the node.
 pub async fn run(dir: &Path, input: &str, arguments: &[&str]) -> RunOutput {
-    let (dir, input) = (dir.to_owned(), input.to_owned());
+    let dir = dir.to_owned();
+    let input = input.to_owned();
     let arguments: Vec<String> = arguments.iter().map(|a| (*a).to_owned()).collect();
     tokio::task::spawn_blocking(move || {
         let mut child = Command::new(PROGRAM)

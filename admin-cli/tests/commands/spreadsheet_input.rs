@@ -99,7 +99,8 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
 #[tokio::test]
 async fn references_that_look_the_same_are_posted_once() {
     let node = with_account().await;
-    let (plain, odd) = ("alpha,5,EUR,März 7\n", "alpha,5,EUR,Ma\u{308}rz\u{a0}7\n");
+    let plain = "alpha,5,EUR,März 7\n";
+    let odd = "alpha,5,EUR,Ma\u{308}rz\u{a0}7\n";
     assert_ends(&with_file(&node, PAY, [plain, odd].concat()).await, 2, &["is in line 1, too"]);
     assert_ends(&with_file(&node, PAY, odd).await, 0, &["1 payments are posted"]);
     for row in [plain, odd] {

@@ -37,7 +37,8 @@ fn publish(node: &Node, trids: &SvTridGenerator) {
 
 #[tokio::test]
 async fn a_zone_is_published_held_and_approved() {
-    let (node, trids) = (Node::start().await, SvTridGenerator::new(2, 1));
+    let node = Node::start().await;
+    let trids = SvTridGenerator::new(2, 1);
     run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
     let out = run_ok(&node, &["zone", "status"]).await;
     assert!(out.contains("example is unpublished: the policy's key dns names no name servers"), "{out}");

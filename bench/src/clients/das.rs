@@ -97,7 +97,8 @@ impl LineCounter {
         const MARK: usize = 4;
         self.stream.write_all(queries).await?;
         // bytes before `kept` are the end of the previous part, in case a line began there
-        let (mut left, mut kept) = (lines, 0);
+        let mut left = lines;
+        let mut kept = 0;
         while left > 0 {
             let received = self.stream.read(&mut self.buffer[kept..]).await?;
             if received == 0 {

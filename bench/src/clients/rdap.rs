@@ -79,7 +79,8 @@ impl RdapConnection {
             Stream::Plain(stream) => stream.write_all(self.request.next()).await?,
             Stream::Tls(stream) => stream.write_all(self.request.next()).await?,
         }
-        let (mut filled, mut head) = (0, None);
+        let mut filled = 0;
+        let mut head = None;
         loop {
             let received = match &mut self.stream {
                 Stream::Plain(stream) => stream.read(&mut self.buffer[filled..]).await?,

@@ -29,7 +29,8 @@ impl Target for Whois {
     type Connection = WhoisConnection;
 
     async fn connect(&self, number: usize) -> io::Result<WhoisConnection> {
-        let (at, request) = (self.0.address(number), self.0.request("", "\r\n"));
+        let at = self.0.address(number);
+        let request = self.0.request("", "\r\n");
         // each query opens its own connection; this one only checks that the server listens
         drop(connect(at).await?);
         Ok(WhoisConnection { at, request, buffer: vec![0; READ_BYTES] })

@@ -174,7 +174,8 @@ impl Settings {
         for plan in self.plans() {
             let turns = take_turns(candidates, &plan, self.slices).await?;
             let LoadPlan { connections, seconds, .. } = plan;
-            let (names, slices) = (grouped(self.population.names), self.slices);
+            let names = grouped(self.population.names);
+            let slices = self.slices;
             let title = format!(
                 "{about}; {names} names, {connections} connections, {slices} slices of {seconds} s each"
             );
@@ -207,7 +208,8 @@ impl Candidate {
     pub fn new<T: Target>(what: impl Into<String>, target: T, servers: Processes) -> Candidate {
         let shared = Arc::new((Arc::new(target), servers));
         let load = Box::new(move |plan: &LoadPlan| -> Slice {
-            let (shared, plan) = (shared.clone(), plan.clone());
+            let shared = shared.clone();
+            let plan = plan.clone();
             Box::pin(async move { load::run(shared.0.clone(), &plan, &shared.1).await })
         });
         Candidate { what: what.into(), load }

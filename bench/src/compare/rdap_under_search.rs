@@ -46,7 +46,8 @@ impl Connection for Searcher {
 }
 
 pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
-    let (tld, at) = (s.tld(), dev.endpoints.node(1, RDAP)?);
+    let tld = s.tld();
+    let at = dev.endpoints.node(1, RDAP)?;
     tld_setup::change(&dev.data_dir, tld, &[("rdap_search", "\"everybody\"")])?;
     let lookups = Candidate::new(
         "look-ups",
@@ -59,7 +60,9 @@ pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
         let searching = LoadPlan { connections: SEARCHERS, rate: None, threads: Some(1), ..plan };
         for search in SEARCHES {
             let searchers = Candidate::new("searches", Searcher(at, search), Processes::default());
-            let (mut idle, mut busy, mut searched) = (Vec::new(), Vec::new(), Vec::new());
+            let mut idle = Vec::new();
+            let mut busy = Vec::new();
+            let mut searched = Vec::new();
             for _ in 0..s.slices {
                 idle.push(lookups.slice(&asking).await?);
                 let (asked, found) = tokio::join!(lookups.slice(&asking), searchers.slice(&searching));

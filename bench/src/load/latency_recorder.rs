@@ -259,7 +259,8 @@ mod tests {
     #[test]
     fn failures_are_counted_separately_and_threads_add_up() {
         let w = window();
-        let (mut a, mut b) = (Recorder::new(w), Recorder::new(w));
+        let mut a = Recorder::new(w);
+        let mut b = Recorder::new(w);
         a.record(w.measure, w.measure + MS, &one(ResponseKind::Code(2302), false));
         let mut batch = Responses::default();
         batch.good(ResponseKind::Text("free"), 30);

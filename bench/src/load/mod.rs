@@ -94,7 +94,9 @@ pub async fn run<T: Target>(
     let mut records = Vec::new();
     for first in 0..threads {
         let numbers = (first..connections).step_by(threads).collect();
-        let (target, started, sender) = (target.clone(), started.clone(), sender.clone());
+        let target = target.clone();
+        let started = started.clone();
+        let sender = sender.clone();
         let (send, record) = oneshot::channel();
         thread::Builder::new().name(format!("load-{first}")).spawn(move || {
             if let Some(record) = one_thread(&target, numbers, started, &sender) {
@@ -115,7 +117,8 @@ pub async fn run<T: Target>(
     begin.send(Some((window, pace.clone())))?;
 
     sleep_until(window.measure.into()).await;
-    let (served, generated) = (servers.time(), Processes::this().time());
+    let served = servers.time();
+    let generated = Processes::this().time();
     sleep_until(window.end.into()).await;
     let since = |before: Option<Duration>, now: Option<Duration>| Some(now?.saturating_sub(before?));
     let served = since(served, servers.time());

@@ -111,7 +111,8 @@ pub fn run(s: &Settings) -> Result<(), Box<dyn Error>> {
 fn alone(dir: &tempfile::TempDir, batch: &[Arc<[u8]>], report: &mut Report) -> Result<(), Box<dyn Error>> {
     for kind in log_store_adapters::KINDS {
         let mut log = log_store_adapters::open(kind, &dir.path().join(format!("alone-{kind}")))?;
-        let (mut samples, start) = (Samples::default(), Instant::now());
+        let mut samples = Samples::default();
+        let start = Instant::now();
         while start.elapsed() < ALONE {
             samples.push(timed_put(&mut *log, batch)?);
         }

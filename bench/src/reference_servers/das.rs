@@ -21,7 +21,8 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> io::Result<()> {
 }
 
 async fn serve_connection(mut stream: TcpStream, response: &[u8]) -> io::Result<()> {
-    let (mut questions, mut responses) = (vec![0; READ_BYTES], Vec::new());
+    let mut questions = vec![0; READ_BYTES];
+    let mut responses = Vec::new();
     loop {
         let came = stream.read(&mut questions).await?;
         if came == 0 {

@@ -24,7 +24,8 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> Result<(), Box<dyn Er
     loop {
         let (stream, _) = listener.accept().await?;
         stream.set_nodelay(true)?;
-        let (tls, response) = (tls.clone(), response.clone());
+        let tls = tls.clone();
+        let response = response.clone();
         // ignore clients that disconnect early
         tokio::spawn(async move { drop(serve_connection(tls, stream, &response).await) });
     }
@@ -34,7 +35,8 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> Result<(), Box<dyn Er
 pub(super) fn identity() -> Result<ServerIdentity, Box<dyn Error>> {
     let dir = tempfile::tempdir()?;
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()])?;
-    let (chain, key) = (dir.path().join("epp.crt"), dir.path().join("epp.key"));
+    let chain = dir.path().join("epp.crt");
+    let key = dir.path().join("epp.key");
     fs::write(&chain, made.cert.pem())?;
     fs::write(&key, made.signing_key.serialize_pem())?;
     Ok(ServerIdentity::load(&chain, &key)?)
@@ -43,7 +45,8 @@ pub(super) fn identity() -> Result<ServerIdentity, Box<dyn Error>> {
 async fn serve_connection(tls: TlsAcceptor, stream: TcpStream, response: &[u8]) -> io::Result<()> {
     let mut stream = tls.accept(stream).await?;
     stream.write_all(response).await?;
-    let (mut buffer, mut filled) = (vec![0; READ_BYTES], 0);
+    let mut buffer = vec![0; READ_BYTES];
+    let mut filled = 0;
     loop {
         let received = stream.read(&mut buffer[filled..]).await?;
         if received == 0 {

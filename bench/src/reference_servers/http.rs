@@ -26,7 +26,8 @@ pub async fn serve(listener: TcpListener, bytes: usize, tls: Option<TlsAcceptor>
             response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/rdap+json"));
             async move { Ok::<_, Infallible>(response) }
         });
-        let (http, tls) = (http1::Builder::new(), tls.clone());
+        let http = http1::Builder::new();
+        let tls = tls.clone();
         // ignore clients that disconnect early
         tokio::spawn(async move {
             let Some(tls) = tls else {

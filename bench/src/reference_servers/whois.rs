@@ -18,7 +18,8 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> io::Result<()> {
 }
 
 async fn one(mut stream: TcpStream, response: &[u8]) -> io::Result<()> {
-    let (mut line, mut filled) = ([0; 1024], 0);
+    let mut line = [0; 1024];
+    let mut filled = 0;
     while !line[..filled].contains(&b'\n') && filled < line.len() {
         match stream.read(&mut line[filled..]).await? {
             0 => return Ok(()),

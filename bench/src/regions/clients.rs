@@ -51,7 +51,8 @@ pub fn times(
     let work = work.clone();
     let client = wan.client(region, move || async move {
         let mut session = registrar(at, &work)?.connect(0).await?;
-        let (mut responses, mut times) = (Responses::default(), Samples::default());
+        let mut responses = Responses::default();
+        let mut times = Samples::default();
         for _ in 0..count {
             let started = Instant::now();
             responses.clear();
@@ -79,7 +80,8 @@ pub fn measure_edge_lag(
     let (answered, names) = mpsc::channel::<(String, Instant)>();
     let writer = wan.client(from, move || async move {
         let registrar = registrar(epp, &EppWorkload::Create)?;
-        let (mut session, mut create) = (registrar.session(0).await?, registrar.create_frame(0));
+        let mut session = registrar.session(0).await?;
+        let mut create = registrar.create_frame(0);
         let run = epp::run().wrapping_add(u64::from(das.port()));
         for number in 0..count {
             let label = name_generator::created(run, number.into());
@@ -96,7 +98,8 @@ pub fn measure_edge_lag(
         Ok(())
     });
     let reader = wan.client(to, move || async move {
-        let (mut edge, mut times) = (Das::open(das).await?, Samples::default());
+        let mut edge = Das::open(das).await?;
+        let mut times = Samples::default();
         for (name, answered) in names {
             while edge.ask(&name).await? != "registered" {
                 sleep(POLL_INTERVAL).await;
@@ -114,7 +117,9 @@ pub fn write_for(wan: &SimulatedWan, region: usize, at: SocketAddr, length: Dura
     wan.client(region, move || async move {
         let until = Instant::now() + length;
         let mut session = registrar(at, &EppWorkload::Create)?.connect(0).await?;
-        let (mut responses, mut last, mut longest) = (Responses::default(), Instant::now(), Duration::ZERO);
+        let mut responses = Responses::default();
+        let mut last = Instant::now();
+        let mut longest = Duration::ZERO;
         while Instant::now() < until {
             responses.clear();
             session.run_operation(&mut responses).await?;
@@ -137,7 +142,8 @@ pub struct Queries {
 pub fn query_for(wan: &SimulatedWan, region: usize, at: SocketAddr, length: Duration) -> Client<Queries> {
     wan.client(region, move || async move {
         let until = Instant::now() + length;
-        let (mut das, mut queries) = (Das::open(at).await?, Queries::default());
+        let mut das = Das::open(at).await?;
+        let mut queries = Queries::default();
         while Instant::now() < until {
             queries.sent += 1;
             if !timeout(RESPONSE_TIMEOUT, das.ask("lost.example"))

@@ -100,7 +100,8 @@ impl Cluster {
         for node in 0..self.nodes.len() {
             loop {
                 self.nodes[node].ensure_running()?;
-                let (region, address) = (self.placements[node].region, self.metrics(wan, node));
+                let region = self.placements[node].region;
+                let address = self.metrics(wan, node);
                 let asked =
                     wan.client(region, move || async move { http_client::get(address, "/readyz").await });
                 if asked.result().is_ok_and(|(status, _)| status == 200) {

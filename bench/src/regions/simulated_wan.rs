@@ -67,7 +67,8 @@ impl SimulatedWan {
                 let lost = [from, to].map(|region| wan.regions[region].lost.clone());
                 spawn_link(devices[to].clone(), apart(from, to) / 2, lost)
             });
-            let (device, links) = (devices[from].clone(), links.collect::<Vec<_>>());
+            let device = devices[from].clone();
+            let links = links.collect::<Vec<_>>();
             thread::spawn(move || route_packets(&device, &links));
         }
         Ok(wan)

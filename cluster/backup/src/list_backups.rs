@@ -21,7 +21,9 @@ impl BackupCatalog {
     /// # Errors
     /// The location can't be read.
     pub async fn load(location: BackupLocation) -> Result<BackupCatalog, BackupError> {
-        let (mut backups, mut unfinished, mut damaged) = (Vec::new(), Vec::new(), Vec::new());
+        let mut backups = Vec::new();
+        let mut unfinished = Vec::new();
+        let mut damaged = Vec::new();
         for index in location.folders(STATES).await? {
             match BackupManifest::read(&location, &index).await {
                 Ok(Some(manifest)) => backups.push(manifest),

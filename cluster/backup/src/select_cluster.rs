@@ -159,7 +159,8 @@ impl Candidate {
         for backup in backups {
             keys.extend(backup.keys.values().cloned());
         }
-        let (since, until) = (since.unwrap_or_default(), until.unwrap_or_default());
+        let since = since.unwrap_or_default();
+        let until = until.unwrap_or_default();
         Ok(Some(Candidate { id, catalog, marker, since, until, keys }))
     }
 
@@ -175,11 +176,13 @@ impl Candidate {
 
 impl fmt::Display for Candidate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (Candidate { id, until, .. }, backups) = (self, &self.catalog.backups);
+        let Candidate { id, until, .. } = self;
+        let backups = &self.catalog.backups;
         let (Some(oldest), Some(newest)) = (backups.first(), backups.last()) else {
             return write!(f, "--cluster {id}  all its backups are damaged");
         };
-        let (name, repository) = (&newest.owner.cluster_name, &newest.owner.repository);
+        let name = &newest.owner.cluster_name;
+        let repository = &newest.owner.repository;
         let mib = newest.bytes() as f64 / f64::from(1 << 20);
         let held = if self.is_held() { ", a restored copy that was never released" } else { "" };
         write!(

@@ -160,7 +160,8 @@ fn errors_are_found_before_a_number_is_used() {
 
 #[test]
 fn a_foreign_authority_is_refused_and_nothing_is_left() {
-    let (fixture, other) = (Fixture::bootstrapped(), Fixture::bootstrapped());
+    let fixture = Fixture::bootstrapped();
+    let other = Fixture::bootstrapped();
     let key = |fixture: &Fixture| fixture.dir.path().join("data/ca/ca.key");
     fs::copy(key(&other), key(&fixture)).unwrap();
     let admission = fixture.prepare(ConfiguredRole::Edge, addresses(7201), None).unwrap();

@@ -102,7 +102,8 @@ fn the_administrator_has_a_certificate_of_its_own() {
 fn only_the_owner_can_read_secrets() {
     let fixture = Fixture::new();
     let data = fixture.file.data_dir();
-    let (ca, admin) = (paths::ca_dir(&data), paths::admin_dir(&data));
+    let ca = paths::ca_dir(&data);
+    let admin = paths::admin_dir(&data);
     for dir in [&data, &ca, &admin, &fixture.node(1), &fixture.node(1).join(paths::KEYS)] {
         assert_eq!(mode(dir), 0o700, "{}", dir.display());
     }
@@ -244,7 +245,8 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
 
 #[test]
 fn files_of_two_clusters_do_not_mix() {
-    let (ours, theirs) = (Fixture::new(), Fixture::new());
+    let ours = Fixture::new();
+    let theirs = Fixture::new();
     let take = |name: &str| {
         fs::copy(theirs.node(1).join(name), ours.node(1).join(name)).unwrap();
     };
@@ -255,7 +257,8 @@ fn files_of_two_clusters_do_not_mix() {
     let error = ours.load(1).unwrap_err();
     assert!(error.starts_with("data/node-1/node.crt: does not belong to the key in "), "{error}");
     take("node.key");
-    let (our_id, their_id) = (ours.load(2).unwrap(), theirs.load(2).unwrap());
+    let our_id = ours.load(2).unwrap();
+    let their_id = theirs.load(2).unwrap();
     let expected = format!(
         "data/node-1/node.crt: belongs to cluster {}, not to {}",
         their_id.cluster_id(),

@@ -82,7 +82,8 @@ async fn handshake(
 #[tokio::test]
 async fn nodes_of_one_cluster_know_each_other() {
     let cluster = Cluster::new();
-    let (one, two) = (cluster.bundle(1), cluster.bundle(2));
+    let one = cluster.bundle(1);
+    let two = cluster.bundle(2);
     let peer_tls = tls::client_config(&two, 1).unwrap();
     assert_eq!(handshake(&one, peer_tls.config, peer_tls.name).await.unwrap(), PeerIdentity::Node(2));
     let peer_tls = tls::client_config(&one, 2).unwrap();
@@ -99,7 +100,8 @@ async fn a_node_at_the_address_of_another_is_refused() {
 
 #[tokio::test]
 async fn a_node_of_another_cluster_is_refused_by_both_sides() {
-    let (ours, theirs) = (Cluster::new(), Cluster::new());
+    let ours = Cluster::new();
+    let theirs = Cluster::new();
     let peer_tls = tls::client_config(&theirs.bundle(2), 1).unwrap();
     assert!(handshake(&ours.bundle(1), peer_tls.config, peer_tls.name).await.is_err());
 

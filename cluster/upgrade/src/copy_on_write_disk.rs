@@ -94,7 +94,8 @@ impl Content {
         self.real.as_ref().map_or(Ok(()), |file| file.read_exact_at(real, offset))?;
         zeros.fill(0);
         for (start, page) in self.pages.range(offset - offset % PAGE..end) {
-            let (from, to) = (offset.max(*start), end.min(start + PAGE));
+            let from = offset.max(*start);
+            let to = end.min(start + PAGE);
             out[(from - offset) as usize..(to - offset) as usize]
                 .copy_from_slice(&page[(from - start) as usize..(to - start) as usize]);
         }
@@ -121,7 +122,8 @@ impl DiskFile for OverlayFile {
         for start in (offset - offset % PAGE..end).step_by(PAGE as usize) {
             let mut page = vec![0; PAGE as usize];
             content.read(start, &mut page)?;
-            let (from, to) = (offset.max(start), end.min(start + PAGE));
+            let from = offset.max(start);
+            let to = end.min(start + PAGE);
             page[(from - start) as usize..(to - start) as usize]
                 .copy_from_slice(&data[(from - offset) as usize..(to - offset) as usize]);
             content.pages.insert(start, page);

@@ -22,7 +22,8 @@ impl ObjectRecord {
     /// What differs between this object, from a file, and the same object in a registry. Values are compared, not their
     /// spellings. The texts have no personal data.
     pub fn differences(&self, actual: &ObjectRecord) -> Vec<String> {
-        let (mut expected, theirs) = (row(self), row(actual));
+        let mut expected = row(self);
+        let theirs = row(actual);
         if matches!(self.kind(), RecordKind::Contact | RecordKind::Domain) {
             let is_optional = |column: &str| OPTIONAL.contains(&column) || column.starts_with("transfer");
             for column in theirs.keys().filter(|column| !is_optional(column)) {

@@ -28,7 +28,9 @@ impl LineCensus {
     }
 
     pub fn from_input(input: &InputFile) -> Result<LineCensus, SourceError> {
-        let (mut lines, mut line, mut last) = (LineCensus::default(), 1, 0);
+        let mut lines = LineCensus::default();
+        let mut line = 1;
+        let mut last = 0;
         for_each_byte(input, |byte| {
             match byte {
                 b'\n' if last == b'\r' => {}
@@ -45,7 +47,8 @@ impl LineCensus {
     pub fn from_sheet(path: &Path, sheet: &str) -> Result<LineCensus, SourceError> {
         let count = || {
             let mut workbook: Xlsx<_> = calamine::open_workbook(path)?;
-            let (mut cells, mut lines) = (workbook.worksheet_cells_reader(sheet)?, LineCensus::default());
+            let mut cells = workbook.worksheet_cells_reader(sheet)?;
+            let mut lines = LineCensus::default();
             while let Some(cell) = cells.next_cell()? {
                 let has_value = match cell.get_value() {
                     DataRef::Empty => false,
@@ -107,7 +110,9 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
         /// In a comment, a CDATA section or a processing instruction, which ends like this.
         Until(&'static [u8]),
     }
-    let (mut state, mut name, mut last) = (State::Text, String::new(), [0; 3]);
+    let mut state = State::Text;
+    let mut name = String::new();
+    let mut last = [0; 3];
     let mut counts = BTreeMap::<String, u64>::new();
     for_each_byte(input, |byte| {
         last = [last[1], last[2], byte];

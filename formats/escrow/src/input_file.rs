@@ -56,7 +56,8 @@ impl DepositArchive {
 }
 
 fn list_members(open: &ArchiveOpener) -> io::Result<BTreeMap<String, (u64, u64)>> {
-    let (mut archive, mut members) = (tar::Archive::new(open()?), BTreeMap::new());
+    let mut archive = tar::Archive::new(open()?);
+    let mut members = BTreeMap::new();
     // the library's message quotes the header, which here may be any part of the deposit
     let no_archive = |error: io::Error| match error.kind() {
         io::ErrorKind::Other => io::Error::other("the content is not a complete tar archive"),

@@ -139,7 +139,8 @@ impl DsDataRecord {
 
     pub(crate) fn parse(text: &str) -> Option<DsDataRecord> {
         let mut fields = text.split_whitespace();
-        let (key_tag, algorithm) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+        let key_tag = fields.next()?.parse().ok()?;
+        let algorithm = fields.next()?.parse().ok()?;
         let digest_type = fields.next()?.parse().ok()?;
         let digest = fields.collect::<String>().to_ascii_uppercase();
         let is_hex =
@@ -156,7 +157,8 @@ impl KeyDataRecord {
 
     pub(crate) fn parse(text: &str) -> Option<KeyDataRecord> {
         let mut fields = text.split_whitespace();
-        let (flags, protocol) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+        let flags = fields.next()?.parse().ok()?;
+        let protocol = fields.next()?.parse().ok()?;
         let algorithm = fields.next()?.parse().ok()?;
         let key = fields.collect::<String>();
         let is_base64 = key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte));

@@ -16,7 +16,8 @@ use registry::idn::{Entry, IdnTable};
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
 pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
-    let (mut listed, mut count) = (BTreeSet::new(), 0);
+    let mut listed = BTreeSet::new();
+    let mut count = 0;
     for (line, number) in text.replace("\r\n", "\n").split(['\n', '\r']).zip(1..) {
         let content = line.split('#').next().unwrap_or_default();
         let items = content.split(|c: char| c.is_whitespace() || c == ',' || c == ';');

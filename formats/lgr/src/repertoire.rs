@@ -19,7 +19,8 @@ pub(crate) fn code_point(digits: &str) -> Result<char, Fault> {
 }
 
 pub(crate) fn code_range(first: &str, last: &str) -> Result<RangeInclusive<char>, Fault> {
-    let (first, last) = (code_point(first)?, code_point(last)?);
+    let first = code_point(first)?;
+    let last = code_point(last)?;
     if first <= last { Ok(first..=last) } else { Err(Fault::Range) }
 }
 

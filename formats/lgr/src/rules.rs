@@ -78,7 +78,8 @@ impl<'d> RuleReader<'d> {
         match element.name() {
             "action" => self.action(element)?,
             "rule" => {
-                let (name, matcher) = (element.require("name")?, self.matcher(element)?);
+                let name = element.require("name")?;
+                let matcher = self.matcher(element)?;
                 let cost = Cost::of(&matcher);
                 if cost.steps > STEPS_MAX || cost.depth > DEPTH_MAX {
                     return Err(element.error(Fault::TooComplex));
@@ -92,7 +93,8 @@ impl<'d> RuleReader<'d> {
                 self.rules.push(LabelRule { name: excerpt(name), matcher });
             }
             _ => {
-                let (class, name) = (self.class(element)?, element.require("name")?);
+                let class = self.class(element)?;
+                let name = element.require("name")?;
                 if self.classes.insert(name, class).is_some() {
                     return duplicate(name);
                 }

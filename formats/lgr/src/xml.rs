@@ -22,7 +22,8 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
     if root.name() != "lgr" {
         return Err(root.error(Fault::NotLgr));
     }
-    let (mut data, mut rules) = (None, None);
+    let mut data = None;
+    let mut rules = None;
     for child in root.children() {
         let earlier = match child.name() {
             "meta" => None,
@@ -54,7 +55,8 @@ fn line_of(text: &str, error: &roxmltree::Error) -> usize {
 /// The parser that builds the tree recurses, and compares the attributes of an element with each other. So a streaming
 /// parser checks depth and width first.
 fn ensure_bounded(text: &str) -> Result<(), ReadError> {
-    let (mut reader, mut depth) = (Reader::from_str(text), 0_usize);
+    let mut reader = Reader::from_str(text);
+    let mut depth = 0_usize;
     loop {
         let start = reader.buffer_position() as usize;
         let error = |fault| Err(ReadError::at(text, start, fault));

@@ -49,14 +49,13 @@ impl Random {
     /// Changes bytes, or whole tags and values, which more often leaves the XML well-formed.
     fn mutate(&mut self, text: &str, donor: &str) -> String {
         let separator = ['>', '"', ' '][self.below(3)];
-        let (mut parts, spare): (Vec<_>, Vec<_>) = (
-            text.split_inclusive(separator).map(str::to_owned).collect(),
-            donor.split_inclusive(separator).collect(),
-        );
+        let mut parts: Vec<_> = text.split_inclusive(separator).map(str::to_owned).collect();
+        let spare: Vec<_> = donor.split_inclusive(separator).collect();
         if parts.is_empty() {
             return donor.into();
         }
-        let (at, other) = (self.below(parts.len()), self.below(parts.len()));
+        let at = self.below(parts.len());
+        let other = self.below(parts.len());
         match self.below(7) {
             0 => drop(parts.remove(at)),
             1 => parts.swap(at, other),
@@ -113,7 +112,8 @@ fn mutated_tables_are_accepted_or_refused_with_a_line() {
     seeds.extend(real.filter_map(reference_data::source).map(|text| ("t.xml", text)));
     let mut random = Random(number("NAMINGO_SEED").unwrap_or(1));
     assert!(seeds.iter().all(|(file, text)| exercise(file, text, &mut random)));
-    let (mut rounds, mut accepted) = (0, 0);
+    let mut rounds = 0;
+    let mut accepted = 0;
     while end.map_or(rounds < ROUNDS, |end| Instant::now() < end) {
         let (file, mut text) = seeds[random.below(seeds.len())].clone();
         for _ in 0..=random.below(3) {

@@ -37,9 +37,12 @@ fn labels_have_the_dispositions_of_icanns_engine() {
         tables.iter().map(|(tag, table)| (*tag, VariantIndex::merge([table]).unwrap())).collect();
     let merged = VariantIndex::merge(tables.values()).unwrap();
     let unicode = |label: &str| u_label(label).unwrap_or_else(|| label.to_owned());
-    let (mut wrong, mut variants) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut variants = 0;
     for row in &rows {
-        let (table, label, original) = (&tables[&row[0]], unicode(&row[2]), unicode(&row[4]));
+        let table = &tables[&row[0]];
+        let label = unicode(&row[2]);
+        let original = unicode(&row[4]);
         let is_valid = table.idna.validate(&label).is_ok()
             && table.idna.validate_bidi(&[&label]).is_ok()
             && table.validate(&label).is_ok();

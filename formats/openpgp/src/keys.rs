@@ -71,7 +71,8 @@ impl PublicKey {
         purpose: &'static str,
         has_flags: fn(&KeyFlags) -> bool,
     ) -> Result<Option<&SignedPublicSubKey>, OpenPgpError> {
-        let (primary, details) = (&self.0.primary_key, &self.0.details);
+        let primary = &self.0.primary_key;
+        let details = &self.0.details;
         let unusable = || OpenPgpError::Unusable { fingerprint: self.fingerprint(), purpose };
         let certifications = details.users.iter().flat_map(|user| {
             let is_own =

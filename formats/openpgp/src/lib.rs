@@ -96,7 +96,8 @@ impl SecretKey {
     /// # Errors
     /// The key can't sign, or reading failed.
     pub fn sign(&self, data: &mut dyn Read, is_armored: bool) -> Result<Vec<u8>, OpenPgpError> {
-        let (public, none) = (self.public(), Password::empty());
+        let public = self.public();
+        let none = Password::empty();
         let chosen = public.choose("sign", pgp::packet::KeyFlags::sign)?.map(KeyDetails::fingerprint);
         let subkey =
             self.0.secret_subkeys.iter().map(|it| &it.key).find(|key| Some(key.fingerprint()) == chosen);

@@ -100,7 +100,8 @@ impl<W: Write> CsvWriter<W> {
             return Err(io::Error::other("a row has another number of cells than the header"));
         }
         let is_empty = cells.iter().all(|cell| cell.text().is_empty());
-        let (mut line, mut escaped) = (String::new(), Vec::new());
+        let mut line = String::new();
+        let mut escaped = Vec::new();
         for (cell, name) in cells.into_iter().zip(&self.columns) {
             let text = cell.text();
             let is_escaped = cell.needs_escape() || is_empty && escaped.is_empty();

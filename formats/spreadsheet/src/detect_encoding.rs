@@ -20,7 +20,8 @@ pub(crate) fn from_prefix(start: &[u8]) -> Option<&'static Encoding> {
     }
     let zeros = |first: usize| start.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
     let dominates = |these: usize, others: usize| these > start.len() / 8 && others <= these / 8;
-    let (even, odd) = (zeros(0), zeros(1));
+    let even = zeros(0);
+    let odd = zeros(1);
     [(UTF_16LE, dominates(odd, even)), (UTF_16BE, dominates(even, odd))]
         .into_iter()
         .find_map(|(encoding, is_match)| is_match.then_some(encoding))
@@ -28,7 +29,8 @@ pub(crate) fn from_prefix(start: &[u8]) -> Option<&'static Encoding> {
 
 /// Reads a whole file to tell UTF-8 from Windows-1252. A mixture is an error, and so is text that can't be Western European.
 pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Option<TableNotice>), Error> {
-    let (mut seen, mut buffer) = (ByteStats::default(), Vec::new());
+    let mut seen = ByteStats::default();
+    let mut buffer = Vec::new();
     loop {
         let is_last = input.by_ref().take(CHUNK_BYTES).read_to_end(&mut buffer)? == 0;
         // a character can lie across two chunks
@@ -67,7 +69,8 @@ struct ByteStats {
 impl ByteStats {
     fn add(&mut self, bytes: &[u8]) {
         for chunk in bytes.utf8_chunks() {
-            let (valid, invalid) = (chunk.valid(), chunk.invalid());
+            let valid = chunk.valid();
+            let invalid = chunk.invalid();
             self.has_utf8 |= !valid.is_ascii();
             if self.first_invalid.is_none() {
                 for byte in valid.bytes() {

@@ -184,7 +184,8 @@ fn with_header(
     layout: &TableLayout,
     notices: &mut Vec<TableNotice>,
 ) -> Result<RowFormat, Error> {
-    let (mut slots, mut unknown) = (Vec::new(), Vec::new());
+    let mut slots = Vec::new();
+    let mut unknown = Vec::new();
     for (cell, found) in header.cells.iter().zip(&header.matches) {
         let slot = match found {
             Some(index) => ColumnSlot::Column(*index),
@@ -195,7 +196,8 @@ fn with_header(
         if let Some(index) = found
             && let Some(earlier) = slots.iter().position(|other| *other == slot)
         {
-            let (both, name) = ([header.cells[earlier].as_str(), cell], layout.columns[*index].name);
+            let both = [header.cells[earlier].as_str(), cell];
+            let name = layout.columns[*index].name;
             let message = format!("two columns mean {name:?} ({}): remove one", listed(both.into_iter()));
             return Err(Error::fatal(line, message));
         }
@@ -208,7 +210,8 @@ fn with_header(
         }
     }
     while slots.pop_if(|slot| *slot == ColumnSlot::Unnamed).is_some() {}
-    let (missing, names) = (header.missing(layout), listed(unknown.iter().copied()));
+    let missing = header.missing(layout);
+    let names = listed(unknown.iter().copied());
     let columns = |count: usize| if count == 1 { "column" } else { "columns" };
     if !unknown.is_empty() && !layout.ignores_unknown {
         let known = layout.columns.iter().map(|column| column.name).collect::<Vec<_>>().join(", ");
@@ -218,7 +221,8 @@ fn with_header(
     if !missing.is_empty() {
         let remedy =
             if unknown.is_empty() { String::new() } else { format!(", or rename {names} if that is meant") };
-        let (noun, missing) = (columns(missing.len()), listed(missing.into_iter()));
+        let noun = columns(missing.len());
+        let missing = listed(missing.into_iter());
         return Err(Error::fatal(line, format!("the header lacks the {noun} {missing}: add it{remedy}")));
     }
     if !unknown.is_empty() {

@@ -38,7 +38,8 @@ pub(crate) struct Lines<'a> {
 
 impl<'a> Lines<'a> {
     pub fn new(source: TableSource<'a>, encoding: &'static Encoding) -> Lines<'a> {
-        let (decoder, ahead) = (encoding.new_decoder_with_bom_removal(), VecDeque::new());
+        let decoder = encoding.new_decoder_with_bom_removal();
+        let ahead = VecDeque::new();
         Lines {
             source,
             decoder,
@@ -57,7 +58,8 @@ impl<'a> Lines<'a> {
 
     /// The first lines that `counts` accepts, without consuming them. Lines before the first of them are dropped.
     pub fn peek(&mut self, max: usize, counts: impl Fn(&str) -> bool) -> Result<Vec<&Line>, Error> {
-        let (mut found, mut bytes) = (0, 0);
+        let mut found = 0;
+        let mut bytes = 0;
         while found < max && bytes < ROW_BYTES_MAX {
             let Some(line) = self.read()? else { break };
             found += usize::from(counts(&line.text));
@@ -75,7 +77,8 @@ impl<'a> Lines<'a> {
     }
 
     fn read(&mut self) -> Result<Option<Line>, Error> {
-        let (mut searched, number) = (0, self.count + 1);
+        let mut searched = 0;
+        let number = self.count + 1;
         let (length, ending) = loop {
             let rest = &self.text.as_bytes()[self.at..];
             let found = rest[searched..].iter().position(|byte| matches!(byte, b'\n' | b'\r'));

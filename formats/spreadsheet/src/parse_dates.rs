@@ -64,7 +64,8 @@ fn expand_basic_format(mut text: String) -> String {
 }
 
 fn instant(text: &str) -> Result<Timestamp, Cause> {
-    let (mut day, mut rest) = (text.to_owned(), "0:00");
+    let mut day = text.to_owned();
+    let mut rest = "0:00";
     if let Some(colon) = text.find(':') {
         let before = text[..colon].trim_end_matches(|c: char| c.is_ascii_digit());
         day = before.strip_suffix(['t', ' ']).ok_or(Cause::Invalid)?.to_owned();
@@ -181,8 +182,8 @@ fn offset(text: &str) -> Option<Offset> {
         None if digits.len() == 4 => digits.split_at_checked(2)?,
         None => (digits, "0"),
     };
-    let (hours, minutes) =
-        (number::<u8>(hours).filter(|n| *n < 24)?, number::<u8>(minutes).filter(|n| *n < 60)?);
+    let hours = number::<u8>(hours).filter(|n| *n < 24)?;
+    let minutes = number::<u8>(minutes).filter(|n| *n < 60)?;
     let seconds = (i32::from(hours) * 60 + i32::from(minutes)) * 60;
     Offset::from_seconds(if rest.starts_with('-') { -seconds } else { seconds }).ok()
 }

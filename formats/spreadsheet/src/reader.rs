@@ -112,7 +112,8 @@ impl<'a> TableReader<'a> {
         records.skips_comments = layout.has_comments
             && matches!(format.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
         let names = layout.columns.iter().map(|column| column.name).collect();
-        let (layout, repeated) = (layout.clone(), BTreeMap::new());
+        let layout = layout.clone();
+        let repeated = BTreeMap::new();
         Ok(TableReader { records, layout, names, format, is_sheet, first_row: None, notices, repeated })
     }
 
@@ -155,7 +156,8 @@ impl<'a> TableReader<'a> {
 
     /// `None` for a record that holds no data.
     fn row(&mut self, mut record: CsvRecord) -> Result<Option<TableRow>, Error> {
-        let (line, width) = (record.line, self.format.slots.len());
+        let line = record.line;
+        let width = self.format.slots.len();
         let escaped = self.format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
         let escaped = escaped.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
         if self.is_skipped(&record, &escaped) {
@@ -178,7 +180,8 @@ impl<'a> TableReader<'a> {
             self.note(line, Recurring::MultilineValue);
         }
         self.check_width(&mut record)?;
-        let (mut values, mut ignored) = (vec![Value::default(); self.names.len()], Vec::new());
+        let mut values = vec![Value::default(); self.names.len()];
+        let mut ignored = Vec::new();
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
             match self.format.slots[at] {
                 ColumnSlot::Column(index) if is_literal(at, self.header()) => {
@@ -233,11 +236,14 @@ impl<'a> TableReader<'a> {
 
     /// Checks the number of cells. A separator without quotes around it moves all later values to the wrong columns.
     fn check_width(&mut self, record: &mut CsvRecord) -> Result<(), Error> {
-        let (line, count, width) = (record.line, record.cells.len(), self.format.slots.len());
+        let line = record.line;
+        let count = record.cells.len();
+        let width = self.format.slots.len();
         let used = record.cells.iter().rposition(|cell| !trim(cell).is_empty()).map_or(0, |last| last + 1);
         let last =
             if let Some(ColumnSlot::Column(index)) = self.format.slots.last() { Some(*index) } else { None };
-        let (separator, named) = (self.format.separator, self.header().len());
+        let separator = self.format.separator;
+        let named = self.header().len();
         let takes_rest = self.layout.last_takes_rest && last.is_some_and(|last| last + 1 == self.names.len());
         let mismatch = |expected: String, has_more: bool| {
             let remedy = match has_more {

@@ -38,7 +38,9 @@ impl<'a> CsvRecords<'a> {
     }
 
     pub(crate) fn lenient(lines: Lines<'a>, separator: char) -> CsvRecords<'a> {
-        let (is_lenient, skips_comments, has_ended) = (true, false, false);
+        let is_lenient = true;
+        let skips_comments = false;
+        let has_ended = false;
         CsvRecords { lines, separator, is_lenient, skips_comments, columns: None, breaks: 0, has_ended }
     }
 
@@ -55,8 +57,10 @@ impl<'a> CsvRecords<'a> {
                 break line;
             }
         };
-        let (first, mut last) = (line.number - self.breaks, line.number);
-        let (start, lines) = (line.number, &mut self.lines);
+        let first = line.number - self.breaks;
+        let mut last = line.number;
+        let start = line.number;
+        let lines = &mut self.lines;
         let mut more = || Ok(lines.next().transpose()?.inspect(|line| last = line.number));
         let record = CsvRecord { line: first, ..split(line, self.separator, self.is_lenient, &mut more)? };
         if self.lines.is_sheet {
@@ -98,7 +102,8 @@ fn split(
     let padding = |text: &str| {
         text.len() - text.trim_start_matches(|c| is_lenient && c != separator && is_padding(c)).len()
     };
-    let (mut at, mut bytes) = (0, line.text.len());
+    let mut at = 0;
+    let mut bytes = line.text.len();
     loop {
         let start = at + padding(&line.text[at..]);
         let is_quoted = line.text[start..].starts_with('"');

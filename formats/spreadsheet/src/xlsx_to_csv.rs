@@ -75,7 +75,8 @@ struct Sheet {
 /// The sheets that have values.
 fn sheets(source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
     let mut workbook = Xlsx::new(source.0).map_err(damaged)?;
-    let (mut sheets, mut left) = (Vec::new(), WORKBOOK_BYTES_MAX as usize);
+    let mut sheets = Vec::new();
+    let mut left = WORKBOOK_BYTES_MAX as usize;
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ == SheetType::WorkSheet {
             let text = as_csv(&mut workbook, &sheet.name, left)?;
@@ -90,9 +91,11 @@ fn sheets(source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
 /// A row ends with its last value.
 fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -> Result<String, Error> {
     let mut cells = workbook.worksheet_cells_reader(name).map_err(damaged)?;
-    let (mut text, mut last) = (String::new(), None);
+    let mut text = String::new();
+    let mut last = None;
     while let Some(cell) = cells.next_cell().map_err(damaged)? {
-        let ((row, column), value) = (cell.get_position(), as_text(cell.get_value()));
+        let (row, column) = cell.get_position();
+        let value = as_text(cell.get_value());
         if value.is_empty() {
             continue;
         }

@@ -41,7 +41,8 @@ impl Dialect {
         let separator = self.separator.to_string();
         let line = |row: &[String; 3]| {
             let cell = |at: &usize| {
-                let (text, pad) = (&row[*at], if pads { " " } else { "" });
+                let text = &row[*at];
+                let pad = if pads { " " } else { "" };
                 match quotes_all
                     || text.contains([self.separator, '"'])
                     || (text.starts_with('#') && Some(at) == self.order.iter().flatten().next())

@@ -11,8 +11,8 @@ const TWO_TABLES: &[u8] = include_bytes!("data/two-tables.xlsx");
 
 /// The premium list, with its parts changed or left out.
 fn edited(edit: impl Fn(&str, String) -> Option<String>) -> Vec<u8> {
-    let (mut old, mut new) =
-        (ZipArchive::new(Cursor::new(PREMIUM)).unwrap(), ZipWriter::new(Cursor::new(Vec::new())));
+    let mut old = ZipArchive::new(Cursor::new(PREMIUM)).unwrap();
+    let mut new = ZipWriter::new(Cursor::new(Vec::new()));
     let names: Vec<String> = old.file_names().map(|name| name.unwrap().into_owned()).collect();
     for name in names {
         let mut text = String::new();

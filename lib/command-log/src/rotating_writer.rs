@@ -80,8 +80,8 @@ impl CommandLog {
         };
         let counts = Arc::default();
         let queue = start(dir.to_owned(), limits, QUEUE_CAPACITY, Some(Arc::clone(&counts)))?;
-        let (file_bytes, total_bytes) =
-            (limits.file_bytes / LOGINS_DIVISOR, limits.total_bytes / LOGINS_DIVISOR);
+        let file_bytes = limits.file_bytes / LOGINS_DIVISOR;
+        let total_bytes = limits.total_bytes / LOGINS_DIVISOR;
         let login_limits = RetentionLimits { file_bytes, total_bytes, ..limits };
         let login_queue = start(dir.join(LOGINS_DIR), login_limits, LOGIN_QUEUE_CAPACITY, None)?;
         Ok(CommandLog { dir: dir.into(), queue, login_queue, dropped: Arc::default(), counts })

@@ -62,7 +62,8 @@ impl CommandMatches {
 }
 
 pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatches> {
-    let (mut found, mut read) = (CommandMatches::default(), 0);
+    let mut found = CommandMatches::default();
+    let mut read = 0;
     let max = query.most.clamp(1, RESULTS_MAX);
     for path in list_files(dir)?.into_iter().rev() {
         let text = match fs::read(&path) {
@@ -103,7 +104,8 @@ mod tests {
     use std::{thread::sleep, time::Duration};
 
     fn record(at: i64, registrar: u64, object: &str, code: u16) -> CommandRecord {
-        let (svtrid, command) = (format!("1-00-{at}"), "domain:create".into());
+        let svtrid = format!("1-00-{at}");
+        let command = "domain:create".into();
         CommandRecord {
             at,
             registrar,

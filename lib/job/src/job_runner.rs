@@ -92,7 +92,8 @@ impl Job {
             } else {
                 tokio::task::yield_now().await;
             }
-            let (is_active, now) = (self.refresh(), Instant::now());
+            let is_active = self.refresh();
+            let now = Instant::now();
             if is_active && now >= until {
                 self.pause = self.spec.every;
                 return RunStart { was_interrupted: std::mem::take(&mut self.was_interrupted) };
@@ -112,7 +113,8 @@ impl Job {
         let mut work = pin!(AssertUnwindSafe(work).catch_unwind());
         let (error, was_interrupted) = loop {
             let alive_at = self.record.state().progress_at.map_or(started, |at| at.max(started));
-            let (deadline, now) = (alive_at + self.spec.deadline, Instant::now());
+            let deadline = alive_at + self.spec.deadline;
+            let now = Instant::now();
             if now >= deadline {
                 break (format!("timed out: no progress for {:?}", self.spec.deadline), true);
             }

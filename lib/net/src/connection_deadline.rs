@@ -42,7 +42,8 @@ impl ConnectionDeadline {
         let timer = Box::pin(sleep(time));
         let mut signal = shutdown.clone();
         let shutdown_signal = Box::pin(async move { signal.requested().await });
-        let (was_stopping, deadline) = (shutdown.is_requested(), timer.deadline());
+        let was_stopping = shutdown.is_requested();
+        let deadline = timer.deadline();
         ConnectionDeadline { shutdown, was_stopping, shutdown_signal, shutdown_waker: None, timer, deadline }
     }
 

@@ -183,7 +183,8 @@ mod tests {
 
     #[tokio::test]
     async fn newcomer_runs_next_regardless_of_other_waiters() {
-        let (scheduler, seen) = (FairScheduler::new(1), Arc::new(Mutex::new(String::new())));
+        let scheduler = FairScheduler::new(1);
+        let seen = Arc::new(Mutex::new(String::new()));
         let member = scheduler.register('a');
         let under_way = Turn::begin(&member);
         scheduler.lock().free = 0;
@@ -204,15 +205,18 @@ mod tests {
     #[tokio::test]
     async fn a_member_that_leaves_passes_on_its_turn() {
         let scheduler = FairScheduler::new(1);
-        let (first, second, third) =
-            (scheduler.register('a'), scheduler.register('b'), scheduler.register('c'));
+        let first = scheduler.register('a');
+        let second = scheduler.register('b');
+        let third = scheduler.register('c');
         let under_way = Turn::begin(&first);
         scheduler.lock().free = 0;
         let poll = |member, waiter: &mut _| {
             let mut cx = Context::from_waker(std::task::Waker::noop());
             SchedulerHandle::poll_turn(member, waiter, &mut cx).is_ready()
         };
-        let (mut waits, mut leaves_early, mut leaves_late) = (None, None, None);
+        let mut waits = None;
+        let mut leaves_early = None;
+        let mut leaves_late = None;
         assert!(!poll(&second, &mut leaves_early));
         assert!(!poll(&second, &mut leaves_late));
         assert!(!poll(&third, &mut waits));

@@ -72,7 +72,8 @@ mod tests {
 
     #[test]
     fn a_duration_is_counted_in_every_bucket_that_it_fits() {
-        let (timing, mut registry) = (DurationHistogram::default(), Registry::default());
+        let timing = DurationHistogram::default();
+        let mut registry = Registry::default();
         registry.register("took", "Times", timing.clone());
         for micros in [1, 500, 501, 16_000_001, 3_000_000] {
             timing.observe(Duration::from_micros(micros));

@@ -236,7 +236,8 @@ mod tests {
             service: Service::Rdap,
             metrics: Metrics::register(&mut Registry::default()),
         };
-        let ((_trigger, shutdown), started) = (shutdown(), Instant::now());
+        let (_trigger, shutdown) = shutdown();
+        let started = Instant::now();
         let response = service_fn(|_| async { Ok(Response::new(Full::<Bytes>::default())) });
         serve_http2_connection(server, response, LIMITS, &metrics, shutdown).await;
         assert_eq!(started.elapsed().as_secs(), (LIMITS.head_timeout + LIMITS.close_timeout).as_secs());
@@ -249,8 +250,8 @@ mod tests {
             client.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
             client.shutdown().await.unwrap();
             let metrics = Metrics::register(&mut Registry::default());
-            let ((_trigger, shutdown), metrics) =
-                (shutdown(), ConnectionMetrics { service: Service::Rdap, metrics });
+            let (_trigger, shutdown) = shutdown();
+            let metrics = ConnectionMetrics { service: Service::Rdap, metrics };
             let slow = service_fn(|_| async {
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 Ok(Response::new(Full::<Bytes>::default()))

@@ -274,8 +274,9 @@ impl Listener {
             let connection = Arc::clone(&shared);
             let Listener { limits: ListenerLimits { handshake, .. }, service, ref metrics, .. } =
                 acceptor.listener;
-            let (metrics, shutdown, admission) =
-                (metrics.clone(), shutdown.clone(), acceptor.admission.clone());
+            let metrics = metrics.clone();
+            let shutdown = shutdown.clone();
+            let admission = acceptor.admission.clone();
             sessions.spawn(async move {
                 let _guard = (permit, opened);
                 let Some((tcp, address, _permits)) =
@@ -345,7 +346,8 @@ impl Incoming {
         metrics: &Metrics,
         limit: Duration,
     ) -> Option<(TcpStream, SocketAddr, SourcePermits)> {
-        let (proxy, name) = (self.address, service.name());
+        let proxy = self.address;
+        let name = service.name();
         if let Some(permits) = self.admitted {
             return Some((self.tcp, proxy, permits));
         }

@@ -268,7 +268,8 @@ impl<B> Partitions<B> {
     pub fn select_host(&self, name: &str) -> Selection {
         let selection = self.select_domain(name);
         let Some(owner) = selection.owner.filter(|_| !self.is_single()) else { return selection };
-        let (all, current) = (self.all(), self.current());
+        let all = self.all();
+        let current = self.current();
         // their copies have no addresses, so they can't stand in for the owner's
         let others = if current.contains(owner) { all.without(owner) } else { selection.others };
         Selection { owner: Some(owner), others, is_conclusive: current == all }
@@ -323,7 +324,8 @@ mod tests {
     /// `a` has xx and is current. `b` has com.xx and yy, and is not open.
     fn two() -> Partitions<char> {
         let partitions = Partitions::new(2);
-        let (a, b) = (Route::Partition(0), Route::Partition(1));
+        let a = Route::Partition(0);
+        let b = Route::Partition(1);
         partitions.set_routes([("xx", a), ("com.xx", b), ("yy", b), ("zz", Route::Unserved)]);
         partitions.open(0, 'a');
         partitions.set_current_until(0, Instant::now() + Duration::from_secs(3600));

@@ -54,7 +54,8 @@ impl RateLimiter {
     pub(crate) fn new(access: Arc<AccessList>, queries: QueryRates) -> RateLimiter {
         let limiter =
             |max: u32| NonZeroU32::new(max).map(|max| DefaultKeyedRateLimiter::keyed(Quota::per_minute(max)));
-        let (sources, networks) = (limiter(queries.per_source), limiter(queries.per_network));
+        let sources = limiter(queries.per_source);
+        let networks = limiter(queries.per_network);
         RateLimiter { sources, networks, access, checks: AtomicU32::new(0) }
     }
 

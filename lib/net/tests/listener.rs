@@ -119,7 +119,8 @@ async fn a_connection_that_had_to_wait_is_counted() {
     let metrics = Metrics::register(&mut registry);
     let one = ListenerLimits { connections: 1, ..limits() };
     let listener = Listener::bind("127.0.0.1:0".parse().unwrap(), Service::Das, one, metrics).await.unwrap();
-    let (address, (_trigger, shutdown)) = (listener.address(), shutdown());
+    let address = listener.address();
+    let (_trigger, shutdown) = shutdown();
     tokio::spawn(listener.serve(PlainTcp, shutdown, echo));
     let waited = |registry: &Registry| {
         let text = net::metrics::exposition(registry).unwrap();
@@ -208,7 +209,8 @@ async fn only_whois_holds_its_response_until_it_closes() {
         let metrics = Metrics::register(&mut Registry::default());
         let listener =
             Listener::bind("127.0.0.1:0".parse().unwrap(), service, limits(), metrics).await.unwrap();
-        let (address, (_trigger, shutdown)) = (listener.address(), shutdown());
+        let address = listener.address();
+        let (_trigger, shutdown) = shutdown();
         let tell = |mut stream: TcpStream, _: Peer, _: Shutdown| async move {
             let options = match (rustix::net::sockopt::tcp_cork(&stream).unwrap(), stream.nodelay().unwrap())
             {

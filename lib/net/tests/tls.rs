@@ -208,8 +208,10 @@ fn tls_1_2_offers_exactly_the_four_aes_gcm_suites() {
 
 #[tokio::test]
 async fn a_replaced_certificate_is_for_new_handshakes_and_an_open_connection_goes_on() {
-    let (old, new) = (Pem::new(), Pem::new());
-    let (old_print, new_print) = (old.identity().fingerprint(), new.identity().fingerprint());
+    let old = Pem::new();
+    let new = Pem::new();
+    let old_print = old.identity().fingerprint();
+    let new_print = new.identity().fingerprint();
     let tls = Tls::new(old.identity().server_config().unwrap());
     let (mut first_server, mut first_client, print) = connect(&tls).await;
     assert_eq!(print, old_print);

@@ -124,7 +124,9 @@ pub(crate) fn check(files: &[File], english: &str) -> Result<Vec<String>, LoadEr
             match entry.split_once(' ') {
                 None => warnings.push(format!("{}: this version has no text {entry}", path.display())),
                 Some((id, variable)) if variable.starts_with('$') && known.contains(id) => {
-                    let (path, id, variable) = (path.clone(), id.to_owned(), variable.to_owned());
+                    let path = path.clone();
+                    let id = id.to_owned();
+                    let variable = variable.to_owned();
                     return Err(LoadError::Variable { path, id, variable });
                 }
                 Some(_) => {}

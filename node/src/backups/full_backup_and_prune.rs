@@ -87,7 +87,8 @@ impl BackupService {
         let catalog = BackupCatalog::load(self.location_with_progress(progress).await?).await?;
         let pruned = backup::prune(&catalog, start).await?;
         if !pruned.backups.is_empty() {
-            let (backups, log_files) = (pruned.backups.len(), pruned.log_files);
+            let backups = pruned.backups.len();
+            let log_files = pruned.log_files;
             tracing::info!(backups, log_files, "old backups were deleted");
         }
         Ok(pruned.next.unwrap_or(Timestamp::LAST))

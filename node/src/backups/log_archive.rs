@@ -24,7 +24,8 @@ struct ArchiveCursor {
 impl BackupService {
     /// Runs until the task is dropped.
     pub(super) async fn archive_log(self: Arc<Self>, mut job: Job) {
-        let (progress, mut cursor) = (job.progress(), None);
+        let progress = job.progress();
+        let mut cursor = None;
         loop {
             if job.wait().await.was_interrupted {
                 cursor = None;
@@ -59,7 +60,8 @@ impl BackupService {
         let may_wait = were_lagging.is_subset(&lagging);
         let StateHeader { index: end, state_time, .. } = *self.cluster.store().view().header();
         while archive.next() <= end {
-            let (cluster, next) = (self.cluster.clone(), archive.next());
+            let cluster = self.cluster.clone();
+            let next = archive.next();
             let from = self.first_retained_index(next);
             let entries =
                 tokio::task::spawn_blocking(move || cluster.read_entries(from, SEGMENT_BYTES)).await??;
@@ -94,7 +96,8 @@ impl BackupService {
     }
 
     async fn resume(&self, location: &BackupLocation) -> Result<LogArchiver, BackupServiceError> {
-        let (node, store) = (self.cluster.id(), self.cluster.store());
+        let node = self.cluster.id();
+        let store = self.cluster.store();
         match LogArchiver::resume(location, node, store.applied()).await {
             Ok(Some(archive)) => Ok(archive),
             Ok(None) => {

@@ -183,7 +183,9 @@ impl BackupService {
         let location = self.open_location().await?;
         let status = {
             let state = self.state();
-            let (running, begun, failure) = (state.running, state.begun, state.failure.clone());
+            let running = state.running;
+            let begun = state.begun;
+            let failure = state.failure.clone();
             BackupStatus { place: location.to_string(), running, begun, failure, last: None }
         };
         // Read this after the status. Then a client that sees the end of a backup also finds it here.

@@ -65,7 +65,8 @@ impl Certificates {
                 node,
                 partitions: partitions.clone(),
             };
-            let (job, mut shutdown) = (jobs.register(&format!("acme-{service}"), SPEC), shutdown.clone());
+            let job = jobs.register(&format!("acme-{service}"), SPEC);
+            let mut shutdown = shutdown.clone();
             tasks.spawn(async move {
                 tokio::select! {
                     () = shutdown.requested() => {}
@@ -111,7 +112,8 @@ impl Renewal {
             })
             .await?;
         let fingerprint = self.certificate.install(&self.file.path, &self.file.path)?;
-        let (service, names) = (self.certificate.owner.name(), self.file.names.join(" "));
+        let service = self.certificate.owner.name();
+        let names = self.file.names.join(" ");
         tracing::info!(service, names, %fingerprint, "new connections get a new certificate from the ACME server");
         Ok(self.file.renew_at() - unix_time())
     }

@@ -43,8 +43,8 @@ impl ServerCertificate {
     fn install(&self, chain: &Path, key: &Path) -> Result<Fingerprint, TlsError> {
         let identity = ServerIdentity::load(chain, key)?;
         // A chain expires with the first of its certificates.
-        let (fingerprint, ends) =
-            (identity.fingerprint(), identity.chain().iter().filter_map(expiry_of).min());
+        let fingerprint = identity.fingerprint();
+        let ends = identity.chain().iter().filter_map(expiry_of).min();
         let web = identity.web_config()?;
         self.epp.replace(identity.server_config()?);
         self.rdap.replace(tls::with_http2(&web));
@@ -74,7 +74,8 @@ impl Certificates {
             if let CertificateSource::Files(chain, key) = &certificate.source {
                 certificate.install(chain, key)?;
             } else {
-                let (issued, dir) = (acme_file(file, node, owner), file.node_dir(node));
+                let issued = acme_file(file, node, owner);
+                let dir = file.node_dir(node);
                 if certificate.install(&issued, &issued).is_err() {
                     certificate.install(&dir.join(paths::EPP_CERTIFICATE), &dir.join(paths::EPP_KEY)).ok();
                     // no client trusts it, so the alert must fire

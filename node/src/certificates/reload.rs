@@ -86,7 +86,8 @@ impl Reloader {
 impl ServerCertificate {
     fn reload(&self) {
         let CertificateSource::Files(chain, key) = &self.source else { return };
-        let (service, file) = (self.owner.name(), chain.display());
+        let service = self.owner.name();
+        let file = chain.display();
         match self.install(chain, key) {
             Ok(fingerprint) => {
                 tracing::info!(service, %file, %fingerprint, "SIGHUP: new connections get the certificate as it is now");

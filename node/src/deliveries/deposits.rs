@@ -198,7 +198,8 @@ impl Depositor {
         };
         self.jobs.record(id, attempt, DeliveryStep::Start { revision, watermark }).await?;
         tracing::info!(%id, revision, %watermark, "writing a deposit");
-        let (folder, is_wanted) = (WorkFolder::create(&self.folder)?, Arc::new(()));
+        let folder = WorkFolder::create(&self.folder)?;
+        let is_wanted = Arc::new(());
         let order = DepositOrder {
             id: id.clone(),
             revision,
@@ -219,7 +220,8 @@ impl Depositor {
         if matches!(deposit, Err(DeliveryError::Invalid(_))) && !self.invalid.contains(id) {
             self.invalid.push(id.clone());
         }
-        let (attempt, packed_for) = (attempt.saturating_add(1), server.packed_for());
+        let attempt = attempt.saturating_add(1);
+        let packed_for = server.packed_for();
         self.spooled.push(Spooled { id: id.clone(), attempt, packed_for, folder, deposit: deposit? });
         Ok(true)
     }
@@ -227,8 +229,8 @@ impl Depositor {
     /// Uploads and stages the files. `Some`: the server has files of this revision from elsewhere, such as the cluster
     /// from which this one was restored, and that revision is free.
     async fn upload(&self, spooled: &Spooled, server: &Server) -> Result<Option<u16>, DeliveryError> {
-        let (directory, PackedDeposit { name, files, report, warnings }) =
-            (server.directory(&spooled.folder), &spooled.deposit);
+        let directory = server.directory(&spooled.folder);
+        let PackedDeposit { name, files, report, warnings } = &spooled.deposit;
         let listing = directory.list().await?;
         let own = |file: &str| {
             let stem = file.strip_suffix(".ryde").or_else(|| file.strip_suffix(".sig"))?;

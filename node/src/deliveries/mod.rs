@@ -162,7 +162,8 @@ impl Jobs {
         &self,
         id: &DeliveryId,
     ) -> Result<Option<(Destination, DestinationCredentials)>, DeliveryError> {
-        let (view, channel) = (self.cluster.store().view(), id.kind.channel());
+        let view = self.cluster.store().view();
+        let channel = id.kind.channel();
         let Some(destination) = delivery::destination(&view, &id.tld, channel)? else { return Ok(None) };
         let repository = registry::tld::repository_settings::load(&view).map_err(JobError::from)?.name;
         let credentials =

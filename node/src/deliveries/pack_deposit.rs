@@ -65,7 +65,8 @@ impl DepositOrder {
         // on Linux this affects only the calling thread and those that it starts
         let _ = rustix::process::nice(NICENESS);
         self.view = delivery::settled(&self.view, self.watermark)?;
-        let (id, is_thin) = (&self.id, self.id.kind == DeliveryKind::Brda);
+        let id = &self.id;
+        let is_thin = self.id.kind == DeliveryKind::Brda;
         let tld = tld::by_name(&self.view, &id.tld)?.ok_or(DeliveryError::Changed)?;
         let scope = if is_thin { DepositScope::Thin } else { DepositScope::Full };
         let services = deposit_services(&self.view, self.rdap_url.as_deref())?;
@@ -149,7 +150,8 @@ impl DepositOrder {
         };
         let repository =
             tld::repository_settings::load(&self.view).map_err(crate::jobs::JobError::from)?.name;
-        let (view, keys) = (&self.view, (&*self.keys, repository.as_str()));
+        let view = &self.view;
+        let keys = (&*self.keys, repository.as_str());
         let (counts, result) = thread::scope(|threads| {
             let writer =
                 threads.spawn(move || operations::write_deposit(view, header, scope, keys, Box::new(out)));

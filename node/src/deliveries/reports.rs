@@ -14,7 +14,8 @@ impl Jobs {
     /// Runs until the task is dropped.
     pub(super) async fn send_reports(self) {
         let mut job = self.outgoing_job("icann-api", SPEC);
-        let (progress, mut client) = (job.progress(), None);
+        let progress = job.progress();
+        let mut client = None;
         loop {
             job.wait().await;
             job.run(Box::pin(self.send_queued(&mut client, &progress))).await;
@@ -27,7 +28,8 @@ impl Jobs {
         client: &mut Option<IcannApi>,
         progress: &JobProgress,
     ) -> Result<(), DeliveryError> {
-        let (mut failed, mut result) = (BTreeSet::new(), Ok(()));
+        let mut failed = BTreeSet::new();
+        let mut result = Ok(());
         let queued = delivery::queued_reports(&self.cluster.store().view())?;
         for id in queued {
             if !failed.contains(&id.tld)
@@ -64,11 +66,14 @@ impl Jobs {
                 client.insert(IcannApi::new()?)
             }
         };
-        let (url, user, password) = (api.url.as_str(), api.user.as_str(), credentials.password.expose());
+        let url = api.url.as_str();
+        let user = api.user.as_str();
+        let password = credentials.password.expose();
         let report =
             Report { url, user, password, kind, tld: id.tld.as_str(), id: &name, body: &record.body };
         let result = client.send(&report).await?;
-        let (code, message) = (Some(result.code), DeliveryStep::kept_text(&result.message));
+        let code = Some(result.code);
+        let message = DeliveryStep::kept_text(&result.message);
         let step = match result.is_accepted() {
             true => DeliveryStep::Deliver { code, message },
             false => {

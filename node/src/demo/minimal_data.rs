@@ -135,7 +135,8 @@ pub fn registrar(
     name: String,
     iana_id: Option<u32>,
 ) -> Result<Command, JobError> {
-    let (fresh, secret) = ((random(), random()), format!("{handle}-secret"));
+    let fresh = (random(), random());
+    let secret = format!("{handle}-secret");
     let password = password_hash::seal(seeder.keys(), &seeder.repository.name, handle, fresh, &secret)?;
     let profile = RegistrarProfile {
         name,
@@ -172,7 +173,8 @@ pub fn user(
     (name, totp): DemoUser,
     registrar: Option<&str>,
 ) -> Result<Command, JobError> {
-    let (keys, repository) = (seeder.keys(), &seeder.repository.name);
+    let keys = seeder.keys();
+    let repository = &seeder.repository.name;
     let password =
         auth::seal_password(keys, repository, name, (random(), random()), &format!("{name}-secret"))?;
     let totp_secret = auth::seal_totp_secret(keys, repository, name, random(), &TotpSecret::new(*totp))?;

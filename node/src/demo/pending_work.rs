@@ -65,7 +65,9 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     report_delegations(seeder).await?;
     add_icann_account(seeder).await?;
     for (name, email, reason, domain) in REQUESTS {
-        let (name, email, reason) = (name.into(), email.into(), reason.into());
+        let name = name.into();
+        let email = email.into();
+        let reason = reason.into();
         let application = DisclosureApplication { name, email, reason, language: "en".into() };
         request_disclosure(seeder, format!("{}.town", fake_names::risky_label(domain)), &application).await?;
     }
@@ -78,8 +80,8 @@ async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let Some(own) = seeder.jobs.rdap_url.as_ref().filter(|url| url.starts_with("http://127.0.0.1:")) else {
         return Ok(());
     };
-    let (tld, channel) =
-        (CommandField::Object.parse_name("town").map_err(RuleError::from)?, Channel::IcannApi);
+    let tld = CommandField::Object.parse_name("town").map_err(RuleError::from)?;
+    let channel = Channel::IcannApi;
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
     let keys = (seeder.keys(), seeder.repository.name.as_str());
     let credentials = registry::crypto::sealed_values::seal(

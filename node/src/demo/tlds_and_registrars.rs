@@ -68,7 +68,9 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
         }));
     }
     commands.extend(PREMIUM.map(|label| {
-        let (tld, label, class) = ("demo".into(), label.into(), Some("gold".into()));
+        let tld = "demo".into();
+        let label = label.into();
+        let class = Some("gold".into());
         Command::SetPremiumClass(SetPremiumClass { tld, label, class })
     }));
     let (name, secret) = ZONE_TRANSFER_KEY;
@@ -91,8 +93,10 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
 }
 
 fn accredit(seeder: &Seeder<'_>, number: u8, handle: &str, name: &str) -> Result<Vec<Command>, JobError> {
-    let (registrar, money) = (handle.to_owned(), euros(DEPOSIT_CENTS));
-    let (currency, limit) = (money.currency, Some(CREDIT_LIMIT_CENTS));
+    let registrar = handle.to_owned();
+    let money = euros(DEPOSIT_CENTS);
+    let currency = money.currency;
+    let limit = Some(CREDIT_LIMIT_CENTS);
     let mut commands = vec![
         minimal_data::registrar(seeder, handle, name.into(), None)?,
         Command::AccountSet(AccountSet { registrar: registrar.clone(), currency, limit, warn: None }),
@@ -100,7 +104,8 @@ fn accredit(seeder: &Seeder<'_>, number: u8, handle: &str, name: &str) -> Result
         minimal_data::domain(format!("{handle}.demo"), Vec::new(), None, Some(handle)),
     ];
     commands.extend((1..).zip(name_servers(handle)).map(|(n, name)| {
-        let (addresses, sponsor) = (vec![[198, 51, 100, 10 * number + n].into()], Some(handle.into()));
+        let addresses = vec![[198, 51, 100, 10 * number + n].into()];
+        let sponsor = Some(handle.into());
         Command::HostCreate(Box::new(HostCreate { name, addresses, sponsor }))
     }));
     Ok(commands)

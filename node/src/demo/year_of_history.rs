@@ -80,7 +80,8 @@ pub async fn play(
         usage: BTreeMap::new(),
         records: Vec::new(),
     };
-    let (present, mut days_ago) = (history.present, registry_clock::HISTORY_DAYS);
+    let present = history.present;
+    let mut days_ago = registry_clock::HISTORY_DAYS;
     while days_ago > 0 {
         let days = if days_ago > DAILY_DAYS { EARLIER_STEP_DAYS } else { 1 };
         days_ago -= days;
@@ -94,7 +95,8 @@ pub async fn play(
 
 impl History<'_> {
     async fn step(&mut self, days_ago: i64, days: i64) -> Result<(), JobError> {
-        let (seeder, known) = (self.seeder, self.domains.len());
+        let seeder = self.seeder;
+        let known = self.domains.len();
         let now = seeder.jobs.cluster.now();
         // The first tick also brings state time, which the billing goes by, to this day.
         let tick = Command::Tick { limit: scheduler::TICK_MAX };
@@ -112,7 +114,8 @@ impl History<'_> {
             orders.push(self.mistake(known, days_ago));
         }
         let results = join_all(orders.iter().map(|(registrar, command)| {
-            let (actor, svtrid) = (self.actors[*registrar].clone(), seeder.jobs.svtrids.next());
+            let actor = self.actors[*registrar].clone();
+            let svtrid = seeder.jobs.svtrids.next();
             async move {
                 let started = Instant::now();
                 let outcome = seeder.jobs.cluster.submit(command.clone(), actor, svtrid).await?;
@@ -145,13 +148,14 @@ impl History<'_> {
         let growth = ((registry_clock::HISTORY_DAYS - days_ago) / 100) as usize;
         for _ in 0..if is_weekend { 1 + self.below(3) } else { 5 + growth + self.below(5) } {
             self.labels += 1;
-            let (label, registrar) = (fake_names::label(self.labels), MARKET[self.below(MARKET.len())]);
+            let label = fake_names::label(self.labels);
+            let registrar = MARKET[self.below(MARKET.len())];
             if self.below(8) == 0 {
                 self.register_in_town(&label, registrar, orders)?;
                 continue;
             }
-            let (name, hosts) =
-                (format!("{label}.demo"), tlds_and_registrars::name_servers(REGISTRARS[registrar].0));
+            let name = format!("{label}.demo");
+            let hosts = tlds_and_registrars::name_servers(REGISTRARS[registrar].0);
             orders.push((registrar, minimal_data::domain(name.clone(), hosts, None, None)));
             self.domains.push(name);
         }

@@ -44,7 +44,8 @@ pub struct Node {
 /// The processes of all clusters. If there are `edges`, they replace those of each cluster. Only the first cluster's own
 /// processes play the history.
 pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSettings) -> Vec<Node> {
-    let (mut nodes, in_present) = (Vec::new(), DevSettings { history: false, ..settings });
+    let mut nodes = Vec::new();
+    let in_present = DevSettings { history: false, ..settings };
     for (index, file) in clusters.iter().enumerate() {
         for (id, _) in
             file.nodes.iter().filter(|(_, node)| edges.is_empty() || node.role != ConfiguredRole::Edge)

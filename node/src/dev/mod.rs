@@ -53,8 +53,9 @@ pub fn run(options: &DevOptions) -> NodeResult {
     let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
     let mode = DevMode::InProcess(settings);
     let screen = {
-        let (file, options, partitions) =
-            (file.clone(), options.clone(), partitions::banner(&clusters, &edges));
+        let file = file.clone();
+        let options = options.clone();
+        let partitions = partitions::banner(&clusters, &edges);
         move || {
             let signed = options.is_signed.then(|| format!("\n\n{}", signed_zones::start(&options)));
             startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())

@@ -53,7 +53,8 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     let [signer, validator] = PORTS.map(|port| port.saturating_add(options.port_offset));
     let server =
         |port: u16, behind_signer| ProviderServer { address: format!("127.0.0.1:{port}"), behind_signer };
-    let (name, servers) = (PROVIDER.to_owned(), vec![server(signer, false), server(validator, true)]);
+    let name = PROVIDER.to_owned();
+    let servers = vec![server(signer, false), server(validator, true)];
     if client.call(&ListProviders {}).await.map_err(failed)?.iter().any(|provider| provider.name == PROVIDER)
     {
         client.call(&UpdateProvider { name, servers, zones: None }).await.map_err(failed)?;
@@ -68,7 +69,8 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
         }
         tokio::time::sleep(PAUSE).await;
     }
-    let (provider, directory) = (Some(PROVIDER.to_owned()), Some(dir.display().to_string()));
+    let provider = Some(PROVIDER.to_owned());
+    let directory = Some(dir.display().to_string());
     let request = GenerateServerConfig { provider, directory, ..GenerateServerConfig::default() };
     let configs = client.call(&request).await.map_err(failed)?;
     for file in configs.files.iter().filter(|file| file.role != "public") {
@@ -83,10 +85,8 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
         let Some(anchors) = published.iter().copied().map(trust_anchor).collect::<Option<Vec<_>>>() else {
             continue;
         };
-        let (path, zone) = (
-            options.data_dir.join("dns/trust-anchors.conf"),
-            published.first().map_or("", |first| first.zone.as_str()),
-        );
+        let path = options.data_dir.join("dns/trust-anchors.conf");
+        let zone = published.first().map_or("", |first| first.zone.as_str());
         fs::write(&path, format!("trust-anchors {{\n{}}};\n", anchors.concat())).map_err(failed)?;
         return Ok(format!(
             "Knot signs the zones. For a validated answer, and for the keys:\n  \
@@ -109,7 +109,8 @@ fn trust_anchor(zone: &ZoneView) -> Option<String> {
 }
 
 fn spawn(knot: &Path, dir: &Path, file: &ServerConfigFile) -> std::io::Result<()> {
-    let (own, config) = (dir.join(&file.name), dir.join(format!("{}.conf", file.name)));
+    let own = dir.join(&file.name);
+    let config = dir.join(format!("{}.conf", file.name));
     fs::create_dir_all(&own)?;
     fs::write(&config, file.text.expose())?;
     let log = File::create(dir.join(format!("{}.log", file.name)))?;

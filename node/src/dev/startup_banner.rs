@@ -67,7 +67,8 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
 /// Prints the result of `text` as soon as each of these status ports answers its path with 200.
 pub fn print_when_ready(urls: Vec<(SocketAddr, String)>, text: impl FnOnce() -> String + Send + 'static) {
     let is_ready = |(status, path): &(SocketAddr, String)| -> io::Result<bool> {
-        let (mut stream, mut response) = (TcpStream::connect(status)?, String::new());
+        let mut stream = TcpStream::connect(status)?;
+        let mut response = String::new();
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
         stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes())?;
         stream.read_to_string(&mut response)?;

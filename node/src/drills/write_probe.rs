@@ -36,10 +36,13 @@ fn lock(stats: &Mutex<WriteStats>) -> MutexGuard<'_, WriteStats> {
 
 impl WriteProbe {
     pub(super) fn start(cluster: &RaftNode, svtrids: &Arc<SvTridGenerator>) -> WriteProbe {
-        let (began, stats) = (Instant::now(), Arc::<Mutex<WriteStats>>::default());
+        let began = Instant::now();
+        let stats = Arc::<Mutex<WriteStats>>::default();
         let mut writers = JoinSet::new();
         for _ in 0..WRITERS {
-            let (cluster, svtrids, stats) = (cluster.clone(), svtrids.clone(), stats.clone());
+            let cluster = cluster.clone();
+            let svtrids = svtrids.clone();
+            let stats = stats.clone();
             writers.spawn(async move {
                 loop {
                     let written = cluster.submit(Command::Heartbeat, Actor::System, svtrids.next()).await;

@@ -107,7 +107,8 @@ impl Jobs {
         if response.status() != reqwest::StatusCode::OK {
             return Err(FeedError::Status(response.status().as_u16()));
         }
-        let (mut scanner, mut bytes) = (FeedScanner::new(name), 0);
+        let mut scanner = FeedScanner::new(name);
+        let mut bytes = 0;
         while let Some(chunk) = response.chunk().await? {
             bytes += chunk.len();
             if bytes > BYTES_MAX {

@@ -37,7 +37,8 @@ pub async fn cluster_jobs(cluster: &RaftNode, job_registry: &JobRegistry) -> (Ve
         let response = cluster.request(node, vec![JOB_STATUS_REQUEST], TIMEOUT).await;
         (node, response.ok().and_then(|bytes| codec::decode::<Vec<JobStatus>>(&bytes).ok()))
     });
-    let (mut all, mut unreachable) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut unreachable = Vec::new();
     for (node, jobs) in join_all(requests).await {
         match jobs {
             Some(jobs) => all.extend(jobs.into_iter().map(|job| job_view(node, job))),

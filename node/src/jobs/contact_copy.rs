@@ -26,7 +26,8 @@ impl Jobs {
 
     /// Goes through the queue once. A domain that fails doesn't hold up the others.
     async fn copy_queued(&self, progress: &JobProgress) -> Result<(), JobError> {
-        let (mut after, mut result) = (None, Ok(()));
+        let mut after = None;
+        let mut result = Ok(());
         while self.cluster.is_leader() {
             let names = copy_contacts_after_transfer::queued(&self.cluster.store().view(), after, BATCH)?;
             after = names.last().cloned();

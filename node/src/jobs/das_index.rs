@@ -26,15 +26,20 @@ impl Jobs {
     /// Runs until the task is dropped.
     pub async fn maintain_das_index(self) {
         let mut job = self.job_registry.register("das-index", JobSpec::DEFAULT);
-        let (store, cancel, progress) = (self.cluster.store(), CancelOnDrop::default(), job.progress());
+        let store = self.cluster.store();
+        let cancel = CancelOnDrop::default();
+        let progress = job.progress();
         // A thread that misses the deadline goes on, so the next run waits for the same one.
-        let (mut loading, mut last_logged) = (None, None);
+        let mut loading = None;
+        let mut last_logged = None;
         job.next_in(Duration::ZERO);
         loop {
             job.wait().await;
             let work = async {
                 if loading.is_none() && store.stats().fingerprints.is_none() {
-                    let (store, cancelled, progress) = (store.clone(), cancel.0.clone(), progress.clone());
+                    let store = store.clone();
+                    let cancelled = cancel.0.clone();
+                    let progress = progress.clone();
                     let should_continue = move || {
                         progress.report();
                         !cancelled.load(Ordering::Acquire)

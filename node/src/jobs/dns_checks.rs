@@ -77,8 +77,8 @@ impl DnsChecks {
     }
 
     fn admits(&self, by: Option<RegistrarId>) -> bool {
-        let (mut requested, minute) =
-            (self.requested.lock().unwrap_or_else(PoisonError::into_inner), now_s() / 60);
+        let mut requested = self.requested.lock().unwrap_or_else(PoisonError::into_inner);
+        let minute = now_s() / 60;
         if requested.0 != minute {
             *requested = (minute, BTreeMap::new());
         }

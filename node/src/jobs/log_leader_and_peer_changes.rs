@@ -42,12 +42,13 @@ impl Jobs {
     /// Runs until the task is dropped. Also tells the metrics whether this node leads.
     pub async fn log_peer_events(self) {
         let mut job = self.job_registry.register("peers", SPEC);
-        let (mut known, started) = (PeerState::default(), Instant::now());
+        let mut known = PeerState::default();
+        let started = Instant::now();
         loop {
             let work = async {
                 let status = self.cluster.status();
-                let (own, now) =
-                    (status.id, PeerState::from_status(status, started.elapsed() >= STARTUP_GRACE));
+                let own = status.id;
+                let now = PeerState::from_status(status, started.elapsed() >= STARTUP_GRACE);
                 self.metrics.set_leader(now.leader == Some(own));
                 for event in now.changes_since(&known) {
                     event.log(own);

@@ -146,7 +146,8 @@ impl Jobs {
         frozen_clock: bool,
     ) {
         let mut job = self.leader_job("scheduler", SCHEDULER);
-        let (progress, mut bootstrapped) = (job.progress(), false);
+        let progress = job.progress();
+        let mut bootstrapped = false;
         let mut last_progress = (self.cluster.store().applied(), Instant::now());
         job.next_in(Duration::ZERO);
         loop {

@@ -32,7 +32,8 @@ impl Jobs {
         let view = self.cluster.view(Freshness::Linearizable).await?;
         let metrics = self.metrics.clone();
         let found = tokio::task::spawn_blocking(move || {
-            let (unpaid, now) = (billing::unpaid_invoices(&view)?, registry::view::state_time(&view));
+            let unpaid = billing::unpaid_invoices(&view)?;
+            let now = registry::view::state_time(&view);
             let overdue =
                 unpaid.iter().filter(|(one, open)| one.status(*open, now) == billing::InvoiceStatus::Overdue);
             metrics.set_receivables(overdue.count(), billing::unassigned_count(&view)?);

@@ -90,8 +90,9 @@ impl Jobs {
         let members = self.cluster.status().members;
         let pages = join_all(members.keys().map(|node| self.counters_of(*node))).await;
         let count = {
-            let (view, now, mut count) =
-                (self.cluster.store().view(), self.cluster.now(), QueryCount::default());
+            let view = self.cluster.store().view();
+            let now = self.cluster.now();
+            let mut count = QueryCount::default();
             for ((node, info), pages) in members.iter().zip(pages) {
                 let is_edge = info.role == RaftRole::Edge;
                 for (boot, totals) in pages {

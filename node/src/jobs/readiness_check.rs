@@ -17,7 +17,8 @@ impl Jobs {
     pub async fn check_readiness(self) {
         let Jobs { cluster, readiness, job_registry, .. } = &self;
         let mut job = job_registry.register("readiness", SPEC);
-        let (mut last_progress, mut is_bootstrapped) = ((cluster.store().applied(), None), false);
+        let mut last_progress = (cluster.store().applied(), None);
+        let mut is_bootstrapped = false;
         loop {
             let work = async {
                 let applied = cluster.store().applied();

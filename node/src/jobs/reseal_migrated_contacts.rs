@@ -22,7 +22,8 @@ impl Jobs {
         }
         let mut newest = ContactId::MAX;
         loop {
-            let (store, keys) = (self.cluster.store().clone(), self.key_ring.keys().clone());
+            let store = self.cluster.store().clone();
+            let keys = self.key_ring.keys().clone();
             let is_leader = self.cluster.is_leader();
             let next = tokio::task::spawn_blocking(move || {
                 let view = store.view();

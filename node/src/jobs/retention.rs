@@ -24,7 +24,8 @@ impl Jobs {
     /// Runs until the task is dropped.
     pub(super) async fn apply_retention(self) {
         let mut job = self.leader_job("retention", SPEC);
-        let (progress, mut last) = (job.progress(), None);
+        let progress = job.progress();
+        let mut last = None;
         loop {
             job.wait().await;
             last = job.run(self.sweep(last, &progress)).await;

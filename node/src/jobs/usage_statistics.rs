@@ -25,7 +25,8 @@ impl Jobs {
     /// Runs until the task is dropped.
     pub async fn count_usage(self, command_log: Option<CommandLog>) {
         let mut job = self.job_registry.register("usage", SPEC);
-        let (progress, mut days) = (job.progress(), BTreeMap::<DayKey, Usage>::new());
+        let progress = job.progress();
+        let mut days = BTreeMap::<DayKey, Usage>::new();
         loop {
             job.wait().await;
             let work = async {

@@ -22,7 +22,9 @@ impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn publish_zones(self) {
         let mut job = self.outgoing_job("zones", SPEC);
-        let (progress, mut follower, mut idle_at) = (job.progress(), ZoneFollower::default(), None);
+        let progress = job.progress();
+        let mut follower = ZoneFollower::default();
+        let mut idle_at = None;
         loop {
             if job.wait().await.was_interrupted {
                 (follower, idle_at) = (ZoneFollower::default(), None);
@@ -45,7 +47,8 @@ impl Jobs {
         follower: &mut ZoneFollower,
         progress: &JobProgress,
     ) -> Result<Option<Duration>, JobError> {
-        let (store, mut own) = (self.cluster.store().clone(), std::mem::take(follower));
+        let store = self.cluster.store().clone();
+        let mut own = std::mem::take(follower);
         let stepped = tokio::task::spawn_blocking(move || (own.step(&store.view()), own));
         let (step, own) = stepped.await?;
         *follower = own;

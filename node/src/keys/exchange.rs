@@ -72,7 +72,8 @@ impl KeyRing {
             KeyRequest::Take { epoch, secret } => {
                 let secret =
                     Secret::new(secret.as_slice().try_into().map_err(|_| KeyRingError::MalformedSecret)?);
-                let (epoch, key_ring) = (*epoch, self.clone());
+                let epoch = *epoch;
+                let key_ring = self.clone();
                 tracing::info!(epoch, from, "a sealing key is offered");
                 let taken = tokio::task::spawn_blocking(move || key_ring.accept_key(epoch, &secret)).await;
                 taken??

@@ -230,7 +230,8 @@ impl KeyRing {
     }
 
     fn describe_mismatch(&self, mismatch: &KeyMismatch) -> String {
-        let (node, import) = (self.bundle.node, "namingo-admin keys import namingo.keys");
+        let node = self.bundle.node;
+        let import = "namingo-admin keys import namingo.keys";
         match mismatch {
             KeyMismatch::Missing { epoch, expected } => format!(
                 "node {node} holds no sealing key of epoch {epoch} ({expected}), and records are sealed with it; run \

@@ -45,7 +45,8 @@ async fn serve(
     socket_dir: Option<&Path>,
     demo: DevMode,
 ) -> Result<AfterStop, FatalError> {
-    let (first, node) = (&clusters[0], file.partitions[0].node);
+    let first = &clusters[0];
+    let node = file.partitions[0].node;
     open_files_and_huge_pages::prepare(&first.limits);
     let load =
         |(section, cluster): (&PartitionSection, _)| start_and_stop::load_bundle(cluster, section.node);
@@ -78,7 +79,8 @@ async fn serve(
     let hangups = certificates::listen_for_sighup(demo)?;
     tasks.spawn(reload_tlds(hangups, file.clone(), table.clone()));
 
-    let ((stop_members, stop), mut members) = (net::shutdown(), JoinSet::new());
+    let (stop_members, stop) = net::shutdown();
+    let mut members = JoinSet::new();
     for (index, (bundle, section)) in bundles.into_iter().zip(&file.partitions).enumerate() {
         let member = PartitionMember {
             table: table.clone(),
@@ -87,7 +89,8 @@ async fn serve(
             challenges: (index == 0).then(|| challenges.clone()),
             stop: stop.clone(),
         };
-        let (cluster, sockets) = (clusters[index].clone(), socket_dir.map(|dir| dir.join(&section.name)));
+        let cluster = clusters[index].clone();
+        let sockets = socket_dir.map(|dir| dir.join(&section.name));
         let span = tracing::error_span!("partition", name = section.name);
         // Opening a state file blocks, after a crash for a long time.
         members.spawn_blocking(move || {

@@ -22,7 +22,8 @@ pub struct ShowHistory {
 impl Query for ShowHistory {
     async fn run(self, context: &Context) -> Result<HistoryView, ApiError> {
         scan(context.view().await?, move |view| {
-            let (kind, from) = (self.kind.into(), self.from.as_deref());
+            let kind = self.kind.into();
+            let from = self.from.as_deref();
             let page = history::history(view, kind, &self.name, from, history::PAGE_MAX)?;
             Ok(HistoryView { entries: page.entries.into_iter().map(Into::into).collect(), next: page.next })
         })

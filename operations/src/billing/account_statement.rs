@@ -33,8 +33,8 @@ pub struct ShowStatement {
 impl Query for ShowStatement {
     async fn run(self, context: &Context) -> Result<StatementPage, ApiError> {
         scan(context.view().await?, move |view| {
-            let (registrar, currency) =
-                (registrar_id(view, &self.registrar)?, parse_currency(&self.currency)?);
+            let registrar = registrar_id(view, &self.registrar)?;
+            let currency = parse_currency(&self.currency)?;
             let from = self.from.as_deref().map(parse_entry_key).transpose()?;
             let mut page = StatementPage { entries: Vec::new(), next: None };
             let mut invoices = InvoiceFinder::default();

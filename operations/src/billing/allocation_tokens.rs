@@ -90,7 +90,9 @@ impl Workflow for CreateToken {
             is_for_transfer: self.for_transfer,
             discount,
         };
-        let (tld, registrars, uses) = (self.zone, self.registrars, self.uses);
+        let tld = self.zone;
+        let registrars = self.registrars;
+        let uses = self.uses;
         let create = billing::TokenCreate { hash: TokenHash::new(&token), tld, terms, registrars, uses };
         let submitted =
             context.submit_or_store(Prepared::new(Command::TokenCreate(Box::new(create)))).await?;

@@ -59,7 +59,8 @@ pub struct StatementImported {
 impl ImportStatement {
     /// What the import would do, and its command. There is none if nothing is new.
     pub async fn plan(self, context: &Context) -> Result<(StatementImported, Option<Prepared>), ApiError> {
-        let (view, context) = (context.view().await?, context.clone());
+        let view = context.view().await?;
+        let context = context.clone();
         scan(view, move |view| {
             let currency = self
                 .currency
@@ -70,7 +71,8 @@ impl ImportStatement {
                 .map_err(|error| ApiError::bad_request("statement", error.to_string()))?;
             mark_other_accounts(view, &mut statement)?;
             let mut result = StatementImported { notices: statement.notices, ..StatementImported::default() };
-            let (mut transactions, mut lines) = (Vec::new(), Vec::new());
+            let mut transactions = Vec::new();
+            let mut lines = Vec::new();
             for line in statement.lines {
                 match new_transaction(&context, view, &line)? {
                     Some(new) => {
@@ -80,7 +82,8 @@ impl ImportStatement {
                     None => result.debits += 1,
                 }
             }
-            let (total, days) = (transactions.len(), days_with_changes(view, &transactions)?);
+            let total = transactions.len();
+            let days = days_with_changes(view, &transactions)?;
             transactions.retain(|new| days.contains(&new.booking.day));
             lines.retain(|line| days.contains(&line.day));
             let import = BankImport { transactions };
@@ -106,7 +109,8 @@ impl Workflow for ImportStatement {
         let (result, prepared) = self.plan(context).await?;
         match prepared {
             Some(prepared) if is_dry_run => {
-                let (by, now) = (context.actor().clone(), context.services().backend.now());
+                let by = context.actor().clone();
+                let now = context.services().backend.now();
                 let refusal = move |view: &View| Ok(apply::early_refusal(view, &by, &prepared.command, now)?);
                 scan(context.view().await?, refusal).await?.map_or(Ok(()), Err)?;
             }
@@ -235,8 +239,9 @@ pub fn bank_transaction_view(
     number: u64,
 ) -> Result<Option<BankTransactionView>, ApiError> {
     let Some(found) = billing::bank_transaction(view, number)? else { return Ok(None) };
-    let (mut shown, key, services) =
-        (to_view(view, Some(number), &found)?, found.booking.sealed_key(), context.services());
+    let mut shown = to_view(view, Some(number), &found)?;
+    let key = found.booking.sealed_key();
+    let services = context.services();
     if let Some(sealed) = sealed_values::get(view, &key)?
         && context.ensure_permission(view, Permission::AccountCredit).is_ok()
     {
@@ -264,7 +269,8 @@ pub struct ListBankTransactions {
 
 impl Query for ListBankTransactions {
     async fn run(self, context: &Context) -> Result<Vec<BankTransactionView>, ApiError> {
-        let (view, context) = (context.view().await?, context.clone());
+        let view = context.view().await?;
+        let context = context.clone();
         scan(view, move |view| {
             let numbers =
                 billing::bank_transactions(view, self.unassigned, self.before.unwrap_or(u64::MAX), PAGE)?;

@@ -25,7 +25,8 @@ pub struct SetBillingProfile {
 impl Mutation for SetBillingProfile {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let edit = |text: Option<String>| text.map(|text| Some(text).filter(|text| !text.is_empty()));
-        let (vat_id, group) = (edit(self.vat_id), edit(self.group));
+        let vat_id = edit(self.vat_id);
+        let group = edit(self.group);
         let set = registrar::RegistrarSetBilling { handle: self.registrar, vat_id, group };
         Ok(Prepared::new(Command::RegistrarSetBilling(set)))
     }

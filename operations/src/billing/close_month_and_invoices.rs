@@ -35,7 +35,8 @@ pub struct CloseMonth {
 
 impl Workflow for CloseMonth {
     async fn execute(self, context: &Context) -> Result<MonthClosed, ApiError> {
-        let (month, rates) = (parse_month(&self.month)?, parse_rates(&self.rates)?);
+        let month = parse_month(&self.month)?;
+        let rates = parse_rates(&self.rates)?;
         let known = rates.clone();
         let all =
             scan(context.view().await?, move |view| Ok(billing::prepare_month_end(view, month, &known)?))
@@ -239,10 +240,12 @@ fn to_view(view: &View, invoice: &Invoice) -> Result<InvoiceView, ApiError> {
 }
 
 fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
-    let (is_invoice, is_payable) = (!invoice.number.is_credit, invoice.payable > 0);
+    let is_invoice = !invoice.number.is_credit;
+    let is_payable = invoice.payable > 0;
     let sign = if invoice.number.is_credit { -1 } else { 1 };
     let money = |units: i64| Money { units: sign * units, currency: invoice.currency }.to_string();
-    let (net, tax) = (invoice.net(), invoice.tax_amount());
+    let net = invoice.net();
+    let tax = invoice.tax_amount();
     InvoiceView {
         number: invoice.number.to_string(),
         of: invoice.corrects.map(|number| number.to_string()),

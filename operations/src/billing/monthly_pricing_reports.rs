@@ -168,7 +168,8 @@ fn by_domain(
     booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
     filter: impl Fn(&PostedEntry) -> bool,
 ) -> Result<BillingReport, ApiError> {
-    let (mut rows, mut totals) = (Vec::new(), BTreeMap::<Currency, i64>::new());
+    let mut rows = Vec::new();
+    let mut totals = BTreeMap::<Currency, i64>::new();
     for item in booked {
         let booked = item?;
         if !filter(&booked) {
@@ -176,7 +177,8 @@ fn by_domain(
         }
         let at = DateTime(booked.at()).to_string();
         let entry = &booked.entry;
-        let (currency, units) = (entry.money.currency, -entry.money.units);
+        let currency = entry.money.currency;
+        let units = -entry.money.units;
         *totals.entry(currency).or_default() += units;
         rows.push(vec![
             at,
@@ -214,7 +216,8 @@ fn special_prices(
     view: &View,
     booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
 ) -> Result<BillingReport, ApiError> {
-    let (mut tlds, mut rows) = (BTreeMap::new(), Vec::new());
+    let mut tlds = BTreeMap::new();
+    let mut rows = Vec::new();
     let mut totals = BTreeMap::<Currency, [i64; 2]>::new();
     for item in booked {
         let booked = item?;
@@ -227,7 +230,8 @@ fn special_prices(
         let Some((_, policy)) = tlds[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
         let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != PriceScope::Everybody);
         let Some(column) = priced_command(entry.kind).filter(|_| is_own) else { continue };
-        let (currency, buyer) = (entry.money.currency, Buyer::default());
+        let currency = entry.money.currency;
+        let buyer = Buyer::default();
         let class = entry.class.as_deref().unwrap_or(STANDARD);
         let general = policy.pricing(currency, &buyer, at).total(class, column, entry.years);
         let general = general.map_or(entry.list_price, |money| money.units);

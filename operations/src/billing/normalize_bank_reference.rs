@@ -12,7 +12,8 @@ pub fn normalize(reference: &str) -> String {
 
 /// The spelling under which a reference is posted already, or else its normalized one.
 pub fn resolve(view: &View, currency: Currency, reference: &str) -> Result<String, StorageError> {
-    let (typed, normalized) = (reference.trim(), normalize(reference));
+    let typed = reference.trim();
+    let normalized = normalize(reference);
     // version 0.1.0 took the quotes in a file for a part of the reference, and 0.2.0 normalized nothing
     let quoted = format!("\"{}\"", typed.replace('"', "\"\""));
     let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(&normalized).into_owned();

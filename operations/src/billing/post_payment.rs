@@ -59,7 +59,8 @@ impl CheckPayments {
 
 impl Query for CheckPayments {
     async fn run(self, context: &Context) -> Result<Vec<Option<String>>, ApiError> {
-        let (max, by) = (CheckPayments::PAYMENTS_MAX, context.actor().clone());
+        let max = CheckPayments::PAYMENTS_MAX;
+        let by = context.actor().clone();
         if self.payments.len() > max {
             return Err(ApiError::bad_request(
                 "too_many_payments",
@@ -84,7 +85,8 @@ fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordP
 }
 
 fn check_payment(view: &View, by: &Actor, payment: PostPayment) -> Result<(), ApiError> {
-    let (payment, now) = (payment_command(view, payment)?, Timestamp(view.header().state_time));
+    let payment = payment_command(view, payment)?;
+    let now = Timestamp(view.header().state_time);
     match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
         Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment),
         Outcome::Refused(refusal) => Err(refusal.into()),
@@ -102,7 +104,8 @@ fn ensure_same_payment(view: &View, payment: &billing::RecordPayment) -> Result<
     if (known.registrar, known.money) == (registrar_id(view, &payment.registrar)?, payment.money) {
         return Ok(());
     }
-    let (money, handle) = (known.money, registrar::handle_of(view, known.registrar)?);
+    let money = known.money;
+    let handle = registrar::handle_of(view, known.registrar)?;
     let reason =
         format!("{reference} is posted as {money} from {handle}; another payment needs another reference");
     Err(ApiError::bad_request("reference_taken", reason))

@@ -27,7 +27,9 @@ impl Query for ListAccounts {
             let selected = self.registrar.as_deref().map(|handle| registrar_id(view, handle)).transpose()?;
             let mut all = Vec::new();
             for one in billing::receivables(view)? {
-                let (id, currency, account) = (one.registrar, one.currency, &one.account);
+                let id = one.registrar;
+                let currency = one.currency;
+                let account = &one.account;
                 if selected.is_some_and(|selected| selected != id) {
                     continue;
                 }
@@ -94,7 +96,8 @@ impl Mutation for SetAccount {
         let currency = parse_currency(&self.currency)?;
         let units = |text: String| parse_amount(&format!("{text} {currency}")).map(|money| money.units);
         let edit = |text: String| (!text.is_empty()).then(|| units(text)).transpose();
-        let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(edit).transpose()?);
+        let limit = self.limit.map(units).transpose()?;
+        let warn = self.warn.map(edit).transpose()?;
         let set = billing::AccountSet { registrar: self.registrar, currency, limit, warn };
         Ok(Prepared::new(Command::AccountSet(set)))
     }

@@ -40,7 +40,8 @@ pub(crate) fn case_effects(view: &View, command: &Command) -> Result<Vec<CaseEff
     let mut all = Vec::new();
     match command {
         Command::DomainCaseOpen(open) => {
-            let (reference, names) = (open.reference.clone(), open.names.clone());
+            let reference = open.reference.clone();
+            let names = open.names.clone();
             all.push(CaseEffect::Open { category: open.category, reference, names });
         }
         Command::DomainCaseAct(act) => {

@@ -63,7 +63,8 @@ impl FeedScanner {
     /// The inner error: the feed is broken.
     pub fn finish(mut self, db: &impl Read) -> Result<Result<FeedMatches, FeedContentError>, StorageError> {
         self.end_line(db)?;
-        let (usable, lines) = (self.usable, self.matches.lines);
+        let usable = self.usable;
+        let lines = self.matches.lines;
         Ok(match self.error {
             Some(error) => Err(error),
             None if usable * 2 < lines => Err(FeedContentError::Unreadable { usable, lines }),
@@ -134,8 +135,8 @@ mod tests {
         hxxp://c[.]example:80/\n192.0.2.1\ncaf\xc3\xa9.example";
 
     fn scan(bytes: &[u8], chunk: usize) -> Result<u64, FeedContentError> {
-        let (view, mut scanner) =
-            (Store::memory(registry::engine::tables::ALL).view(), FeedScanner::new("list"));
+        let view = Store::memory(registry::engine::tables::ALL).view();
+        let mut scanner = FeedScanner::new("list");
         for part in bytes.chunks(chunk) {
             scanner.push(&view, part).unwrap();
             assert!(scanner.line.len() <= LINE_BYTES_MAX);

@@ -40,7 +40,9 @@ impl ReportedDomains {
                 format!("a list has at most {LINES_MAX} lines: split it"),
             ));
         }
-        let (mut found, mut seen, mut bytes) = (ReportedDomains::default(), BTreeSet::new(), 0);
+        let mut found = ReportedDomains::default();
+        let mut seen = BTreeSet::new();
+        let mut bytes = 0;
         for word in words {
             let name = host_of(word).map(|host| domain_above(view, &host)).transpose()?.flatten();
             let registered =
@@ -132,7 +134,8 @@ impl Services {
 
 impl Mutation for OpenDomainCase {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (view, services) = (context.view().await?, context.services());
+        let view = context.view().await?;
+        let services = context.services();
         let found = ReportedDomains::resolve(&view, &self.names)?.ensure_known(self.skip_unknown)?;
         let person = |email| services.seal_reporter(&Person { email, ..Person::default() });
         if self.measure.is_none()

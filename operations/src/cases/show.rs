@@ -93,7 +93,8 @@ impl ListDomainCases {
             }
             (None, None, None) => Box::new((1..=cases::newest(view)?).rev().map(Ok)),
         };
-        let (mut found, mut skip) = (Vec::new(), self.skip.unwrap_or_default());
+        let mut found = Vec::new();
+        let mut skip = self.skip.unwrap_or_default();
         for number in numbers.take(SCANNED_MAX) {
             let number = number?;
             let Some(case) = cases::by_number(view, number)?.and_then(|case| visible(case, own)) else {
@@ -203,10 +204,12 @@ pub struct CaseEntryView {
 
 impl Query for ShowDomainCase {
     async fn run(self, context: &Context) -> Result<DomainCaseDetails, ApiError> {
-        let (view, own) = (context.view().await?, context.actor().registrar());
+        let view = context.view().await?;
+        let own = context.actor().registrar();
         let case = cases::by_number(&view, self.number)?.and_then(|case| visible(case, own));
         let case = case.ok_or_else(|| cases::not_found(self.number))?;
-        let (mut urls, mut history) = (Vec::new(), Vec::new());
+        let mut urls = Vec::new();
+        let mut history = Vec::new();
         for entry in &case.history {
             let evidence: Evidence = open_document(context, &view, entry.document)?.unwrap_or_default();
             for url in evidence.urls {
@@ -246,8 +249,8 @@ pub(crate) fn open_document<T: DeserializeOwned>(
     view: &View,
     id: Option<u64>,
 ) -> Result<Option<T>, ApiError> {
-    let (services, found) =
-        (context.services(), id.map(|id| document::by_id(view, id)).transpose()?.flatten());
+    let services = context.services();
+    let found = id.map(|id| document::by_id(view, id)).transpose()?.flatten();
     Ok(found.map(|found| found.open((&services.keys, &services.repository))).transpose()?)
 }
 

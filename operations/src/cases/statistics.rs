@@ -91,8 +91,10 @@ impl Query for CountDomainCases {
                     counts,
                 ));
             }
-            let (rows, months) = (sums(&all, &[0, 1, 2]), sums(&all, &[0]));
-            let (categories, registrars) = (sums(&all, &[1]), sums(&all, &[2]));
+            let rows = sums(&all, &[0, 1, 2]);
+            let months = sums(&all, &[0]);
+            let categories = sums(&all, &[1]);
+            let registrars = sums(&all, &[2]);
             Ok(CaseStatistics {
                 from: from.to_string(),
                 to: to.to_string(),

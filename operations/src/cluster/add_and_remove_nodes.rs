@@ -72,7 +72,8 @@ impl Workflow for RemoveNode {
     async fn execute(self, context: &Context) -> Result<NodeRemoved, ApiError> {
         // This waits for a leader, so that the checks below see the cluster as the removal would.
         let view = context.view().await;
-        let (id, known) = (self.id, context.services().control.membership().await);
+        let id = self.id;
+        let known = context.services().control.membership().await;
         let explain = |error: ApiError| match error.reason == ApiError::NO_LEADER {
             true => no_leader(id, known.voters.len()),
             false => error,
@@ -126,7 +127,8 @@ pub struct CertifyNode {
 
 impl Workflow for CertifyNode {
     async fn execute(self, context: &Context) -> Result<NodeCertified, ApiError> {
-        let (id, known) = (self.id, context.services().control.membership().await);
+        let id = self.id;
+        let known = context.services().control.membership().await;
         known.ensure_cluster(&self.cluster_id)?;
         let certificate = parse_fingerprint(&self.certificate)?;
         if known.leader == Some(id) && known.voters.len() > 1 {

@@ -34,7 +34,8 @@ pub struct ListDisclosures {
 
 impl Query for ListDisclosures {
     async fn run(self, context: &Context) -> Result<Vec<DisclosureView>, ApiError> {
-        let (view, at) = (context.view().await?, context.services().backend.now());
+        let view = context.view().await?;
+        let at = context.services().backend.now();
         let found = match self.all {
             true => disclosure::list_decided(&view, None, LIST_MAX)?,
             false => disclosure::list_open(&view, LIST_MAX)?,
@@ -65,7 +66,8 @@ impl Mutation for ShowDisclosure {
 impl Workflow for ShowDisclosure {
     /// Shows personal data only after the journal has recorded the access.
     async fn execute(self, context: &Context) -> Result<DisclosureDetails, ApiError> {
-        let (number, at) = (DisclosureId(self.number), context.services().backend.now());
+        let number = DisclosureId(self.number);
+        let at = context.services().backend.now();
         let (request, documents) = {
             let view = context.view().await?;
             let request = find_request(&view, number)?;
@@ -112,8 +114,9 @@ impl fmt::Debug for ProposeDisclosure {
 
 impl Mutation for ProposeDisclosure {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (number, fields, reason) =
-            (DisclosureId(self.number), parse_claims(&self.fields)?, self.reason.trim());
+        let number = DisclosureId(self.number);
+        let fields = parse_claims(&self.fields)?;
+        let reason = self.reason.trim();
         if reason.is_empty() || reason.chars().count() > disclosure::REASON_MAX {
             let why =
                 format!("say why, in {} characters at most: the requester reads it", disclosure::REASON_MAX);
@@ -281,7 +284,8 @@ fn find_request(view: &View, number: DisclosureId) -> Result<DisclosureRequest, 
 }
 
 fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Timestamp) -> DisclosureView {
-    let (proposal, decision) = (request.proposal.as_ref(), request.decision.as_ref());
+    let proposal = request.proposal.as_ref();
+    let decision = request.decision.as_ref();
     let received = request.received.unwrap_or(request.submitted);
     let proposer = proposal.map(|proposal| proposal.by.to_string());
     let users = decision.map(|decision| decision.deciders.iter().map(ToString::to_string).collect());

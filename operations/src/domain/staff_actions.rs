@@ -66,7 +66,8 @@ pub struct UpdateDomain {
 
 impl Mutation for UpdateDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (view, reason) = (context.view().await?, self.reason.clone());
+        let view = context.view().await?;
+        let reason = self.reason.clone();
         // the rule asks for this permission only if nothing else changes
         if self.add.iter().chain(&self.remove).any(|word| Status::parse(word) == Some(Status::ServerHold)) {
             context.ensure_permission(&view, Permission::DomainHold)?;
@@ -158,7 +159,8 @@ impl Mutation for RestoreDomain {
 impl RestoreDomain {
     /// Restores with a report that is separate from the reason. It is sealed, because it may contain personal data.
     pub fn prepare_with_report(self, context: &Context, report: &str) -> Result<Prepared, ApiError> {
-        let (services, name) = (context.services(), CommandField::Object.parse_name(&self.name)?);
+        let services = context.services();
+        let name = CommandField::Object.parse_name(&self.name)?;
         let report =
             domain::seal_report(&services.keys, &services.repository, name.as_str(), random()?, report)
                 .map_err(|_| no_keys())?;

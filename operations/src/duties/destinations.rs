@@ -106,7 +106,8 @@ struct Draft {
 
 impl Draft {
     async fn load(context: &Context, tld: &str, channel: Channel) -> Result<Draft, ApiError> {
-        let (view, services) = (context.view().await?, context.services());
+        let view = context.view().await?;
+        let services = context.services();
         let (tld, _) = find_tld(&view, tld)?;
         let endpoint = delivery::destination(&view, &tld, channel)?.map(|old| old.endpoint);
         let credentials =

@@ -128,7 +128,8 @@ impl Query for ListDuties {
 }
 
 fn to_view(is_current: bool, duty: Duty) -> DutyView {
-    let (kind, revision) = (duty.id.kind, duty.delivery.as_ref().map(|it| it.revision));
+    let kind = duty.id.kind;
+    let revision = duty.delivery.as_ref().map(|it| it.revision);
     let record = duty.delivery.unwrap_or_default();
     let file = |file: delivery::DeliveredFile| DepositFileView {
         name: file.name,
@@ -177,8 +178,10 @@ pub struct ResendDelivery {
 
 impl Mutation for ResendDelivery {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (view, kind) = (context.view().await?, self.kind.delivery_kind());
-        let ((tld, _), now) = (find_tld(&view, &self.tld)?, Timestamp(view.header().state_time));
+        let view = context.view().await?;
+        let kind = self.kind.delivery_kind();
+        let (tld, _) = find_tld(&view, &self.tld)?;
+        let now = Timestamp(view.header().state_time);
         let period = match self.period.as_deref() {
             Some(text) if kind.is_monthly() => Month::parse(text).map(Month::start),
             Some(text) => Timestamp::parse(text).map(delivery::midnight),

@@ -148,7 +148,8 @@ impl Importer {
     }
 
     fn password(&self, handle: &str) -> Result<Sealed, ConvertError> {
-        let (salt, secret) = (random()?, random::<32>()?);
+        let salt = random()?;
+        let secret = random::<32>()?;
         let hash = self.password.get_or_init(|| password_hash::hash(salt, &BASE64_STANDARD.encode(secret)));
         let sealed = password_hash::seal_hash(&self.keys, &self.repository.name, handle, self.nonce()?, hash);
         Ok(sealed?)

@@ -52,12 +52,15 @@ impl Stream for ExportRegistry {
         let view = context.view().await?;
         let deposit_services = self.deposit.then(|| services.control.deposit_services(&view)).transpose()?;
         let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
-        let (keys, repository) = (services.keys.clone(), services.repository.clone());
-        let (state_time, random) = (view.header().state_time, u64::from_be_bytes(random()?));
+        let keys = services.keys.clone();
+        let repository = services.repository.clone();
+        let state_time = view.header().state_time;
+        let random = u64::from_be_bytes(random()?);
         tokio::task::spawn_blocking(move || {
             let mut out = JsonLines { chunks: &chunks, buffer: Vec::new() };
             let send = || {
-                let (mut view, at) = (view, Timestamp(state_time));
+                let mut view = view;
+                let at = Timestamp(state_time);
                 let mut deposit = None;
                 if let Some(services) = deposit_services {
                     view = delivery::settled(&view, at)?;

@@ -33,11 +33,15 @@ pub struct DryRunImport {
 
 impl Query for DryRunImport {
     async fn run(self, context: &Context) -> Result<ImportDryRun, ApiError> {
-        let (view, services) = (context.view().await?, context.services());
-        let (tlds, at) = (find_tlds(&view, &self.zones)?, services.backend.now());
+        let view = context.view().await?;
+        let services = context.services();
+        let tlds = find_tlds(&view, &self.zones)?;
+        let at = services.backend.now();
         let importer = Importer::new(&services.keys, &view, self.watermark)?;
         scan(view, move |view| {
-            let (mut report, mut items, mut positions) = (ImportDryRun::default(), Vec::new(), Vec::new());
+            let mut report = ImportDryRun::default();
+            let mut items = Vec::new();
+            let mut positions = Vec::new();
             for (n, object) in self.objects.into_iter().enumerate() {
                 match importer.convert(object) {
                     Ok(item) => {

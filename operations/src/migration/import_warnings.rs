@@ -118,7 +118,8 @@ fn for_domain(
             || !roles.iter().all(|role| domain.contacts.iter().any(|(is, _)| is == role))
     });
     let has_name_servers = domain.name_servers != registry::domain::NameServers::default();
-    let (unicode, tables) = (idn::u_label(name.label()), idn::table_set(view, &policy.idn)?);
+    let unicode = idn::u_label(name.label());
+    let tables = idn::table_set(view, &policy.idn)?;
     let mut notes = applicable([
         (lacks_contacts, Kept, "has fewer contacts than the TLD requires: its next update must add them"),
         (
@@ -164,7 +165,8 @@ fn for_domain(
 }
 
 fn for_periods(domain: &ImportedDomain, stored: &Domain, at: Timestamp) -> Vec<Note> {
-    let (mut stages, mut graces) = (Vec::new(), Vec::new());
+    let mut stages = Vec::new();
+    let mut graces = Vec::new();
     for period in &domain.rgp {
         match *period {
             ImportedRgpStatus::Grace { until, years, .. } => graces.push((until, years)),

@@ -69,8 +69,8 @@ impl Findings {
                 format!("more than {RECORDS_MAX} records have this address; name contacts by their handles");
             return Err(ApiError::bad_request("too_many_records", message));
         }
-        let (retention_reason, retained_until) =
-            (retention_reason.map(str::to_owned), retained_until.map(DateTime));
+        let retention_reason = retention_reason.map(str::to_owned);
+        let retained_until = retained_until.map(DateTime);
         self.records.push(SubjectRecord {
             kind: kind.into(),
             id: id.into(),
@@ -230,7 +230,8 @@ impl Subject {
     fn disclosure_requests(&self, view: &View, found: &mut Findings) -> Result<(), ApiError> {
         for row in view.range(&DISCLOSURE, ..) {
             let (number, request) = row?;
-            let (id, kept) = (number.to_string(), (Some("accountability"), request.documents_kept_until()));
+            let id = number.to_string();
+            let kept = (Some("accountability"), request.documents_kept_until());
             if let Some(own) = self.application(&request)?.filter(|it| self.has_address(&it.email)) {
                 let fields = vec![
                     field("name", own.name),

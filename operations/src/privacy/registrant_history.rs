@@ -44,15 +44,16 @@ impl Workflow for ShowRegistrantHistory {
     async fn execute(self, context: &Context) -> Result<Vec<HoldingView>, ApiError> {
         let ascii = view::parse_name(&self.name).map(|name| name.to_string()).unwrap_or(self.name);
         let name = CommandField::Object.parse_name(&ascii)?;
-        let (now, start) =
-            (context.services().backend.now(), Timestamp::parse(&self.on.0.date()).unwrap_or(self.on.0));
+        let now = context.services().backend.now();
+        let start = Timestamp::parse(&self.on.0.date()).unwrap_or(self.on.0);
         if start > now {
             return Err(ApiError::bad_request("on", format!("{} is in the future", start.date())));
         }
         let lookup = Command::RegistrantLookup(RegistrantLookup { name: name.to_string() });
         let own = context.clone();
         let found = scan(context.view().await?, move |view| {
-            let (services, mut all) = (own.services(), Vec::new());
+            let services = own.services();
+            let mut all = Vec::new();
             for holding in holdings(view, &name, &(start..start.plus_days(1).min(now.plus_ms(1))))? {
                 let open = |(handle, sealed): (&String, _)| {
                     contact::open(&services.keys, &services.repository, handle, sealed)

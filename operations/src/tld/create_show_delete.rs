@@ -98,7 +98,8 @@ impl Mutation for CreateTld {
         if !self.adopt_hosts {
             return Ok(Prepared::new(Command::TldCreate(Box::new(create))));
         }
-        let (tlds, new_tld) = (vec![create.name.clone()], Some(Box::new(create)));
+        let tlds = vec![create.name.clone()];
+        let new_tld = Some(Box::new(create));
         let begin = registry::import::ImportBegin { tlds, source: [0; 32], new_tld };
         Ok(Prepared::with_reason(Command::ImportBegin(begin), "a new TLD adopts the hosts below it".into()))
     }
@@ -178,7 +179,8 @@ pub(crate) fn find_tld(view: &View, text: &str) -> Result<(DomainName, Tld), Api
 }
 
 fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError> {
-    let (mut reserved, mut blocked) = (0, 0);
+    let mut reserved = 0;
+    let mut blocked = 0;
     for item in tld::label_entries(view, tld.id, String::new())? {
         match item?.1.kind {
             Some(tld::ReservationType::Reserved | tld::ReservationType::Token) => reserved += 1,

@@ -146,12 +146,14 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
     let work: Vec<_> = std::mem::take(&mut batch.labels)
         .into_iter()
         .map(|label| {
-            let (context, command) = (context.clone(), batch.command_for(&label));
+            let context = context.clone();
+            let command = batch.command_for(&label);
             async move { (label, context.execute(context.actor(), command).await) }
         })
         .collect();
     let mut results = stream::iter(work).buffered(CONCURRENCY);
-    let (mut changed, mut unapproved) = (LabelsChanged::default(), BTreeSet::new());
+    let mut changed = LabelsChanged::default();
+    let mut unapproved = BTreeSet::new();
     while let Some((label, result)) = results.next().await {
         match result {
             Ok((_, reply)) => {
@@ -230,7 +232,8 @@ impl Query for ListLabels {
             let mut labels = Vec::new();
             for item in tld::label_entries(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
                 let (label, entry) = item?;
-                let (kind, class) = (entry.kind.map(ReservationKind::from), entry.class.map(Into::into));
+                let kind = entry.kind.map(ReservationKind::from);
+                let class = entry.class.map(Into::into);
                 labels.push(LabelView { label, kind, since: DateTime(entry.since), note: entry.note, class });
             }
             let more = labels.len() > PAGE;

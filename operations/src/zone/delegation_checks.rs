@@ -44,9 +44,12 @@ pub enum DelegationCheckError {
 
 impl Workflow for CheckDelegation {
     async fn execute(self, context: &Context) -> Result<DelegationChecked, ApiError> {
-        let (name, by) = (parse_zone(&self.name)?, context.actor().registrar());
+        let name = parse_zone(&self.name)?;
+        let by = context.actor().registrar();
         let target = {
-            let (view, about, object) = (context.view().await?, CommandField::Object, name.to_string());
+            let view = context.view().await?;
+            let about = CommandField::Object;
+            let object = name.to_string();
             if restore_hold::since(&view)?.is_some() {
                 let message =
                     "a restored registry asks no name servers until `namingo-admin restore-hold resume`";
@@ -131,13 +134,15 @@ pub struct DelegationScanView {
 fn scan_view(scan: &ScanProgress) -> DelegationScanView {
     let time =
         |seconds: u64| DateTime(Timestamp(i64::try_from(seconds).unwrap_or_default().saturating_mul(1000)));
-    let (started, finished) = (time(scan.started_s), scan.finished_s.map(time));
+    let started = time(scan.started_s);
+    let finished = scan.finished_s.map(time);
     DelegationScanView { started, finished, checked: scan.checked, faulty: scan.faulty }
 }
 
 impl Query for ListDelegationFindings {
     async fn run(self, context: &Context) -> Result<DelegationFindingsPage, ApiError> {
-        let (view, own) = (context.view().await?, context.actor().registrar());
+        let view = context.view().await?;
+        let own = context.actor().registrar();
         let sponsor = match (own, self.registrar.as_deref()) {
             (None, Some(handle)) => Some(registrar::acting_for(&view, context.actor(), Some(handle))?),
             _ => own,

@@ -75,7 +75,8 @@ impl ProviderKey {
 
 impl Workflow for AddProvider {
     async fn execute(self, context: &Context) -> Result<ProviderAdded, ApiError> {
-        let (services, secondaries) = (context.services(), parse_secondaries(&self.servers)?);
+        let services = context.services();
+        let secondaries = parse_secondaries(&self.servers)?;
         let generated: [u8; TSIG_SECRET_LEN] = random()?;
         let (own_key, secret) = self.key.as_ref().map(ProviderKey::parse).transpose()?.unzip();
         let secret = secret.unwrap_or_else(|| generated.to_vec());

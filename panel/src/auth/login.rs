@@ -90,7 +90,8 @@ fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>)
 pub async fn login(ctx: RequestContext) -> PageResult {
     let now = ctx.panel.services.backend.now();
     if !ctx.form.has("first") {
-        let (name, password) = (ctx.form.get("name").to_lowercase(), ctx.form.raw("password").into());
+        let name = ctx.form.get("name").to_lowercase();
+        let password = ctx.form.raw("password").into();
         return Ok(code_page(&ctx, &PasswordStep { name, password, at: now }, None)?.into());
     }
     let again =
@@ -140,9 +141,12 @@ async fn check_password<T: Send + 'static>(
     more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
 ) -> Result<Option<T>, PageError> {
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
-    let (ctx, name, password) = (ctx.clone(), name.to_owned(), password.to_owned());
+    let ctx = ctx.clone();
+    let name = name.to_owned();
+    let password = password.to_owned();
     let verified = tokio::task::spawn_blocking(move || {
-        let (_permit, services) = (permit, &ctx.panel.services);
+        let _permit = permit;
+        let services = &ctx.panel.services;
         let keys = (&*services.keys, services.repository.as_str());
         let user = auth::verify_password(&ctx.view, keys, (&name, &password), services.backend.now());
         let user = user.map_err(|error| PageError::Internal(format!("{error:?}")))?;

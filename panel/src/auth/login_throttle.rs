@@ -75,7 +75,8 @@ impl LoginThrottle {
 
     /// Begins an attempt, and with it the next pause. The error says when the current pause ends.
     fn try_begin(&self, keys: &[String]) -> Result<(), Instant> {
-        let (mut all, now) = (self.lock(), Instant::now());
+        let mut all = self.lock();
+        let now = Instant::now();
         let next = keys.iter().filter_map(|key| Some(all.get(key)?.next)).max();
         if let Some(next) = next.filter(|next| *next > now) {
             return Err(next);
@@ -90,7 +91,8 @@ impl LoginThrottle {
 
     /// Counts a failure. The first key names who tried; the others are shared, like the user name that was tried.
     pub fn record_failure(&self, keys: &[String]) {
-        let (mut all, now) = (self.lock(), Instant::now());
+        let mut all = self.lock();
+        let now = Instant::now();
         for (position, key) in keys.iter().enumerate() {
             let pause_max_s = if position == 0 { PAUSE_MAX_S } else { SHARED_PAUSE_MAX_S };
             // a full table must not make further guesses free
@@ -121,7 +123,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn pause_grows_with_failures_and_expires() {
-        let (throttle, eve) = (LoginThrottle::default(), ["eve".to_owned()]);
+        let throttle = LoginThrottle::default();
+        let eve = ["eve".to_owned()];
         let mut pauses = Vec::new();
         for _ in 0..11 {
             pauses.push(throttle.pause("eve").as_secs());

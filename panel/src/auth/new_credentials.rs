@@ -73,7 +73,8 @@ impl<'a> Authenticator<'a> {
 
     /// What to do, the QR code, and the key for those who can't scan.
     pub fn instructions(&self) -> Vec<Line> {
-        let (ctx, key) = (self.ctx, TotpSecret::new(self.bytes).to_base32());
+        let ctx = self.ctx;
+        let key = TotpSecret::new(self.bytes).to_base32();
         let issuer = percent_encode(&Brand::load(&ctx.view, ctx.texts).name.replace([':', '/'], " "));
         let uri = format!("otpauth://totp/{issuer}:{}?secret={key}&issuer={issuer}", self.user);
         let groups: Vec<_> = key.as_bytes().chunks(4).map(String::from_utf8_lossy).collect();
@@ -91,11 +92,13 @@ impl<'a> Authenticator<'a> {
 
     /// The sealed secret and the number of its code, if the form's code shows that the app has it.
     pub fn verify(&self) -> Result<Result<(Sealed, u64), FieldError>, PageError> {
-        let (panel, secret) = (&self.ctx.panel, TotpSecret::new(self.bytes));
+        let panel = &self.ctx.panel;
+        let secret = TotpSecret::new(self.bytes);
         let Some(code) = secret.verify(self.ctx.form.get("code"), wall_clock()) else {
             return Ok(Err(("code", "code-wrong")));
         };
-        let (keys, repository) = (&panel.services.keys, &panel.services.repository);
+        let keys = &panel.services.keys;
+        let repository = &panel.services.repository;
         let sealed = auth::seal_totp_secret(keys, repository, self.user, panel.random_bytes(), &secret);
         Ok(Ok((sealed.map_err(|error| PageError::Internal(error.to_string()))?, code)))
     }

@@ -82,7 +82,8 @@ pub fn creation_form(
     present: &[Passkey],
     form: Form,
 ) -> Option<PasskeyForm> {
-    let (rp_id, id) = (rp_id(ctx)?, user_handle(ctx, user)?);
+    let rp_id = rp_id(ctx)?;
+    let id = user_handle(ctx, user)?;
     let entity =
         PublicKeyCredentialUserEntity { name: Username::try_from(user).ok()?, id: &id, display_name: None };
     let known = present.iter().filter_map(|passkey| CredentialId::try_from(passkey.id.clone()).ok());
@@ -132,7 +133,9 @@ pub fn verify_request(ctx: &RequestContext, user: &str, passkeys: &[Passkey]) ->
     let (state, challenge) = sent_challenge(ctx, "get", user)?;
     let answer = DiscoverableAuthentication16::from_json_custom(ctx.form.get("passkey").as_bytes());
     let answer = answer.inspect_err(log).ok()?;
-    let (id, handle, host) = (answer.raw_id(), user_handle(ctx, user)?, relying_party(ctx)?);
+    let id = answer.raw_id();
+    let handle = user_handle(ctx, user)?;
+    let host = relying_party(ctx)?;
     let passkey =
         passkeys.iter().find(|passkey| passkey.id == *id.inner() && passkey.relying_party == host)?;
     let key = StaticState::<PublicKey>::decode(passkey.public_key.as_slice()).ok()?;

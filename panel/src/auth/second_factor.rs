@@ -78,7 +78,8 @@ pub async fn open_session(
     replaces: Option<SessionToken>,
 ) -> Result<Result<String, Refusal>, PageError> {
     let secret: [u8; 32] = ctx.panel.random_bytes();
-    let (name, token) = (user.name.clone(), auth::token(&secret));
+    let name = user.name.clone();
+    let token = auth::token(&secret);
     let command = match (proof, replaces) {
         (Proof::Totp(code), None) => Command::SessionBegin(SessionBegin { user: name, token, code }),
         (Proof::Totp(code), Some(old)) => {

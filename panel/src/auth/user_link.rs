@@ -21,7 +21,8 @@ use registry::{
 };
 
 async fn open(ctx: &RequestContext) -> Result<OpenedUserLink, PageError> {
-    let (throttle, services) = (&ctx.panel.memory.link_throttle, &ctx.panel.services);
+    let throttle = &ctx.panel.memory.link_throttle;
+    let services = &ctx.panel.services;
     if throttle.is_blocked(ctx.peer) {
         return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
     }
@@ -158,7 +159,8 @@ pub async fn request_reset(ctx: RequestContext) -> PageResult {
     if !throttle.admit(ctx.peer) {
         return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
     }
-    let (services, name) = (ctx.panel.services.clone(), ctx.form.get("name").to_lowercase());
+    let services = ctx.panel.services.clone();
+    let name = ctx.form.get("name").to_lowercase();
     if registry::auth::user_by_name(&ctx.view, &name)?.is_some() {
         let command = Command::PasswordResetRequest(PasswordResetRequest { name });
         tokio::spawn(async move {

@@ -76,13 +76,15 @@ impl Chart {
             series.iter().filter(|s| s.below == below).map(|s| s.values.get(at).copied().unwrap_or(0)).sum()
         };
         let highest = |below| (0..categories.len()).map(|at| sum(below, at)).max().unwrap_or(0);
-        let (up, down) = (highest(false).max(1), highest(true));
+        let up = highest(false).max(1);
+        let down = highest(true);
         let scale = PLOT_HEIGHT / (up + down) as f64;
         let baseline = 8.0 + up as f64 * scale;
         let step = (100.0 - PLOT_LEFT) / categories.len().max(1) as f64;
         let mut elements = grid(up, baseline, scale);
         for at in 0..categories.len() {
-            let (mut above, mut under) = (baseline, baseline + 1.0);
+            let mut above = baseline;
+            let mut under = baseline + 1.0;
             for one in series {
                 let height = one.values.get(at).copied().unwrap_or(0) as f64 * scale;
                 if height == 0.0 {
@@ -155,7 +157,8 @@ impl Chart {
         let step = 100.0 / values.len().max(1) as f64;
         let mut points = String::new();
         for (at, value) in values.iter().enumerate() {
-            let (x, y) = (step * at as f64, height(*value as f64));
+            let x = step * at as f64;
+            let y = height(*value as f64);
             points.push_str(&format!("{x:.2},{y:.2} {:.2},{y:.2} ", x + step));
         }
         let baseline = height(0.0);

@@ -272,7 +272,9 @@ fn daily_table(
                 group.number += 1;
                 group.units += entry.money.units;
             } else {
-                let (tld, units, balance) = (entry.tld, entry.money.units, entry.balance);
+                let tld = entry.tld;
+                let units = entry.money.units;
+                let balance = entry.balance;
                 groups.push(DayGroup { name, tld, number: 1, units, balance });
             }
         }
@@ -343,7 +345,9 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
         "charge",
         "invoice",
     ];
-    let (id, from, tlds) = (owner.id, start_cursor(ctx)?, tld_names(ctx)?);
+    let id = owner.id;
+    let from = start_cursor(ctx)?;
+    let tlds = tld_names(ctx)?;
     let newest = billing::entries(&ctx.view, id, currency, from).next().transpose()?;
     if newest.as_ref().is_some_and(|posted| posted.entry.registrar != id) {
         return Err(PageError::NotFound);
@@ -450,14 +454,16 @@ fn parse_limits(ctx: &RequestContext, registrar: &str) -> Option<SetAccount> {
         "" => Some(None),
         _ => ctx.form.amount(name, currency).map(|units| Some(currency.format_amount(units))),
     };
-    let (limit, warn) = (optional("limit")?, optional("warn")?);
+    let limit = optional("limit")?;
+    let warn = optional("warn")?;
     Some(SetAccount { registrar: registrar.into(), currency: currency.to_string(), limit, warn })
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
     let owner = account_in_path(&ctx)?;
     let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
-    let (handle, name) = (&owner.registrar.handle, owner.registrar.profile.name.as_str());
+    let handle = &owner.registrar.handle;
+    let name = owner.registrar.profile.name.as_str();
     let dialog = |title| Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), &owner.path);
     if ctx.form.has("amount") {
         if let Some(payment) = parse_payment(&ctx, handle) {

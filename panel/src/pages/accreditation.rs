@@ -54,7 +54,8 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let (form, page) = (&ctx.form, page(&ctx));
+    let form = &ctx.form;
+    let page = page(&ctx);
     let iana_id = match ctx.number("iana", "iana-id") {
         Ok(number) => number,
         Err(error) => return Ok(PageResponse::form_error(page, error)),
@@ -83,7 +84,8 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     };
     let title = ctx.t_args("accredit-title", &[("name", form.get("name").into())]);
     let dialog = |to: String| Dialog::new(title, ctx.t("accredit-button"), to).back("/registrars/new");
-    let (name, email) = (form.get("user").to_lowercase(), form.non_empty("user_email"));
+    let name = form.get("user").to_lowercase();
+    let email = form.non_empty("user_email");
     if name.is_empty() && email.is_none() {
         let dialog = dialog(registrars::path(&registrar.handle));
         return preview::propose(&ctx, with_reason(&ctx, registrar), dialog, Some(page)).await;

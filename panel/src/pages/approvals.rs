@@ -169,7 +169,8 @@ async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Resu
 pub async fn decide(ctx: RequestContext) -> PageResult {
     let (number, approval) = find(&ctx)?;
     let word = if ctx.form.get("say") == "grant" { "grant" } else { "refuse" };
-    let (title, to) = (title(&ctx, &approval), format!("/approvals/{number}"));
+    let title = title(&ctx, &approval);
+    let to = format!("/approvals/{number}");
     if ctx.form.has("all") {
         let all = pending_in_batch(&ctx, &approval)?;
         let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);

@@ -26,7 +26,8 @@ fn voters(health: &ClusterStatus) -> impl Iterator<Item = &MemberStatus> {
 
 /// How many voters can fail before the cluster stops writing.
 fn fault_tolerance(health: &ClusterStatus) -> usize {
-    let (all, up) = (voters(health).count(), voters(health).filter(|member| member.reachable).count());
+    let all = voters(health).count();
+    let up = voters(health).filter(|member| member.reachable).count();
     up.saturating_sub(all / 2 + 1)
 }
 
@@ -112,7 +113,8 @@ fn elections_card(ctx: &RequestContext, health: &ClusterStatus, elections: &[Ele
         Column::new(ctx.t("election-led")),
         Column::number(ctx.t("election-term")).secondary(),
     ];
-    let (mut table, mut next) = (Table::new(ctx.t("elections"), columns), None::<i64>);
+    let mut table = Table::new(ctx.t("elections"), columns);
+    let mut next = None::<i64>;
     for election in elections {
         let led = match next.replace(election.at.0) {
             Some(end) => Inline::Text(ctx.texts.duration(end - election.at.0)),
@@ -181,7 +183,8 @@ async fn backup_status(ctx: &RequestContext) -> Line {
     let mut line: Line = match &status.last {
         None => Inline::warning(ctx.t("backup-none")).into(),
         Some(last) => {
-            let (at, age) = (last.time.0, ctx.texts.relative_time(now, last.time.0));
+            let at = last.time.0;
+            let age = ctx.texts.relative_time(now, last.time.0);
             let is_old = now.0 - at.0 > BACKUP_WARNING_MS;
             let mib = last.octets.div_ceil(1 << 20);
             let args = [("date", ctx.texts.date_time(at).into()), ("n", mib.into())];
@@ -201,8 +204,8 @@ async fn backup_status(ctx: &RequestContext) -> Line {
 pub async fn show(ctx: RequestContext) -> PageResult {
     let health = ctx.panel.services.control.cluster_status().await;
     let voters = voters(&health).count() as u64;
-    let (spare, applied) =
-        (fault_tolerance(&health) as u64, health.members.iter().filter_map(|m| m.applied).max());
+    let spare = fault_tolerance(&health) as u64;
+    let applied = health.members.iter().filter_map(|m| m.applied).max();
     let leader = match health.leader {
         Some(leader) => ctx.t_args("leader-is", &[("node", leader.into()), ("term", health.term.into())]),
         None => ctx.t("leader-none"),

@@ -426,10 +426,8 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let new =
         UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, (&old, data), true, random);
     let update = ReplaceContactData { handle: contact.handle.clone(), data: new.map_err(seal_error)? };
-    let (title, to) = (
-        ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]),
-        path(&contact.handle),
-    );
+    let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
+    let to = path(&contact.handle);
     let dialog = Dialog::new(title, ctx.t("act-update-button"), &to).back(format!("{to}/update"));
     preview::propose(&ctx, update, dialog, Some(edit_page(&ctx, &contact)?)).await
 }

@@ -96,7 +96,8 @@ async fn execute(
     let repository = ctx.panel.repository(&view)?;
     let keys = sealing_context(ctx, &repository);
     let text = CollectionCode::format(ctx.panel.random_bytes());
-    let (code, fields): (_, Claims) = (CollectionCode::hash(&text), body.fields.iter().copied().collect());
+    let code = CollectionCode::hash(&text);
+    let fields: Claims = body.fields.iter().copied().collect();
     let needed = match DomainName::parse(&body.name) {
         Ok(name) => disclosure::automatic_disclosure(&view, &name, (account.kind, &body.ground, fields))?,
         Err(_) => None,

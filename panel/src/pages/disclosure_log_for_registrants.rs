@@ -48,7 +48,8 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
         let data = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
         Ok(link.is_valid_for(&ctx.panel.services.keys, &data.map_err(seal_error)?.email))
     };
-    let (mut registrants, mut requests) = (Vec::new(), Vec::new());
+    let mut registrants = Vec::new();
+    let mut requests = Vec::new();
     for number in &link.numbers {
         match link.link.purpose {
             LinkPurpose::Log if is_for(ContactId(*number))? => registrants.push(ContactId(*number)),

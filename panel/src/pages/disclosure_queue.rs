@@ -99,8 +99,8 @@ fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, Disclosure
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let (waiting, answered) =
-        (disclosure::list_open(&ctx.view, ROWS)?, disclosure::list_decided(&ctx.view, None, ROWS / 4)?);
+    let waiting = disclosure::list_open(&ctx.view, ROWS)?;
+    let answered = disclosure::list_decided(&ctx.view, None, ROWS / 4)?;
     let card = |id, title: &str, none: &str, all: &[(DisclosureId, DisclosureRequest)]| {
         let (title, card) = (ctx.t(title), Card::new(id, ctx.t(title)));
         match all.is_empty() {
@@ -147,7 +147,8 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
 /// What staff read to decide: the application, and only those fields of the registrant that could be disclosed.
 fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[Card; 2], PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
-    let (keys, documents) = (sealing_context(ctx, &repository), &request.documents);
+    let keys = sealing_context(ctx, &repository);
+    let documents = &request.documents;
     let application = documents.application.as_ref();
     let application: Option<DisclosureApplication> = application
         .map(|sealed| disclosure::open(keys, (&request.code, Paper::Application), sealed))
@@ -323,7 +324,8 @@ fn decision_forms(
 
 pub async fn propose(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
-    let (disclosed, text) = (checked_claims(&ctx), ctx.form.get("reason"));
+    let disclosed = checked_claims(&ctx);
+    let text = ctx.form.get("reason");
     if text.is_empty() || text.chars().count() > disclosure::REASON_MAX {
         let page = page(&ctx, number, &request, None)?;
         return Ok(PageResponse::form_error(page, ctx.t("desk-reason-missing")));

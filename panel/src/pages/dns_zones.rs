@@ -110,7 +110,8 @@ fn signing_sections(ctx: &RequestContext, zone: &str, signing: &SigningView) -> 
             (Some(_), true) => ctx.t("dns-in-parent-yes"),
             (Some(_), false) => ctx.t("dns-in-parent-no"),
         };
-        let (tag, algorithm) = (Inline::Code(key.tag.to_string()), key.algorithm.to_string());
+        let tag = Inline::Code(key.tag.to_string());
+        let algorithm = key.algorithm.to_string();
         vec![tag.into(), key.role.clone().into(), algorithm.into(), ctx.t(signs).into(), in_parent.into()]
     };
     if !signing.keys.is_empty() {

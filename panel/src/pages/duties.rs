@@ -39,7 +39,8 @@ pub fn task(ctx: &RequestContext) -> Result<Option<(Timestamp, TodoItem)>, PageE
     }
     let duties = delivery::duties(&ctx.view, ctx.state_time(), 0)?.into_iter();
     Ok(duties.filter(|duty| duty.is_at_risk).min_by_key(|duty| duty.deadline).map(|duty| {
-        let (id, period) = (&duty.id, duty.id.kind.period_name(duty.id.period));
+        let id = &duty.id;
+        let period = duty.id.kind.period_name(duty.id.period);
         let item = TodoItem {
             severity: Severity::Error,
             shape: Shape::Square,

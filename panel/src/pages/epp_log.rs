@@ -131,7 +131,8 @@ fn export(ctx: &RequestContext, records: &[CommandRecord]) -> PageResponse {
         .map(Into::into)
         .to_vec();
     let row = |r: &CommandRecord| {
-        let (at, code) = (Timestamp(r.at).to_string(), r.code.to_string());
+        let at = Timestamp(r.at).to_string();
+        let code = r.code.to_string();
         [
             at,
             r.svtrid.clone(),
@@ -158,7 +159,8 @@ fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>
     let row = |record: &CommandRecord| {
         let name = if record.object.is_empty() { record.verb.clone() } else { record.object.clone() };
         let to = format!("{here}&id={}", percent_encode(&record.svtrid));
-        let (brief, time) = (summary(ctx, record), ctx.texts.date_time(Timestamp(record.at)));
+        let brief = summary(ctx, record);
+        let time = ctx.texts.date_time(Timestamp(record.at));
         let first = Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)));
         let mut cells = vec![first.sub(time.as_str())];
         if has_registrar {
@@ -213,7 +215,8 @@ fn detail_card(ctx: &RequestContext, record: &CommandRecord) -> Card {
         .section(record_properties(ctx, record));
     let frames = [("sent", "epp-request", &record.sent), ("response", "epp-response", &record.response)];
     for (id, title, frame) in frames.into_iter().filter(|(.., frame)| !frame.is_empty()) {
-        let (title, text) = (ctx.t(title), indent_xml(frame));
+        let title = ctx.t(title);
+        let text = indent_xml(frame);
         card = card.section(Section::Preformatted { id, title, text, hint: String::new() });
     }
     if record.sent.is_empty() { card } else { card.footer(ctx.t("sent-hint")) }
@@ -247,7 +250,8 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
 
 /// Puts each element of a frame on its own line, and indents it.
 fn indent_xml(frame: &str) -> String {
-    let (mut out, mut depth) = (String::new(), 0_usize);
+    let mut out = String::new();
+    let mut depth = 0_usize;
     let mut was_text = false;
     for piece in frame.split_inclusive('>') {
         let (text, tag) = piece.split_at(piece.find('<').unwrap_or(piece.len()));

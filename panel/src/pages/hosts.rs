@@ -146,7 +146,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         ),
     ];
     let mut page = Page::new("hosts", host.name.to_string()).breadcrumb("/hosts", ctx.t("menu-hosts"));
-    let (to, name) = (path(&host.name), host.name.to_string());
+    let to = path(&host.name);
+    let name = host.name.to_string();
     let probe = UpdateHost {
         name: name.clone(),
         add: vec!["clientDeleteProhibited".into()],

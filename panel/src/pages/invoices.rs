@@ -44,7 +44,8 @@ fn find_page(
     is_credit: bool,
     before: Option<InvoiceNumber>,
 ) -> Result<InvoicePage, PageError> {
-    let (mut invoices, mut after) = (Vec::new(), None);
+    let mut invoices = Vec::new();
+    let mut after = None;
     for (searched, invoice) in billing::invoices(&ctx.view, is_credit, before).enumerate() {
         let invoice = invoice?;
         let is_wanted = registrar.is_none_or(|id| id == invoice.registrar);
@@ -148,7 +149,8 @@ fn table(ctx: &RequestContext, invoices: &[Invoice], open: Option<&BTreeMap<Invo
         ]);
     }
     let row = |invoice: &Invoice| {
-        let (net, tax) = (invoice.net(), invoice.tax_amount());
+        let net = invoice.net();
+        let tax = invoice.tax_amount();
         let amount = |units| account_statement::format_amount(invoice.currency, units);
         let number = Inline::object_link(path(invoice.number), invoice.number.to_string());
         let mut cells = vec![
@@ -212,7 +214,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page =
             page.subtitle(Line::from(ctx.t("invoice-corrects")).and(Inline::link(path(of), of.to_string())));
     }
-    let (seller, buyer) = (&invoice.seller, &invoice.buyer);
+    let seller = &invoice.seller;
+    let buyer = &invoice.buyer;
     let party = |id, title: &str, lines: Vec<String>| {
         let lines = lines.into_iter().enumerate();
         let line = |(at, text)| if at == 0 { Inline::Strong(text).into() } else { Line::from(text) };

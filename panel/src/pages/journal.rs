@@ -58,8 +58,9 @@ async fn export(
                     Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
                     Outcome::Internal | Outcome::Expired | Outcome::Superseded => ctx.t("failed"),
                 };
-                let (entry, at, svtrid) =
-                    (format!("{index}.{step}"), row.at.to_string(), row.svtrid.to_string());
+                let entry = format!("{index}.{step}");
+                let at = row.at.to_string();
+                let svtrid = row.svtrid.to_string();
                 let row = [
                     entry,
                     at,
@@ -91,7 +92,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text, filter).await;
     }
-    let (view, registrar) = (ctx.view.clone(), ctx.registrar());
+    let view = ctx.view.clone();
+    let registrar = ctx.registrar();
     let found =
         tokio::task::spawn_blocking(move || paged_lists::journal(&view, registrar, before, ROWS, filter));
     let found = found.await.map_err(|refusal| PageError::Internal(refusal.to_string()))??;

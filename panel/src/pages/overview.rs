@@ -68,7 +68,8 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
     let to_answer = to_answer.take(LISTED_MAX).collect::<Result<Vec<_>, _>>()?;
     let task = |(name, domain): (registry::DomainName, registry::domain::Domain)| {
         let transfer = *domain.pending_transfer()?;
-        let (readable, at) = (domains::unicode(&name), transfer.action);
+        let readable = domains::unicode(&name);
+        let at = transfer.action;
         let title = ctx.t_args("task-transfer", &[("name", readable.into())]);
         let id = if transfer.unanswered.is_approval() { "task-transfer-goes" } else { "task-transfer-stays" };
         let title = Inline::link(domains::path(name.as_str()), title).into();

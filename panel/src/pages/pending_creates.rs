@@ -84,7 +84,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 }
 
 fn row(ctx: &RequestContext, pending: &PendingCreateView) -> Vec<Cell> {
-    let (name, deadline) = (&pending.name, pending.deadline.0);
+    let name = &pending.name;
+    let deadline = pending.deadline.0;
     let registrant = match &pending.registrant {
         Some(handle) => Inline::link(super::contacts::path(handle), handle.as_str()),
         None => Inline::Muted("–".into()),
@@ -159,7 +160,8 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let decision = Decision::from_path(&ctx)?;
-    let (name, reason) = (decision.name.to_string(), ctx.form.get("reason").to_owned());
+    let name = decision.name.to_string();
+    let reason = ctx.form.get("reason").to_owned();
     let button = ctx.t(&format!("pending-create-{}", decision.word()));
     let dialog =
         Dialog::new(decision.title(&ctx), button, PATH).back(decision.path()).destructive(!decision.approve);

@@ -18,8 +18,8 @@ const LISTED_MAX: usize = 20;
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let registrar = ctx.registrar().ok_or(PageError::Forbidden)?;
-    let (waiting, oldest) =
-        (queue::len(&ctx.view, registrar)?, queue::oldest(&ctx.view, registrar, LISTED_MAX)?);
+    let waiting = queue::len(&ctx.view, registrar)?;
+    let oldest = queue::oldest(&ctx.view, registrar, LISTED_MAX)?;
     let mut page = Page::new("messages", ctx.t("menu-messages"));
     if oldest.is_empty() {
         return Ok(page.block(Alert::new(Severity::Ok, ctx.t("messages-none"))).into());

@@ -57,8 +57,8 @@ fn setting_label(key: &str) -> String {
 }
 
 fn retention_card(ctx: &RequestContext) -> Result<Card, PageError> {
-    let (card, all) =
-        (Card::new("retention", ctx.t("privacy-retention")), RetentionSettings::load(&ctx.view)?.by_name());
+    let card = Card::new("retention", ctx.t("privacy-retention"));
+    let all = RetentionSettings::load(&ctx.view)?.by_name();
     if !ctx.has_permission(Permission::RulesDraft) {
         let value = |days: u16| if days == 0 { ctx.t("privacy-off") } else { days.to_string() };
         let properties = all.map(|(key, days)| Property::new(ctx.t(&setting_label(key)), value(days)));

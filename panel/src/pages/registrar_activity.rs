@@ -28,7 +28,8 @@ pub async fn blocks(
     id: RegistrarId,
     registrar: &Registrar,
 ) -> Result<(Vec<Block>, Option<Card>), PageError> {
-    let (handle, mut stats) = (percent_encode(&registrar.handle), Vec::new());
+    let handle = percent_encode(&registrar.handle);
+    let mut stats = Vec::new();
     let filter = DomainFilter { registrar: Some(registrar.handle.clone()), ..DomainFilter::default() };
     let names = Stat::new(ctx.t("names"), domains::count_label(ctx, &filter)?, ctx.t("names-text"));
     stats.push(if can_open(ctx, "/domains") {

@@ -29,7 +29,8 @@ fn reason_field(ctx: &RequestContext, form: &'static str) -> Field {
 }
 
 fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
-    let (profile, to) = (&registrar.profile, path(&registrar.handle));
+    let profile = &registrar.profile;
+    let to = path(&registrar.handle);
     let text = |name, id: &str, value: &Option<String>| input(ctx, name, id, value.as_deref());
     let iana = profile.iana_id.map(|id| id.to_string());
     let address = profile.address.as_ref();
@@ -53,7 +54,8 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         reason_field(ctx, "data"),
     ];
     let form = |word: &str, fields| {
-        let (action, button) = (format!("{to}/{word}"), ctx.t("see-the-plan"));
+        let action = format!("{to}/{word}");
+        let button = ctx.t("see-the-plan");
         Section::Form(Form { action, fields, button, is_primary: word == "update", ..Form::default() })
     };
     let billing = vec![
@@ -118,7 +120,8 @@ fn phone_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Optio
 
 pub async fn update(ctx: RequestContext) -> PageResult {
     let registrar = find(&ctx)?;
-    let (form, old) = (&ctx.form, &registrar.profile);
+    let form = &ctx.form;
+    let old = &registrar.profile;
     let (iana, sessions) = match (ctx.number("iana", "iana-id"), ctx.number("sessions", "epp-sessions")) {
         (Ok(iana), Ok(sessions)) => (iana, sessions),
         (Err(error), _) | (_, Err(error)) => {

@@ -61,7 +61,8 @@ async fn connection_card(ctx: &RequestContext, registrar: &Registrar) -> Option<
     ];
     properties.extend((!issuer.is_empty()).then(|| Property::new(ctx.t("connect-issuer"), issuer)));
     let card = Card::new("connect", ctx.t("connect-title")).section(Section::Properties(properties));
-    let (title, hint) = (ctx.t("connect-authority"), ctx.t("connect-authority-hint"));
+    let title = ctx.t("connect-authority");
+    let hint = ctx.t("connect-authority-hint");
     let authority = authority.map(|text| Section::Preformatted { id: "authority", title, text, hint });
     Some(authority.into_iter().fold(card, Card::section))
 }
@@ -85,7 +86,8 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         fields
     };
     let form = |fields, button: &'static str| {
-        let (action, fields) = (path(ctx, registrar), with_reason(button, fields));
+        let action = path(ctx, registrar);
+        let fields = with_reason(button, fields);
         Section::Form(Form { action, fields, button: ctx.t(button), ..Form::default() })
     };
     let pem = Field::new("certificate", ctx.t("certificate-pem"), ctx.form.get("certificate"));
@@ -149,7 +151,8 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
     } else {
         let parse = |text: String| text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
         let new = ctx.form.words("networks").into_iter().map(parse).collect::<Result<Vec<_>, _>>();
-        let (new, old) = (new.map_err(|_| ctx.t("network-unreadable"))?, &registrar.allow_from);
+        let new = new.map_err(|_| ctx.t("network-unreadable"))?;
+        let old = &registrar.allow_from;
         let without = |all: &[IpNet], others: &[IpNet]| -> Vec<String> {
             all.iter().filter(|network| !others.contains(network)).map(ToString::to_string).collect()
         };

@@ -125,7 +125,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     right.push(tolerance_card(&ctx, &registrar).into());
     right.extend(suspension_card(&ctx, &registrar).map(Block::Card));
     if ctx.is_staff() && ctx.has_permission(Permission::RegistrarManage) {
-        let (title, text) = (ctx.t("registrar-delete"), ctx.t("registrar-delete-text"));
+        let title = ctx.t("registrar-delete");
+        let text = ctx.t("registrar-delete-text");
         right.push(delete_card(&ctx, &path(&registrar.handle), title, text).into());
     }
     Ok(page.block(Block::Columns("aside", left, right)).into())
@@ -205,8 +206,8 @@ fn suspension_card(ctx: &RequestContext, registrar: &Registrar) -> Option<Card> 
 fn attestation_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     let form = |word: &'static str, mut fields: Vec<Field>| {
         fields.push(Field::new("reason", ctx.t("reason"), "").in_form(word).required());
-        let (action, button) =
-            (format!("{}/{word}", path(&registrar.handle)), ctx.t(&format!("registrar-{word}")));
+        let action = format!("{}/{word}", path(&registrar.handle));
+        let button = ctx.t(&format!("registrar-{word}"));
         Section::Form(Form { action, fields, button, destructive: word == "distrust", ..Form::default() })
     };
     let (text, word) = if registrar.attests { ("attests-yes", "decline") } else { ("attests-no", "trust") };
@@ -315,6 +316,7 @@ pub async fn revoke_attestations(ctx: RequestContext) -> PageResult {
             Page::new("registrars", registrar.profile.name.clone()).block(attestation_card(&ctx, &registrar));
         return Ok(PageResponse::form_error(page, ctx.t("date-unreadable")));
     };
-    let (since, reason) = (DateTime(since), ctx.form.get("reason").into());
+    let since = DateTime(since);
+    let reason = ctx.form.get("reason").into();
     propose(ctx, "distrust", |registrar| RevokeRegistrarAttestations { registrar, since, reason }).await
 }

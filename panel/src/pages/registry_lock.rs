@@ -166,8 +166,8 @@ fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> C
         "override" => Some(field("reason", ctx.form.get("reason"))),
         _ => None,
     });
-    let (button, hint) =
-        (ctx.t(&format!("registry-lock-do-{word}")), ctx.t(&format!("registry-lock-about-{word}")));
+    let button = ctx.t(&format!("registry-lock-do-{word}"));
+    let hint = ctx.t(&format!("registry-lock-about-{word}"));
     let is_primary = matches!(word, "request" | "unlock");
     let form = Form {
         action: path(name.as_str()),
@@ -183,9 +183,13 @@ fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> C
 pub async fn act(ctx: RequestContext) -> PageResult {
     let (name, form) = page(&ctx).await?;
     let fee = fee_notice(&ctx, &name)?;
-    let (to, name, context) = (path(name.as_str()), name.to_string(), ctx.operation_context()?);
-    let (contacts, language) = (ctx.form.lines("people"), Some(ctx.texts.tag().to_owned()));
-    let (word, shown) = (ctx.form.get("do"), view::unicode_name(&name).into_owned());
+    let to = path(name.as_str());
+    let name = name.to_string();
+    let context = ctx.operation_context()?;
+    let contacts = ctx.form.lines("people");
+    let language = Some(ctx.texts.tag().to_owned());
+    let word = ctx.form.get("do");
+    let shown = view::unicode_name(&name).into_owned();
     let prepared = match word {
         "cancel" => return preview::execute(&ctx, CancelLockRequest { name }, &to, form).await,
         "relock" => return preview::execute(&ctx, RelockDomain { name }, &to, form).await,

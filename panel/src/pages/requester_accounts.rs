@@ -116,7 +116,8 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let (form, page) = (&ctx.form, new_page(&ctx));
+    let form = &ctx.form;
+    let page = new_page(&ctx);
     let Some(token) = token(&ctx) else {
         return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong")));
     };
@@ -157,7 +158,8 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let (name, page) = (ctx.path.get("id").to_owned(), edit_page(&ctx)?);
+    let name = ctx.path.get("id").to_owned();
+    let page = edit_page(&ctx)?;
     let reason = ctx.form.get("reason").to_owned();
     if ctx.form.get("act") == "close" {
         let dialog = dialog(&ctx, "close", &name).destructive(true);

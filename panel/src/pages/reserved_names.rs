@@ -89,9 +89,12 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let (domain, word) = (ctx.form.get("name").to_ascii_lowercase(), ctx.form.get("kind"));
+    let domain = ctx.form.get("name").to_ascii_lowercase();
+    let word = ctx.form.get("kind");
     let (label, tld) = domain.split_once('.').unwrap_or((&domain, ""));
-    let (name, labels, note) = (tld.to_owned(), vec![label.to_owned()], ctx.form.get("note"));
+    let name = tld.to_owned();
+    let labels = vec![label.to_owned()];
+    let note = ctx.form.get("note");
     let kind = match word.trim_start_matches("free-") {
         "reserved" => ReservationKind::Reserved,
         "blocked" => ReservationKind::Blocked,

@@ -178,7 +178,8 @@ pub async fn change(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let (name, is_staff) = (ctx.form.get("name").to_owned(), ctx.form.get("whom") != "portal");
+    let name = ctx.form.get("name").to_owned();
+    let is_staff = ctx.form.get("whom") != "portal";
     let page = new_page(&ctx)?;
     propose(&ctx, name, is_staff, page).await
 }

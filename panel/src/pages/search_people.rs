@@ -25,7 +25,8 @@ const DOMAINS_SHOWN: usize = 5;
 /// `None`: nobody matches, or the user may not search for people.
 pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, PageError> {
     let card = Card::new("people", ctx.t("menu-contacts"));
-    let (mut found, mut is_partial) = (Vec::<(String, Line)>::new(), false);
+    let mut found = Vec::<(String, Line)>::new();
+    let mut is_partial = false;
     if !ctx.is_staff() {
         for (contact, data) in contacts::find_own(ctx, text, ContactSearch::FOUND_MAX).await? {
             found.push((

@@ -69,7 +69,8 @@ fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r Tran
 /// Past transfers, newest first. They are read from the journal, so they need no index.
 async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let (view, mut next) = (ctx.view.clone(), super::journal::parse_key(ctx.query.get("before")));
+    let view = ctx.view.clone();
+    let mut next = super::journal::parse_key(ctx.query.get("before"));
     let search = tokio::task::spawn_blocking(move || {
         let mut found: Vec<TransferInfo> = Vec::new();
         for _ in 0..SCANS_MAX {
@@ -132,10 +133,8 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
     ];
     let row = |(name, domain): &(DomainName, Domain)| {
         let Some(transfer) = domain.pending_transfer() else { return Ok(Vec::new()) };
-        let (losing, gaining) = (
-            registrar::handle_of(&ctx.view, transfer.losing)?,
-            registrar::handle_of(&ctx.view, transfer.gaining)?,
-        );
+        let losing = registrar::handle_of(&ctx.view, transfer.losing)?;
+        let gaining = registrar::handle_of(&ctx.view, transfer.gaining)?;
         let left = ctx.texts.relative_time(ctx.state_time(), transfer.action);
         Ok::<_, PageError>(vec![
             Cell::from(domains::link_if_visible(ctx, name.as_str()))

@@ -211,8 +211,8 @@ fn forms(ctx: &RequestContext, user: &User, found: &SignIn) -> Result<Vec<Block>
     let role = Field::new("role", ctx.t("role"), auth::role_name(&ctx.view, user.role)?);
     let role = role.kind(roles::options(ctx, user.registrar.is_none())?);
     let mut cards = vec![Card::new("role", ctx.t("role")).section(form("role", Some(role), "person-role"))];
-    let (is_other, is_invited) =
-        (ctx.current_user()?.user.name != user.name, found.link(UserLinkKind::Invitation).is_some());
+    let is_other = ctx.current_user()?.user.name != user.name;
+    let is_invited = found.link(UserLinkKind::Invitation).is_some();
     if is_other {
         let (title, text) = match is_invited {
             true => ("accounts-invite-again", "accounts-invite-again-text"),
@@ -284,11 +284,13 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let (name, registrar) = (ctx.form.get("name").to_lowercase(), employer(&ctx)?);
+    let name = ctx.form.get("name").to_lowercase();
+    let registrar = employer(&ctx)?;
     let page = new_page(&ctx, registrar.as_deref())?;
     let dialog = invite_dialog(&ctx, &name).back(new_path(registrar.as_deref()));
-    let (role, email, language) =
-        (Some(ctx.form.get("role").into()), ctx.form.non_empty("email"), ctx.form.non_empty("language"));
+    let role = Some(ctx.form.get("role").into());
+    let email = ctx.form.non_empty("email");
+    let language = ctx.form.non_empty("language");
     let invite = InviteUser { name, role, registrar, email, until: None, language };
     preview::propose(&ctx, with_reason(&ctx, invite), dialog, Some(page)).await
 }

@@ -161,8 +161,8 @@ fn review_form(ctx: &RequestContext, handle: &str) -> Card {
 }
 
 fn decide_form(ctx: &RequestContext, handle: &str) -> Option<Card> {
-    let (can_review, can_hold) =
-        (ctx.has_permission(Permission::VerificationJudge), ctx.has_permission(Permission::VerificationHold));
+    let can_review = ctx.has_permission(Permission::VerificationJudge);
+    let can_hold = ctx.has_permission(Permission::VerificationHold);
     let words = [("extend", can_review), ("hold", can_hold), ("withdraw", can_hold)];
     let choice: Vec<_> = words
         .into_iter()
@@ -256,9 +256,11 @@ pub async fn review(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
-    let (handle, word, context) =
-        (ctx.path.get("handle"), ctx.form.get("decision"), ctx.operation_context()?);
-    let (holder, reason) = (handle.to_owned(), ctx.form.get("reason").to_owned());
+    let handle = ctx.path.get("handle");
+    let word = ctx.form.get("decision");
+    let context = ctx.operation_context()?;
+    let holder = handle.to_owned();
+    let reason = ctx.form.get("reason").to_owned();
     let prepared = match word {
         "extend" => {
             let days = ctx.form.get("days").parse().unwrap_or(0);
@@ -274,7 +276,8 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn open_case(ctx: RequestContext) -> PageResult {
-    let (name, form) = (ctx.path.get("name"), &ctx.form);
+    let name = ctx.path.get("name");
+    let form = &ctx.form;
     let open =
         OpenCase { name: name.into(), level: form.get("level").into(), reason: form.get("reason").into() };
     let title = ctx.t_args("case-open-title", &[("name", name.into())]);

@@ -34,7 +34,8 @@ async fn submit_and_confirm(
 
 #[tokio::test]
 async fn overruling_a_registrar_needs_approval() {
-    let (harness, user_name) = (Harness::new(), "administrator");
+    let harness = Harness::new();
+    let user_name = "administrator";
     let alone = submit_and_confirm(&harness, user_name, "/registrars/beta/suspend", &[]).await;
     assert!(alone.location.starts_with("/registrars/"), "nobody else could approve it");
     harness.run_ok(&Actor::operator("test"), add_user("second", Role::Administrator, None));
@@ -68,7 +69,8 @@ async fn overruling_a_registrar_needs_approval() {
 
 #[tokio::test]
 async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
-    let (harness, user_name) = (Harness::new(), "administrator");
+    let harness = Harness::new();
+    let user_name = "administrator";
     let can_approve = |role: &Role| role.permissions().contains(&auth::Permission::RulesDraft);
     for role in Role::ALL.into_iter().filter(can_approve).filter(|role| *role != Role::Administrator) {
         let colleague = auth::UserRemove { name: crate::harness::user_with_role(role, None) };

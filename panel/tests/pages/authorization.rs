@@ -118,7 +118,8 @@ async fn no_page_links_to_a_forbidden_action() {
     for role in Role::ALL {
         let employer = employers(role)[0];
         let user_name = user_with_role(role, employer);
-        let (mut visited, mut open) = (BTreeSet::new(), vec!["/".to_owned()]);
+        let mut visited = BTreeSet::new();
+        let mut open = vec!["/".to_owned()];
         while let Some(path) = open.pop() {
             if !visited.insert(path.clone()) || visited.len() > 400 {
                 continue;

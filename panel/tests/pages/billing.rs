@@ -12,7 +12,8 @@ use storage::Read;
 #[tokio::test]
 async fn invoice_is_visible_to_its_registrar_and_finance() {
     let harness = Harness::new();
-    let (own, other) = ("/invoices/2026-000001", "/invoices/2026-000002");
+    let own = "/invoices/2026-000001";
+    let other = "/invoices/2026-000002";
     for user_name in ["alpha-owner", "alpha-accountant", "finance", "auditor"] {
         let page = harness.get(user_name, own).await;
         assert_eq!(page.status, 200, "{user_name}");
@@ -44,7 +45,8 @@ async fn lists_show_only_own_items() {
 
 #[tokio::test]
 async fn a_registrar_finds_its_advance_invoices() {
-    let (harness, operator) = (Harness::new(), Actor::operator("test"));
+    let harness = Harness::new();
+    let operator = Actor::operator("test");
     let seller = harness.backend.store().view().get(&SELLER, &0).unwrap().unwrap();
     let seller = Seller { vat_at: VatAt::Payment, ..seller };
     harness.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));
@@ -128,7 +130,8 @@ async fn invoice_shows_amount_due_and_downloads_as_xml() {
 #[tokio::test]
 async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
     const PAYMENTS: usize = 20_001;
-    let (harness, money) = (Harness::new(), Money::parse("1.00 EUR").unwrap());
+    let harness = Harness::new();
+    let money = Money::parse("1.00 EUR").unwrap();
     for n in 0..PAYMENTS {
         let pay = RecordPayment { registrar: "alpha".into(), money, reference: format!("bank-{n}") };
         harness.run_ok(&Actor::operator("test"), Command::RecordPayment(pay));

@@ -187,7 +187,8 @@ async fn staff_decide_what_registrants_must_prove() {
 
 #[tokio::test]
 async fn bulk_renewal_on_a_lagging_node_never_deletes() {
-    let (harness, user_name) = (Harness::new(), "alpha-engineer");
+    let harness = Harness::new();
+    let user_name = "alpha-engineer";
     harness.fall_behind();
     harness.run_ok(&Actor::operator("test"), Harness::create_domain("young.example", "alpha"));
     let preview = harness

@@ -28,7 +28,8 @@ async fn confirm(harness: &Harness, user: &str, path: &str, fields: &[(&str, &st
 #[tokio::test]
 async fn the_form_refuses_bad_input_and_floods() {
     let harness = Harness::new();
-    let (long, index) = ("x".repeat(10_001), harness.index());
+    let long = "x".repeat(10_001);
+    let index = harness.index();
     for (field, value) in
         [("urls", "free.test"), ("urls", ""), ("category", "urs"), ("text", &long), ("email", "rita")]
     {
@@ -74,7 +75,8 @@ async fn a_registrar_sees_only_its_own_part_of_a_case() {
     assert_eq!(harness.post(&beta, "/cases/1/comment", &[("text", "Our answer")]).await.status, 303);
     assert_eq!(harness.post(&staff, "/cases/1/comment", &[("text", "An internal note")]).await.status, 303);
 
-    let (own, all) = (harness.get(&alpha, "/cases/1").await.text, harness.get(&staff, "/cases/1").await.text);
+    let own = harness.get(&alpha, "/cases/1").await.text;
+    let all = harness.get(&staff, "/cases/1").await.text;
     assert!(own.contains("hxxps://alpha-name[.]test/first") && own.contains("For the first"), "{own}");
     for hidden in ["beta-name", "For the second", "Our answer", "An internal note", "Unwanted mail", "rita@"]
     {

@@ -23,7 +23,8 @@ async fn the_clients_certificate_is_pinned_and_not_its_issuers() {
     let may = |role: &Role| !role.is_staff() && role.permissions().contains(&Permission::RegistrarAccess);
     let user_name = user_with_role(Role::ALL.into_iter().find(may).unwrap(), Some("alpha"));
     let authority = || params("CA", IsCa::Ca(BasicConstraints::Unconstrained));
-    let (ca_key, key) = (KeyPair::generate().unwrap(), KeyPair::generate().unwrap());
+    let ca_key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate().unwrap();
     let ca = authority().self_signed(&ca_key).unwrap().pem();
     let client = params("alpha", IsCa::NoCa).signed_by(&key, &Issuer::new(authority(), ca_key)).unwrap();
 

@@ -5,7 +5,8 @@ use crate::harness::Harness;
 #[tokio::test]
 async fn revealing_personal_data_is_journalled_with_a_reason() {
     let harness = Harness::new();
-    let (page, reveal) = ("/contacts/alpha-owner", "/contacts/alpha-owner/look");
+    let page = "/contacts/alpha-owner";
+    let reveal = "/contacts/alpha-owner/look";
     for user_name in ["support", "abuse", "administrator"] {
         let hidden = harness.get(user_name, page).await;
         assert!(hidden.text.contains(reveal) && !hidden.text.contains("person@alpha.test"), "{user_name}");

@@ -12,7 +12,8 @@ const DOMAIN: &str = "alpha-dns.example";
 #[tokio::test]
 async fn a_registrar_sees_and_checks_only_its_own_delegations() {
     let harness = Harness::new();
-    let (view, name) = (|| harness.backend.store().view(), |text| DomainName::parse(text).unwrap());
+    let view = || harness.backend.store().view();
+    let name = |text| DomainName::parse(text).unwrap();
     let server = "ns.lame.invalid";
     let host = registry::host::HostCreate {
         name: server.into(),

@@ -73,7 +73,8 @@ fn newest(harness: &Harness) -> (DisclosureId, DisclosureRequest) {
 /// The link that a mail has.
 fn link(harness: &Harness) -> String {
     let (number, request) = newest(harness);
-    let (keys, application) = (keys(), request.documents.application.as_ref().unwrap());
+    let keys = keys();
+    let application = request.documents.application.as_ref().unwrap();
     let of = (&request.code, disclosure::DocumentKind::Application);
     let application: DisclosureApplication = disclosure::open((&keys, REPOSITORY), of, application).unwrap();
     format!("/disclosure/r/{}", disclosure::link(&keys, number, &application).unwrap())
@@ -99,7 +100,8 @@ async fn request_goes_from_form_to_disclosure() {
     let harness = setup();
     let taken = send_request(&harness, &[]).await;
     assert!(taken.status == 200 && taken.text.contains("rita@example.net"), "{}", taken.text);
-    let (code, link) = (code(&taken), link(&harness));
+    let code = code(&taken);
+    let link = link(&harness);
 
     // a mail filter opens the link: nothing happens
     let index = harness.index();
@@ -170,7 +172,8 @@ async fn registrant_can_object_before_the_decision() {
     let harness = setup_with(NotifyWhen::Before);
     send_request(&harness, &[]).await;
     harness.post("", &link(&harness), &[("say", "confirm")]).await;
-    let (number, path) = (newest(&harness).0, format!("/disclosure/{}", newest(&harness).0));
+    let number = newest(&harness).0;
+    let path = format!("/disclosure/{}", newest(&harness).0);
     let early = harness.post("desk", &format!("{path}/propose"), &[("reason", "a")]).await;
     assert!(early.status == 422 && early.text.contains("can object until"), "{}", early.text);
     let page =
@@ -237,14 +240,12 @@ async fn link_of(harness: &Harness) -> String {
 #[tokio::test]
 async fn account_submits_json_with_its_token() {
     let harness = setup();
-    let (keys, owner) = (
-        keys(),
-        DisclosureApplication {
-            name: "J. Jansen".into(),
-            email: "j@police.example".into(),
-            ..DisclosureApplication::default()
-        },
-    );
+    let keys = keys();
+    let owner = DisclosureApplication {
+        name: "J. Jansen".into(),
+        email: "j@police.example".into(),
+        ..DisclosureApplication::default()
+    };
     let open = RequesterOpen {
         name: "police".into(),
         kind: RequesterKind::Authority,

@@ -11,7 +11,8 @@ use registry::{
 
 #[tokio::test]
 async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
-    let (harness, tld) = (Harness::new(), DomainName::parse("example").unwrap());
+    let harness = Harness::new();
+    let tld = DomainName::parse("example").unwrap();
     let sftp = SftpEndpoint {
         host: "agent.example".into(),
         port: 22,

@@ -149,9 +149,11 @@ async fn log_link_cannot_confirm_an_address() {
 
 #[tokio::test]
 async fn several_registrants_and_tlds_reach_the_provider() {
-    let (harness, operator) = (Harness::new(), Actor::operator("test"));
+    let harness = Harness::new();
+    let operator = Actor::operator("test");
     harness.require_verification(&[Claim::Name]);
-    let (view, keys) = (harness.backend.store().view(), Keys::new(&BTreeMap::from([(1, KEY)])));
+    let view = harness.backend.store().view();
+    let keys = Keys::new(&BTreeMap::from([(1, KEY)]));
     let mut policy = tld::by_name(&view, &DomainName::parse("test").unwrap()).unwrap().unwrap().policy;
     policy.contacts.clear();
     let other = TldCreate { name: "other".into(), roid_suffix: "OTHER".into(), policy };
@@ -189,8 +191,8 @@ async fn published_stats_hide_small_numbers() {
     harness.advance(366 * 86_400_000);
     let count = daily_usage_counts::count(&harness.backend.store().view()).unwrap().unwrap();
     harness.run_ok(&Actor::System, Command::UsageCount(Box::new(count)));
-    let (page, json) =
-        (harness.get("", "/policy/test").await.text, harness.get("", "/policy/test?as=json").await.text);
+    let page = harness.get("", "/policy/test").await.text;
+    let json = harness.get("", "/policy/test?as=json").await.text;
     assert!(page.contains("Cases with the reason") && page.contains("fewer than 5"), "{page}");
     assert!(json.contains("\"reason create\": \"fewer than 5\""), "{json}");
 }

@@ -14,7 +14,8 @@ use storage::Read;
 
 #[tokio::test]
 async fn a_long_change_shows_its_first_names_and_a_count() {
-    let (harness, author) = (Harness::new(), Actor::operator("test"));
+    let harness = Harness::new();
+    let author = Actor::operator("test");
     let view = || harness.backend.store().view();
     let zone = tld::by_name(&view(), &DomainName::parse("test").unwrap()).unwrap().unwrap();
     let upload =

@@ -26,7 +26,8 @@ async fn onboard(harness: &Harness) -> (String, String) {
     assert!(!harness.get("administrator", "/people/nina").await.text.contains("/user/nina"));
 
     let form = harness.get("", &link).await;
-    let (secret, code) = (hidden_field(&form, "secret"), totp(&form));
+    let secret = hidden_field(&form, "secret");
+    let code = totp(&form);
     let send = async |code: &str, password: &str, repeat: &str| {
         harness
             .post(

@@ -159,7 +159,8 @@ async fn a_month_is_reviewed_and_closed_once() {
 
 #[tokio::test]
 async fn reviews_show_both_credit_limits_and_the_banks_reference() {
-    let (harness, path) = (Harness::new(), "/registrars/alpha/account");
+    let harness = Harness::new();
+    let path = "/registrars/alpha/account";
     let limit =
         harness.post("finance", path, &[("currency", "EUR"), ("limit", "2500"), ("reason", "agreed")]).await;
     assert_has(&limit, &["10,000.00 EUR", "2,500.00 EUR"]);

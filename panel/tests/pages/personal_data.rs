@@ -24,7 +24,8 @@ async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
             )
             .await
     };
-    let (before, refused) = (harness.index(), ask("", "").await);
+    let before = harness.index();
+    let refused = ask("", "").await;
     assert!(refused.status == 422 && !refused.text.contains("Person of"), "{}", refused.text);
     let page = ask("ticket 5", "").await;
     assert!(page.text.contains("Person of alpha") && page.text.contains("alpha-name.test"), "{}", page.text);

@@ -55,7 +55,8 @@ async fn stale_preview_is_shown_again() {
             "ticket",
         )
     };
-    let (renew, hold) = (preview("renew").await, preview("hold").await);
+    let renew = preview("renew").await;
+    let hold = preview("hold").await;
     assert_eq!(harness.post(user_name, "/apply", &[("ticket", &renew)]).await.status, 303);
     let index = harness.index();
     let stale = harness.post(user_name, "/apply", &[("ticket", &hold)]).await;

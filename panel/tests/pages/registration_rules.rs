@@ -11,7 +11,9 @@ const USER: &str = "alpha-engineer";
 const NAME: &str = "xn--bckerei-5wa.test";
 
 fn restrict(harness: &Harness) {
-    let (operator, file, source) = (Actor::operator("test"), "de.txt", "a-z ä");
+    let operator = Actor::operator("test");
+    let file = "de.txt";
+    let source = "a-z ä";
     let add = IdnTableAdd {
         file: file.into(),
         source: IdnSource(source.into()),

@@ -140,8 +140,8 @@ fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, 
 async fn the_review_shows_what_is_booked_or_reserved() {
     let mut with_money = BTreeMap::<&str, u32>::new();
     for seed in 0..SEEDS {
-        let (harness, mut random) =
-            (Harness::new(), Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1)));
+        let harness = Harness::new();
+        let mut random = Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1));
         create_tld(&harness, seed, &mut random);
         for step in 0..STEPS {
             let period = step / (STEPS / 2);
@@ -152,7 +152,8 @@ async fn the_review_shows_what_is_booked_or_reserved() {
                 harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
                 sign_in(&harness, period);
             }
-            let (name, years) = (random.name(), (1 + random.below(2)).to_string());
+            let name = random.name();
+            let years = (1 + random.below(2)).to_string();
             let (who, kind, path) = choose(&harness, &name, &mut random);
             if kind == "transfer" {
                 let sponsor = format!("{}-{period}", find(&harness, &name).unwrap().1);

@@ -25,7 +25,8 @@ fn literals(source: &str) -> impl Iterator<Item = &str> {
 /// Whether a format such as `act-{word}-title` can give an id.
 fn matches_pattern(format: &str, id: &str) -> bool {
     let (Some(open), Some(close)) = (format.find('{'), format.rfind('}')) else { return format == id };
-    let (before, after) = (&format[..open], &format[close + 1..]);
+    let before = &format[..open];
+    let after = &format[close + 1..];
     !(before.is_empty() && after.is_empty())
         && id.len() > before.len() + after.len()
         && id.starts_with(before)

@@ -44,7 +44,8 @@ async fn complete(harness: &Harness, user: &str, path: &str, fields: &[(&str, &s
 async fn register_bakery(harness: &Harness) -> TestResponse {
     let servers = "ns.hosting.example.net\nns1.bakery.test 192.0.2.9";
     let fields = [&[("names", "Bakery.test"), ("checked", ""), ("servers", servers)], &PERSON[..]].concat();
-    let (index, review) = (harness.index(), harness.post(USER, "/domains/new", &fields).await);
+    let index = harness.index();
+    let review = harness.post(USER, "/domains/new", &fields).await;
     for text in ["Sigrún Jónsdóttir", "+354.5551234", "ns.hosting.example.net", "192.0.2.9"] {
         assert!(review.text.contains(text), "no {text} in {}", review.text);
     }

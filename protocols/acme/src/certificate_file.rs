@@ -26,8 +26,8 @@ impl CertificateFile {
         let identity = ServerIdentity::load(&self.path, &self.path).ok().filter(|_| is_current);
         let renewal = identity.and_then(|identity| {
             let (_, certificate) = X509Certificate::from_der(identity.chain().first()?).ok()?;
-            let (from, until) =
-                (certificate.validity().not_before.timestamp(), certificate.validity().not_after.timestamp());
+            let from = certificate.validity().not_before.timestamp();
+            let until = certificate.validity().not_after.timestamp();
             Some(until - (until - from) / 3)
         });
         renewal.unwrap_or(0)

@@ -50,8 +50,8 @@ impl Client {
                 key.map_err(|_| AcmeError::file(file)(io::Error::other("the key is not in base64url")))?;
             Ok::<_, AcmeError>(ExternalAccountKey::new(id.clone(), &key))
         });
-        let (external_account, http) =
-            (external_account.transpose()?, HttpClient::new(settings.ca_file.as_deref())?);
+        let external_account = external_account.transpose()?;
+        let http = HttpClient::new(settings.ca_file.as_deref())?;
         Ok(Client { settings, http, external_account, ordering: Mutex::default() })
     }
 

@@ -34,7 +34,9 @@ pub async fn serve(
     shutdown: Shutdown,
 ) {
     let connection = move |stream, _: net::Peer, shutdown| {
-        let (challenges, own_names, metrics) = (challenges.clone(), own_names.clone(), metrics.clone());
+        let challenges = challenges.clone();
+        let own_names = own_names.clone();
+        let metrics = metrics.clone();
         let service =
             service_fn(move |request| ready(Ok::<_, Infallible>(respond(&request, &challenges, &own_names))));
         async move { serve_connection(stream, service, LIMITS, &metrics, shutdown).await }

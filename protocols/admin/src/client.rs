@@ -243,7 +243,8 @@ async fn exchange_streaming(
     let request = build_request(host, name, body)?;
     let answered = async {
         let response = with_timeout(sender.send_request(request)).await??;
-        let (status, mut body) = (response.status(), response.into_body());
+        let status = response.status();
+        let mut body = response.into_body();
         if status != StatusCode::OK {
             let body = with_timeout(Limited::new(body, size_limits::response_max(name)).collect())
                 .await?

@@ -57,7 +57,9 @@ async fn checks_marks_and_completes_a_removal() {
 async fn certifying_a_node_revokes_its_other_certificates() {
     let node = Node::start().await;
     let certify = |id, cluster_id: &str, certificate: &str| {
-        let (client, cluster_id, certificate) = (node.client.clone(), cluster_id.into(), certificate.into());
+        let client = node.client.clone();
+        let cluster_id = cluster_id.into();
+        let certificate = certificate.into();
         async move { client.call(&CertifyNode { id, cluster_id, certificate }).await }
     };
     let certificate = "00ff".repeat(16);

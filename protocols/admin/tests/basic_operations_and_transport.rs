@@ -438,7 +438,8 @@ async fn socket_is_open_to_all_users_and_bound_once() {
 #[tokio::test]
 async fn a_stopped_node_is_unreachable() {
     let node = Node::start().await;
-    let (client, socket) = (node.client.clone(), node.socket.clone());
+    let client = node.client.clone();
+    let socket = node.socket.clone();
     node.stop().await;
     assert!(!socket.exists());
     let Err(CallError::Unreachable { reason, .. }) = client.call(&ShowClusterStatus {}).await else {

@@ -50,7 +50,8 @@ const QUERIES: [&str; 3] = ["outcome", "disclosure/show", "zone/config"];
 
 /// Requests that lead to each kind of command of an operation. [`complete`] adds the other required fields.
 fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
-    let (digest, cluster) = ("00".repeat(32), "00112233445566778899aabbccddeeff");
+    let digest = "00".repeat(32);
+    let cluster = "00112233445566778899aabbccddeeff";
     let money = json!({"amount": "1.00 EUR"});
     match route {
         "clock/advance" => vec![json!({"by": "1d"})],
@@ -237,8 +238,10 @@ async fn fixture() -> Fixture {
 #[tokio::test]
 async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
     let fixture = fixture().await;
-    let (registry, submitted) = (&fixture.node.backend, Arc::new(Mutex::new(None)));
-    let (keys, svtrids) = (Arc::new(Keys::new(&[(1, [7; 64])].into())), Arc::new(SvTridGenerator::new(2, 2)));
+    let registry = &fixture.node.backend;
+    let submitted = Arc::new(Mutex::new(None));
+    let keys = Arc::new(Keys::new(&[(1, [7; 64])].into()));
+    let svtrids = Arc::new(SvTridGenerator::new(2, 2));
     let mut services = Services::new(registry.clone(), Arc::new(TwoNodes), keys, "main".into(), svtrids);
     services.backend = Box::new(Recorder { registry: registry.clone(), submitted: submitted.clone() });
     let view = registry.store().view();

@@ -62,10 +62,8 @@ impl RandomHistory {
             let own = Actor::Registrar(domain.sponsor);
             if n % 3 == 0 {
                 let proof = domain.authinfo.map_or(AuthProof::Wrong, AuthProof::Matches);
-                let (op, other) = (
-                    TransferOp::Request,
-                    Actor::Registrar(RegistrarId(if domain.sponsor.0 == 2 { 3 } else { 2 })),
-                );
+                let op = TransferOp::Request;
+                let other = Actor::Registrar(RegistrarId(if domain.sponsor.0 == 2 { 3 } else { 2 }));
                 self.run(other, Command::DomainTransfer(DomainTransfer { name, op, period: None, proof }));
             } else {
                 self.run(
@@ -201,7 +199,8 @@ async fn import_all(node: &Node, all: &[ObjectRecord]) {
     let begin = BeginImport { zones: vec!["test".into()], source: "00".repeat(32), reason: "test".into() };
     let import = node.client.call(&begin).await.unwrap().import;
     let is_inside = |object: &ObjectRecord| object.name().ends_with(".test");
-    let (mut parts, mut servers) = (vec![Vec::new(); 3], Vec::new());
+    let mut parts = vec![Vec::new(); 3];
+    let mut servers = Vec::new();
     let mut origins = std::collections::BTreeMap::new();
     for object in all {
         let object = match object.clone() {

@@ -23,7 +23,9 @@ async fn docs_have_the_served_document() {
 #[test]
 fn every_operation_and_request_field_has_a_description() {
     let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
-    let (mut missing, mut seen, mut pending) = (Vec::new(), BTreeSet::new(), Vec::new());
+    let mut missing = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut pending = Vec::new();
     for (path, item) in document["paths"].as_object().unwrap() {
         if item["post"]["summary"].as_str().is_none_or(str::is_empty) {
             missing.push(path.clone());

@@ -28,8 +28,10 @@ where
 
 /// A node, and a user with access to it.
 async fn node_with_user(role: Role) -> (Node, Client, SocketAddr, TlsCredentials) {
-    let (node, cluster) = (Node::start().await, Certificates::new());
-    let (address, own) = (cluster.serve(&node).await, cluster.issue("eve"));
+    let node = Node::start().await;
+    let cluster = Certificates::new();
+    let address = cluster.serve(&node).await;
+    let own = cluster.issue("eve");
     node.add_user("eve", role, &own);
     let client = Client::https(&format!("https://{address}"), &own).unwrap();
     (node, client, address, own)
@@ -155,10 +157,12 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
     assert_eq!(found(json!({"rows": 9, "person": "eve"})).await.0, "three one");
     assert_eq!(found(json!({"rows": 9, "object": "TWO"})).await.0, "two");
     assert_eq!(found(json!({"rows": 9, "verb": "tld_create", "person": "owner of node 1"})).await.0, "two");
-    let (since, until) = (start.plus_ms(60_000).to_string(), start.plus_ms(180_000).to_string());
+    let since = start.plus_ms(60_000).to_string();
+    let until = start.plus_ms(180_000).to_string();
     assert_eq!(found(json!({"rows": 9, "since": since, "until": until})).await.0, "two one");
     // read page by page
-    let (mut all, mut next) = (Vec::new(), None);
+    let mut all = Vec::new();
+    let mut next = None;
     loop {
         let (object, more) = found(json!({"rows": 1, "verb": "tld_create", "before": next})).await;
         all.push(object);

@@ -21,7 +21,8 @@ pub(crate) struct BatchLookup<'a, B> {
 
 impl<'a, B> BatchLookup<'a, B> {
     pub(crate) fn new(context: &'a DasContext<B>, views: &'a [Option<View>], current: PartitionSet) -> Self {
-        let (routes, damaged) = (context.partitions.routes(), PartitionSet::default());
+        let routes = context.partitions.routes();
+        let damaged = PartitionSet::default();
         BatchLookup {
             context,
             views,

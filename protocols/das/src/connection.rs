@@ -34,7 +34,10 @@ pub(crate) async fn serve_connection<W, B>(
     W: AsyncRead + AsyncWrite + Unpin,
     B: Backend,
 {
-    let (buffer, out, key_buffer, views) = (LineBuffer::default(), Vec::new(), Vec::new(), Vec::new());
+    let buffer = LineBuffer::default();
+    let out = Vec::new();
+    let key_buffer = Vec::new();
+    let views = Vec::new();
     let mut conversation =
         Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer, views };
     if let Err(cause) = conversation.run(shutdown).await {
@@ -134,7 +137,8 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
         let Connection { context, rate_limit, buffer, out, key_buffer, views, .. } = self;
         let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
         let mut das = BatchLookup::new(context, views, current);
-        let (mut counts, mut last) = (StatusCounts::default(), None);
+        let mut counts = StatusCounts::default();
+        let mut last = None;
         let lookup = |name: Option<&[u8]>| {
             let status = match name {
                 _ if is_limited => Ok(DasStatus::Limited),

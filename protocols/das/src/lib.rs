@@ -39,9 +39,11 @@ pub async fn serve<B: Backend>(
     shutdown: Shutdown,
 ) {
     let context = Arc::new(shared_state::DasContext::new(partitions, format, metrics));
-    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let timeouts = listener.timeouts();
+    let rates = listener.rate_limiter();
     let connection = move |stream, peer: Peer, shutdown| {
-        let (context, rate_limit) = (Arc::clone(&context), rates.for_client(peer.address.ip()));
+        let context = Arc::clone(&context);
+        let rate_limit = rates.for_client(peer.address.ip());
         async move { connection::serve_connection(stream, &context, rate_limit, timeouts, shutdown).await }
     };
     listener.serve(PlainTcp, shutdown, connection).await;

@@ -61,7 +61,8 @@ impl LineBuffer {
         out: &mut Vec<u8>,
         mut status: impl FnMut(Option<&[u8]>) -> Result<DasStatus, E>,
     ) -> Result<(), E> {
-        let (mut rest, mut lines) = (&*self.bytes, 0);
+        let mut rest = &*self.bytes;
+        let mut lines = 0;
         while lines < BATCH_MAX
             && let Some(end) = memchr(b'\n', rest)
         {
@@ -135,7 +136,8 @@ mod tests {
 
     /// Sends the pieces one after the other, then ends the stream. Returns all responses.
     fn exchange<'a>(chunks: impl IntoIterator<Item = &'a [u8]>) -> String {
-        let (mut buffer, mut out) = (LineBuffer::default(), Vec::new());
+        let mut buffer = LineBuffer::default();
+        let mut out = Vec::new();
         for chunk in chunks {
             buffer.bytes.extend_from_slice(chunk);
             buffer.after_read();
@@ -165,7 +167,8 @@ mod tests {
 
     #[test]
     fn a_batch_is_bounded() {
-        let (mut buffer, mut out) = (LineBuffer::default(), Vec::new());
+        let mut buffer = LineBuffer::default();
+        let mut out = Vec::new();
         buffer.bytes.extend_from_slice(&b"a\n".repeat(BATCH_MAX + 1));
         buffer.answer_batch(&mut out, status).unwrap();
         assert_eq!(out.len(), b"a registered\n".len() * BATCH_MAX);

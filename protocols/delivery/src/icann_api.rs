@@ -90,7 +90,8 @@ impl IcannApi {
         let request = self.0.put(format!("{}/report/{path}/{}/{}", report.url, report.tld, report.id));
         let request = request.basic_auth(report.user, Some(report.password)).header(CONTENT_TYPE, media_type);
         let mut response = request.body(report.body.to_owned()).send().await?;
-        let (status, mut body) = (response.status().as_u16(), Vec::new());
+        let status = response.status().as_u16();
+        let mut body = Vec::new();
         while body.len() <= RESPONSE_BYTES_MAX
             && let Some(chunk) = response.chunk().await?
         {

@@ -147,7 +147,8 @@ impl SftpDirectory<'_> {
             .kill_on_drop(true)
             .spawn()
             .map_err(SftpError::Start)?;
-        let (stdout, stderr) = (read_limited(child.stdout.take()), read_limited(child.stderr.take()));
+        let stdout = read_limited(child.stdout.take());
+        let stderr = read_limited(child.stderr.take());
         let limit = SESSION_TIMEOUT + Duration::from_secs(upload_bytes / BYTES_PER_S_MIN);
         let ended =
             tokio::time::timeout(limit, async { tokio::try_join!(stdout, stderr, child.wait()) }).await;

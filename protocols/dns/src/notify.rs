@@ -75,7 +75,8 @@ impl SecondaryMonitor {
 
     /// The state of all servers, by zone.
     pub fn statuses(&self) -> Vec<SecondaryStatus> {
-        let (states, now) = (self.states(), Instant::now());
+        let states = self.states();
+        let now = Instant::now();
         states.iter().filter_map(|(target, state)| state.status(target, now)).collect()
     }
 
@@ -135,8 +136,8 @@ impl Notifier {
         context: Arc<DnsContext>,
         source: IpAddr,
     ) -> io::Result<Notifier> {
-        let (sockets, tables) =
-            (Sockets::bind(source).await?, RevisionCache::new(&[ZONE.meta(), PROVIDER.meta()], 1));
+        let sockets = Sockets::bind(source).await?;
+        let tables = RevisionCache::new(&[ZONE.meta(), PROVIDER.meta()], 1);
         Ok(Notifier {
             monitor,
             context,
@@ -167,7 +168,9 @@ impl Notifier {
 
     /// The messages to send now.
     fn messages(&mut self, view: &View, is_leader: bool) -> Result<Vec<(Vec<u8>, SocketAddr)>, StorageError> {
-        let (now, context, revision) = (Instant::now(), &self.context, Some(self.tables.revision(view)?));
+        let now = Instant::now();
+        let context = &self.context;
+        let revision = Some(self.tables.revision(view)?);
         if self.revision != revision {
             self.monitor.sync_targets(view, context, now)?;
             self.revision = revision;

@@ -82,7 +82,8 @@ pub(crate) fn apex(name: &DomainName, zone: &PublishedZone) -> Vec<DnsRecord> {
 /// The operator's own records. DS records are part of their delegation.
 pub(crate) fn own_records(name: &DomainName, dns: &DnsPolicy) -> Vec<DnsRecord> {
     let convert = |own: OwnRecord| {
-        let (owner, rtype) = (from_labels(own.owner.split('.'))?, Rtype::from_int(own.rtype));
+        let owner = from_labels(own.owner.split('.'))?;
+        let rtype = Rtype::from_int(own.rtype);
         // parsed, so that a zone file shows the data in its usual form
         let bytes = Bytes::from(own.data.clone());
         let parsed =
@@ -98,12 +99,13 @@ pub(crate) fn own_records(name: &DomainName, dns: &DnsPolicy) -> Vec<DnsRecord> 
 
 /// The records of a name in the zone.
 pub(crate) fn for_name(name: &DomainName, records: &ZoneRecords, dns: &DnsPolicy) -> Vec<DnsRecord> {
-    let (owner, ttl) = (wire_name(name), &dns.ttl_s);
+    let owner = wire_name(name);
+    let ttl = &dns.ttl_s;
     let mut result = Vec::with_capacity(records.ns.len() + records.ds.len() + records.addresses.len());
     result.extend(records.ns.iter().map(|server| new_record(&owner, ttl.ns, Ns::new(wire_name(server)))));
     result.extend(records.ds.iter().filter_map(|ds| {
-        let (algorithm, digest) =
-            (SecurityAlgorithm::from_int(ds.algorithm), DigestAlgorithm::from_int(ds.digest_type));
+        let algorithm = SecurityAlgorithm::from_int(ds.algorithm);
+        let digest = DigestAlgorithm::from_int(ds.digest_type);
         Some(new_record(&owner, ttl.ds, Ds::new(ds.key_tag, algorithm, digest, ds.digest.to_vec()).ok()?))
     }));
     result.extend(records.addresses.iter().map(|address| match address {

@@ -114,7 +114,8 @@ pub(crate) fn tsig_error(request: &Message<Vec<u8>>, failed: ServerError<Arc<Key
     };
     // the library reports a wrong MAC as FORMERR
     let code = if code == TsigRcode::FORMERR { TsigRcode::BADSIG } else { code };
-    let (tsig, id) = (record.data(), request.header().id());
+    let tsig = record.data();
+    let id = request.header().id();
     let unsigned = Tsig::new(tsig.algorithm(), tsig.time_signed(), tsig.fudge(), b"", id, code, b"").ok()?;
     let mut message = additional(request, begin(request, Rcode::NOTAUTH), None).ok()?;
     message.push((record.owner(), record.class(), record.ttl(), unsigned)).ok()?;

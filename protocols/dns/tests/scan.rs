@@ -38,7 +38,8 @@ fn registry(svtrids: &SvTridGenerator) -> Standalone {
     let run =
         |command, by| assert!(matches!(backend.run(command, by, svtrids.next()).unwrap(), Outcome::Done(_)));
     let keys = Keys::new(&BTreeMap::from([(1, [7; 64])]));
-    let (name, roid_suffix) = ("main".into(), "TEST".into());
+    let name = "main".into();
+    let roid_suffix = "TEST".into();
     let policy = Policy { hosts: HostModel::Attributes, delegation_checks: true, ..Policy::default() };
     let registrar = RegistrarCreate {
         handle: "alpha".into(),
@@ -86,7 +87,8 @@ async fn answer(socket: UdpSocket, asked: Arc<AtomicUsize>) {
         let (length, from) = socket.recv_from(&mut query).await.unwrap();
         // without the OPT record, which has 11 bytes
         let mut response = query[..length - 11].to_vec();
-        let (rtype, first) = (response[response.len() - 3], response[13]);
+        let rtype = response[response.len() - 3];
+        let first = response[13];
         let data: &[u8] = match (rtype, first) {
             (1, b's') => &[127, 0, 0, 2],
             (1, _) => &[127, 0, 0, 1],
@@ -117,11 +119,14 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     let good = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let at = good.local_addr().unwrap();
     let silent = UdpSocket::bind(SocketAddr::from(([127, 0, 0, 2], at.port()))).await.unwrap();
-    let (asked, unanswered) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+    let asked = Arc::new(AtomicUsize::new(0));
+    let unanswered = Arc::new(AtomicUsize::new(0));
     tokio::spawn(answer(good, asked.clone()));
     // how many good domains were checked while the first query to the silent server waited for its timeout
     let asked_at_first_retry = Arc::new(AtomicUsize::new(0));
-    let (count, answered, noted) = (unanswered.clone(), asked.clone(), asked_at_first_retry.clone());
+    let count = unanswered.clone();
+    let answered = asked.clone();
+    let noted = asked_at_first_retry.clone();
     tokio::spawn(async move {
         let mut senders = Vec::new();
         while let Ok((_, from)) = silent.recv_from(&mut [0; 512]).await {
@@ -138,8 +143,10 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
         port: at.port(),
     };
     let scanner = Arc::new(Scanner::new(settings, backend.clone(), svtrids));
-    let (started, before, peak, calls) =
-        (Instant::now(), resident_kib(), AtomicUsize::new(0), AtomicUsize::new(0));
+    let started = Instant::now();
+    let before = resident_kib();
+    let peak = AtomicUsize::new(0);
+    let calls = AtomicUsize::new(0);
     let total = domains();
     let goes_on = |limit: usize| {
         let calls = calls.fetch_add(1, Relaxed);
@@ -154,9 +161,12 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     assert_eq!(stored.finished_s, None);
     scanner.sweep(stored, RATE, &|| goes_on(usize::MAX)).await.unwrap();
 
-    let (view, elapsed) = (backend.store().view(), started.elapsed().as_secs_f64());
+    let view = backend.store().view();
+    let elapsed = started.elapsed().as_secs_f64();
     let faulty = zone::faulty_domains(&view, None, None, total).unwrap();
-    let (asked, unanswered, peak) = (asked.load(Relaxed), unanswered.load(Relaxed), peak.load(Relaxed));
+    let asked = asked.load(Relaxed);
+    let unanswered = unanswered.load(Relaxed);
+    let peak = peak.load(Relaxed);
     println!(
         "{total} domains in {elapsed:.1} s; {asked} answers, {unanswered} queries to the silent server; {peak} KiB more memory"
     );

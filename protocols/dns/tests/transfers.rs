@@ -155,8 +155,8 @@ async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
         let output = Command::new("kdig").args(words).output().ok()?;
         Some(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
     };
-    let (right, wrong) =
-        ("CQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQk=", "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=");
+    let right = "CQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQk=";
+    let wrong = "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=";
     for (arguments, expected, absent) in [
         (
             format!("SOA +edns -y hmac-sha256:quay:{right}"),
@@ -198,8 +198,8 @@ async fn notify_leaves_from_the_address_of_the_primary() {
     registrar.add_secondary(secondary.local_addr().unwrap());
     registrar.publish();
     let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
-    let (context, primary) =
-        (Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics)), [127, 0, 0, 7].into());
+    let context = Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics));
+    let primary = [127, 0, 0, 7].into();
     let mut notifier = dns::Notifier::bind(Arc::default(), context, primary).await.unwrap();
     notifier.step(&registrar.nodes[0], true).await.unwrap();
     let mut message = [0; 512];

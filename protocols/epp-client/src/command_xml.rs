@@ -52,7 +52,9 @@ pub fn hello() -> String {
 
 /// Formats a document for reading: one element per line, indented by its depth.
 pub fn indented(document: &str) -> String {
-    let (mut out, mut depth, mut is_open) = (String::new(), 0_usize, false);
+    let mut out = String::new();
+    let mut depth = 0_usize;
+    let mut is_open = false;
     for part in document.split_inclusive('>') {
         let (text, tag) = part.rsplit_once('<').map_or((part, ""), |(text, tag)| (text, tag));
         let closes = tag.starts_with('/');

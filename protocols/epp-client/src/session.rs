@@ -69,7 +69,8 @@ impl Session {
         let tcp = DeadlineStream::new(tcp, FRAME_TIMEOUT);
         let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
         let tls = ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?;
-        let (greeting, parsed) = (String::new(), XmlElement::default());
+        let greeting = String::new();
+        let parsed = XmlElement::default();
         let mut session =
             Session { stream: StreamOwned::new(tls, tcp), greeting, parsed_greeting: parsed, sent: 0 };
         session.greeting = session.receive()?;

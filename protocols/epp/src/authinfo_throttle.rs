@@ -48,14 +48,17 @@ impl AuthInfoThrottle {
 
     /// Whether a registrar has used up its attempts for an object.
     pub(crate) fn is_exhausted(&self, registrar: RegistrarId, object: &ErrorValue) -> bool {
-        let (all, now) = (self.lock(), Instant::now());
+        let all = self.lock();
+        let now = Instant::now();
         let attempts = all.get(&registrar).and_then(|objects| objects.get(&key(object)));
         attempts.is_some_and(|attempts| attempts.times >= ATTEMPTS_MAX && attempts.is_recent(now))
     }
 
     /// Counts a wrong value. Returns how many there are now.
     fn record(&self, registrar: RegistrarId, object: &ErrorValue) -> u32 {
-        let (mut all, now, key) = (self.lock(), Instant::now(), key(object));
+        let mut all = self.lock();
+        let now = Instant::now();
+        let key = key(object);
         let objects = all.entry(registrar).or_default();
         if objects.len() >= OBJECTS_MAX && !objects.contains_key(&key) {
             evict(objects, now);

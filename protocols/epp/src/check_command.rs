@@ -66,7 +66,9 @@ pub(crate) async fn execute(
 /// Writes `chkDataType`.
 fn render(w: &mut XmlWriter, mapping: &ObjectMapping, lines: &[CheckResult]) {
     let tag = |local: &str| format!("{}:{local}", mapping.prefix);
-    let (line, name, reason) = (tag("cd"), tag(mapping.name), tag("reason"));
+    let line = tag("cd");
+    let name = tag(mapping.name);
+    let reason = tag("reason");
     w.element(&tag("chkData"), &[(&format!("xmlns:{}", mapping.prefix), mapping.ns.uri())], |w| {
         for checked in lines {
             w.element(&line, &[], |w| {

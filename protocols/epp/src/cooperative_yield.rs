@@ -39,7 +39,8 @@ mod tests {
             done.set(done.get() + 1);
             Ok::<_, ()>(item)
         };
-        let (mut work, mut sizes) = (pin!(map_yielding((0..items).collect(), work)), Vec::new());
+        let mut work = pin!(map_yielding((0..items).collect(), work));
+        let mut sizes = Vec::new();
         let all = poll_fn(|cx| {
             let polled = work.as_mut().poll(cx);
             sizes.push(done.replace(0));

@@ -340,7 +340,8 @@ mod tests {
             let (client, server) = duplex(1 << 20);
             (client, FrameStream::with_budget(server, 1 << 20, Duration::from_secs(5), budget.clone()))
         };
-        let ((mut first, mut holds), (mut second, mut waits)) = (open(), open());
+        let (mut first, mut holds) = open();
+        let (mut second, mut waits) = open();
         first.write_all(&long(1)).await.unwrap();
         second.write_all(&long(2)).await.unwrap();
         assert_eq!(holds.recv().await.unwrap().unwrap().len(), 2 * SMALL_FRAME_MAX);

@@ -66,7 +66,8 @@ impl EppLoginThrottle {
 
     /// Counts a failed login with the clID `clid`.
     pub fn record_failure(&self, address: IpAddr, clid: &str) {
-        let (block, now) = (source_block(address), Instant::now());
+        let block = source_block(address);
+        let now = Instant::now();
         let mut sources = self.lock();
         if sources.len() >= SOURCES_MAX && !sources.contains_key(&block) {
             evict(&mut sources, now);
@@ -136,7 +137,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn logs_a_flood_once_a_minute() {
-        let (throttle, source) = (EppLoginThrottle::default(), ip("192.0.2.1"));
+        let throttle = EppLoginThrottle::default();
+        let source = ip("192.0.2.1");
         let mut reported = 0;
         for _ in 0..180 {
             throttle.record_failure(source, "alpha");
@@ -148,7 +150,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn success_clears_failures_of_the_same_clid() {
-        let (throttle, source) = (EppLoginThrottle::default(), ip("192.0.2.1"));
+        let throttle = EppLoginThrottle::default();
+        let source = ip("192.0.2.1");
         for _ in 0..FAILURES_MAX - 1 {
             throttle.record_failure(source, "alpha");
         }

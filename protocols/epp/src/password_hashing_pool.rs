@@ -202,7 +202,8 @@ mod tests {
 
     /// Starts a task that waits for a place, sends `nth` when it has one, and keeps the place for a minute.
     fn spawn_acquire(pool: &PasswordPool, source: IpAddr, nth: u8, served_tx: &mpsc::UnboundedSender<u8>) {
-        let (pool, served_tx) = (pool.clone(), served_tx.clone());
+        let pool = pool.clone();
+        let served_tx = served_tx.clone();
         tokio::spawn(async move {
             let _permit = pool.acquire(source).await.unwrap();
             served_tx.send(nth).unwrap();

@@ -18,7 +18,8 @@ pub async fn serve<B: Backend>(
     // The counters for alarms must exist before the first event.
     let codes = [ResultCode::Ok, ResultCode::Failed].map(ResultCode::number);
     service.metrics.init_epp_counters(request_parser::METRIC_NAMES, &codes, Refusal::REASONS);
-    let (watching, watched) = (Arc::clone(&service), backend.clone());
+    let watching = Arc::clone(&service);
+    let watched = backend.clone();
     let handler = move |stream, peer, shutdown| {
         session::serve(stream, peer, shutdown, backend.clone(), Arc::clone(&service))
     };

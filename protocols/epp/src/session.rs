@@ -218,7 +218,9 @@ impl<B: Backend> Session<B> {
         }
         let client = self.client.as_ref().map_or("-", |client| client.handle.as_str());
         let cltrid = response.cltrid.as_deref().unwrap_or("-");
-        let (svtrid, peer, ms) = (response.svtrid, self.peer.address, took.as_millis());
+        let svtrid = response.svtrid;
+        let peer = self.peer.address;
+        let ms = took.as_millis();
         macro_rules! log_at {
             ($level:ident) => {
                 $level!(%svtrid, client, %peer, verb = name, code, refusal, cltrid, ms, "answered")

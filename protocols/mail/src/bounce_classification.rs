@@ -79,7 +79,8 @@ pub(crate) fn missing_recipient(
     error: &str,
     context: &str,
 ) -> Result<String, BounceIgnored> {
-    let (error, context) = (normalize(error), normalize(context));
+    let error = normalize(error);
+    let context = normalize(context);
     let words = || error.split([' ', '-', ';', ':', '(', ')', '#', ',', '[', ']']);
     let is_failure = |word: &&str| is_status(word) && !word.starts_with('2');
     let specific = status.filter(|status| !status.ends_with(".0.0")).or_else(|| words().find(is_failure));

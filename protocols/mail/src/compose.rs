@@ -173,7 +173,8 @@ fn registrant_mail(
         }
         _ => None,
     };
-    let (mut parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
+    let mut parts = sections(view, &notices, language)?;
+    let registrar = common_registrar(view, &notices)?;
     parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
     parts.extend(crate::case_notices::sections(view, &notices, language)?);
     if parts.is_empty() {

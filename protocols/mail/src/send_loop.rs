@@ -115,7 +115,8 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     /// Tries one mail. Returns whether there was one.
     async fn step(&self, state: &mut QueueState) -> Result<bool, MailError> {
         self.record_result(state).await?;
-        let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut state.cursor));
+        let now = self.queue.backend.now();
+        let mut cursor = std::mem::take(&mut state.cursor);
         let pick = self.read(move |view| {
             let next = if restore_hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
             Ok((cursor, next))
@@ -123,7 +124,8 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let next;
         (state.cursor, next) = pick.await?;
         let Some(next) = next else { return self.idle(state).await.map(|()| false) };
-        let (mut provider, mut result) = (None, Ok(true));
+        let mut provider = None;
+        let mut result = Ok(true);
         let outcome = match self.draft_mail(&next).await? {
             DraftOutcome::Outdated => DeliveryResult::Outdated,
             DraftOutcome::Unreadable(reason) => DeliveryResult::Refused { error: reason.into() },
@@ -164,7 +166,8 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
             connection.close().await;
         }
         let view = self.view().await?;
-        let (from, to) = (outbox::load_cursor(&view)?.next, state.cursor.read);
+        let from = outbox::load_cursor(&view)?.next;
+        let to = state.cursor.read;
         state.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
         drop(view);
         if to.0.saturating_sub(from.0) > RECORD_EVERY {
@@ -266,7 +269,8 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
 
     /// The registrant has to name another address.
     async fn bounce(&self, item: &OutboxItem) -> Result<(), MailError> {
-        let (keys, item) = (self.queue.keys.clone(), item.clone());
+        let keys = self.queue.keys.clone();
+        let item = item.clone();
         match self.read(move |view| outbox::bounced(view, &keys, &item)).await? {
             Some(command) => self.record(command).await,
             None => Ok(()),
@@ -274,7 +278,9 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     }
 
     async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, MailError> {
-        let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
+        let keys = self.queue.keys.clone();
+        let settings = self.queue.settings.clone();
+        let next = next.clone();
         self.read(move |view| match compose::prepare(view, &keys, &settings, &next) {
             Err(error @ RuleError::Storage(_)) => Err(error),
             // This concerns one mail, which must not hold up the others.

@@ -160,7 +160,8 @@ impl SmtpConnection {
         let address = |text: &str| {
             text.parse::<Address>().map_err(|_| DeliveryError::NoMailbox("the address is malformed".into()))
         };
-        let (from, to) = (address(&mail.sender)?, address(&mail.to)?);
+        let from = address(&mail.sender)?;
+        let to = address(&mail.to)?;
         let takes_eight_bits = self.stream.server_info().supports_feature(Extension::EightBitMime);
         let body = MailParameter::Body(MailBodyParameter::EightBitMime);
         let body = (!mail.bytes.is_ascii() && takes_eight_bits).then_some(body);

@@ -179,7 +179,9 @@ fn values(data: &ContactData, claims: Claims) -> Value {
     let value = |claim: Claim| match claim {
         Claim::Name => postal(|p| json!({ "name": p.name, "org": p.org })),
         Claim::Address => postal(|p| {
-            let (city, state, code) = (&p.city, &p.state, &p.postal_code);
+            let city = &p.city;
+            let state = &p.state;
+            let code = &p.postal_code;
             json!({ "street": p.street, "city": city, "state": state, "postal_code": code, "country": p.country })
         }),
         Claim::Email => json!(data.email),
@@ -338,7 +340,8 @@ mod tests {
         let service =
             VerificationProvider { url: String::new(), secret: dir.clone(), callback_url: String::new() };
         let now = Timestamp(1_800_000_000_000);
-        let (time, body) = ("1800000000", b"{ \"case\": \"1-2\" }");
+        let time = "1800000000";
+        let body = b"{ \"case\": \"1-2\" }";
         let signature = sign("secret", time, body);
         service.verify_signature(time, &signature, body, now).unwrap();
         service.verify_signature(time, &signature, body, now.plus_ms(300_000)).unwrap();

@@ -69,7 +69,8 @@ pub(crate) async fn serve_connection<W, B>(
     let is_http2 = client.is_http2;
     let shared = Arc::new((repositories, client));
     let service = service_fn(move |request: Request<Incoming>| {
-        let (shared, (request, _)) = (Arc::clone(&shared), request.into_parts());
+        let shared = Arc::clone(&shared);
+        let (request, _) = request.into_parts();
         async move {
             // Under load, a thread reads all waiting requests, then answers them all, then sends the responses. Each
             // step finds its code in the processor's cache. A lone request would only wait behind other services.

@@ -108,7 +108,8 @@ pub(crate) async fn respond<B: Backend>(
     account: &Account,
     name: &DomainName,
 ) -> Result<Option<RdapResponse>, RdapError> {
-    let (parameters, svtrids) = (Parameters::parse(request.uri.query())?, &keys_of(service)?.svtrids);
+    let parameters = Parameters::parse(request.uri.query())?;
+    let svtrids = &keys_of(service)?.svtrids;
     for _ in 0..ATTEMPTS {
         let prepared =
             prepare(&backend.view(Freshness::Linearizable).await?, service, account, (name, &parameters))?;
@@ -182,7 +183,8 @@ fn prepare(
     let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else {
         return Ok(None);
     };
-    let (repository, code) = (service.cache.repository(db)?, CollectionCode::format(random()?));
+    let repository = service.cache.repository(db)?;
+    let code = CollectionCode::format(random()?);
     let keys = (&*keys_of(service)?.keys, repository.name.as_str());
     let request = AccountRequest {
         account: (account_name.as_str(), account),
@@ -216,7 +218,8 @@ mod tests {
 
     #[test]
     fn each_account_has_a_limit_per_hour() {
-        let (counts, now) = (DisclosureCounts::default(), Timestamp(HOUR_MS));
+        let counts = DisclosureCounts::default();
+        let now = Timestamp(HOUR_MS);
         assert_eq!((0..200).filter(|_| counts.take("police", now).is_ok()).count(), 100);
         assert!(counts.take("court", now).is_ok() && counts.take("police", now.plus_ms(HOUR_MS)).is_ok());
     }

@@ -175,7 +175,8 @@ async fn help<B: Backend>(
     repositories: &Repositories<B>,
     selection: Selection,
 ) -> Result<RdapResponse, RdapError> {
-    let (mut icann, mut has_search) = (false, false);
+    let mut icann = false;
+    let mut has_search = false;
     for (index, backend) in repositories.partitions.backends(selection) {
         let tlds = repositories.services[index].cache.tlds(&backend.view(Freshness::Local).await?)?;
         icann |= tlds.any(|policy| policy.icann);

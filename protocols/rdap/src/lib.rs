@@ -38,7 +38,8 @@ pub async fn serve<T: Transport, B: Backend>(
     shutdown: Shutdown,
 ) {
     let repositories = Arc::new(repositories::Repositories { partitions, services });
-    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let timeouts = listener.timeouts();
+    let rates = listener.rate_limiter();
     let connection = move |stream, peer: Peer, shutdown| {
         let client = connection::Client {
             rate_limit: rates.for_client(peer.address.ip()),

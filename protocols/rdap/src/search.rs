@@ -88,8 +88,10 @@ async fn searchable<B: Backend>(
     repositories: &Repositories<B>,
     has_token: bool,
 ) -> Result<Searchable, RdapError> {
-    let (all, current) = (repositories.partitions.all(), repositories.partitions.current());
-    let (mut allowed, mut offered) = (all, PartitionSet::default());
+    let all = repositories.partitions.all();
+    let current = repositories.partitions.current();
+    let mut allowed = all;
+    let mut offered = PartitionSet::default();
     for index in 0..repositories.services.len() {
         let Some(Repository { backend, service }) = repositories.get(index) else { continue };
         let tlds = service.cache.tlds(&backend.view(Freshness::Local).await?)?;
@@ -142,7 +144,8 @@ pub(crate) async fn respond<B: Backend>(
     let Repository { backend, service } = repositories.get(index).ok_or(RdapError::Unavailable)?;
     let left = PartitionSet(left).without(index).0;
     let uri = request.uri.path_and_query().map_or("", |uri| uri.as_str()).to_owned();
-    let (view, service) = (backend.view(Freshness::Local).await?, Arc::clone(service));
+    let view = backend.view(Freshness::Local).await?;
+    let service = Arc::clone(service);
     // The thread keeps the turn, so a client that leaves can't start more work.
     let page = spawn_blocking(move || -> Result<RdapResponse, RdapError> {
         let started = Instant::now();
@@ -227,7 +230,8 @@ fn cursor_key(service: &RdapService) -> Option<LessSafeKey> {
 fn seal_cursor(service: &RdapService, target: &str, cursor: &Cursor) -> Result<String, RdapError> {
     let mut text = serde_json::to_vec(cursor).map_err(|_| RdapError::Internal)?;
     text.resize(text.len().next_multiple_of(CURSOR_BLOCK), b' ');
-    let (key, nonce) = (cursor_key(service).ok_or(RdapError::Internal)?, random::<NONCE_LEN>()?);
+    let key = cursor_key(service).ok_or(RdapError::Internal)?;
+    let nonce = random::<NONCE_LEN>()?;
     key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(target), &mut text)
         .map_err(|_| RdapError::Internal)?;
     Ok(URL_SAFE_NO_PAD.encode([&nonce[..], &text[..]].concat()))

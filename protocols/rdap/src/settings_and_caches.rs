@@ -76,7 +76,8 @@ impl RdapService {
         terms: &str,
         metrics: Metrics,
     ) -> Result<RdapService, RdapConfigError> {
-        let (base_url, terms_url) = (base_url.into(), terms_url.into());
+        let base_url = base_url.into();
+        let terms_url = terms_url.into();
         if !is_url(&base_url) || !base_url.ends_with('/') {
             return Err(RdapConfigError::BaseUrl);
         }

@@ -16,7 +16,8 @@ async fn head_is_get_without_a_body() {
     for path in
         ["/domain/example.test", "/nameserver/ns1.example.test", "/entity/9995", "/help", "/domain/free.test"]
     {
-        let (head, get) = (server.request("HEAD", path).await, server.get(path).await);
+        let head = server.request("HEAD", path).await;
+        let get = server.get(path).await;
         assert_eq!(head.status, get.status, "{path}");
         assert_eq!(head.stable_headers(), get.stable_headers(), "{path}");
         assert!(head.body.is_empty() && !get.body.is_empty(), "{path}");

@@ -21,7 +21,8 @@ struct Fixture {
 impl Fixture {
     /// Runs a command at the given time.
     fn write(&self, verb: Command, at: Timestamp) {
-        let (by, svtrid) = (Actor::operator("test"), self.ids.next());
+        let by = Actor::operator("test");
+        let svtrid = self.ids.next();
         let command = Request { svtrid, issued: at, by, command: verb };
         let outcome = self.backend.run_entry(StampedRequest { at, request: command }).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");

@@ -53,7 +53,8 @@ async fn each_lifecycle_stage_has_its_statuses() {
             continue;
         }
         let answer = response.json();
-        let (statuses, events) = (&answer["status"], answer["events"].as_array().unwrap());
+        let statuses = &answer["status"];
+        let events = answer["events"].as_array().unwrap();
         assert_consistent(statuses);
         let dated = |event: &Value| format!("{}:{}", event["eventAction"], event["eventDate"]);
         let events: Vec<String> = events.iter().map(dated).collect();
@@ -85,7 +86,9 @@ fn golden(name: &str, text: &str) {
 
 /// Indents JSON and keeps the order of members, which is part of the format. Arrays of plain values stay on one line.
 fn indent(json: &str) -> String {
-    let (mut out, mut depth, mut quoted) = (String::new(), 0, false);
+    let mut out = String::new();
+    let mut depth = 0;
+    let mut quoted = false;
     let mut rest = json.chars().peekable();
     let new_line = |depth: usize| format!("\n{}", "  ".repeat(depth));
     while let Some(c) = rest.next() {

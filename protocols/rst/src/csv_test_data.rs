@@ -166,7 +166,8 @@ mod tests {
         let test_table = TestDataTable::parse(
             "name,ip\n\"{\"\"ns.\"\" & RANDCHARS(8) & $TLD}\",v4\n,{EMPTY}\n{PREVIOUS},v6\n",
         );
-        let (mut rng, mut rows) = (Rng::new(1), vec![Cells::default()]);
+        let mut rng = Rng::new(1);
+        let mut rows = vec![Cells::default()];
         for row in 0..test_table.len() {
             rows.push(test_table.values(row, &rows[row], &mut rng, &[("$TLD", ".example")]));
         }

@@ -103,7 +103,8 @@ pub fn run_escrow(inputs: EscrowInputs) -> RstReport {
 
 fn file_name(mut tlds: Vec<String>, path: &std::path::Path, verdict: &DepositVerdict) -> Finding {
     tlds.iter_mut().for_each(|tld| *tld = tld.trim_matches('.').to_ascii_lowercase());
-    let (is_ryde, name) = (ryde::is_ryde(path), ryde::name_of(path));
+    let is_ryde = ryde::is_ryde(path);
+    let name = ryde::name_of(path);
     let name = name.as_ref().filter(|_| is_ryde);
     let tld = name.map(|name| &name.tld).or(verdict.tld.as_ref());
     let date = verdict.watermark.map(|watermark| watermark.to_string());

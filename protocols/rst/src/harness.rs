@@ -162,14 +162,18 @@ impl<'a> Harness<'a> {
             }
         };
         let exchanges = mem::take(&mut self.exchanges);
-        let (case, zone, what) = (self.case, self.tld.name.clone(), what.to_owned());
+        let case = self.case;
+        let zone = self.tld.name.clone();
+        let what = what.to_owned();
         self.add(Finding { case, zone, what, verdict, expected, received, error, exchanges });
         passed
     }
 
     /// Records a test that this server does not allow.
     pub fn skip(&mut self, what: &str, reason: &str) {
-        let (case, zone, what) = (self.case, self.tld.name.clone(), what.to_owned());
+        let case = self.case;
+        let zone = self.tld.name.clone();
+        let what = what.to_owned();
         self.add(Finding {
             case,
             zone,
@@ -290,7 +294,8 @@ impl<'a> Harness<'a> {
             EppResponse::parse(open.exchange(&command)?)
         };
         let sent = send();
-        let (server, registrar) = (server.to_string(), login.registrar.clone());
+        let server = server.to_string();
+        let registrar = login.registrar.clone();
         let response = sent.map_err(|e| {
             *session = None;
             Failure::new("EPP_LOGIN_ERROR", "an answer", format!("{server}: {e}"))

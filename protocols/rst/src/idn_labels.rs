@@ -20,7 +20,8 @@ impl IdnLabels {
     /// Reads the YAML that ICANN writes: one key or item on each line. `None` if there is no tag or no allocatable label.
     pub fn parse(text: &str) -> Option<IdnLabels> {
         let mut labels = IdnLabels::default();
-        let (mut is_unallocatable, mut outer_indent) = (false, None);
+        let mut is_unallocatable = false;
+        let mut outer_indent = None;
         for line in text.trim_start_matches('\u{FEFF}').lines() {
             let content = line.split('#').next().unwrap_or_default().trim();
             let indent = line.len() - line.trim_start().len();

@@ -92,7 +92,8 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
         Query::NameServer(name) => partitions.select_host(name.as_str()),
         Query::Registrar(_) => partitions.select_all(),
     };
-    let (mut first, mut is_conclusive) = (None, selection.is_conclusive);
+    let mut first = None;
+    let mut is_conclusive = selection.is_conclusive;
     for (index, backend) in partitions.backends(selection) {
         match lookup_in(backend, &context.partitions[index], &query).await {
             Some(response) if response.label == "found" => return response,

@@ -47,9 +47,11 @@ pub async fn serve<B: Backend>(
     shutdown: Shutdown,
 ) {
     let shared = Arc::new((partitions, context));
-    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let timeouts = listener.timeouts();
+    let rates = listener.rate_limiter();
     let connection = move |stream, peer: Peer, shutdown| {
-        let (shared, rate_limit) = (Arc::clone(&shared), rates.for_client(peer.address.ip()));
+        let shared = Arc::clone(&shared);
+        let rate_limit = rates.for_client(peer.address.ip());
         async move {
             connection::serve_connection(stream, &shared.0, &shared.1, &rate_limit, timeouts, shutdown).await;
         }

@@ -221,7 +221,8 @@ impl Connection {
         let (requests, queue) = mpsc::channel(QUEUE_MAX);
         let pending = Arc::new(Pending::default());
         let writing = tokio::spawn(frame::write_all(writer, queue));
-        let (responses, address) = (pending.clone(), address.to_owned());
+        let responses = pending.clone();
+        let address = address.to_owned();
         let peer = address.clone();
         tokio::spawn(async move {
             tokio::select! {

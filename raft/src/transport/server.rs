@@ -73,8 +73,9 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
                     (acceptor.on_rejected)();
                     continue;
                 };
-                let (acceptor, service, connections) =
-                    (acceptor.clone(), service.clone(), connections.clone());
+                let acceptor = acceptor.clone();
+                let service = service.clone();
+                let connections = connections.clone();
                 tokio::spawn(async move {
                     let admitted = acceptor.admit(tcp).await;
                     drop((handshake, permit));
@@ -148,8 +149,8 @@ impl Connections {
         table.taken += 1;
         let byte_budget = own.last().and_then(|newest| Some(table.by_node.get(newest)?.byte_budget.clone()));
         let byte_budget = byte_budget.unwrap_or_else(|| Arc::new(Semaphore::new(BYTES_MAX)));
-        let (key, served) =
-            ((node, table.taken), ServedConnection { replaced: Arc::new(Notify::new()), byte_budget });
+        let key = (node, table.taken);
+        let served = ServedConnection { replaced: Arc::new(Notify::new()), byte_budget };
         table.by_node.insert(key, served.clone());
         Some(ConnectionGuard { connections: self, key, served })
     }
@@ -255,7 +256,8 @@ async fn serve_connection<S: PeerService>(
             break;
         };
         let request = frame::read_payload(&mut reader, head).await?;
-        let (responses, service) = (responses.clone(), service.clone());
+        let responses = responses.clone();
+        let service = service.clone();
         tokio::spawn(async move {
             let payload = service.handle(peer, request.payload).await;
             drop(responses.send(Frame { number: request.number, payload }).await);

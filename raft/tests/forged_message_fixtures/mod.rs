@@ -69,7 +69,11 @@ pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
             PeerRequest::Append(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })
         };
         let meta = openraft::SnapshotMeta { last_log_id: Some(last), last_membership: Default::default() };
-        let (index, state_time, next_id, digest, head) = (u64::MAX, i64::MIN, u64::MAX, u128::MAX, vec![]);
+        let index = u64::MAX;
+        let state_time = i64::MIN;
+        let next_id = u64::MAX;
+        let digest = u128::MAX;
+        let head = vec![];
         let asked = [
             PeerRequest::PreVote(ask(Some(last))),
             PeerRequest::Vote(ask(Some(last))),
@@ -111,7 +115,8 @@ pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
     ];
     for (node, committed) in [(from, true), (from, false), (leader, true), (leader, false), (u64::MAX, true)]
     {
-        let (vote, last_log_id) = (vote(term, node, committed), Some(id(term, node, u64::MAX)));
+        let vote = vote(term, node, committed);
+        let last_log_id = Some(id(term, node, u64::MAX));
         all.push(encoded(AppendEntriesResponse::HigherVote(vote)));
         all.push(codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote))));
         for vote_granted in [true, false] {

@@ -94,7 +94,8 @@ impl History {
 /// Sends a command once, through one node. Returns `None` if the outcome is unknown.
 async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, command: &Command) -> Option<Outcome> {
     let (backend, group) = world.node(node)?;
-    let (by, command) = (by.clone(), command.clone());
+    let by = by.clone();
+    let command = command.clone();
     let limit = Duration::from_millis(world.lock().rng.between(300, 4000));
     // runs in the node's group, so that a power failure also ends its sessions. After a timeout this attempt continues
     // beside the next one
@@ -111,7 +112,8 @@ async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, command: 
 
 /// Sends an operator's command once. Returns `None` if the outcome is unknown.
 pub async fn submit_once(world: &World, node: u64, command: Command) -> Option<Outcome> {
-    let (by, boot) = (Actor::operator("simulation"), world.lock().machines[&node].boots);
+    let by = Actor::operator("simulation");
+    let boot = world.lock().machines[&node].boots;
     let svtrid = world.lock().history.begin(node, boot, &by, &command);
     let outcome = attempt(world, node, svtrid, &by, &command).await?;
     world.lock().history.end(svtrid, outcome.clone());

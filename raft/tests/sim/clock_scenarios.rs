@@ -296,7 +296,8 @@ fn nodes_follow_only_voters_while_they_found_and_join() {
             Sim::sleep(MOMENT).await;
             lying.abort();
             let leader = world.leader().ok_or("no leader")?;
-            let (term, goal) = (leader.status().term, leader.status().committed);
+            let term = leader.status().term;
+            let goal = leader.status().committed;
             wait_until(world, 4, |node| node.status().applied >= goal).await?;
             if term > 10 {
                 return Err(format!("founded, and in term {term} already"));

@@ -67,7 +67,8 @@ async fn elections_during(world: &World, trouble: impl Future<Output = ()>) -> u
 
 /// Submits one command at a node, which must resend it by itself. Returns its index and how long it took.
 async fn write(world: &World, id: u64) -> (u64, Duration) {
-    let (began, (node, group)) = (world.elapsed(), world.node(id).unwrap());
+    let began = world.elapsed();
+    let (node, group) = world.node(id).unwrap();
     let by = Actor::operator("simulation");
     let svtrid = world.lock().history.begin(id, 0, &by, &Command::Checkpoint);
     let outcome = group.spawn(async move { node.submit(Command::Checkpoint, by, svtrid).await }).await;
@@ -181,7 +182,8 @@ fn a_flapping_link_to_one_follower_causes_no_election() {
 fn a_firewall_that_rejects_one_direction_causes_no_election() {
     simulate(6, async |world: &Arc<World>| {
         let (leader, [a, b]) = roles(world);
-        let (inbound, outbound) = ([(a, leader), (b, leader)], [(leader, a), (leader, b)]);
+        let inbound = [(a, leader), (b, leader)];
+        let outbound = [(leader, a), (leader, b)];
         assert_eq!(elections_during(world, flap(world, &inbound, &[2_000])).await, 0);
         assert_eq!(elections_during(world, flap(world, &outbound, &[300, 300])).await, 0);
     });

@@ -141,7 +141,8 @@ impl World {
                 Vec::new()
             }
             27..33 => {
-                let (from, to) = (inner.rng.pick(&NODES), inner.rng.pick(&NODES));
+                let from = inner.rng.pick(&NODES);
+                let to = inner.rng.pick(&NODES);
                 inner.network.cut.extend(from.zip(to).filter(|(a, b)| a != b));
                 Vec::new()
             }
@@ -311,7 +312,8 @@ fn partition(inner: &mut Inner) {
 fn reset_connections(inner: &mut Inner, leader: Option<u64>) {
     let any = inner.rng.pick(&NODES).unwrap();
     let id = leader.filter(|_| inner.rng.permille(750)).unwrap_or(any);
-    let (share, is_lasting) = (inner.rng.pick(&[500, 1000]).unwrap(), inner.rng.permille(700));
+    let share = inner.rng.pick(&[500, 1000]).unwrap();
+    let is_lasting = inner.rng.permille(700);
     let links: Vec<_> = links_of(id).into_iter().filter(|_| inner.rng.permille(share)).collect();
     if is_lasting { inner.reject(&links) } else { inner.reset(&links) }
 }
@@ -325,7 +327,8 @@ fn slow_disk(inner: &mut Inner) {
         0 => machine.full = true,
         _ => machine.sync_ms = slowness(rng),
     }
-    let (sync_ms, full) = (machine.sync_ms, machine.full);
+    let sync_ms = machine.sync_ms;
+    let full = machine.full;
     inner.note(format_args!("{id} syncs in {sync_ms} ms, full: {full}"));
 }
 

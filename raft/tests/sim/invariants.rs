@@ -91,7 +91,8 @@ impl Invariants {
         for (index, bytes) in &self.committed {
             steps.push(step(*index, bytes)?);
         }
-        let (mut rest, mut books) = (steps.as_slice(), Reconciliation::default());
+        let mut rest = steps.as_slice();
+        let mut books = Reconciliation::default();
         while !rest.is_empty() {
             let n = size();
             let (batch, after) = rest.split_at(usize::try_from(n).unwrap().clamp(1, rest.len()));

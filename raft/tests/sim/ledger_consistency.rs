@@ -97,7 +97,8 @@ fn next_command(world: &World, node: u64) -> Option<(Actor, Command)> {
     let mut inner = world.lock();
     let view = inner.machines[&node].running.as_ref()?.store.view();
     let revision = tld::by_name(&view, &DomainName::parse(TLD).unwrap()).unwrap()?.row;
-    let (registrars, operator) = (inner.history.registrars.clone(), Actor::operator("simulation"));
+    let registrars = inner.history.registrars.clone();
+    let operator = Actor::operator("simulation");
     let rng = &mut inner.rng;
     let name = format!("n{}.{TLD}", rng.below(30));
     Some(match (rng.below(20), domain::by_name(&view, &DomainName::parse(&name).unwrap()).unwrap()) {
@@ -166,7 +167,10 @@ fn count_entries(view: &View, counts: &mut BTreeMap<String, u64>) {
 #[test]
 fn ledger_balances_at_every_index_across_leaders() {
     let target_count = number("NAMINGO_BOOKS").unwrap_or(3000);
-    let (mut seed, mut commands, mut lives, mut entries) = (0, 0, 0, BTreeMap::new());
+    let mut seed = 0;
+    let mut commands = 0;
+    let mut lives = 0;
+    let mut entries = BTreeMap::new();
     while commands < target_count {
         let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
             world.bootstrap().await?;

@@ -107,7 +107,8 @@ fn check_order(history: &History, journal: &Journal) -> Result<(), String> {
     }
     ends.sort();
     begins.sort();
-    let (mut ended, mut highest) = (ends.into_iter().peekable(), None::<(u64, String)>);
+    let mut ended = ends.into_iter().peekable();
+    let mut highest = None::<(u64, String)>;
     for (begun, index, what) in begins {
         while let Some((_, i, name)) = ended.next_if(|(at, ..)| *at < begun) {
             if highest.as_ref().is_none_or(|(h, _)| *h < i) {

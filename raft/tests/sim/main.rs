@@ -228,7 +228,11 @@ fn seeds(default: u64) -> Range<u64> {
 
 #[test]
 fn random_faults_lose_nothing_and_nodes_stay_equal() {
-    let (mut runs, mut commands, mut boots, mut parts, mut fast_failovers) = (0, 0, 0, 0, 0);
+    let mut runs = 0;
+    let mut commands = 0;
+    let mut boots = 0;
+    let mut parts = 0;
+    let mut fast_failovers = 0;
     for seed in seeds(SEEDS) {
         let report = run(seed, Mutant::None).unwrap_or_else(|failure| panic!("{failure}"));
         println!("seed {seed}: {report}");

@@ -24,7 +24,9 @@ const NEXT: u8 = feature_level::NEWEST + 1;
 
 /// A command of the next release. Other tests of this program don't use it.
 fn next_level_command(label: &str) -> Command {
-    let (tld, label, note) = ("example".into(), label.into(), "news".into());
+    let tld = "example".into();
+    let label = label.into();
+    let note = "news".into();
     Command::ReserveLabel(ReserveLabel { tld, label, kind: ReservationType::Blocked, note })
 }
 

@@ -127,13 +127,16 @@ impl World {
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.boots += 1;
         let boots = machine.boots;
-        let (before, flushed) = (machine.durable_at_crash, machine.drained);
+        let before = machine.durable_at_crash;
+        let flushed = machine.drained;
         let running = match machine.open(self.mutant, &clock) {
             Ok(running) => running,
             Err(error) => return inner.violation(format!("node {id} can't open its files: {error}")),
         };
-        let (group, log, store, lying) =
-            (running.group.clone(), running.log.clone(), running.store.clone(), running.lying.clone());
+        let group = running.group.clone();
+        let log = running.log.clone();
+        let store = running.store.clone();
+        let lying = running.lying.clone();
         machine.running = Some(running);
         inner.note(format_args!("{id} boots, life {boots}, log durable {:?}", log.synced()));
         inner.check(check_log_covers_state(flushed, &log, &store).map_err(|e| format!("node {id}: {e}")));
@@ -170,7 +173,8 @@ impl World {
     fn end_process(&self, id: u64, ending: Ending) {
         let mut inner = self.lock();
         let how = inner.rng.below(4);
-        let (after, seed) = (inner.rng.below(12), inner.rng.next());
+        let after = inner.rng.below(12);
+        let seed = inner.rng.next();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.earlier_fast_failovers = machine.fast_failovers();
         let Some(running) = machine.running.take() else { return };
@@ -213,7 +217,8 @@ async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<Lyin
         let sync = {
             let mut inner = world.lock();
             let machine = &inner.machines[&id];
-            let (full, sync_ms) = (machine.full, machine.sync_ms);
+            let full = machine.full;
+            let sync_ms = machine.sync_ms;
             (!full && log.has_work()).then(|| Duration::from_millis(inner.rng.between(0, sync_ms)))
         };
         let Some(sync) = sync else {
@@ -278,7 +283,8 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     };
     // after a restart the node bootstraps or joins by itself; at the first start, the world does this for all nodes
     if boots > 1 {
-        let (node, world) = (node.clone(), world.clone());
+        let node = node.clone();
+        let world = world.clone();
         drop(Sim::spawn(async move {
             if let Err(e) = node.bootstrap(&world.initial_members()).await {
                 world.lock().violation(format!("node {id} has no place in the cluster: {e}"));
@@ -302,8 +308,10 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
 const KEEP_BYTES: u64 = 12 << 10;
 
 async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) -> Result<Node, StartError> {
-    let (clock, seen) = (world.clone(), world.clone());
-    let (l, s) = (Arc::downgrade(log), Arc::downgrade(store));
+    let clock = world.clone();
+    let seen = world.clone();
+    let l = Arc::downgrade(log);
+    let s = Arc::downgrade(store);
     let clock: Clock = Arc::new(move || clock.clock(id));
     let config = RaftConfig {
         id,

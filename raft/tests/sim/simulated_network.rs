@@ -111,7 +111,8 @@ impl SimNet {
             Delivery::Lost
         } else {
             let mut after = || rng.between(0, network.delay_ms);
-            let (after_ms, later) = (after(), 3 * after() + 5);
+            let after_ms = after();
+            let later = 3 * after() + 5;
             let repeated = rng.permille(network.repeated_permille);
             Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
         };

@@ -202,7 +202,8 @@ impl Harness {
         let machine = &mut self.machines[i];
         machine.starts += 1;
         let log = Arc::new(Log::open(Arc::new(machine.log_disk.clone())).unwrap());
-        let (writer, kept) = (log.spawn_writer().unwrap(), log.clone());
+        let writer = log.spawn_writer().unwrap();
+        let kept = log.clone();
         let options = StoreOptions { assert_fresh: true, freeze_rows: 200, ..StoreOptions::default() };
         let store =
             Arc::new(Store::open(Arc::new(machine.state_disk.clone()), tables::ALL, options).unwrap());

@@ -149,7 +149,9 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, StorageError> {
     let from = view.get(&USAGE_CURSOR, &0)?.unwrap_or_default();
     let has_sums = view.has(&USAGE, &(ALL, EVER))?;
     let tlds: Vec<_> = tld::all(view)?.into_iter().map(|(name, tld)| (name, tld.id)).collect();
-    let (mut days, mut to, mut scanned) = (BTreeMap::new(), from, 0);
+    let mut days = BTreeMap::new();
+    let mut to = from;
+    let mut scanned = 0;
     let mut verification = BTreeMap::new();
     for item in view.range(&JOURNAL, from.next..).take(ROWS_MAX) {
         let (key, row) = item?;
@@ -211,8 +213,10 @@ fn add_to_totals(
             *old = old.plus(usage);
         }
     };
-    let (come, gone) = (Usage { registered: 1, ..Usage::default() }, Usage { gone: 1, ..Usage::default() });
-    let (tld, key) = (tld_of(name, tlds), |id: Option<RegistrarId>| id.map(|id| id.0));
+    let come = Usage { registered: 1, ..Usage::default() };
+    let gone = Usage { gone: 1, ..Usage::default() };
+    let tld = tld_of(name, tlds);
+    let key = |id: Option<RegistrarId>| id.map(|id| id.0);
     match change {
         RecordChange::Created => [Some(ALL), tld, key(sponsor(view, name, row)?)].map(|of| add(of, come)),
         RecordChange::Deleted { was, .. } => [Some(ALL), tld, key(was.sponsor)].map(|of| add(of, gone)),

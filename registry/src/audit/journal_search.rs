@@ -88,7 +88,8 @@ fn actor_name(by: &Actor) -> Option<&str> {
 
 /// The first row at or after an instant. Times never decrease along the journal, so a binary search finds it.
 fn first_at(db: &impl Read, at: Timestamp) -> Result<JournalKey, StorageError> {
-    let (mut low, mut high) = (0, db.header().index + 1);
+    let mut low = 0;
+    let mut high = db.header().index + 1;
     while low < high {
         let middle = low + (high - low) / 2;
         match db.range(&JOURNAL, (middle, 0)..(high, 0)).next().transpose()? {

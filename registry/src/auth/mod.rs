@@ -190,7 +190,8 @@ fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Resul
     let tenant_key =
         |p: &User| p.removed.is_none().then(|| (p.registrar.unwrap_or(RegistrarId::NONE), p.name.clone()));
     ctx.reindex(&USER_BY_TENANT, old.and_then(tenant_key), tenant_key(new))?;
-    let (had, has) = (old.map(User::credential_keys).unwrap_or_default(), new.credential_keys());
+    let had = old.map(User::credential_keys).unwrap_or_default();
+    let has = new.credential_keys();
     // keep revoked certificates, so that they can't be used again
     had.iter()
         .filter(|credential| !has.contains(credential) && !credential.starts_with(CERTIFICATE))

@@ -184,7 +184,8 @@ pub(crate) fn ensure_permitted(
     let user = user.ok_or_else(|| Refusal::UserUnknown { name: name.into() })?;
     for permission in required_permissions(db, command, by)? {
         if !user.has_permission(db, permission)? {
-            let (role, permission) = (custom_roles::role_name(db, user.role)?, permission.to_string());
+            let role = custom_roles::role_name(db, user.role)?;
+            let permission = permission.to_string();
             return Err(Refusal::NotPermitted { name: user.name, role, permission }.into());
         }
     }

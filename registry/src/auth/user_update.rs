@@ -33,7 +33,8 @@ pub struct UserUpdate {
 impl UserUpdate {
     /// Whether it changes only what users may set for themselves.
     pub(super) fn is_private(&self) -> bool {
-        let (name, language) = (self.name.clone(), self.language.clone());
+        let name = self.name.clone();
+        let language = self.language.clone();
         *self == UserUpdate { name, language, ..UserUpdate::default() }
     }
 }

@@ -46,7 +46,8 @@ impl Currency {
 
     /// An amount with all its decimals: `12.00`, `-0.50`, `1200` yen.
     pub fn format_amount(self, units: i64) -> String {
-        let (mut text, decimals) = (units.to_string(), usize::from(self.decimals()));
+        let mut text = units.to_string();
+        let decimals = usize::from(self.decimals());
         let sign = usize::from(units < 0);
         while text.len() - sign <= decimals {
             text.insert(sign, '0');
@@ -137,7 +138,8 @@ impl Decimal {
         if all.is_empty() || !all.bytes().all(|b| b.is_ascii_digit()) {
             return None;
         }
-        let (whole, part) = (whole.trim_start_matches('0'), part.trim_end_matches('0'));
+        let whole = whole.trim_start_matches('0');
+        let part = part.trim_end_matches('0');
         if whole.len() > WHOLE_MAX || whole.len() + part.len() > DIGITS_MAX {
             return None;
         }
@@ -175,7 +177,8 @@ impl fmt::Display for Decimal {
         let decimals = usize::from(self.decimals);
         let digits = format!("{:0>width$}", self.digits.unsigned_abs(), width = decimals + 1);
         let (whole, part) = digits.split_at(digits.len() - decimals);
-        let (sign, point) = (if self.digits < 0 { "-" } else { "" }, if part.is_empty() { "" } else { "." });
+        let sign = if self.digits < 0 { "-" } else { "" };
+        let point = if part.is_empty() { "" } else { "." };
         write!(f, "{sign}{whole}{point}{part}")
     }
 }

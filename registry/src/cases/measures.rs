@@ -137,7 +137,8 @@ impl MeasureOrder {
                 "each of these domains has this measure already, or is no longer registered",
             ));
         }
-        let (mut sponsors, mut zones) = (BTreeSet::new(), BTreeSet::new());
+        let mut sponsors = BTreeSet::new();
+        let mut zones = BTreeSet::new();
         let load = |place: &usize| domain::load_sponsored(ctx, case.domains[*place].name.as_str());
         let before: Vec<_> = places.iter().map(load).collect::<Result<_, _>>()?;
         for (place, (name, old)) in places.iter().zip(before) {
@@ -248,7 +249,8 @@ fn clear_way(
         .map(|(_, it)| it.to_string())
         .collect();
     if !causes.is_empty() {
-        let (name, status) = (name.to_string(), status.as_str().into());
+        let name = name.to_string();
+        let status = status.as_str().into();
         return Err(Refusal::StatusHeld { name, status, causes: causes.join(", ") }.into());
     }
     registry_lock::end(ctx, name, old)

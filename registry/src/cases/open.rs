@@ -156,8 +156,10 @@ impl DomainCase {
             if self.domains.len() == DOMAINS_MAX {
                 return Err(invalid(format!("a case has at most {DOMAINS_MAX} domains: open another one")));
             }
-            let (id, sponsor) = (found.id, found.sponsor);
-            let (measures, taken) = (Vec::new(), Vec::new());
+            let id = found.id;
+            let sponsor = found.sponsor;
+            let measures = Vec::new();
+            let taken = Vec::new();
             self.domains.push(CaseDomain { name, id, sponsor, measures, taken, first_measure: None });
             added += 1;
         }

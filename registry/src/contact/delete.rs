@@ -28,7 +28,8 @@ impl Rule for ContactDelete {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, contact) = load_sponsored(ctx, &self.handle)?;
         if ctx.by.registrar().is_some() && contact.pending_transfer().is_some() {
-            let (name, status) = (contact.handle, "pendingTransfer".into());
+            let name = contact.handle;
+            let status = "pendingTransfer".into();
             return Err(Refusal::StatusProhibits { name, status }.into());
         }
         contact.statuses.ensure_delete_allowed(ctx.by, &contact.handle)?;

@@ -57,7 +57,8 @@ pub fn reseal(
     contact: &Contact,
     mut random: impl FnMut() -> [u8; NONCE_BYTES],
 ) -> Result<ResealedParts, SealError> {
-    let (handle, false_now) = (&contact.handle, contact.refuted_claims());
+    let handle = &contact.handle;
+    let false_now = contact.refuted_claims();
     let mut again = |sealed: &Sealed| {
         let plain = open(keys, repository, handle, sealed)?;
         let sealed = personal_data::seal(keys, repository, handle, random(), &plain)?;

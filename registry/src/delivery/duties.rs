@@ -85,7 +85,8 @@ fn of_kind(
     };
     let current = kind.period_at(destination, now);
     let mut period = if kind.is_monthly() { current } else { kind.next_period(current) };
-    let (mut all, mut is_replaced) = (Vec::new(), false);
+    let mut all = Vec::new();
+    let mut is_replaced = false;
     while kind.next_period(period) > since {
         let (opens, deadline) = match kind.is_monthly() {
             true => (kind.next_period(period), kind.next_period(period).plus_days(20)),

@@ -181,7 +181,8 @@ pub(super) fn close(
     state: DisclosureState,
     deciders: Vec<Box<str>>,
 ) -> Result<(), RuleError> {
-    let (at, fields) = (ctx.at, Claims::NONE);
+    let at = ctx.at;
+    let fields = Claims::NONE;
     request.proposal = None;
     request.decision = Some(DisclosureDecision {
         state,

@@ -54,7 +54,8 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
     let step = match &mut new.decision {
         None => {
             new.warnings += 1;
-            let (name, due) = (old.name.clone(), received.plus_ms(old.response_time_ms()));
+            let name = old.name.clone();
+            let due = received.plus_ms(old.response_time_ms());
             ctx.emit(Event::StaffAlert(Box::new(StaffAlert::DisclosureDeadline {
                 request: number,
                 name,

@@ -42,7 +42,8 @@ pub fn yearly_stats(
 }
 
 fn count(db: &impl Read) -> Result<StatsByYear, StorageError> {
-    let (mut years, mut hours) = (StatsByYear::new(), BTreeMap::<_, Vec<u64>>::new());
+    let mut years = StatsByYear::new();
+    let mut hours = BTreeMap::<_, Vec<u64>>::new();
     for item in db.range(&DISCLOSURE, ..) {
         let (_, request) = item?;
         let Some((received, zone)) = request.received.zip(request.name.parent()) else { continue };

@@ -76,7 +76,8 @@ impl Domain {
     /// The statuses of RFC 5731 at an instant; never empty. `is_suspended`: whether a verification case suspends it.
     pub fn status_names(&self, policy: &Policy, at: Timestamp, is_suspended: bool) -> Vec<&'static str> {
         let has = |status| self.statuses.has(status);
-        let (deleted, pending) = (self.stage.is_deleted(), self.pending_transfer().is_some());
+        let deleted = self.stage.is_deleted();
+        let pending = self.pending_transfer().is_some();
         let locked = !pending && !has(Status::ServerTransferProhibited) && self.is_locked(policy, at);
         let on_hold = is_suspended || matches!(self.stage, DomainStage::OnHold { .. });
         let computed = [

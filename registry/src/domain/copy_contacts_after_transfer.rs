@@ -57,7 +57,8 @@ impl Rule for ContactsCopy {
         if !old.foreign_contacts(ctx)?.into_iter().eq(self.copies.iter().map(|copy| copy.original)) {
             return Err(RuleError::Superseded);
         }
-        let (mut new, mut handles) = (old.clone(), Vec::new());
+        let mut new = old.clone();
+        let mut handles = Vec::new();
         for copy in &self.copies {
             let id = copy.create(ctx, old.sponsor)?;
             let links = new.registrant.iter_mut().chain(new.contacts.iter_mut().map(|(_, link)| link));

@@ -118,7 +118,8 @@ impl Domain {
         tld: &Tld,
         refunds: impl Fn(BillableService) -> bool,
     ) -> Result<(), StorageError> {
-        let (graces, at) = (std::mem::take(&mut self.graces), ctx.at);
+        let graces = std::mem::take(&mut self.graces);
+        let at = ctx.at;
         for grace in graces.iter().rev().filter(|grace| grace.until > at && refunds(grace.service)) {
             let payment = Payment { registrar: self.sponsor, service: grace.service, years: grace.years };
             let GracePeriod { charge, refundable, until, .. } = *grace;

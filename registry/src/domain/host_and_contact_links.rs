@@ -55,7 +55,8 @@ pub(crate) fn ensure_unlinked<I: ObjectId>(
     id: I,
     object: &str,
 ) -> Result<(), RuleError> {
-    let (mut domains, mut due) = (0, None);
+    let mut domains = 0;
+    let mut due = None;
     for name in links(ctx, index, id).take(COUNTED_MAX) {
         match find_without_hosts(ctx, &name?) {
             Ok(_) => domains += 1,
@@ -83,7 +84,8 @@ pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     object: &str,
 ) -> Result<(), RuleError> {
     let others = || RuleError::from(Refusal::LinkedByOthers { object: object.into() });
-    let (mut waits, mut first) = (0, None);
+    let mut waits = 0;
+    let mut first = None;
     for (n, name) in links(ctx, index, id).enumerate() {
         let name = name?;
         let Some(domain) = by_name(ctx, &name)? else { continue };

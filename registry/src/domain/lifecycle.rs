@@ -164,7 +164,8 @@ fn auto_renew(
     old: &Domain,
     tld: &Tld,
 ) -> Result<&'static str, RuleError> {
-    let (mut new, policy) = (old.clone(), &tld.policy);
+    let mut new = old.clone();
+    let policy = &tld.policy;
     let expiry = old.expiry.plus_years(1);
     new.extend(ctx, tld, (BillableService::AutoRenew, 1), expiry, policy.auto_renew_grace_days)?;
     let grace = Some(policy.auto_renew_grace_days).filter(|days| *days > 0);

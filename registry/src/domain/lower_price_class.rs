@@ -67,14 +67,16 @@ impl DomainSetClass {
     ) -> Result<(), RuleError> {
         let first = policy.currencies.first().ok_or_else(|| invalid("the zone has no prices".into()))?;
         let currency = account_in(ctx, policy, registrar)?.map_or(*first, |(currency, _)| currency);
-        let (buyer, new) = (buyer(ctx, policy, registrar)?, self.class.as_str());
+        let buyer = buyer(ctx, policy, registrar)?;
+        let new = self.class.as_str();
         let rows = policy.price.iter().filter(|row| [old, new, STANDARD].contains(&&*row.class));
         let of_phases = policy.phases.iter().flat_map(|phase| [phase.from, phase.until]);
         let changes = rows.flat_map(|row| [row.from, row.until]).flatten().chain(of_phases);
         for at in changes.filter(|at| ctx.at < *at).chain([ctx.at]).collect::<BTreeSet<_>>() {
             let pricing = policy.pricing(currency, &buyer, at);
             for column in policy.needed_after_create() {
-                let (word, day) = (column.as_str(), at.date());
+                let word = column.as_str();
+                let day = at.date();
                 let none = || invalid(format!("{new} has no price for {word} in {currency} on {day}"));
                 let is = pricing.total(new, column, 1).ok_or_else(none)?;
                 if let Some(was) = pricing.total(old, column, 1).filter(|was| was.units < is.units) {

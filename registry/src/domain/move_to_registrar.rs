@@ -90,7 +90,8 @@ pub(crate) fn move_batch(
             purge(ctx, name, old)?;
             continue;
         }
-        let (mut new, tld) = (old.clone(), tld::for_domain(ctx, name)?);
+        let mut new = old.clone();
+        let tld = tld::for_domain(ctx, name)?;
         ensure_renewable(ctx, name, old, to, ctx.at)?;
         new.change_sponsor(ctx, name, &tld, to)?;
         new.touch(ctx);

@@ -46,7 +46,8 @@ impl Domain {
 
     /// A domain has no name servers, or as many as its TLD requires.
     pub(super) fn ensure_enough_name_servers(&self, policy: &Policy) -> Result<(), Refusal> {
-        let (count, min) = (self.hosts.len() + self.attributes.len(), policy.name_servers_min.0);
+        let count = self.hosts.len() + self.attributes.len();
+        let min = policy.name_servers_min.0;
         if (1..usize::from(min)).contains(&count) { Err(Refusal::TooFewHosts { min }) } else { Ok(()) }
     }
 
@@ -117,7 +118,8 @@ fn ensure_below_limit<T>(
 }
 
 fn add_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Result<(), RuleError> {
-    let (before, about) = (list.len(), CommandField::NameServer);
+    let before = list.len();
+    let about = CommandField::NameServer;
     ensure_below_limit(about, before, names, |name| name)?;
     for text in names {
         let name = about.parse_name(text)?;
@@ -150,7 +152,8 @@ fn add_attributes(
     list: &mut Vec<HostAttribute>,
     requested: &[(String, Vec<IpAddr>)],
 ) -> Result<(), RuleError> {
-    let (before, about) = (list.len(), CommandField::HostAttribute);
+    let before = list.len();
+    let about = CommandField::HostAttribute;
     ensure_below_limit(about, before, requested, |(name, _)| name)?;
     for (text, addresses) in requested {
         let name = host::parse_name(db, about, text)?;
@@ -178,7 +181,8 @@ fn validate_glue(
             Err(Refusal::GlueMissing { about: CommandField::HostAttribute, host: name.to_string() }.into())
         }
         Some(address) if !is_inside => {
-            let (host, domain) = (name.to_string(), domain_name.to_string());
+            let host = name.to_string();
+            let domain = domain_name.to_string();
             Err(Refusal::GlueElsewhere { host, domain, address: address.to_string() }.into())
         }
         _ => host::validate_addresses(db, addresses),

@@ -32,7 +32,8 @@ pub(crate) fn write(
     }
     let new = ctx.save(&DOMAIN, name, name, old, new)?;
     let sponsor = |d: &Domain| (d.sponsor, name.clone());
-    let (contact, host) = (|id: ContactId| (id, name.clone()), |id: HostId| (id, name.clone()));
+    let contact = |id: ContactId| (id, name.clone());
+    let host = |id: HostId| (id, name.clone());
     ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;

@@ -219,7 +219,8 @@ pub struct JournalSubject {
 
 impl JournalSubject {
     pub fn from_request(request: &Request) -> JournalSubject {
-        let (command, object) = (request.command.name().into(), request.command.object().into());
+        let command = request.command.name().into();
+        let object = request.command.object().into();
         JournalSubject { by: request.by.clone(), approver: None, command, object }
     }
 }

@@ -136,8 +136,11 @@ impl<'t> RuleContext<'t> {
         rule: impl FnOnce(&mut RuleContext<'_>) -> Result<T, RuleError>,
     ) -> Result<T, RuleError> {
         let events = std::mem::take(&mut self.events);
-        let (at, row, svtrid) = (self.at, self.row, self.svtrid);
-        let (terms, charges) = (PurchaseTerms::default(), PendingCharges::default());
+        let at = self.at;
+        let row = self.row;
+        let svtrid = self.svtrid;
+        let terms = PurchaseTerms::default();
+        let charges = PendingCharges::default();
         let mut ctx = RuleContext {
             tx: &mut *self.tx,
             by,
@@ -178,7 +181,8 @@ impl<'t> RuleContext<'t> {
         old: impl IntoIterator<Item = K>,
         new: impl IntoIterator<Item = K>,
     ) -> Result<(), StorageError> {
-        let (old, new) = (sorted(old), sorted(new));
+        let old = sorted(old);
+        let new = sorted(new);
         old.iter()
             .filter(|key| new.binary_search(key).is_err())
             .try_for_each(|key| self.remove_key(index, key))?;

@@ -329,7 +329,8 @@ pub(crate) fn reschedule(
 /// Runs overdue tasks, oldest first, at most `limit` of them.
 pub(crate) fn tick(tx: &mut Tx, limit: u16, writer: &mut JournalWriter) -> Result<Reply, StorageError> {
     let limit = limit.clamp(1, TICK_MAX);
-    let (mut budget, mut done) = (limit, 0);
+    let mut budget = limit;
+    let mut done = 0;
     for _ in 0..limit {
         let Some(row) = first(tx, writer.at())? else { break };
         set_head(tx, row.clone())?;
@@ -446,8 +447,10 @@ fn postpone(tx: &mut Tx, writer: &mut JournalWriter, object: &TaskTarget) -> Res
 pub fn state_after_overdue(view: &View, object: &TaskTarget) -> Result<Tx, StorageError> {
     let mut tx = view.draft();
     let header = tx.header();
-    let (at, index) = (Timestamp(header.state_time), header.index + 1);
-    let (mut writer, mut budget) = (JournalWriter::dry(index, at), OVERDUE_MAX);
+    let at = Timestamp(header.state_time);
+    let index = header.index + 1;
+    let mut writer = JournalWriter::dry(index, at);
+    let mut budget = OVERDUE_MAX;
     run_overdue(&mut tx, &mut writer, object.clone(), at, &mut budget)?;
     if let TaskTarget::Domain(name) = object {
         // its registrant's case may suspend or delete it, and then it may have tasks of its own again

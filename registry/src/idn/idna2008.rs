@@ -79,7 +79,8 @@ impl IdnaProperties {
 
     /// RFC 5892 appendix A.
     fn fits_context(&self, label: &[char], position: usize) -> bool {
-        let (before, after) = (&label[..position], &label[position + 1..]);
+        let before = &label[..position];
+        let after = &label[position + 1..];
         let is_in = |set: &CharSet, c: Option<&char>| c.is_some_and(|c| set.contains(*c));
         let is_opaque = |c: &&char| !self.transparent.contains(**c);
         match label[position] {
@@ -116,8 +117,10 @@ impl IdnaProperties {
         let has = |set: &CharSet| label.chars().any(|c| set.contains(c));
         let last = label.chars().rfind(|c| !self.nonspacing.contains(*c));
         let ends_in = |set: &CharSet| last.is_some_and(|c| set.contains(c));
-        let (ltr, rtl) = (&self.left_to_right, &self.right_to_left);
-        let (arabic, european) = (&self.arabic_numbers, &self.european_numbers);
+        let ltr = &self.left_to_right;
+        let rtl = &self.right_to_left;
+        let arabic = &self.arabic_numbers;
+        let european = &self.european_numbers;
         match label.chars().next() {
             Some(first) if rtl.contains(first) => {
                 let is_mixed = has(ltr) || has(arabic) && has(european);

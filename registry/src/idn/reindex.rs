@@ -74,7 +74,8 @@ impl IdnState {
 
 /// The tables of a TLD's policy, and then the earlier ones that its names may still cite.
 pub fn published_tables(db: &impl Read, tld: &Tld) -> Result<Vec<IdnTableRef>, StorageError> {
-    let (IdnState { active, retired, .. }, current) = (IdnState::load(db, tld.id)?, &tld.policy.idn);
+    let IdnState { active, retired, .. } = IdnState::load(db, tld.id)?;
+    let current = &tld.policy.idn;
     let is_replaced =
         |old: &IdnTableRef| current.iter().any(|table| table.tag().eq_ignore_ascii_case(old.tag()));
     let earlier = active.into_iter().chain(retired).filter(|old| !is_replaced(old));
@@ -105,7 +106,8 @@ pub(crate) fn change_tables(
         state.switch(Vec::new());
         return Ok(write(ctx, tld, Some(&state))?);
     }
-    let (tables, next) = (new.to_vec(), ctx.at);
+    let tables = new.to_vec();
+    let next = ctx.at;
     state.change = Some(TableChange { tld: name.clone(), tables, last_domain: None, last_entry: None, next });
     write(ctx, tld, Some(&state))?;
     run_task(ctx, tld).map(drop)
@@ -119,7 +121,8 @@ pub(crate) fn remove_tld(ctx: &mut RuleContext<'_>, tld: &Tld) -> Result<(), Sto
 fn write(ctx: &mut RuleContext<'_>, tld: TldId, new: Option<&IdnState>) -> Result<(), StorageError> {
     let old = ctx.get(&IDN_STATE, &tld)?;
     ctx.set_row(&IDN_STATE, &tld, old.as_ref(), new)?;
-    let (old, new) = (old.and_then(|old| old.next_task()), new.and_then(IdnState::next_task));
+    let old = old.and_then(|old| old.next_task());
+    let new = new.and_then(IdnState::next_task);
     scheduler::reschedule(ctx, &TaskTarget::IdnIndex(tld), old, new)
 }
 

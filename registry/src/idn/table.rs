@@ -101,7 +101,8 @@ impl IdnTable {
     /// Why it is not eligible, or its disposition.
     pub fn validate(&self, label: &str) -> Result<(), TableError> {
         let chars: Vec<char> = label.chars().take(CHARS_MAX + 1).collect();
-        let (mut position, mut used) = (0, UsedTypes::default());
+        let mut position = 0;
+        let mut used = UsedTypes::default();
         while position < chars.len() {
             let Some((span, text, entry)) = self.pieces(&chars, position).next() else {
                 return Err(self.why_not(chars[position]));
@@ -115,7 +116,8 @@ impl IdnTable {
     /// Whether `candidate` is an allocatable variant of `original` (RFC 7940 sections 8.2 and 8.3). The two are aligned
     /// piece by piece, so the number of the original's variants plays no part.
     pub fn is_allocatable(&self, original: &str, candidate: &str) -> bool {
-        let (from, to): (Vec<char>, Vec<char>) = (original.chars().collect(), candidate.chars().collect());
+        let from: Vec<char> = original.chars().collect();
+        let to: Vec<char> = candidate.chars().collect();
         // by position in the original and byte offset in the candidate
         let mut reached = BTreeMap::from([((0, 0), BTreeSet::from([UsedTypes::default()]))]);
         while let Some(((position, offset), ways)) = reached.pop_first() {

@@ -38,7 +38,8 @@ pub(crate) fn ensure_valid(
     name: &DomainName,
     choice: Option<&IdnChoice>,
 ) -> Result<(), RuleError> {
-    let (is_idn, text) = (is_a_label(name.label()), || name.to_string());
+    let is_idn = is_a_label(name.label());
+    let text = || name.to_string();
     if !is_idn && tld.policy.idn_only {
         return Err(Refusal::IdnRequired { name: text() }.into());
     }

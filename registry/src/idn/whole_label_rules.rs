@@ -57,7 +57,8 @@ fn all_positions(label: &[char]) -> u64 {
 impl Matcher {
     fn advance(&self, label: &[char], anchor: Option<&Range<usize>>, from: u64) -> u64 {
         let step = |accepts: &dyn Fn(char) -> bool| {
-            let (mut open, mut to) = (from & !(1_u64 << label.len()), 0);
+            let mut open = from & !(1_u64 << label.len());
+            let mut to = 0;
             while open != 0 {
                 let at = open.trailing_zeros();
                 to |= u64::from(accepts(label[at as usize])) << (at + 1);
@@ -108,7 +109,8 @@ mod tests {
         let repeat = |inner, max| Matcher::Repeat { inner: Box::new(inner), min: 0, max };
         for (length, max) in [(0, 63), (5, 4), (5, 5), (5, 63), (63, 62), (63, 63)] {
             let label = vec!['a'; length];
-            let (any, letter) = (repeat(Matcher::Any, max), repeat(Matcher::Char('a'), max));
+            let any = repeat(Matcher::Any, max);
+            let letter = repeat(Matcher::Char('a'), max);
             for from in (0..=length).flat_map(|at| [1 << at, 1 << at | 1 << length]) {
                 assert_eq!(any.advance(&label, None, from), letter.advance(&label, None, from), "{from:b}");
             }

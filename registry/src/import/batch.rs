@@ -64,7 +64,8 @@ impl Rule for ImportBatch {
         if self.items.iter().any(|item| item.epoch().is_some_and(|epoch| Some(epoch) != self.epoch)) {
             return Err(state_refusal("has data that was sealed with other keys than it says".into()).into());
         }
-        let (mut refused, mut counts) = (Vec::new(), old.counts);
+        let mut refused = Vec::new();
+        let mut counts = old.counts;
         let mut resolver = Resolver::new(&old);
         for (item, n) in self.items.iter().zip(0u16..) {
             match item.import(ctx, &mut resolver) {

@@ -237,7 +237,8 @@ impl ImportedDomain {
     }
 
     fn stage(&self, tld: &Tld, resolved: &ResolvedProvenance, at: Timestamp, level: u8) -> DomainStage {
-        let (policy, deleted_by) = (&tld.policy, DeletedBy::Scheduler);
+        let policy = &tld.policy;
+        let deleted_by = DeletedBy::Scheduler;
         let end = |until: Option<Timestamp>, days: u16| {
             // The last update may be long before the delete, so from level 3 on the period begins again.
             let since = resolved.updated.filter(|_| level < 3).unwrap_or(at);
@@ -275,7 +276,8 @@ impl ImportedDomain {
 
     /// The open grace periods, oldest first. Each takes back the last years before those of later ones.
     fn graces(&self, tld: &Tld, resolved: &ResolvedProvenance, ctx: &RuleContext<'_>) -> Vec<GracePeriod> {
-        let (policy, charge) = (&tld.policy, EventKey { row: ctx.row, n: u16::MAX });
+        let policy = &tld.policy;
+        let charge = EventKey { row: ctx.row, n: u16::MAX };
         let mut after = self.expiry;
         let mut graces = Vec::new();
         for rgp in self.rgp.iter().rev() {
@@ -316,7 +318,8 @@ fn known_servers<'s>(
         return Ok(Cow::Borrowed(imported));
     }
     if let Some(host) = hosts.get(usize::from(HOSTS_MAX)) {
-        let (about, host) = (CommandField::NameServer, host.clone());
+        let about = CommandField::NameServer;
+        let host = host.clone();
         return Err(Refusal::TooManyHosts { about, host, max: HOSTS_MAX }.into());
     }
     let mut resolved = Vec::new();

@@ -47,7 +47,8 @@ impl ImportedHost {
         let name = parse_name(ctx, CommandField::Object, &self.name)?;
         let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         let superordinate = tld::locate(ctx, &name)?.superordinate_domain().cloned();
-        let (old, is_level_3) = (host::by_name(ctx, &name)?, feature_level::current(ctx)? >= 3);
+        let old = host::by_name(ctx, &name)?;
+        let is_level_3 = feature_level::current(ctx)? >= 3;
         let is_adopted = |old: &Host| is_level_3 && old.superordinate.is_none() && superordinate.is_some();
         if let Some((_, old)) = old.as_ref().filter(|(_, old)| !is_adopted(old)) {
             let tld_name = superordinate.as_ref().and_then(DomainName::parent);

@@ -112,7 +112,8 @@ impl Rule for ImportBegin {
         }
         let last = newest(ctx)?;
         let number = last.map_or(1, |(number, _)| number + 1);
-        let (mut tlds, mut adopted) = (Vec::new(), Vec::new());
+        let mut tlds = Vec::new();
+        let mut adopted = Vec::new();
         if let Some(new_tld) = &self.new_tld {
             adopted = new_tld.create_above_hosts(ctx)?;
         }

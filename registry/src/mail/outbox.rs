@@ -320,7 +320,8 @@ pub fn due(
     now: Timestamp,
     from: MailKey,
 ) -> Result<(Vec<DueMail>, Option<MailKey>), StorageError> {
-    let (retried, mut due) = (load_cursor(view)?.retried, Vec::new());
+    let retried = load_cursor(view)?.retried;
+    let mut due = Vec::new();
     for (seen, item) in view.range(&OUTBOX, from..).enumerate() {
         let (key, waiting) = item?;
         if seen == PAGE_ROWS {
@@ -439,7 +440,9 @@ pub fn by_message_id(view: &impl Read, text: &str) -> Result<Option<OutboxItem>,
     let own = text.trim_matches(['<', '>']).split('@').next().unwrap_or_default();
     let mut parts = own.splitn(4, '.');
     let mut part = || parts.next().unwrap_or_default();
-    let (row, step, event) = (part().parse(), part().parse(), part().parse());
+    let row = part().parse();
+    let step = part().parse();
+    let event = part().parse();
     let (Ok(row), Ok(step), Ok(event)) = (row, step, event) else { return Ok(None) };
     let key = (row, step, event);
     let found = in_journal(view, key)?.map(|(item, _)| item);
@@ -497,7 +500,9 @@ fn open_notices<'m>(
     candidates: impl Iterator<Item = &'m MailNotice>,
     follows: bool,
 ) -> Result<Result<Option<MailDelivery<'m>>, SealError>, RuleError> {
-    let (mut first, mut error, mut notices) = (None, None, Vec::new());
+    let mut first = None;
+    let mut error = None;
+    let mut notices = Vec::new();
     for notice in candidates {
         match open_addressee(view, keys, notice, follows)? {
             Ok(Some(addressee)) => first = first.or(Some(addressee)),

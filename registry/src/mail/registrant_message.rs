@@ -107,7 +107,8 @@ impl Rule for RegistrantMessage {
         if !recipient_quota::has_room_for_message(ctx, hashes.0)? {
             return Ok(Reply::Ok);
         }
-        let (number, document) = (ctx.row.0, self.message.store(ctx)?);
+        let number = ctx.row.0;
+        let document = self.message.store(ctx)?;
         let stored = StoredMessage { received: ctx.at, document };
         ctx.insert(&REGISTRANT_MESSAGE, &number, &stored)?;
         let notice = MailNotice {

@@ -138,7 +138,8 @@ impl BulkMove {
     fn notify(&self, ctx: &mut RuleContext<'_>, from: RegistrarId) -> Result<(), RuleError> {
         let BulkMove { to, domains, contacts, hosts, .. } = *self;
         if domains + contacts + hosts > 0 {
-            let (giving, taking) = (handle_of(ctx, from)?, handle_of(ctx, to)?);
+            let giving = handle_of(ctx, from)?;
+            let taking = handle_of(ctx, to)?;
             let message = PollMessage::RegistrarMoved { from: giving, to: taking, domains, contacts, hosts };
             ctx.notify(from, message.clone());
             ctx.notify(to, message);

@@ -158,11 +158,13 @@ impl RegistryLockAct {
         };
         self.count_request(ctx)?;
         let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
-        let (number, until) = (ctx.row.0, ctx.at.plus_days(days));
+        let number = ctx.row.0;
+        let until = ctx.at.plus_days(days);
         for contact in &lock.contacts {
             let to = MailRecipient::Person { document: *contact };
             let notice = MailNotice::new(to, MailNoticeKind::LockRequest { request: number });
-            let (name, registrar) = (Some(name.clone()), Some(found.sponsor));
+            let name = Some(name.clone());
+            let registrar = Some(found.sponsor);
             // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
             mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
         }
@@ -180,7 +182,8 @@ impl RegistryLockAct {
     /// Each request sends mail to addresses that a registrar has chosen, so it can't make any number of them.
     fn count_request(&self, ctx: &mut RuleContext<'_>) -> Result<(), RuleError> {
         let Some(id) = ctx.by.registrar() else { return Ok(()) };
-        let (old, today) = (ctx.get(&LOCK_REQUEST_COUNT, &id)?, day_of(ctx.at).unsigned_abs());
+        let old = ctx.get(&LOCK_REQUEST_COUNT, &id)?;
+        let today = day_of(ctx.at).unsigned_abs();
         let count = old.filter(|(day, _)| *day == today).map_or(0, |(_, count)| count);
         if count >= REQUESTS_PER_DAY {
             return Err(self.refuse(&format!(

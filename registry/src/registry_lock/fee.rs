@@ -50,7 +50,8 @@ pub(super) fn charge(
     name: &DomainName,
     found: &Domain,
 ) -> Result<Timestamp, RuleError> {
-    let (tld, until) = (tld::for_domain(ctx, name)?, ctx.at.plus_years(1));
+    let tld = tld::for_domain(ctx, name)?;
+    let until = ctx.at.plus_years(1);
     if let Some(fee) = yearly_fee(ctx, &tld.policy, found.sponsor)?.filter(|_| !found.stage.is_deleted()) {
         let basic = entry(found.sponsor, LedgerEntryKind::RegistryLock, Money { units: -fee.units, ..fee });
         let period = Some((ctx.at, until));

@@ -142,8 +142,10 @@ impl JournalCounter<'_> {
 
     fn count_transfer(&mut self, row: &JournalRow, transfer: &TransferInfo) -> Result<(), StorageError> {
         let id = |handle| registrar::by_handle(self.view, handle).map(|found| found.map(|(id, _)| id));
-        let (gaining, losing) = (id(&transfer.gaining)?, id(&transfer.losing)?);
-        let (name, at) = (&transfer.object, effective(row));
+        let gaining = id(&transfer.gaining)?;
+        let losing = id(&transfer.losing)?;
+        let name = &transfer.object;
+        let at = effective(row);
         if transfer.status.is_approval() {
             self.add(name, at, losing, Figure::TransfersLost, 1);
             // a transfer that adds no year has no charge and no grace period

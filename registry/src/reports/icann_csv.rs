@@ -113,7 +113,8 @@ fn unless_closed(db: &impl Read, month: Month) -> Result<Vec<MissingReportData>,
 
 /// A row for each registrar that has figures, or is admitted and has an IANA ID. The last row has the sums.
 pub fn transactions_report(db: &impl Read, tld: &Tld, month: Month) -> Result<IcannReport, StorageError> {
-    let (columns, mut missing) = (Figure::columns(), unless_closed(db, month)?);
+    let columns = Figure::columns();
+    let mut missing = unless_closed(db, month)?;
     let mut all = month_figures(db, tld.id, month)?;
     for (id, found) in registrar::all(db)? {
         if found.profile.iana_id.is_some() && is_operational(&found, tld, month) {
@@ -145,7 +146,8 @@ pub fn transactions_report(db: &impl Read, tld: &Tld, month: Month) -> Result<Ic
 
 /// The columns of a service that no node offered are empty, and so are the DNS figures until staff enter them.
 pub fn activity_report(db: &impl Read, tld: &Tld, month: Month) -> Result<IcannReport, StorageError> {
-    let (totals, dns) = (query_totals(db, tld.id, month)?, staff_figures(db, tld.id, month)?.dns);
+    let totals = query_totals(db, tld.id, month)?;
+    let dns = staff_figures(db, tld.id, month)?.dns;
     let mut missing = unless_closed(db, month)?;
     missing.extend(dns.is_empty().then_some(MissingReportData::DnsFigures));
     let text = |sum: Option<u64>| sum.map(|sum| sum.to_string()).unwrap_or_default();

@@ -114,7 +114,8 @@ fn close_months(view: &View, mut from: FiguresCursor) -> Result<Vec<FiguresCount
             tally.add(tld, &Holding::of(domain), 1);
         }
     }
-    let (mut changes, registrars) = (changes_since(view, first.next(), &tld_of)?, registrar::all(view)?);
+    let mut changes = changes_since(view, first.next(), &tld_of)?;
+    let registrars = registrar::all(view)?;
     let months: Vec<_> = std::iter::successors(Some(first), |month| Some(month.next()))
         .take_while(|month| *month < running)
         .collect();
@@ -152,7 +153,8 @@ fn changes_since(
     first: Month,
     tld_of: &dyn Fn(&DomainName) -> Option<TldId>,
 ) -> Result<BTreeMap<Month, Tally>, StorageError> {
-    let (mut changes, mut earlier) = (BTreeMap::<Month, Tally>::new(), BTreeMap::new());
+    let mut changes = BTreeMap::<Month, Tally>::new();
+    let mut earlier = BTreeMap::new();
     for item in view.range_rev(&JOURNAL, ..) {
         let (_, row) = item?;
         if row.at < first.start() {

@@ -190,7 +190,8 @@ impl QueryCount {
         totals: &[RunningTotal],
     ) -> Result<usize, StorageError> {
         let tlds: Vec<_> = tld::all(db)?.into_iter().map(|(_, tld)| tld.id).chain([TldId::NONE]).collect();
-        let (mut stored, mut implausible) = (BTreeMap::new(), totals.len().saturating_sub(TOTALS_MAX));
+        let mut stored = BTreeMap::new();
+        let mut implausible = totals.len().saturating_sub(TOTALS_MAX);
         for &((month, tld, counter, registrar), count) in totals.iter().take(TOTALS_MAX) {
             // clocks differ a little, so a month that has just begun elsewhere waits for the next collection
             if month > Month::of(now) || month.next() < Month::of(now) || !tlds.contains(&tld) {

@@ -94,7 +94,8 @@ impl Rule for StaffFiguresSet {
         ctx.by.ensure_operator()?;
         let (_, tld) = load_tld(ctx, &self.tld)?;
         if !(Month::of(tld.created)..=Month::of(ctx.at)).contains(&self.month) {
-            let (first, last) = (Month::of(tld.created), Month::of(ctx.at));
+            let first = Month::of(tld.created);
+            let last = Month::of(ctx.at);
             return Err(invalid("month", &format!("a month from {first} to {last}")));
         }
         let key = (tld.id, self.month);

@@ -124,7 +124,8 @@ pub(super) fn erase(
 
 /// The versions whose time is over at `at`, oldest first, at most `limit`.
 pub fn expired(db: &impl Read, at: Timestamp, limit: usize) -> Result<Vec<VersionKey>, StorageError> {
-    let (settings, mut found) = (RetentionSettings::load(db)?, Vec::new());
+    let settings = RetentionSettings::load(db)?;
+    let mut found = Vec::new();
     for item in db.keys(&FORMER_CONTACT_END, ..) {
         let (ended, key) = item?;
         if found.len() == limit || at < Timestamp(ended).plus_days(settings.former_contact_days) {

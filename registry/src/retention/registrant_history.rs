@@ -99,10 +99,11 @@ fn split_by_data(
     let newest = contact::by_handle(view, &handle)?.map(|(_, contact)| contact);
     let changes = history::changes_since(view, &handle, newest, period.start)?;
     let ends = changes.iter().rev().filter(|it| it.after.is_none() || it.secrets.contains(&"data"));
-    let (days, now) =
-        (RetentionSettings::load(view)?.former_contact_days, Timestamp(view.header().state_time));
+    let days = RetentionSettings::load(view)?.former_contact_days;
+    let now = Timestamp(view.header().state_time);
     let holding = |period, data| Holding { period, registrar, handle: Some(handle.clone()), data };
-    let (mut all, mut start) = (Vec::new(), period.start);
+    let mut all = Vec::new();
+    let mut start = period.start;
     for end in ends {
         if end.at <= start {
             continue;

@@ -64,7 +64,8 @@ fn action(
 
 /// Updates the mark of an object. Returns whether the object must be deleted.
 fn update_mark(ctx: &mut RuleContext<'_>, id: u64, is_used: bool, days: u16) -> Result<bool, StorageError> {
-    let (action, at) = (action(ctx, id, is_used, days, ctx.at)?, ctx.at.0.cast_unsigned());
+    let action = action(ctx, id, is_used, days, ctx.at)?;
+    let at = ctx.at.0.cast_unsigned();
     match action {
         Some(Action::Mark) => ctx.insert(&UNUSED, &id, &at)?,
         Some(Action::Unmark) => forget_unused(ctx, id)?,
@@ -84,10 +85,12 @@ impl Rule for RetentionSweep {
             let reason = format!("at most {SWEEP_MAX} objects in one command");
             return Err(Refusal::RepositoryInvalid { field: "retention".into(), reason }.into());
         }
-        let (settings, named) = (RetentionSettings::load(ctx)?, NamedObjects::load(ctx, ctx.at)?);
+        let settings = RetentionSettings::load(ctx)?;
+        let named = NamedObjects::load(ctx, ctx.at)?;
         for &id in &self.contacts {
             let Some(old) = ctx.get(&CONTACT, &id)? else { continue };
-            let (is_used, days) = (named.is_contact_used(ctx, id, &old)?, settings.unused_contact_days);
+            let is_used = named.is_contact_used(ctx, id, &old)?;
+            let days = settings.unused_contact_days;
             if update_mark(ctx, id.0, is_used, days)? {
                 ctx.notify(old.sponsor, PollMessage::ContactAutoPurged { handle: old.handle.clone(), days });
                 contact::write(ctx, id, Some(&old), None)?;
@@ -95,7 +98,8 @@ impl Rule for RetentionSweep {
         }
         for &id in &self.hosts {
             let Some(old) = ctx.get(&HOST, &id)? else { continue };
-            let (is_used, days) = (named.is_host_used(ctx, id, &old)?, settings.unused_host_days);
+            let is_used = named.is_host_used(ctx, id, &old)?;
+            let days = settings.unused_host_days;
             if update_mark(ctx, id.0, is_used, days)? {
                 host::purge_unused(ctx, id, &old, days)?;
             }
@@ -137,8 +141,10 @@ pub fn next_sweep(
     db: &impl Read,
     cursor: SweepCursor,
 ) -> Result<(RetentionSweep, Option<SweepCursor>), StorageError> {
-    let (at, settings) = (Timestamp(db.header().state_time), RetentionSettings::load(db)?);
-    let (mut sweep, named) = (RetentionSweep::default(), NamedObjects::load(db, at)?);
+    let at = Timestamp(db.header().state_time);
+    let settings = RetentionSettings::load(db)?;
+    let mut sweep = RetentionSweep::default();
+    let named = NamedObjects::load(db, at)?;
     let next = match cursor {
         SweepCursor::Versions => {
             sweep.versions = former_data::expired(db, at, SWEEP_MAX)?;

@@ -95,7 +95,8 @@ impl TldCache {
     /// registrable according to [`super::locate`]. The TLD part needs no check, since it is compared with existing TLDs.
     pub fn registrable<'a>(&'a self, text: &'a [u8]) -> Option<RegistrableRef<'a>> {
         let dot = text.iter().position(|byte| *byte == b'.')?;
-        let (label, above) = (&text[..dot], &text[dot + 1..]);
+        let label = &text[..dot];
+        let above = &text[dot + 1..];
         let cached = self.all.get(above)?;
         if cached.is_parent && self.all.contains_key(text) {
             return None;

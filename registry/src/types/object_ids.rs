@@ -95,7 +95,8 @@ mod tests {
     #[test]
     fn an_id_is_encoded_like_its_number() {
         for number in [0, 1, 250, 251, 1 << 40, u64::MAX] {
-            let (id, mut key) = (HostId(number), Vec::new());
+            let id = HostId(number);
+            let mut key = Vec::new();
             id.encode(&mut key);
             assert_eq!(key, number.to_be_bytes());
             assert_eq!(storage::codec::encode_record(&id), storage::codec::encode_record(&number));

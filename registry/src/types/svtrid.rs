@@ -93,7 +93,8 @@ mod tests {
     #[test]
     fn display_and_parse_round_trip() {
         let ids = SvTridGenerator::new(3, 0xdead_beef);
-        let (a, b) = (ids.next(), ids.next());
+        let a = ids.next();
+        let b = ids.next();
         assert_ne!(a, b);
         assert_eq!(a.to_string().parse(), Ok(a));
         assert_eq!(a.to_string(), "3-00000000deadbeef-1");

@@ -93,7 +93,8 @@ impl Month {
 
     /// The first instant of the month.
     pub fn start(self) -> Timestamp {
-        let (year, month) = (i16::try_from(self.0 / 12), i8::try_from(self.0 % 12 + 1));
+        let year = i16::try_from(self.0 / 12);
+        let month = i8::try_from(self.0 % 12 + 1);
         let date = year.ok().zip(month.ok()).and_then(|(year, month)| civil::Date::new(year, month, 1).ok());
         let zoned = date.and_then(|date| date.to_zoned_datetime(TimeZone::UTC).ok());
         zoned.map_or(Timestamp::LAST, |z| Timestamp(z.timestamp().as_millisecond()))
@@ -116,7 +117,8 @@ impl Month {
     /// `2027-03`.
     pub fn parse(text: &str) -> Option<Month> {
         let (year, month) = text.split_once('-').filter(|_| text.len() == 7)?;
-        let (year, month): (u32, u32) = (year.parse().ok()?, month.parse().ok()?);
+        let year: u32 = year.parse().ok()?;
+        let month: u32 = month.parse().ok()?;
         (1..=12).contains(&month).then_some(Month(year * 12 + month - 1))
     }
 }

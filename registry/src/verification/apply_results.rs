@@ -200,7 +200,8 @@ impl Rule for RegistrantResponse {
             _ => return Err(Refusal::LinkInvalid.into()),
         }
         if self.answer == LinkResponse::Confirm {
-            let (since, means) = (ctx.at, "link".into());
+            let since = ctx.at;
+            let means = "link".into();
             let verified_claim = VerifiedClaim {
                 since,
                 received: since,
@@ -304,14 +305,16 @@ impl Rule for VerificationReview {
         let asked = self
             .reviewable(ctx, id)?
             .ok_or_else(|| Refusal::CaseMissing { registrant: old.handle.clone() })?;
-        let (good, wrong) = (self.verified.intersection(asked), self.failed.intersection(asked));
+        let good = self.verified.intersection(asked);
+        let wrong = self.failed.intersection(asked);
         let mut new = old.clone();
         new.clear_refuted(good);
         new.refute(wrong);
         let (method, means) =
             self.method.clone().unwrap_or((VerificationMethod::Document, "seen by the registry".into()));
         for claim in good.iter() {
-            let (since, means) = (ctx.at, means.clone());
+            let since = ctx.at;
+            let means = means.clone();
             new.verification.set(
                 claim,
                 Some(VerifiedClaim { since, received: since, method, means, by: self.by, reference: None }),

@@ -126,7 +126,9 @@ pub(crate) fn run_task(
         let hold = policy.next_suspension_time(old.hold.plus_ms(DAY_MS));
         let new = VerificationCase { hold, next: hold, is_throttled: true, ..old.clone() };
         write(ctx, &key, Some(&old), Some(&new))?;
-        let (registrant, tld_name, names) = (key.handle.clone(), key.tld.clone(), names.inside);
+        let registrant = key.handle.clone();
+        let tld_name = key.tld.clone();
+        let names = names.inside;
         ctx.emit(Event::StaffAlert(Box::new(StaffAlert::SuspensionLimit {
             registrant,
             tld: tld_name,
@@ -226,7 +228,9 @@ fn delete(
     }
     let next = ctx.at.plus_ms(AGAIN_DAYS * DAY_MS);
     write(ctx, key, Some(old), Some(&VerificationCase { next, after: None, ..old.clone() }))?;
-    let (registrant, tld_name, names) = (key.handle.clone(), key.tld.clone(), left.count);
+    let registrant = key.handle.clone();
+    let tld_name = key.tld.clone();
+    let names = left.count;
     ctx.emit(Event::StaffAlert(Box::new(StaffAlert::Locked { registrant, tld: tld_name, names })));
     Ok("verify_delete")
 }

@@ -106,7 +106,8 @@ pub(crate) fn run_revocation_task(
     let some = ctx.range(&CONTACT, (Bound::Excluded(old.after), Bound::Unbounded)).take(SCANNED_MAX);
     let some = some.collect::<Result<Vec<_>, StorageError>>()?;
     let is_over = some.len() < SCANNED_MAX;
-    let (mut last, mut asked) = (old.after, 0);
+    let mut last = old.after;
+    let mut asked = 0;
     for (contact_id, contact) in some {
         if asked == max {
             write(

@@ -469,7 +469,8 @@ pub(crate) fn recheck_all(
     recheck: RecheckReason,
 ) -> Result<(), RuleError> {
     for ((tld_name, tld), n) in verifying_tlds(ctx, id)?.into_iter().zip(0u64..) {
-        let (key, policy) = (CaseKey::new(id, contact, &tld_name), &tld.policy);
+        let key = CaseKey::new(id, contact, &tld_name);
+        let policy = &tld.policy;
         let old = find(ctx, &key)?;
         let names = current_affected(ctx, &key, None)?;
         let sponsor = names.sponsors.keys().next().copied().unwrap_or_default();

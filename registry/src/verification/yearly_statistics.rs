@@ -96,8 +96,8 @@ pub fn years(
     tld_name: TldId,
     at: Timestamp,
 ) -> Result<BTreeMap<u32, VerificationStats>, StorageError> {
-    let (mut years, mut answers) =
-        (BTreeMap::<u32, VerificationStats>::new(), BTreeMap::<u32, Vec<(u64, u64)>>::new());
+    let mut years = BTreeMap::<u32, VerificationStats>::new();
+    let mut answers = BTreeMap::<u32, Vec<(u64, u64)>>::new();
     for item in
         db.range(&VERIFY_COUNT, (tld_name, 0, String::new())..(tld_name, Month::of(at).year(), String::new()))
     {
@@ -109,7 +109,8 @@ pub fn years(
         }
     }
     for (year, answers) in answers {
-        let (half, mut seen) = (answers.iter().map(|(_, number)| number).sum::<u64>() / 2, 0);
+        let half = answers.iter().map(|(_, number)| number).sum::<u64>() / 2;
+        let mut seen = 0;
         years.entry(year).or_default().median_days = answers.into_iter().find_map(|(days, number)| {
             seen += number;
             (seen > half).then_some(days)

@@ -263,7 +263,8 @@ impl<'s> Search<'s> {
         let from = from.unwrap_or_default().max(&*self.prefix);
         let at = Timestamp(self.db.header().state_time);
         let names_only = !self.needs_domains && self.needs_names_only() && !scheduler::is_due(self.db, at)?;
-        let (mut cost, mut found) = (0, 0);
+        let mut cost = 0;
+        let mut found = 0;
         for name in self.names(DomainName::prefix_bound(from)) {
             let name = name?;
             if !name.as_str().starts_with(&self.prefix) {

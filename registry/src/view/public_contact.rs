@@ -40,8 +40,11 @@ pub(super) fn entity_in(
     (id, contact): (ContactId, &Contact),
     is_selected: impl Fn(&Policy) -> bool,
 ) -> Result<(Option<PublicEntity>, usize), RuleError> {
-    let (tlds, mut reads) = (cache.tlds(db)?, 0);
-    let (mut is_registrant, mut roles, mut publish) = (false, BTreeSet::new(), BTreeSet::new());
+    let tlds = cache.tlds(db)?;
+    let mut reads = 0;
+    let mut is_registrant = false;
+    let mut roles = BTreeSet::new();
+    let mut publish = BTreeSet::new();
     for name in domains_of_contact(db, id).take(OTHER_LINKS_MAX) {
         if is_registrant && reads >= LINKS_MAX {
             break;

@@ -89,7 +89,8 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         return Ok(None);
     };
     let Some(domain) = find_effective(db, name)? else { return Ok(None) };
-    let (suffix, at) = (&cache.repository(db)?.roid_suffix, Timestamp(db.header().state_time));
+    let suffix = &cache.repository(db)?.roid_suffix;
+    let at = Timestamp(db.header().state_time);
     Ok(Some(PublicDomain {
         name: name.clone(),
         roid: roid::domain(&domain, tld),

@@ -145,7 +145,8 @@ impl Run<'_> {
         from: &SearchPosition,
         is_match: impl Fn(&PublicDomain) -> bool,
     ) -> Next {
-        let (db, prefix) = (self.db, pattern.map_or("", Pattern::name_prefix));
+        let db = self.db;
+        let prefix = pattern.map_or("", Pattern::name_prefix);
         for name in db.row_keys(&DOMAIN, DomainName::prefix_bound(prefix.max(from.domain.as_str()))..) {
             let name = name?;
             if !name.as_str().starts_with(prefix) {
@@ -223,7 +224,8 @@ impl Run<'_> {
                 break;
             }
             if self.is_full() {
-                let (host, domain) = (host.to_string(), name.to_string());
+                let host = host.to_string();
+                let domain = name.to_string();
                 return Ok(Some(SearchPosition { host, domain, ..SearchPosition::default() }));
             }
             self.cost += 1;

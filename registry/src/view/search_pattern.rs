@@ -98,7 +98,8 @@ mod tests {
             ("ns1.mü*", "ns1.münchen.test", true),
             ("mü*", "munich.test", false),
         ] {
-            let (pattern, name) = (Pattern::parse_name(pattern).unwrap(), parse_name(name).unwrap());
+            let pattern = Pattern::parse_name(pattern).unwrap();
+            let name = parse_name(name).unwrap();
             assert_eq!(pattern.matches_name(&name), is_match, "{pattern:?}");
             assert!(!is_match || name.as_str().starts_with(pattern.name_prefix()), "{pattern:?}");
         }

@@ -79,7 +79,8 @@ pub enum CdsVerdict {
 impl CdsApply {
     /// The scanner asks first, so that a request that does nothing never enters the journal.
     pub fn verdict(&self, db: &impl Read) -> Result<CdsVerdict, StorageError> {
-        let (accepted, new) = (db.get(&CDS_ACCEPTED, &self.name)?, &self.request);
+        let accepted = db.get(&CDS_ACCEPTED, &self.name)?;
+        let new = &self.request;
         let (mut present, lock) = match tld::by_name(db, &self.name)? {
             Some(inner) if inner.row == self.row && inner.policy.parent_ds == ParentDs::Cds => {
                 (accepted.as_ref().map(|accepted| accepted.ds.clone()).unwrap_or_default(), None)

@@ -216,7 +216,10 @@ impl Field {
 
 /// Splits an ASCII line into words, and drops parentheses and a comment. Quoted words keep their quotation marks.
 fn split(line: &str) -> Result<Vec<&str>, RecordError> {
-    let (mut words, mut start, mut is_quoted, mut is_escaped) = (Vec::new(), None, false, false);
+    let mut words = Vec::new();
+    let mut start = None;
+    let mut is_quoted = false;
+    let mut is_escaped = false;
     for (at, byte) in line.bytes().chain([b' ']).enumerate() {
         match byte {
             _ if is_escaped => is_escaped = at == line.len(),
@@ -238,7 +241,8 @@ fn split(line: &str) -> Result<Vec<&str>, RecordError> {
 
 /// The bytes of a string, in which `\"` is a quotation mark and `\195` a byte.
 fn unescape(word: &str) -> Result<Vec<u8>, RecordError> {
-    let (mut bytes, mut rest) = (Vec::new(), word.bytes());
+    let mut bytes = Vec::new();
+    let mut rest = word.bytes();
     while let Some(byte) = rest.next() {
         match byte {
             b'"' => {}
@@ -301,7 +305,8 @@ impl DnsPolicy {
 
     /// What is wrong with `records`, also in view of the zone's delegations.
     pub fn record_errors(&self, db: &impl Read, zone: &DomainName) -> Result<Vec<PolicyError>, StorageError> {
-        let (mut errors, mut earlier) = (Vec::new(), Vec::new());
+        let mut errors = Vec::new();
+        let mut earlier = Vec::new();
         for line in &self.records {
             let error = match OwnRecord::parse(line, zone) {
                 Ok(record) => {

@@ -67,7 +67,8 @@ impl Rule for ZonePublish {
             write(ctx, &self.zone, old.as_ref(), &PublishedZone { held, ..was.clone() })?;
             return Ok(Reply::Ok);
         }
-        let (changes, nodes) = (draft.changes(), draft.nodes);
+        let changes = draft.changes();
+        let nodes = draft.nodes;
         let mut new = PublishedZone {
             dns: tld.policy.dns,
             delegations,
@@ -111,7 +112,8 @@ impl PublishedZone {
         changes: Vec<RecordsChange>,
         is_incremental: bool,
     ) -> Result<(), StorageError> {
-        let (from, to) = (self.serial.unwrap_or_default(), soa_serial::next(self.serial, ctx.at));
+        let from = self.serial.unwrap_or_default();
+        let to = soa_serial::next(self.serial, ctx.at);
         (self.serial, self.at) = (Some(to), ctx.at);
         if is_incremental {
             self.diff_names += changes.len() as u64;
@@ -183,7 +185,8 @@ fn write_nodes(
     for (name, NodeChange { old: was, new: is }) in nodes.into_iter().filter(|(_, pair)| pair.old != pair.new)
     {
         let key = (id, sort_key(zone, &name));
-        let (was, is) = (Some(was).filter(|node| !node.is_empty()), Some(is).filter(|node| !node.is_empty()));
+        let was = Some(was).filter(|node| !node.is_empty());
+        let is = Some(is).filter(|node| !node.is_empty());
         match (was, is) {
             (Some(was), Some(is)) => ctx.replace(&ZONE_NODE, &key, &was, &is)?,
             (Some(was), None) => ctx.remove(&ZONE_NODE, &key, &was)?,

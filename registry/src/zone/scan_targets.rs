@@ -73,7 +73,8 @@ pub fn scan_targets(
     rows: usize,
 ) -> Result<(Vec<ScanTarget>, Option<DomainName>), StorageError> {
     let tlds = db.cached(TLD.meta(), TldCache::load)?;
-    let (mut targets, mut last) = (Vec::new(), None);
+    let mut targets = Vec::new();
+    let mut last = None;
     let from = after.map_or(Bound::Unbounded, Bound::Excluded);
     for name in db.row_keys(&DOMAIN, (from, Bound::Unbounded)).take(rows) {
         let name = name?;

@@ -11,7 +11,8 @@ use storage::{Read, StorageError};
 /// How many more delegations a zone can lose now before publication stops. `None`: any number.
 pub fn removals_left(db: &impl Read, name: &DomainName, at: Timestamp) -> Result<Option<u64>, StorageError> {
     let (Some(zone), Some(tld)) = (db.get(&ZONE, name)?, tld::by_name(db, name)?) else { return Ok(None) };
-    let (percent, (_, peak)) = (tld.policy.dns_shrink_max.0, publication_checks::peak(&zone, at));
+    let percent = tld.policy.dns_shrink_max.0;
+    let (_, peak) = publication_checks::peak(&zone, at);
     let left = publication_checks::removals_allowed(peak, percent).saturating_sub(peak - zone.delegations);
     Ok((zone.serial.is_some() && percent < 100).then_some(left))
 }

@@ -88,7 +88,8 @@ fn random_codes_of_the_advised_length_pass() {
 
 #[test]
 fn patterns_are_weak_whatever_their_length() {
-    let (same, repeated) = ("a".repeat(300), "aB3$".repeat(10));
+    let same = "a".repeat(300);
+    let repeated = "aB3$".repeat(10);
     for text in [
         &same,
         &repeated,

@@ -115,7 +115,8 @@ impl Runner<'_> {
         }
         let policy = policy(&keys, self.start);
         let currency = policy.currencies[0];
-        let (tld, roid_suffix) = (self.zone.clone(), "ZONE".into());
+        let tld = self.zone.clone();
+        let roid_suffix = "ZONE".into();
         self.operate(create_tld(TldCreate { name: tld.clone(), roid_suffix, policy }));
         for (label, word) in lists.iter().flatten().flat_map(|list| list.as_table().unwrap()) {
             let kind = match word.as_str().unwrap() {
@@ -127,7 +128,8 @@ impl Runner<'_> {
                     continue;
                 }
             };
-            let (label, note) = (label.clone(), String::new());
+            let label = label.clone();
+            let note = String::new();
             self.operate(Command::ReserveLabel(ReserveLabel { tld: tld.clone(), label, kind, note }));
         }
         self.accounts(scenario, currency);
@@ -189,7 +191,8 @@ impl Runner<'_> {
     fn open(&self, handle: &str, currency: Currency, limit: &str, warn: Option<&str>, money: Money) {
         let registrar = handle.to_owned();
         let units = |text: &str| Decimal::parse(text).and_then(|number| number.units_of(currency)).unwrap();
-        let (limit, warn) = (Some(units(limit)), Some(warn.map(units)));
+        let limit = Some(units(limit));
+        let warn = Some(warn.map(units));
         self.operate(Command::AccountSet(AccountSet { registrar: registrar.clone(), currency, limit, warn }));
         if money.units != 0 {
             self.operate(Command::RecordPayment(RecordPayment {
@@ -315,7 +318,8 @@ impl Runner<'_> {
 
     fn command(&self, step: &Step) -> Command {
         let text = |key: &str| step.text(key).unwrap_or_default().to_owned();
-        let (name, period) = (text("name"), years(step.number("years").unwrap_or(1)));
+        let name = text("name");
+        let period = years(step.number("years").unwrap_or(1));
         let found = || {
             domain::find_effective(&self.fixture.view(), &DomainName::parse(&text("name")).unwrap()).unwrap()
         };
@@ -376,11 +380,13 @@ impl Runner<'_> {
             "approve" => grant(newest(&self.fixture.view(), None, 1).unwrap()[0].0),
             "limit" => {
                 let Money { units, currency } = money(&text("amount"));
-                let (registrar, limit) = (text("to"), Some(units));
+                let registrar = text("to");
+                let limit = Some(units);
                 Command::AccountSet(AccountSet { registrar, currency, limit, warn: None })
             }
             "premium" => {
-                let (label, class) = (text("label"), Some(text("class")));
+                let label = text("label");
+                let class = Some(text("class"));
                 Command::SetPremiumClass(SetPremiumClass { tld: self.zone.clone(), label, class })
             }
             "price" => {
@@ -398,8 +404,10 @@ impl Runner<'_> {
     }
 
     fn check(&self, step: &Step, location: &str) {
-        let (view, by) = (self.fixture.view(), actor(step.text("by").unwrap()));
-        let (text, token) = (step.text("name").unwrap(), step.text("token").map(TokenHash::new));
+        let view = self.fixture.view();
+        let by = actor(step.text("by").unwrap());
+        let text = step.text("name").unwrap();
+        let token = step.text("token").map(TokenHash::new);
         let queries = step
             .list("ask")
             .map(|queries| queries.iter().map(|ask| parse_fee_query(ask, step.text("phase"))).collect());
@@ -427,7 +435,8 @@ impl Runner<'_> {
     }
 
     fn compare(&mut self, step: &Step, location: &str) {
-        let (mut ledger, mut polls) = (Vec::new(), Vec::new());
+        let mut ledger = Vec::new();
+        let mut polls = Vec::new();
         let view = self.fixture.view();
         for item in view.range(&JOURNAL, self.unseen..) {
             let (key, row) = item.unwrap();

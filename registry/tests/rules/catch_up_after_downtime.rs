@@ -56,7 +56,8 @@ proptest! {
         limits in vec(1..7u16, 1..9),
     ) {
         let log = log_of(&events);
-        let (up, down) = (Node::new(), Node::new());
+        let up = Node::new();
+        let down = Node::new();
         for node in [&up, &down] {
             apply_batch(&node.store, &log).unwrap();
         }

@@ -39,7 +39,8 @@ pub fn sell(fixture: &Fixture, policy: &str) -> Command {
 /// Opens an account with 100.00 in it.
 pub fn open(fixture: &Fixture, registrar: &str, code: &str) {
     let money = Money::parse(&format!("100.00 {code}")).unwrap();
-    let (registrar, currency) = (registrar.to_owned(), money.currency);
+    let registrar = registrar.to_owned();
+    let currency = money.currency;
     let account = AccountSet { registrar: registrar.clone(), currency, limit: None, warn: None };
     fixture.done(&operator(), Command::AccountSet(account));
     let reference = format!("begin {registrar} {code}");
@@ -95,7 +96,8 @@ fn a_transfer_that_began_without_a_price_ends_without_one() {
     fixture.done(&operator(), sell(&fixture, PRICES));
     // beta has no account; this must not affect alpha
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
-    let (view, euro) = (fixture.view(), Money::parse("1.00 EUR").unwrap().currency);
+    let view = fixture.view();
+    let euro = Money::parse("1.00 EUR").unwrap().currency;
     assert_eq!(account(&view, RegistrarId(4), euro).unwrap(), None);
     assert_eq!(Reconciliation::default().advance(&view).unwrap(), Vec::<String>::new());
 }
@@ -124,7 +126,8 @@ fn no_amount_and_no_discount_is_out_of_bounds() {
         other => panic!("{other:?}"),
     };
     for units in [i64::MIN, -Money::MAX - 1, Money::MAX + 1, i64::MAX] {
-        let (registrar, money) = ("alpha".into(), Money { units, currency });
+        let registrar = "alpha".into();
+        let money = Money { units, currency };
         assert_eq!(
             field(Command::RecordPayment(RecordPayment { registrar, money, reference: "bank-1".into() })),
             "amount"
@@ -164,7 +167,8 @@ fn a_class_keeps_a_price_while_a_name_is_in_it() {
     let without: String =
         PRICES.lines().filter(|line| !line.contains("gold")).map(|line| format!("{line}\n")).collect();
     let drop_gold = || {
-        let (view, zone) = (fixture.view(), DomainName::parse("example").unwrap());
+        let view = fixture.view();
+        let zone = DomainName::parse("example").unwrap();
         let old = tld::by_name(&view, &zone).unwrap().unwrap();
         let policy = crate::billing_scenarios::policy(&without.parse::<Table>().unwrap(), START);
         let obstacle = tld::first_obstacle(&view, &zone, &old.policy, &policy).unwrap();
@@ -195,8 +199,10 @@ fn auto_renewal_always_has_a_price() {
     };
     let sell =
         |rows: [String; 2]| sell(&fixture, &format!("currencies = [\"EUR\"]\nprice = [{}]", rows.join(", ")));
-    let (usual, until) = ("\"9.50\"", "until = 2026-06-01T00:00:00Z,");
-    let (next, later) = ("from = 2026-06-01T00:00:00Z,", "from = 2026-06-02T00:00:00Z,");
+    let usual = "\"9.50\"";
+    let until = "until = 2026-06-01T00:00:00Z,";
+    let next = "from = 2026-06-01T00:00:00Z,";
+    let later = "from = 2026-06-02T00:00:00Z,";
     for rows in [
         [row(until, usual), row(later, usual)],
         [row(next, usual), row(later, usual)],
@@ -322,10 +328,13 @@ fn a_premium_name_that_costs_nothing_needs_no_fee_from_level_3_on() {
     fixture.done(&operator(), sell(&fixture, &PRICES.replace("price = [", &format!("price = [{free}"))));
     open(&fixture, "alpha", "EUR");
     for (label, class) in [("ruby", "gold"), ("opal", "gift")] {
-        let (tld, label, class) = ("example".into(), label.into(), Some(class.into()));
+        let tld = "example".into();
+        let label = label.into();
+        let class = Some(class.into());
         fixture.done(&operator(), Command::SetPremiumClass(SetPremiumClass { tld, label, class }));
     }
-    let (labels, discount) = (vec!["ruby".into()], Some(Discount::Percent(100)));
+    let labels = vec!["ruby".into()];
+    let discount = Some(Discount::Percent(100));
     fixture.done(&operator(), token(TokenTerms { labels, discount, ..TokenTerms::default() }));
     let cases = [("ruby.example", Some(TokenHash::new("open"))), ("opal.example", None)];
     let check = |name, token| {

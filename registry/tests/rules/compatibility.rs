@@ -233,7 +233,9 @@ fn histories_of_released_versions_lead_to_the_same_states() {
 /// What a history shows: its commands with their variants and kinds of outcome, the kinds of events, and the tables that it
 /// writes. `None` if a test caused a defect in it.
 fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
-    let (store, mut seen, mut kept) = (Store::memory(tables::ALL), BTreeSet::new(), Vec::new());
+    let store = Store::memory(tables::ALL);
+    let mut seen = BTreeSet::new();
+    let mut kept = Vec::new();
     let empty = store.view();
     for bytes in entries {
         let entry: StampedRequest = codec::decode_record(bytes).unwrap();
@@ -283,11 +285,13 @@ struct Candidate {
 #[ignore = "run by tests/keep"]
 fn keep() {
     let from = PathBuf::from(std::env::var_os(KEEP).expect("run tests/keep"));
-    let (mut kept, mut all) = (ReleaseData::default(), Vec::new());
+    let mut kept = ReleaseData::default();
+    let mut all = Vec::new();
     let mut files: Vec<_> = fs::read_dir(from).unwrap().map(|file| file.unwrap()).collect();
     files.sort_by_key(fs::DirEntry::file_name);
     for file in files {
-        let (test, bytes) = (file.file_name().into_string().unwrap(), fs::read(file.path()).unwrap());
+        let test = file.file_name().into_string().unwrap();
+        let bytes = fs::read(file.path()).unwrap();
         if let Some(kind) = test.strip_prefix(FORMATS) {
             kept.formats.insert(kind.to_owned(), codec::decode_record(&bytes).unwrap());
         } else if let Some((shows, commands)) = shows(&codec::decode_record::<Vec<Vec<u8>>>(&bytes).unwrap())

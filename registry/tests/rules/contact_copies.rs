@@ -63,7 +63,8 @@ fn find(fixture: &Fixture, handle: &str) -> Contact {
 }
 
 fn lock(status: &str) -> Command {
-    let (handle, add) = ("reg-1".into(), vec![status.into()]);
+    let handle = "reg-1".into();
+    let add = vec![status.into()];
     Command::ContactUpdate(Box::new(ContactUpdate {
         handle,
         add,

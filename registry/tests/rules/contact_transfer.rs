@@ -34,7 +34,8 @@ fn status(reply: Reply) -> (TransferStatus, Timestamp) {
 }
 
 fn statuses(add: &str) -> Command {
-    let (handle, add) = ("sh-1".into(), vec![add.into()]);
+    let handle = "sh-1".into();
+    let add = vec![add.into()];
     Command::ContactUpdate(Box::new(ContactUpdate { handle, add, ..ContactUpdate::default() }))
 }
 

@@ -128,7 +128,8 @@ impl World {
             copy.run(&ALPHA, create(domain("b.example")));
         }
         flush_all(&copy);
-        let (snapshot, mut stream) = (copy.backend.store().snapshot(), Vec::new());
+        let snapshot = copy.backend.store().snapshot();
+        let mut stream = Vec::new();
         snapshot.write(&mut stream).unwrap();
         self.fixture.backend.store().import(&mut stream.as_slice(), snapshot.header()).unwrap();
     }

@@ -50,7 +50,8 @@ fn a_domain_has_its_own_name_servers_and_keys() {
     assert!(public.name_servers.iter().all(|server| server.object.is_none()));
 
     // removed by name, whatever the addresses; then the same server is added with another address
-    let (rem, again) = (host_attribute("ns1.a.shop", &[]), host_attribute("ns1.a.shop", &["208.77.190.197"]));
+    let rem = host_attribute("ns1.a.shop", &[]);
+    let again = host_attribute("ns1.a.shop", &["208.77.190.197"]);
     let replace = DomainUpdate {
         rem: DomainAddRem { hosts: rem, ..DomainAddRem::default() },
         add: DomainAddRem { hosts: again, ..DomainAddRem::default() },
@@ -93,7 +94,8 @@ fn each_registrar_has_its_own_data_model() {
 fn tld_changes_its_data_model_unless_a_domain_conflicts() {
     let fixture = Fixture::new();
     let set = |zone: &str, policy: &Policy| {
-        let (view, zone) = (fixture.view(), name(zone));
+        let view = fixture.view();
+        let zone = name(zone);
         let old = tld::by_name(&view, &zone).unwrap().unwrap();
         let obstacle = tld::first_obstacle(&view, &zone, &old.policy, policy).unwrap();
         let complete = Some(view.header().index);
@@ -106,7 +108,8 @@ fn tld_changes_its_data_model_unless_a_domain_conflicts() {
     let is_about = |no: Option<Refusal>, key: &str| matches!(no, Some(Refusal::TldInvalid { field, .. }) if field == key);
 
     // there was nothing when the names were checked, but there is now
-    let ((none, to_attributes), (_, to_keys)) = (set("example", &attributes), set("example", &keys));
+    let (none, to_attributes) = set("example", &attributes);
+    let (_, to_keys) = set("example", &keys);
     assert_eq!(none, None);
     let secdns = SecDns { ds: vec![ds(1)], ..SecDns::default() };
     fixture.done(&ALPHA, create(DomainCreate { secdns, ..domain("a.example") }));

@@ -178,7 +178,8 @@ fn strings_keep_their_escapes() {
 
 #[test]
 fn an_inner_zone_gets_its_ds_from_its_cds_unless_the_outer_policy_has_one() {
-    let (fixture, mut follower) = (registry_with(with_records(&[])), ZoneFollower::default());
+    let fixture = registry_with(with_records(&[]));
+    let mut follower = ZoneFollower::default();
     let mut inner = served(new_tld("co.example", DataModel::Minimum, &[], "CO"));
     inner.policy.parent_ds = ParentDs::Cds;
     fixture.done(&operator(), create_tld(inner));
@@ -206,7 +207,8 @@ fn cds_changes_ds_records_and_tells_the_sponsor() {
         fixture.run(&Actor::System, cds("a.example", stored(&fixture).row, tags, inception))
     };
     let messages = || queue::len(&fixture.view(), RegistrarId(3)).unwrap();
-    let (before, scanned) = (messages(), stored(&fixture).row);
+    let before = messages();
+    let scanned = stored(&fixture).row;
     assert_eq!(fixture.refused(&ALPHA, cds("a.example", scanned, &[2], 100)), Refusal::NotOperator);
     assert!(matches!(run(&[1], 100), Outcome::Done(_)));
     assert_eq!((messages(), verdict(&[1], 150)), (before, CdsVerdict::Ignore));

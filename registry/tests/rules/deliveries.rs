@@ -128,7 +128,8 @@ fn a_destination_has_only_plain_values() {
 
 #[test]
 fn a_former_leader_cannot_stage_and_a_staged_revision_is_never_written_again() {
-    let (fixture, id) = (with(&[Channel::Escrow]), id(DeliveryKind::Deposit, 0));
+    let fixture = with(&[Channel::Escrow]);
+    let id = id(DeliveryKind::Deposit, 0);
     fixture.done(&Actor::System, start(0, 0));
     fixture.done(&Actor::System, start(1, 0));
     fixture.refused(&Actor::System, step(&id, 1, stage()));
@@ -142,8 +143,10 @@ fn a_former_leader_cannot_stage_and_a_staged_revision_is_never_written_again() {
 
 #[test]
 fn a_resend_raises_the_revision_of_the_deposit_and_its_report() {
-    let (fixture, why) = (with(&[Channel::Escrow]), operator().with_reason("the agent asks"));
-    let (deposit, report) = (id(DeliveryKind::Deposit, 0), id(DeliveryKind::DepositReport, 0));
+    let fixture = with(&[Channel::Escrow]);
+    let why = operator().with_reason("the agent asks");
+    let deposit = id(DeliveryKind::Deposit, 0);
+    let report = id(DeliveryKind::DepositReport, 0);
     fixture.refused(&why, resend(DeliveryKind::Deposit, 0));
     deliver(&fixture, &deposit, START);
     assert_eq!(delivery::queued_reports(&fixture.view()).unwrap(), []);
@@ -163,7 +166,8 @@ fn a_resend_raises_the_revision_of_the_deposit_and_its_report() {
 
 #[test]
 fn a_deposit_is_at_risk_long_before_its_deadline_and_until_a_later_one_is_delivered() {
-    let (fixture, kind) = (with(&[Channel::Escrow]), DeliveryKind::Deposit);
+    let fixture = with(&[Channel::Escrow]);
+    let kind = DeliveryKind::Deposit;
     deliver(&fixture, &id(kind, 0), START);
     fixture.advance(DAY + 5 * HOUR);
     assert_eq!(calendar(&fixture, kind), ["2026-01-03 upcoming", "2026-01-02 due", "2026-01-01 delivered"]);
@@ -184,7 +188,8 @@ fn a_deposit_is_at_risk_long_before_its_deadline_and_until_a_later_one_is_delive
 
 #[test]
 fn thin_deposits_follow_the_weekday_and_monthly_reports_have_twenty_days() {
-    let (fixture, monthly) = (with(&[Channel::Brda, Channel::IcannApi]), DeliveryKind::ActivityReport);
+    let fixture = with(&[Channel::Brda, Channel::IcannApi]);
+    let monthly = DeliveryKind::ActivityReport;
     assert_eq!(calendar(&fixture, DeliveryKind::Brda), ["2026-01-04 upcoming", "2025-12-28 due"]);
     assert_eq!(calendar(&fixture, DeliveryKind::DepositReport), [""; 0]);
     assert_eq!(calendar(&fixture, monthly), ["2026-01 upcoming"]);
@@ -213,7 +218,8 @@ fn the_state_of_midnight_ends_before_the_first_later_entry_and_has_the_work_due_
 
     fixture.set(START.plus_ms(DAY - SECOND));
     fixture.done(&ALPHA, create(crate::fixture::domain("late.example")));
-    let (view, name) = (fixture.view(), DomainName::parse("late.example").unwrap());
+    let view = fixture.view();
+    let name = DomainName::parse("late.example").unwrap();
     let settled = delivery::settled(&view, midnight).unwrap();
     assert_eq!(settled.header().state_time, midnight.0);
     assert!(domain::by_name(&settled, &name).unwrap().unwrap().expiry > midnight);

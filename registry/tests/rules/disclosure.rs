@@ -365,7 +365,8 @@ fn documents_are_deleted_after_retention() {
 
 #[test]
 fn closing_an_account_ends_its_token_for_good() {
-    let (fixture, by) = (with_disclosure_staff(), operator().with_reason("a letter"));
+    let fixture = with_disclosure_staff();
+    let by = operator().with_reason("a letter");
     let token = || {
         fixture.view().get(&registry::engine::tables::REQUESTER, &"police".to_owned()).unwrap().unwrap().token
     };

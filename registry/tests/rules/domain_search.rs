@@ -80,7 +80,8 @@ fn pages_add_up_to_the_whole_list() {
     for filter in [DomainFilter::default(), filter] {
         let whole = page(&fixture, &filter, None, 100).domains;
         for size in 1..4 {
-            let (mut all, mut from) = (Vec::new(), None);
+            let mut all = Vec::new();
+            let mut from = None;
             loop {
                 let page = page(&fixture, &filter, from.as_deref(), size);
                 assert!(page.domains.len() <= size);
@@ -129,7 +130,8 @@ fn filter_with_unknown_object_is_refused() {
     let of = |filter: DomainFilter| {
         refusal_of(view::domains(&fixture.view(), &ViewCache::default(), &filter, None, 10))
     };
-    let (all, text) = (DomainFilter::default, |text: &str| Some(text.to_owned()));
+    let all = DomainFilter::default;
+    let text = |text: &str| Some(text.to_owned());
     let missing = |about, object: &str| Refusal::NotFound { about, object: object.into() };
     assert_eq!(of(DomainFilter { tld: text("nowhere"), ..all() }), missing(CommandField::Object, "nowhere"));
     assert_eq!(

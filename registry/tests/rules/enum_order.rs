@@ -135,7 +135,8 @@ fn state() -> Box<DomainState> {
 }
 
 fn registrant() -> Box<RegistrantState> {
-    let (handle, kind) = (String::new(), RegistrantKind::default());
+    let handle = String::new();
+    let kind = RegistrantKind::default();
     Box::new(RegistrantState { handle, kind, claims: Vec::new(), cases: Vec::new() })
 }
 

@@ -420,9 +420,12 @@ pub fn contact_data() -> ContactData {
 
 /// The repository as the accepting node knows it.
 pub fn repository() -> Repository {
-    let (name, roid_suffix) = ("main".into(), "NAMINGO".into());
+    let name = "main".into();
+    let roid_suffix = "NAMINGO".into();
     let documentation_addresses = false;
-    let (still_clock, held_since, rules) = (false, None, RepositorySettings::default());
+    let still_clock = false;
+    let held_since = None;
+    let rules = RepositorySettings::default();
     Repository { name, roid_suffix, documentation_addresses, still_clock, held_since, settings: rules }
 }
 

@@ -165,7 +165,8 @@ fn adding_to_a_case_needs_approval_and_helping_the_registrant_does_not() {
 
 #[test]
 fn waiving_the_fee_avoids_no_approval() {
-    let (fixture, old) = (selling(Fixture::new()), selling(Fixture::at_second_level()));
+    let fixture = selling(Fixture::new());
+    let old = selling(Fixture::at_second_level());
     let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let free =
         create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(terms);

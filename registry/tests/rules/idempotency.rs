@@ -67,7 +67,8 @@ fn a_resend_gets_the_stored_outcome_and_changes_nothing() {
     let refused = Outcome::Refused(Refusal::Exists { object: "a.example".into() });
     assert_eq!(fixture.send(&first), created("a.example"));
     assert_eq!(fixture.send(&second), refused);
-    let (digest, rows) = (fixture.view().header().digest, journalled(&fixture));
+    let digest = fixture.view().header().digest;
+    let rows = journalled(&fixture);
     for later in [0, SECOND, 58 * SECOND, 30 * SECOND, 90 * SECOND] {
         fixture.advance(later);
         assert_eq!(fixture.send(&first), created("a.example"));

@@ -50,7 +50,8 @@ fn table(letters: &str, pairs: &[(&str, &str)]) -> IdnTable {
 pub fn set_tables(fixture: &Fixture, zone: &str, tags: &[&str], change: impl FnOnce(&mut Policy)) {
     let mut policy = Policy { idn: Vec::new(), ..stored_tld(fixture, zone).policy };
     for tag in tags {
-        let (file, source) = (format!("{tag}.xml"), IdnSource((*tag).into()));
+        let file = format!("{tag}.xml");
+        let source = IdnSource((*tag).into());
         let table = match *tag {
             "de" => table("äöüß", &[("ß", "ss")]),
             _ => table("çéèü", &[("é", "e"), ("è", "e"), ("ü", "u")]),
@@ -93,7 +94,9 @@ fn register_with(text: &str, table: &str, u_name: Option<&str>) -> Command {
 /// What DAS says. Its fast path, EPP's check and a create by beta must agree.
 #[track_caller]
 pub fn availability(fixture: &Fixture, text: &str) -> DasStatus {
-    let (text, state, cache) = (ascii(text), fixture.view(), ViewCache::default());
+    let text = ascii(text);
+    let state = fixture.view();
+    let cache = ViewCache::default();
     let status = view::das(&state, &text).unwrap();
     assert_eq!(
         DasLookup::new(&state, &cache).unwrap().status(text.as_bytes(), &mut Vec::new()).unwrap(),
@@ -170,7 +173,8 @@ fn a_name_blocks_its_variants_until_it_is_purged() {
     let fixture = Fixture::new();
     set_tables(&fixture, "example", &["de"], |_| ());
     for (first, second) in [("straße", "strasse"), ("masse", "maße"), ("sß", "ßs")] {
-        let (first, second) = (format!("{first}.example"), format!("{second}.example"));
+        let first = format!("{first}.example");
+        let second = format!("{second}.example");
         fixture.done(&ALPHA, register(&first));
         assert_eq!(availability(&fixture, &second), DasStatus::Blocked);
         assert_eq!(fixture.refused(&ALPHA, register(&second)), blocked_by(&second, &first));

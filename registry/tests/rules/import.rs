@@ -117,7 +117,8 @@ pub fn imported_registrar(handle: &str) -> ImportItem {
 }
 
 pub fn imported_label(name: &str, kind: Option<ReservationType>) -> ImportItem {
-    let (name, note) = (name.into(), "kept for the king".into());
+    let name = name.into();
+    let note = "kept for the king".into();
     ImportItem::Label(Box::new(ImportedLabel { name, kind, since: None, note, class: None }))
 }
 
@@ -395,7 +396,8 @@ fn imported_domain_needs_a_renewable_class() {
     let account = AccountSet { registrar: "beta".into(), currency, limit: Some(0), warn: None };
     fixture.done(&operator(), Command::AccountSet(account));
     let premium = |name: &str, class: &str| {
-        let (name, class) = (name.into(), Some(class.into()));
+        let name = name.into();
+        let class = Some(class.into());
         ImportItem::Label(Box::new(ImportedLabel {
             name,
             kind: None,
@@ -499,7 +501,8 @@ fn new_tld_adopts_its_subordinate_hosts() {
 fn a_premium_name_that_the_files_reserve_is_reserved() {
     let fixture = open(&["example"]);
     fixture.done(&operator(), sell(&fixture, PRICES));
-    let (name, class) = ("a.example".into(), Some("gold".into()));
+    let name = "a.example".into();
+    let class = Some("gold".into());
     let premium = ImportItem::Label(Box::new(ImportedLabel {
         name,
         kind: None,

@@ -158,7 +158,8 @@ fn resealing_for_an_epoch_that_is_not_current_is_superseded() {
 fn ended_epoch_unsets_authinfo_and_accepts_no_data() {
     let fixture = Fixture::new().with_contacts();
     make_current(&fixture, 1);
-    let (old, new) = (keys(), both());
+    let old = keys();
+    let new = both();
     let with = |name: &str, authinfo| create(DomainCreate { authinfo, ..domain(name) });
     fixture.done(&ALPHA, with("old.example", secret(&old, "2fooBAR-2fooBAR-2fooBAR")));
     fixture.done(

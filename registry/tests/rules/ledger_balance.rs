@@ -116,7 +116,8 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         }
         21 => (operator(), set_policy(fixture, "example", prices(rng))),
         22 => {
-            let (tld, label) = ("example".to_owned(), format!("n{}", rng.below(8)));
+            let tld = "example".to_owned();
+            let label = format!("n{}", rng.below(8));
             let class = (rng.below(2) == 0).then(|| "gold".to_owned());
             (operator(), Command::SetPremiumClass(SetPremiumClass { tld, label, class }))
         }
@@ -165,7 +166,8 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
 
 /// Takes back a recent manual entry of beta, or refunds a part of a recent charge of any kind.
 fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
-    let (view, age) = (fixture.view(), usize::try_from(rng.below(8)).unwrap());
+    let view = fixture.view();
+    let age = usize::try_from(rng.below(8)).unwrap();
     let mut all = entries(&view, RegistrarId(4), euro(0).currency, None).map(Result::unwrap);
     let found = match age {
         // these fees are too rare to be met by chance
@@ -203,7 +205,8 @@ fn token(rng: &mut Rng) -> Command {
         is_for_transfer: number.is_multiple_of(2),
         ..TokenTerms::default()
     };
-    let (hash, zone) = (TokenHash::new(&number.to_string()), "example".into());
+    let hash = TokenHash::new(&number.to_string());
+    let zone = "example".into();
     Command::TokenCreate(Box::new(TokenCreate { hash, tld: zone, terms, registrars: Vec::new(), uses: 40 }))
 }
 

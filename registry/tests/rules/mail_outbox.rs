@@ -83,11 +83,13 @@ fn each_mail_is_recorded_once_and_the_next_leader_continues() {
 #[test]
 fn refused_mail_is_deferred_and_given_up_after_five_days() {
     let fixture = with_mails(2);
-    let (first, begun) = (next(&fixture).unwrap().key, fixture.now());
+    let first = next(&fixture).unwrap().key;
+    let begun = fixture.now();
     fixture.done(&Actor::System, done(first, refused(), None));
     assert_ne!(next(&fixture).unwrap().key, first, "the others go on");
     let due = || {
-        let (view, now) = (fixture.view(), fixture.now());
+        let view = fixture.view();
+        let now = fixture.now();
         (
             outbox::due(&view, now, MailKey::default()).unwrap().0,
             outbox::queue(&view, now).unwrap().waiting.len(),

@@ -37,7 +37,8 @@ fn start_in(fixture: Fixture, seller: Seller) -> Fixture {
     let address = Some(Some(seller.address.clone()));
     fixture.done(&operator(), Command::SellerSet(Box::new(SellerSet { seller })));
     for handle in ["alpha", "beta"] {
-        let (handle, address) = (handle.into(), address.clone());
+        let handle = handle.into();
+        let address = address.clone();
         fixture
             .done(&operator(), update_registrar(RegistrarUpdate { handle, address, ..Default::default() }));
     }
@@ -236,7 +237,8 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
 
 /// Alpha may buy on credit.
 pub fn on_credit(fixture: Fixture, seller: Seller) -> Fixture {
-    let (fixture, currency) = (start_in(fixture, seller), euro("1.00").currency);
+    let fixture = start_in(fixture, seller);
+    let currency = euro("1.00").currency;
     let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
     fixture.done(&operator(), Command::AccountSet(set));
     fixture
@@ -313,7 +315,8 @@ fn an_invoice_waits_for_the_rate_and_the_number_of_the_seller() {
 
 #[test]
 fn a_vat_number_has_the_form_of_its_country() {
-    let (reverse, waits) = (Ok(TaxTreatment::ReverseCharge), Err(MissingInvoiceData::WellFormedVatId));
+    let reverse = Ok(TaxTreatment::ReverseCharge);
+    let waits = Err(MissingInvoiceData::WellFormedVatId);
     for (country, number, expected) in [
         ("DE", "DE123456789", reverse),
         ("GR", "EL123456789", reverse),
@@ -344,7 +347,8 @@ fn a_credit_note_has_the_refund_and_lowers_what_is_to_be_paid() {
         let old = buy(&fixture, "a.example");
         end_month(&fixture);
         pay(&fixture, "14.52");
-        let (new, refund) = (buy(&fixture, "b.example"), adjust(&fixture, "6.00", old.entry.charge).unwrap());
+        let new = buy(&fixture, "b.example");
+        let refund = adjust(&fixture, "6.00", old.entry.charge).unwrap();
         let [invoice, note] = &end_month(&fixture)[..] else { panic!("two documents") };
         assert_eq!((invoice.payable, balance(&fixture, invoice.currency)), (payable, "-7.26".into()));
         let found = [new, refund]
@@ -444,7 +448,8 @@ fn entry_is_reversed_with_the_tax_of_its_month() {
 #[test]
 fn a_large_rebate_leaves_the_purchases_on_an_invoice() {
     let fixture = on_credit(Fixture::new(), seller());
-    let (bought, rebate) = (buy(&fixture, "a.example"), adjust(&fixture, "30.00", None).unwrap());
+    let bought = buy(&fixture, "a.example");
+    let rebate = adjust(&fixture, "30.00", None).unwrap();
     let [invoice, note] = &end_month(&fixture)[..] else { panic!("two documents") };
     assert_eq!([totals(invoice), totals(note)], [["12.00", "2.52", "0.00"], ["30.00", "6.30", "0.00"]]);
     assert_eq!(note.corrects, Some(invoice.number));

@@ -194,7 +194,8 @@ fn a_report_says_what_it_waits_for() {
     );
     fixture.done(&operator(), deliveries::set(Channel::IcannApi));
     let send = || {
-        let (tld, transactions) = ("example".into(), Some(transactions(&fixture, "2026-01").csv()));
+        let tld = "example".into();
+        let transactions = Some(transactions(&fixture, "2026-01").csv());
         Command::ReportsSend(Box::new(ReportsSend {
             tld,
             month: month("2026-01"),
@@ -205,7 +206,8 @@ fn a_report_says_what_it_waits_for() {
     assert_eq!(fixture.refused(&operator(), send()).reason(), "month_open");
     go_to(&fixture, "2026-02-16");
     assert_eq!(transactions(&fixture, "2026-01").missing, [MissingReportData::IanaId("alpha".into())]);
-    let (name, iana_id) = (Some("Alpha, \"A\" Ltd.".into()), Some(Some(9999)));
+    let name = Some("Alpha, \"A\" Ltd.".into());
+    let iana_id = Some(Some(9999));
     let update = RegistrarUpdate { handle: "alpha".into(), name, iana_id, ..Default::default() };
     fixture.done(&operator(), update_registrar(update));
     let counts = DisputeCounts { won: 2, lost: 1, undecided: 0 };
@@ -243,7 +245,8 @@ fn a_report_says_what_it_waits_for() {
 
 #[test]
 fn an_exemption_refunds_and_is_reported() {
-    let (fixture, currency) = (Fixture::new(), euro("1.00").currency);
+    let fixture = Fixture::new();
+    let currency = euro("1.00").currency;
     fixture.done(&operator(), sell(&fixture, PRICES));
     let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
     fixture.done(&operator(), Command::AccountSet(set));
@@ -258,7 +261,8 @@ fn an_exemption_refunds_and_is_reported() {
     let grant = || {
         let month = month("2026-01");
         let charges = exemptable_charges(&fixture.view(), RegistrarId(3), &tld(&fixture), month).unwrap();
-        let (tld, registrar) = ("example".into(), "alpha".into());
+        let tld = "example".into();
+        let registrar = "alpha".into();
         Command::AgpExempt(Box::new(AgpExempt { tld, registrar, month, requested: 10, granted: 10, charges }))
     };
     let by = operator().with_reason("a faulty script");

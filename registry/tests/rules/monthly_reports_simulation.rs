@@ -194,11 +194,14 @@ fn simulate(seed: u8, count_every: usize) -> (Fixture, Tally) {
     let mut runner = TestRunner::new_with_rng(Config::default(), rng);
     // each name gets a few commands in a row, so that they meet its grace periods
     let step = (prop::option::weighted(0.3, 0..80usize), action(), 0..3usize, 1..DAY / 3);
-    let (fixture, mut tally, mut names) = (Fixture::new(), Tally::default(), BTreeMap::<usize, Name>::new());
+    let fixture = Fixture::new();
+    let mut tally = Tally::default();
+    let mut names = BTreeMap::<usize, Name>::new();
     for host in HOSTS {
         fixture.done(&ALPHA, create_host(host, &[]));
     }
-    let (mut number, mut steps) = (0, 0);
+    let mut number = 0;
+    let mut steps = 0;
     while fixture.now() < START.plus_years(2) {
         let (next, action, other, pause) = step.new_tree(&mut runner).unwrap().current();
         let end = Month::of(fixture.now()).next().start().plus_ms(-1);

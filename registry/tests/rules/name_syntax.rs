@@ -179,7 +179,8 @@ fn real_labels() -> Option<String> {
 #[test]
 fn real_labels_are_taken_or_refused_for_a_stated_reason() {
     let Some(text) = real_labels() else { return };
-    let (view, kept) = (Fixture::new().view(), ViewCache::default());
+    let view = Fixture::new().view();
+    let kept = ViewCache::default();
     let mut reasons: BTreeMap<&str, usize> = BTreeMap::new();
     for label in text.lines() {
         let answer = check::availability(&view, &kept, &Actor::System, &format!("{label}.example")).unwrap();

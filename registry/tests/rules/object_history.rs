@@ -133,19 +133,22 @@ fn a_host_that_was_renamed_keeps_its_history_and_that_of_the_name() {
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     fixture.done(&ALPHA, create_host("ns2.a.example", &["208.77.190.197"]));
     fixture.done(&ALPHA, Command::HostDelete(HostDelete { name: "ns2.a.example".into() }));
-    let (name, new_name) = ("ns1.a.example".into(), Some("ns2.a.example".into()));
+    let name = "ns1.a.example".into();
+    let new_name = Some("ns2.a.example".into());
     let rename = HostUpdate { name, new_name, ..HostUpdate::default() };
     fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
     let whole = all(&fixture, ObjectKind::Host, "ns2.a.example");
     let commands: Vec<_> =
         whole.iter().map(|entry| (entry.command.as_str(), entry.object.as_str())).collect();
-    let (old, new) = ("ns1.a.example", "ns2.a.example");
+    let old = "ns1.a.example";
+    let new = "ns2.a.example";
     assert_eq!(
         commands,
         [("host_update", old), ("host_create", old), ("host_delete", new), ("host_create", new)]
     );
     assert_eq!(whole[0].changes[0].to_string(), "name ns1.a.example -> ns2.a.example");
-    let (mut entries, mut from) = (Vec::new(), None);
+    let mut entries = Vec::new();
+    let mut from = None;
     for _ in &whole {
         let page = history(&fixture.view(), ObjectKind::Host, new, from.as_deref(), 1).unwrap();
         entries.extend(page.entries);
@@ -233,7 +236,8 @@ fn pages_are_complete_while_the_object_changes() {
     }
     let whole = all(&fixture, ObjectKind::Domain, "a.example");
     assert_eq!(whole.len(), 10);
-    let (mut entries, mut from) = (Vec::new(), None);
+    let mut entries = Vec::new();
+    let mut from = None;
     loop {
         let page = history(&fixture.view(), ObjectKind::Domain, "a.example", from.as_deref(), 3).unwrap();
         assert!(page.entries.len() <= 3);

@@ -69,7 +69,8 @@ fn import(fixture: &Fixture, lines: &[(&str, &str, &str)]) {
 }
 
 fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber]) -> Command {
-    let (registrar, invoices) = (registrar.map(Into::into), invoices.to_vec());
+    let registrar = registrar.map(Into::into);
+    let invoices = invoices.to_vec();
     Command::BankAssign(BankAssign { transaction, registrar, invoices })
 }
 
@@ -154,7 +155,8 @@ fn a_recent_manual_payment_is_a_possible_duplicate_even_from_before_the_upgrade(
 fn staff_assign_or_ignore_the_rest_and_the_payers_text_is_erased() {
     let (fixture, invoices) = with_two_invoices();
     import(&fixture, &[("B1", "14.52", "Ada Example, thanks"), ("B2", "3.00", "interest")]);
-    let (number, keys) = (invoices[1].number, [booking("B1", "14.52"), booking("B2", "3.00")]);
+    let number = invoices[1].number;
+    let keys = [booking("B1", "14.52"), booking("B2", "3.00")];
     let kept =
         || keys.each_ref().map(|it| sealed_values::get(&fixture.view(), &it.sealed_key()).unwrap().is_some());
     assert_eq!(kept(), [true, true]);
@@ -233,7 +235,8 @@ fn an_empty_month_never_waits() {
 #[test]
 fn an_invoice_is_mailed_from_feature_level_3() {
     for (fixture, is_mailed) in [(Fixture::new(), true), (Fixture::at_second_level(), false)] {
-        let (fixture, email) = (on_credit(fixture, seller()), Some(Some("billing@alpha.example".into())));
+        let fixture = on_credit(fixture, seller());
+        let email = Some(Some("billing@alpha.example".into()));
         let update = RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() };
         fixture.done(&operator(), update_registrar(update));
         buy(&fixture, "a.example");

@@ -22,7 +22,8 @@ const JUNE: &str = "2026-06-01T00:00:00Z";
 
 /// Level 1 accepts the command that `prepare` returns. Level 2 refuses it with these words.
 fn assert_newly_refused(words: &str, prepare: impl Fn(&Fixture) -> Command) {
-    let (first, second) = (Fixture::at_first_level(), Fixture::new());
+    let first = Fixture::at_first_level();
+    let second = Fixture::new();
     first.done(&operator_with_reason("board"), prepare(&first));
     let refusal = second.refused(&operator_with_reason("board"), prepare(&second));
     assert!(refusal.to_string().contains(words), "{refusal}");

@@ -348,7 +348,8 @@ fn no_phase_and_no_other_row_hides_a_rise() {
             r#"phases = [{{ phase = "landrush", from = {from}T00:00:00Z, until = 2027-01-01T00:00:00Z }}]"#
         )
     };
-    let (soon, late) = (landrush("2026-01-02"), landrush("2026-12-01"));
+    let soon = landrush("2026-01-02");
+    let late = landrush("2026-12-01");
     let dear = with(r#"{ currency = "EUR", phase = "landrush", renew = "99.00" }"#);
     let cover =
         r#"{ currency = "EUR", from = 2025-12-01T00:00:00Z, until = 2026-01-02T00:00:00Z, renew = "9.50" }"#;
@@ -446,7 +447,8 @@ fn a_token_is_compared_with_the_prices_of_its_whole_life() {
 
 #[test]
 fn no_token_is_made_that_nobody_could_use() {
-    let (fixture, usual) = (staffed(), || priced_token("9.00 EUR"));
+    let fixture = staffed();
+    let usual = || priced_token("9.00 EUR");
     for (terms, words) in [
         (TokenTerms { labels: vec!["bank.example".into()], ..usual() }, "is not a label"),
         (TokenTerms { classes: vec!["gld".into()], ..usual() }, "gld has no price"),

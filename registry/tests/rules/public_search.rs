@@ -19,7 +19,8 @@ fn change_policy(fixture: &Fixture, tld: &str, change: impl FnOnce(&mut Policy))
 
 /// The names or handles on all pages.
 fn found(fixture: &Fixture, query: &SearchQuery, has_token: bool) -> Vec<String> {
-    let (mut all, mut next) = (Vec::new(), Some(SearchPosition::default()));
+    let mut all = Vec::new();
+    let mut next = Some(SearchPosition::default());
     while let Some(from) = next {
         let page = view::search(&fixture.view(), &ViewCache::default(), (query, &from), has_token).unwrap();
         assert!(page.results.len() <= PAGE_SIZE);
@@ -103,7 +104,8 @@ fn a_contact_is_found_only_by_what_its_domains_show() {
     assert_eq!(by_name("zorg*").len(), 1);
     assert!(by_name("zed company").is_empty());
 
-    let (view, cache) = (fixture.view(), ViewCache::default());
+    let view = fixture.view();
+    let cache = ViewCache::default();
     let suffix = open[0].split_once('-').unwrap().1;
     let shown =
         (0..100).filter(|id| view::entity(&view, &cache, &format!("c{id}-{suffix}")).unwrap().is_some());

@@ -150,7 +150,8 @@ fn command(number: usize, object: usize, view: &View) -> Command {
             let test = DomainName::parse("test").unwrap();
             let old = tld::by_name(view, &test).unwrap().unwrap();
             let policy = random_verification_commands::policy(old.policy, if object == 7 { 3 } else { 1 });
-            let (tld, revision) = ("test".into(), old.row);
+            let tld = "test".into();
+            let revision = old.row;
             Command::PolicySet(Box::new(PolicySet { tld, revision, policy, checked_at: None }))
         }
         26 => Command::PolicySet(Box::new(PolicySet {
@@ -196,7 +197,8 @@ fn statuses(name: &str, object: usize) -> Command {
 
 fn update_contact(object: usize) -> Command {
     let handle = ["reg-1", "adm-1", "tec-1", "other-1"][object % 4];
-    let (add, rem) = (vec!["clientDeleteProhibited".into()], Vec::new());
+    let add = vec!["clientDeleteProhibited".into()];
+    let rem = Vec::new();
     let (add, rem) = if object < 6 { (add, rem) } else { (rem, add) };
     Command::ContactUpdate(Box::new(ContactUpdate { handle: handle.into(), add, rem, ..Default::default() }))
 }
@@ -240,8 +242,8 @@ fn first_objects() -> Vec<(Actor, Command)> {
         name_servers: uses("ns1.a.example"),
         ..thick("a.test")
     }));
-    let (name, add) =
-        ("a.example".into(), DomainAddRem { hosts: uses("ns1.b.example"), ..DomainAddRem::default() });
+    let name = "a.example".into();
+    let add = DomainAddRem { hosts: uses("ns1.b.example"), ..DomainAddRem::default() };
     commands.push(domain_lifecycle::update(DomainUpdate { name, add, ..DomainUpdate::default() }));
     let reserve = (operator(), reserve_label("held", ReservationType::Reserved));
     commands.into_iter().map(|command| (ALPHA, command)).chain([reserve]).collect()
@@ -250,8 +252,11 @@ fn first_objects() -> Vec<(Actor, Command)> {
 /// The log of a history, including the bootstrap commands. Indexes begin at 1. Each command is created for the state at
 /// that point.
 pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
-    let (store, mut zone_follower) = (Store::memory(ALL), ZoneFollower::default());
-    let (mut now, mut commands, mut log) = (START, Vec::<Request>::new(), Vec::<CommittedEntry>::new());
+    let store = Store::memory(ALL);
+    let mut zone_follower = ZoneFollower::default();
+    let mut now = START;
+    let mut commands = Vec::<Request>::new();
+    let mut log = Vec::<CommittedEntry>::new();
     let mut push = |entry: Option<StampedRequest>| {
         let index = 1 + u64::try_from(log.len()).unwrap();
         let step = CommittedEntry { index, meta: index.to_be_bytes().into(), entry };

@@ -150,18 +150,21 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             (staff, decide(handle, decisions[object / 2]))
         }
         5 => {
-            let (name, level) = (["a.test", "b.test"][object % 2].into(), ["low", "high"][object / 4].into());
+            let name = ["a.test", "b.test"][object % 2].into();
+            let level = ["low", "high"][object / 4].into();
             (staff, Command::CaseOpen(CaseOpen { name, level }))
         }
         6 | 7 => {
             let answer =
                 [LinkResponse::Confirm, LinkResponse::Confirm, LinkResponse::Deny, LinkResponse::Stop]
                     [object / 2];
-            let (handle, address) = (handle.into(), email(answer != LinkResponse::Stop));
+            let handle = handle.into();
+            let address = email(answer != LinkResponse::Stop);
             (Actor::System, Command::RegistrantResponse(RegistrantResponse { handle, address, answer }))
         }
         8 => {
-            let (handle, address) = (handle.into(), email(object > 5));
+            let handle = handle.into();
+            let address = email(object > 5);
             (Actor::System, Command::MailBounced(MailBounced { handle, address }))
         }
         9 if object < 4 => {
@@ -173,11 +176,13 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             (operator(), Command::SettingsSet(Box::new(SettingsSet { settings: rules })))
         }
         9 => {
-            let (handle, attests) = (["alpha", "beta"][object % 2].into(), Some(object != 5));
+            let handle = ["alpha", "beta"][object % 2].into();
+            let attests = Some(object != 5);
             (operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }))
         }
         10 => {
-            let (handle, since) = (["alpha", "beta"][object % 2].into(), at);
+            let handle = ["alpha", "beta"][object % 2].into();
+            let since = at;
             let command = RevokeAttestations { handle, since: since.plus_ms(-DAY * 30) };
             (staff, Command::RevokeAttestations(command))
         }
@@ -185,7 +190,8 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             let name = registry::DomainName::parse(["a.test", "b.test"][object % 2]).unwrap();
             let owner =
                 domain::find_effective(view, &name).unwrap().map_or(ALPHA, |d| Actor::Registrar(d.sponsor));
-            let (name, registrant) = (name.to_string(), Some(handle.into()));
+            let name = name.to_string();
+            let registrant = Some(handle.into());
             (owner, Command::DomainUpdate(Box::new(DomainUpdate { name, registrant, ..Default::default() })))
         }
     }

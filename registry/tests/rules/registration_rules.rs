@@ -299,7 +299,8 @@ fn every_other_end_frees_the_name_and_the_money() {
 fn random_histories_keep_variants_with_one_owner() {
     let names =
         ["maße", "masse", "maßß", "massß", "maßss", "massss"].map(|label| ascii(&format!("{label}.example")));
-    let (mut random, mut pairs) = (0x2545_F491_4F6C_DD1D_u64, 0);
+    let mut random = 0x2545_F491_4F6C_DD1D_u64;
+    let mut pairs = 0;
     let mut below = |end: usize| {
         random ^= random << 13;
         random ^= random >> 7;
@@ -310,7 +311,8 @@ fn random_histories_keep_variants_with_one_owner() {
         let fixture = with_pending_create();
         set_tables(&fixture, "example", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
         for _ in 0..80 {
-            let (name, by) = (&names[below(names.len())], [ALPHA, BETA][below(2)].clone());
+            let name = &names[below(names.len())];
+            let by = [ALPHA, BETA][below(2)].clone();
             let sponsor = stored(&fixture, name).map_or(ALPHA, |domain| Actor::Registrar(domain.sponsor));
             let (by, command) = match below(12) {
                 0..4 => (by, register(name)),

@@ -205,7 +205,8 @@ fn an_erasure_needs_a_reason_and_spares_what_is_in_use() {
     fixture.done(&ALPHA, create_contact(contact("idle")));
     let erase = |handle: &str| {
         let (id, found) = contact::by_handle(&fixture.view(), handle).unwrap().unwrap();
-        let (handles, contacts) = (vec![handle.into()], vec![(id, found.row)]);
+        let handles = vec![handle.into()];
+        let contacts = vec![(id, found.row)];
         Command::SubjectErase(Box::new(retention::data_subject::SubjectErase {
             handles,
             contacts,

@@ -134,7 +134,8 @@ fn read(scenario: &Value, file: &Table) -> Scenario {
 
 /// Adds an offset such as `+1y45d` or `+1y-1s`, part by part from left to right.
 pub fn after(start: Timestamp, offset: &str) -> Timestamp {
-    let (mut at, mut number) = (start, String::new());
+    let mut at = start;
+    let mut number = String::new();
     for c in offset.trim_start_matches('+').chars() {
         if c.is_ascii_digit() || c == '-' {
             number.push(c);

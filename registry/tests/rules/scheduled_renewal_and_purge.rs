@@ -230,7 +230,8 @@ fn sponsor_is_notified_of_each_renewal() {
     fixture.set(START.plus_years(2));
     while fixture.tick(500).1 {}
     let (first, message, waiting) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
-    let (name, expiry) = ("a.example".into(), START.plus_years(2));
+    let name = "a.example".into();
+    let expiry = START.plus_years(2);
     let refund_until = Some(START.plus_years(1).plus_ms(45 * DAY));
     let poll_message = PollMessage::DomainAutoRenewed { name, expiry, refund_until };
     assert_eq!((message.at, message.content, waiting), (START.plus_years(1), poll_message, 2));
@@ -336,10 +337,12 @@ fn new_policy_applies_only_to_later_deadlines() {
     fixture.done(&ALPHA, create(domain("late.example")));
     fixture.set(START.plus_years(1));
     let revision = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
-    let (at_expiry, expired_hold_days) = (AtExpiry::Hold, 30);
+    let at_expiry = AtExpiry::Hold;
+    let expired_hold_days = 30;
     let policy = Policy { at_expiry, expired_hold_days, auto_renew_grace_days: 0, ..Policy::default() };
     let set = |revision| {
-        let (zone, policy) = ("example".into(), policy.clone());
+        let zone = "example".into();
+        let policy = policy.clone();
         Command::PolicySet(Box::new(PolicySet { tld: zone, revision, policy, checked_at: None }))
     };
     fixture.done(&operator(), set(revision));
@@ -449,7 +452,8 @@ fn host_rename_notifies_registrars_that_use_it() {
         let name_servers = name_servers(&["ns1.host.example"]);
         fixture.done(by, create(DomainCreate { name_servers, ..domain(own) }));
     }
-    let (name, new_name) = ("ns1.host.example".into(), Some("ns2.host.example".into()));
+    let name = "ns1.host.example".into();
+    let new_name = Some("ns2.host.example".into());
     let rename = HostUpdate { name, new_name, ..HostUpdate::default() };
     fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
     let waiting = [&ALPHA, &BETA].map(|by| queue::len(&fixture.view(), by.registrar().unwrap()).unwrap());

@@ -47,7 +47,8 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             .filter(|(_, link)| link.until().0 > view.header().state_time)
     });
     let session = auth::sessions(view, "ada").unwrap().first().map(|(token, _)| token[0]);
-    let (ada, token) = (load(view, "ada").unwrap(), 100 + u8::try_from(object).unwrap());
+    let ada = load(view, "ada").unwrap();
+    let token = 100 + u8::try_from(object).unwrap();
     match (number, open_link, session) {
         (0, ..) if object < 2 => (operator(), accredit("delta", "delta")),
         (0, ..) if object < 6 => (operator(), invite_new("ivy", Role::Owner)),
@@ -223,7 +224,8 @@ fn a_link_that_was_passed_on_confirms_no_address() {
 fn a_reset_keeps_every_second_factor_and_ends_sessions() {
     let fixture = with_ada(Role::Owner);
     fixture.done(&registrar_user("ada"), edit(1, CredentialEdit::AddPasskey(passkey(1))));
-    let (before, factors) = (user(&fixture), load(&fixture.view(), "ada").unwrap());
+    let before = user(&fixture);
+    let factors = load(&fixture.view(), "ada").unwrap();
     fixture.done(&Actor::System, forgot("ada"));
     assert_eq!(fixture.refused(&Actor::System, forgot("ada")), Refusal::NothingToDo, "one mail at a time");
     let serial = link(&fixture, "ada", UserLinkKind::PasswordReset).serial;
@@ -291,7 +293,8 @@ fn links_to_unconfirmed_addresses_are_limited() {
 
 #[test]
 fn recovery_codes_and_passkey_challenges_work_once() {
-    let (fixture, ada) = (with_ada(Role::Owner), registrar_user("ada"));
+    let fixture = with_ada(Role::Owner);
+    let ada = registrar_user("ada");
     let code = |text| SecondFactor::RecoveryCode(RecoveryCode::hash("ada", text));
     fixture.done(&ada, authenticate(2, code(" code 3")));
     for text in ["CODE-3", "CODE-10"] {

@@ -33,7 +33,8 @@ fn lists(fixture: &Fixture, at: Option<Timestamp>) -> LabelLists {
 
 /// The commands that store `label_changes` in parts of 7.
 fn parts(fixture: &Fixture, label_changes: &Labels) -> Vec<Command> {
-    let (basis, labels) = (fixture.view().header().index, label_changes.len() as u64);
+    let basis = fixture.view().header().index;
+    let labels = label_changes.len() as u64;
     let upload = ListUpload { tld: "example".into(), basis, digest: [1; 32], labels };
     let part = |(part, offset): (&[(String, ListEntry)], u64)| {
         Command::ListStage(Box::new(ListStage { upload: upload.clone(), offset, labels: part.to_vec() }))
@@ -84,7 +85,8 @@ fn leftovers(fixture: &Fixture) -> usize {
 
 #[test]
 fn at_every_step_readers_see_what_one_command_would_have_done() {
-    let (fixture, reference) = (populated(), populated());
+    let fixture = populated();
+    let reference = populated();
     let before = lists(&fixture, None);
     reference.done(&operator(), apply(&reference, labels(), None));
     let all = |fixture: &Fixture, after: &str| -> Vec<_> {
@@ -100,7 +102,8 @@ fn at_every_step_readers_see_what_one_command_would_have_done() {
         (before.clone(), DasStatus::Free)
     );
     fixture.done(&operator(), commit(&fixture));
-    let (committed, mut ticks) = (fixture.now(), 0);
+    let committed = fixture.now();
+    let mut ticks = 0;
     while leftovers(&fixture) > 0 {
         assert_eq!(all(&fixture, ""), all(&reference, ""));
         assert_eq!(all(&fixture, "name-17"), all(&reference, "name-17"));

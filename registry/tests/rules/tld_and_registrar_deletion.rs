@@ -139,7 +139,8 @@ fn registrar_in_use_is_not_deleted() {
 
 #[test]
 fn deletion_needs_approval_and_level_3() {
-    let (fixture, old) = (Fixture::new(), Fixture::at_second_level());
+    let fixture = Fixture::new();
+    let old = Fixture::at_second_level();
     for name in ["ada", "bob"] {
         fixture.done(&operator(), add(name, Role::Administrator));
     }

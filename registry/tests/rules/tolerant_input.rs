@@ -26,7 +26,8 @@ fn months(number: u16) -> Option<Period> {
 }
 
 fn tolerance(is_on: bool) -> Command {
-    let (handle, status_tolerance) = ("alpha".into(), Some(is_on));
+    let handle = "alpha".into();
+    let status_tolerance = Some(is_on);
     update_registrar(RegistrarUpdate { handle, status_tolerance, ..Default::default() })
 }
 
@@ -51,7 +52,8 @@ fn whole_years_as_months_wait_for_level_3() {
     for (by, command) in commands {
         fixture.done(&by, command);
     }
-    let (a, b) = (stored(&fixture, "a.example"), stored(&fixture, "b.example"));
+    let a = stored(&fixture, "a.example");
+    let b = stored(&fixture, "b.example");
     assert_eq!((a.expiry, b.expiry), (START.plus_years(3), START.plus_years(3)));
     assert_eq!(a.transfer.unwrap().years, 1);
 }
@@ -119,7 +121,9 @@ fn of_host(add: &[&str], rem: &[&str]) -> Command {
 }
 
 fn of_contact(add: &[&str], rem: &[&str]) -> Command {
-    let (handle, add, rem) = ("reg-1".into(), words(add), words(rem));
+    let handle = "reg-1".into();
+    let add = words(add);
+    let rem = words(rem);
     Command::ContactUpdate(Box::new(ContactUpdate { handle, add, rem, ..ContactUpdate::default() }))
 }
 

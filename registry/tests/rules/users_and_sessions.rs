@@ -86,7 +86,8 @@ pub fn change_role(name: &str, positions: &[usize]) -> Command {
 
 pub fn save_draft(of: Option<(u64, u32)>, zone: &str) -> Command {
     let key = DraftKey { key: "max_years".into(), was: "10".into(), value: "5".into() };
-    let (zone, title) = (zone.into(), "Shorter".into());
+    let zone = zone.into();
+    let title = "Shorter".into();
     Command::DraftSave(Box::new(DraftSave { based_on: of, tld: zone, title, keys: vec![key] }))
 }
 

@@ -44,7 +44,8 @@ fn requiring(claim: Claim) -> Fixture {
         VerificationLevel { level: "all".into(), from: 0, want: [claim].into(), names: PendingState::In };
     let policy = crate::disclosure::served(new_tld("test", DataModel::Maximum, &[], "TEST")).policy;
     fixture.done(&operator(), set_policy(&fixture, "test", Policy { verify: vec![level], ..policy }));
-    let (handle, attests) = ("alpha".into(), Some(true));
+    let handle = "alpha".into();
+    let attests = Some(true);
     fixture.done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
     fixture
 }
@@ -185,7 +186,8 @@ fn provider_verifies_only_the_data_it_saw() {
         };
         Command::VerificationReview(VerificationReview { case: Some((case.number, case.revision)), ..all })
     };
-    let (late, mut other) = (answer(), with_email(VICTIM));
+    let late = answer();
+    let mut other = with_email(VICTIM);
     other.postal[0].name = "Somebody Else".into();
     fixture.done(&ALPHA, update_contact(&fixture, "ada", &other));
     assert_eq!(fixture.refused(&Actor::System, late), Refusal::CaseMissing { registrant: "ada".into() });
@@ -310,8 +312,8 @@ fn command_that_opens_a_case_can_be_approved() {
 fn objection_notice_follows_its_registrant_to_a_new_address() {
     let fixture = requiring(Claim::Email);
     create_registrant(&fixture, "ada", VICTIM);
-    let (mut mail, kind) =
-        (mails(&fixture).pop().unwrap(), MailNoticeKind::Objection { request: DisclosureId(1) });
+    let mut mail = mails(&fixture).pop().unwrap();
+    let kind = MailNoticeKind::Objection { request: DisclosureId(1) };
     mail.notices.push(MailNotice { kind, ..mail.notices[0].clone() });
     fixture.done(&ALPHA, update_contact(&fixture, "ada", &with_email("new@example.com")));
     assert_eq!(delivery(&fixture, &mail), ("new@example.com".into(), vec![kind]));

@@ -269,7 +269,8 @@ fn glue_of_host_attributes_is_published() {
     agrees();
     // the domain is out of the zone, but its server stays, because another domain uses it
     let part = |address| DomainAddRem { hosts: own(address), ..DomainAddRem::default() };
-    let (rem, add) = (part("208.77.190.196"), part("208.77.190.197"));
+    let rem = part("208.77.190.196");
+    let add = part("208.77.190.197");
     fixture.done(
         &alpha,
         domain_lifecycle::update(DomainUpdate { name: "a.shop".into(), add, rem, ..DomainUpdate::default() }),
@@ -281,7 +282,8 @@ fn glue_of_host_attributes_is_published() {
 #[test]
 fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
     let (fixture, mut zone_follower) = start(30);
-    let (before, serial_before) = (published(&fixture.view(), &name("example")), serial(&fixture));
+    let before = published(&fixture.view(), &name("example"));
+    let serial_before = serial(&fixture);
     for n in 0..11 {
         fixture.done(&ALPHA, domain_lifecycle::delete(&format!("n{n}.example")));
     }

@@ -113,7 +113,8 @@ impl Store {
     }
 
     fn publish_fingerprints(&self, loaded: Fingerprints) -> FingerprintLoad {
-        let (stats, bytes_max) = (loaded.stats(), self.options.fingerprints.bytes_max);
+        let stats = loaded.stats();
+        let bytes_max = self.options.fingerprints.bytes_max;
         if stats.bytes > bytes_max {
             return FingerprintLoad::OverLimit { bytes: stats.bytes, bytes_max };
         }
@@ -176,7 +177,8 @@ impl Store {
         }
         let next = current.with_changes(&changes);
         retire(&mut state.retired_fingerprints, current);
-        let (stats, bytes_max) = (next.stats(), self.options.fingerprints.bytes_max);
+        let stats = next.stats();
+        let bytes_max = self.options.fingerprints.bytes_max;
         if stats.bytes > bytes_max {
             tracing::warn!(
                 keys = stats.keys,
@@ -200,7 +202,8 @@ fn read_fingerprints(
     for &slot in &notes.slots {
         let mut set = SetBuilder::with_capacity(count_keys(state_file, slot));
         if let Some(table) = state_file.table(slot) {
-            let (mut rows, mut read) = (table.scan(Bound::Unbounded, Direction::Ascending)?, 0);
+            let mut rows = table.scan(Bound::Unbounded, Direction::Ascending)?;
+            let mut read = 0;
             while rows.advance()? {
                 if read % CHECK_EVERY == 0 && !should_continue() {
                     return Ok(None);

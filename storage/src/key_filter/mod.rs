@@ -137,7 +137,8 @@ impl View {
     /// # Errors
     /// `StorageError::Misuse` if the store was opened without the table.
     pub fn key_filter<K: Key, V>(&self, table: &Table<K, V>) -> Result<KeyFilter<'_, K>, StorageError> {
-        let (layers, meta) = (&*self.layers, table.meta());
+        let layers = &*self.layers;
+        let meta = table.meta();
         let slot = layers.state_file.catalog.slot(meta)?;
         let has_tombstones = layers.maps(slot).any(|map| map.has_tombstones);
         let fingerprints = layers.fingerprints.as_deref().and_then(|all| Some((&all.hasher, all.set(slot)?)));

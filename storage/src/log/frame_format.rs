@@ -264,7 +264,8 @@ impl FrameHeader {
         let long = |from: usize| u64::from_le_bytes(array(&b[from..]));
         let short = |from: usize| u32::from_le_bytes(array(&b[from..]));
         let location = FrameLocation { segment: long(8), offset: long(16) };
-        let (ops, items) = (short(28) as usize, short(32) as usize);
+        let ops = short(28) as usize;
+        let items = short(32) as usize;
         (long(0), FrameHeader { location, format: short(24), ops, items })
     }
 }
@@ -297,7 +298,8 @@ fn checksum(header: &FrameHeader, ops: &[u8], items: u64) -> u64 {
 
 /// The offsets of the entries and the checksum of their headers; `None` if any entry is invalid.
 fn verify_items(mut rest: &[u8], mut at: u64) -> Option<(Vec<u64>, u64)> {
-    let (mut places, mut sum) = (Vec::new(), SipHasher13::new_with_key(&KEY));
+    let mut places = Vec::new();
+    let mut sum = SipHasher13::new_with_key(&KEY);
     while !rest.is_empty() {
         let header = rest.first_chunk::<ITEM_HEADER>()?;
         let index = u64::from_le_bytes(array(header));

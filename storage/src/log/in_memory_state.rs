@@ -248,7 +248,8 @@ impl LogState {
         if self.failed.is_some() || !(self.has_work() || everything && !self.queue.is_empty()) {
             return None;
         }
-        let (mut batch, mut bytes) = (Vec::new(), 0);
+        let mut batch = Vec::new();
+        let mut bytes = 0;
         while bytes < BATCH_BYTES {
             let Some(job) = self.queue.pop_front() else { break };
             bytes += job.cost();

@@ -35,7 +35,8 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
     if dir.has(OLD_FILE)? {
         return Err(frame_format::format_error(OLD_FILE, "namingo log 2"));
     }
-    let (mut started, mut others) = (Vec::new(), Vec::new());
+    let mut started = Vec::new();
+    let mut others = Vec::new();
     for slot in dir.segment_files()? {
         match first_frame(&slot)? {
             Some((number, begin)) => {
@@ -111,7 +112,8 @@ fn resume(
     mut spare: Vec<SegmentFile>,
 ) -> Result<Recovered, StorageError> {
     let StartedSegment { segment, begin } = last;
-    let (mut number, mut previous) = (segment.number, begin.previous);
+    let mut number = segment.number;
+    let mut previous = begin.previous;
     let (metadata, mut index, offset) = replay(dir, segment)?;
     dir.sync_dir()?;
     // the full segments before it, newest first; each one is described by the segment after it
@@ -145,7 +147,9 @@ fn resume(
 fn replay(dir: &LogDirectory, segment: Segment) -> Result<(LogMetadata, SegmentIndex, u64), StorageError> {
     let segment = Arc::new(segment);
     let mut index = SegmentIndex::new(segment.clone());
-    let (mut metadata, mut last_frame, mut offset) = (LogMetadata::default(), 0, 0);
+    let mut metadata = LogMetadata::default();
+    let mut last_frame = 0;
+    let mut offset = 0;
     for frame in segment.frames() {
         let Frame { ops, items, end } = frame?;
         if ops.contains(&Op::Full) {

@@ -111,7 +111,8 @@ impl Segment {
         if let Some(positions) = &*known {
             return Ok(positions.clone());
         }
-        let (mut positions, mut end) = (Positions::default(), 0);
+        let mut positions = Positions::default();
+        let mut end = 0;
         for frame in self.frames() {
             let frame = frame?;
             positions.apply(&frame.ops, &frame.items);

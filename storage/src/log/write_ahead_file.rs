@@ -159,9 +159,11 @@ pub(super) struct WriteGuard<'l> {
 impl WriteGuard<'_> {
     /// Writes a batch and syncs it. Returns the last durable index, or the purge point if no entry is left.
     pub(super) fn commit(&mut self, batch: &[WriteJob]) -> Result<Option<u64>, StorageError> {
-        let (file, writer) = (self.file, &mut *self.writer);
+        let file = self.file;
+        let writer = &mut *self.writer;
         let mut ops: Vec<Op> = batch.iter().filter_map(op).collect();
-        let (current, bytes) = (lock(&file.index).current().segment.clone(), writer.offset);
+        let current = lock(&file.index).current().segment.clone();
+        let bytes = writer.offset;
         let begun = if bytes >= file.dir.segment_bytes {
             let (segment, begin) = file.next_segment(writer)?;
             ops.insert(0, Op::SegmentStart(begin));

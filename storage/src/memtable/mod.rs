@@ -70,12 +70,14 @@ impl Memtable {
 
     /// This memtable with the writes of a batch.
     pub(crate) fn with_writes(&self, catalog: &TableCatalog, writes: &Writes) -> Memtable {
-        let (mut next, empty) = (self.clone(), RowMap::default());
+        let mut next = self.clone();
+        let empty = RowMap::default();
         for (slot, rows) in writes.tables() {
             let is_volatile = catalog.metas()[slot].kind == TableKind::Volatile;
             let old = self.map(slot).unwrap_or(&empty);
             let new = old.merged(rows.iter().map(|(key, value)| (&**key, value.as_deref())), !is_volatile);
-            let ((old_rows, old_bytes), (new_rows, new_bytes)) = (old.size(), new.size());
+            let (old_rows, old_bytes) = old.size();
+            let (new_rows, new_bytes) = new.size();
             if is_volatile {
                 next.volatile_bytes = next.volatile_bytes + new_bytes - old_bytes;
             } else {
@@ -90,7 +92,8 @@ impl Memtable {
 
     /// Splits off the frozen part for the flush. The next active memtable keeps the volatile rows.
     pub(crate) fn split(&self, catalog: &TableCatalog) -> (Memtable, Memtable) {
-        let (mut frozen, mut next) = (self.clone(), Memtable::with_revisions(self.revisions.clone()));
+        let mut frozen = self.clone();
+        let mut next = Memtable::with_revisions(self.revisions.clone());
         for (slot, meta) in catalog.metas().iter().enumerate() {
             if meta.kind == TableKind::Volatile {
                 next.maps[slot] = frozen.maps[slot].take();

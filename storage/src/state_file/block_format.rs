@@ -90,7 +90,8 @@ impl<'a> Block<'a> {
         let Some(rest) = key.strip_prefix(self.prefix) else {
             return Ok(Err(if key < self.prefix { 0 } else { self.len() }));
         };
-        let (mut low, mut high) = (0, self.len());
+        let mut low = 0;
+        let mut high = self.len();
         while low < high {
             let n = low.midpoint(high);
             let (middle, _) = self.parts(n).ok_or_else(damaged)?;
@@ -120,7 +121,9 @@ impl BlockPlan {
         let first = chunk.key(from);
         let mut plan = BlockPlan { rows: from..from, prefix: 0, suffix: 0, bytes: 0 };
         let mut shortest = first.len().min(u16::MAX.into());
-        let (mut prefix, mut suffix, mut unshared) = (shortest, shortest, 0);
+        let mut prefix = shortest;
+        let mut suffix = shortest;
+        let mut unshared = 0;
         for n in from..chunk.len() {
             let (key, value) = chunk.row(n);
             shortest = shortest.min(key.len());
@@ -177,7 +180,8 @@ mod tests {
     }
 
     fn encoded(chunk: &Chunk, from: usize) -> (BlockPlan, Vec<u8>, Vec<u8>) {
-        let (plan, mut bytes) = (BlockPlan::new(chunk, from, ENTRY_BYTES_MAX), Vec::new());
+        let plan = BlockPlan::new(chunk, from, ENTRY_BYTES_MAX);
+        let mut bytes = Vec::new();
         let key = plan.encode(chunk, &mut bytes).to_vec();
         (plan, key, bytes)
     }

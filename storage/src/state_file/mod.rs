@@ -178,7 +178,8 @@ pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), Stora
     let r = db.begin_read()?;
     Layout::of_file(&r)?;
     let found = String::from_utf8_lossy(&read_metadata(&r, TABLES_KEY)?).into_owned();
-    let (found, ours): (Vec<String>, _) = (found.lines().map(str::to_owned).collect(), table_lines(catalog));
+    let found: Vec<String> = found.lines().map(str::to_owned).collect();
+    let ours = table_lines(catalog);
     for theirs in found.iter().filter(|theirs| !ours.contains(theirs)) {
         if let Some(other) = ours.iter().find(|own| is_same_table(own, theirs)) {
             return Err(format_error(theirs, other));

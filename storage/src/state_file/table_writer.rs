@@ -101,7 +101,8 @@ impl<'w> TableWriter<'w> {
         while let Some(&(first, _)) = changes.peek() {
             let mut entries = old.entries.lower_bound(Bound::Included(first.min(end)))?;
             while let Some((last, bytes)) = entries.next()? {
-                let (last, bytes) = (last.value(), bytes.value());
+                let last = last.value();
+                let bytes = bytes.value();
                 if changes.peek().is_none_or(|(key, _)| (*key).min(end) > last) {
                     break;
                 }

@@ -95,7 +95,8 @@ proptest! {
         let disk = SimDisk::new();
         let options = LogOptions { tail_bytes, segment_bytes, ..LogOptions::default() };
         let mut log = Log::open_with(Arc::new(disk.clone()), options.clone()).unwrap();
-        let (mut now, mut durable) = (Model::default(), Model::default());
+        let mut now = Model::default();
+        let mut durable = Model::default();
         for s in steps {
             match s {
                 Step::Append(n, b) => {

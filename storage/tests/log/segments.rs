@@ -122,7 +122,8 @@ fn damage_to_acknowledged_data_is_reported() {
     write_each(&log, 0..40);
     drop(log);
     let names = disk.list().unwrap();
-    let (first, last) = (names[0].as_str(), names[names.len() - 1].as_str());
+    let first = names[0].as_str();
+    let last = names[names.len() - 1].as_str();
     // in the last segment, with valid data after it
     damage(&disk, last, 1_200);
     let e = open_error(&disk);

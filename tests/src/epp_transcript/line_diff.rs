@@ -18,13 +18,17 @@ pub fn lines(old: &str, new: &str) -> Option<String> {
     if old == new {
         return None;
     }
-    let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
+    let old: Vec<&str> = old.lines().collect();
+    let new: Vec<&str> = new.lines().collect();
     let script = script(&old, &new);
     let near = |index: usize| {
-        let (from, to) = (index.saturating_sub(CONTEXT), (index + CONTEXT + 1).min(script.len()));
+        let from = index.saturating_sub(CONTEXT);
+        let to = (index + CONTEXT + 1).min(script.len());
         script[from..to].iter().any(|(side, _)| *side != Side::Both)
     };
-    let (mut out, mut number, mut quiet) = (String::new(), 1, true);
+    let mut out = String::new();
+    let mut number = 1;
+    let mut quiet = true;
     for (index, (side, line)) in script.iter().enumerate() {
         if near(index) {
             let mark = match side {
@@ -47,7 +51,9 @@ pub fn lines(old: &str, new: &str) -> Option<String> {
 /// Returns the shortest list of changes, using the longest common subsequence.
 fn script<'t>(old: &[&'t str], new: &[&'t str]) -> Vec<(Side, &'t str)> {
     let same = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let (head, old, new) = (&old[..same], &old[same..], &new[same..]);
+    let head = &old[..same];
+    let old = &old[same..];
+    let new = &new[same..];
     let width = new.len() + 1;
     // common[i * width + j]: how many lines old[i..] and new[j..] have in common
     let mut common = vec![0_u32; (old.len() + 1) * width];
@@ -61,7 +67,8 @@ fn script<'t>(old: &[&'t str], new: &[&'t str]) -> Vec<(Side, &'t str)> {
         }
     }
     let mut script: Vec<(Side, &str)> = head.iter().map(|line| (Side::Both, *line)).collect();
-    let (mut i, mut j) = (0, 0);
+    let mut i = 0;
+    let mut j = 0;
     while i < old.len() || j < new.len() {
         if i < old.len() && j < new.len() && old[i] == new[j] {
             script.push((Side::Both, old[i]));

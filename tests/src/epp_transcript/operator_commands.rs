@@ -65,11 +65,13 @@ pub fn command(world: &ScenarioRegistry, words: &[&str]) -> Result<Command, Stri
             access(handle, AccessChange { allow_from, ..AccessChange::default() })
         }
         ["trust", handle] => {
-            let (handle, attests) = ((*handle).to_owned(), Some(true));
+            let handle = (*handle).to_owned();
+            let attests = Some(true);
             Command::RegistrarUpdate(Box::new(RegistrarUpdate { handle, attests, ..Default::default() }))
         }
         ["tolerate", "statuses", "of", handle] => {
-            let (handle, status_tolerance) = ((*handle).to_owned(), Some(true));
+            let handle = (*handle).to_owned();
+            let status_tolerance = Some(true);
             Command::RegistrarUpdate(Box::new(RegistrarUpdate {
                 handle,
                 status_tolerance,

@@ -93,7 +93,9 @@ impl ScenarioRegistry {
             limits: SessionLimits { idle: LONG, login: LONG, transfer: LONG, ..SessionLimits::default() },
             command_log: None,
         };
-        let (solo, service, sequence) = (Standalone::memory(now), Arc::new(service), AtomicU64::new(1));
+        let solo = Standalone::memory(now);
+        let service = Arc::new(service);
+        let sequence = AtomicU64::new(1);
         let world = ScenarioRegistry { solo, service, families, clock, sequence };
         bootstrap_commands().iter().for_each(|command| {
             let outcome = world.operate(command.clone(), "");
@@ -224,7 +226,8 @@ fn bootstrap_commands() -> &'static [Command] {
     static COMMANDS: OnceLock<Vec<Command>> = OnceLock::new();
     COMMANDS.get_or_init(|| {
         let zone = |name: &str, roid_suffix: &str, policy| {
-            let (name, roid_suffix) = (name.to_owned(), roid_suffix.to_owned());
+            let name = name.to_owned();
+            let roid_suffix = roid_suffix.to_owned();
             Command::TldCreate(Box::new(TldCreate { name, roid_suffix, policy }))
         };
         let contacts = [ContactRole::Admin, ContactRole::Tech].into();

@@ -67,7 +67,8 @@ impl Runner {
 
     /// Executes a step. Returns the lines to write below it.
     async fn perform(&mut self, item: &Item, origin: &str) -> Result<Vec<String>, String> {
-        let (mark, before) = (self.world.journal_end(), self.world.refusals());
+        let mark = self.world.journal_end();
+        let before = self.world.refusals();
         let mut lines = match &item.step {
             Step::Comment => return Ok(Vec::new()),
             Step::At(to) => self.world.set_time(*to).map(|()| Vec::new()),
@@ -169,7 +170,8 @@ impl Runner {
     fn operate(&self, words: &[String]) -> Result<(), String> {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let mut parts = words.split(|word| *word == "because");
-        let (what, reason) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+        let what = parts.next().unwrap_or_default();
+        let reason = parts.next().unwrap_or_default();
         match self.world.operate(operator_commands::command(&self.world, what)?, &reason.join(" ")) {
             Outcome::Done(_) => Ok(()),
             other => Err(format!("the operator's command came to {other:?}")),

@@ -42,7 +42,8 @@ fn voter_faults_fire_alerts() {
 fn wrong_clock_and_node_losses_fire_alerts() {
     let mut registry = TestCluster::start(3, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
-    let (leader, other) = (registry.leader(), registry.leader() % 3 + 1);
+    let leader = registry.leader();
+    let other = registry.leader() % 3 + 1;
     registry.kill(other);
     match faketime("+365d") {
         Some(ahead) => {

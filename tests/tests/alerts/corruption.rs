@@ -34,7 +34,8 @@ fn internal_error_in_scheduled_task_fires_alert() {
     // an expired domain without a TLD: no rule can run its scheduled task
     alter(&registry, 1, |state| {
         let known = state.get(&DOMAIN, &DomainName::parse("example.test").unwrap()).unwrap().unwrap();
-        let (lost, expiry) = (DomainName::parse("lost.nowhere").unwrap(), Timestamp(known.created.0 - 1));
+        let lost = DomainName::parse("lost.nowhere").unwrap();
+        let expiry = Timestamp(known.created.0 - 1);
         let domain = Domain { expiry, ..known.clone() };
         state.insert(&DOMAIN, &lost, &domain).unwrap();
         if let Some(head) = state.get(&DUE_HEAD, &0).unwrap() {

@@ -62,7 +62,8 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     assert!(backed_up, "{output}");
 
     let Some(prometheus) = Prometheus::watch_healthy(&registry) else { return };
-    let (until, mut round) = (Instant::now() + Duration::from_secs(90), 0);
+    let until = Instant::now() + Duration::from_secs(90);
+    let mut round = 0;
     loop {
         generate_traffic(&registry, round);
         round += 1;

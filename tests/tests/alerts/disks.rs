@@ -31,7 +31,8 @@ fn a_slow_disk_and_an_unread_log_are_noticed() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     registry.kill_dev();
-    let (source, library) = (registry.data_dir.join("slow.c"), registry.data_dir.join("slow.so"));
+    let source = registry.data_dir.join("slow.c");
+    let library = registry.data_dir.join("slow.so");
     fs::write(&source, SLOW).unwrap();
     let made =
         Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(&source).status().unwrap();

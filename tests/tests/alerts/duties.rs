@@ -9,7 +9,8 @@ use tests::{escrow_agent::EscrowAgent, icann_api_mock::IcannApiMock, test_cluste
 #[test]
 fn duties_at_risk_fire_alerts() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
-    let (registry, icann) = (TestCluster::start(1, 0), IcannApiMock::start());
+    let registry = TestCluster::start(1, 0);
+    let icann = IcannApiMock::start();
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     // ICANN's tests want an IANA ID of every registrar
     registry.set_policy("example", &[("icann", "true")]);

@@ -43,7 +43,8 @@ fn values<'a>(rules: &'a str, key: &str) -> Vec<&'a str> {
 #[test]
 fn every_alert_is_tested_and_names_a_runbook() {
     let rules = prometheus_harness::read("prometheus/alerts.yml");
-    let (alerts, helps) = (values(&rules, "alert:"), values(&rules, "docs:"));
+    let alerts = values(&rules, "alert:");
+    let helps = values(&rules, "docs:");
     assert!(alerts.len() > 20 && alerts.len() == helps.len(), "{alerts:?} {helps:?}");
     let is_caused = |alert: &str| {
         let calls = ["wait_firing", "assert_fires"].map(|function| format!("{function}(\"{alert}\")"));

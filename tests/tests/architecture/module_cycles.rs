@@ -62,7 +62,9 @@ fn named(path: &str, code: &str) -> BTreeSet<String> {
 pub fn first_names(path: &str) -> Vec<&str> {
     let word = |text: &'_ str| text.find(|c| !is_word(c)).unwrap_or(text.len());
     let Some(group) = path.strip_prefix('{') else { return vec![&path[..word(path)]] };
-    let (mut names, mut depth, mut begins) = (Vec::new(), 0, true);
+    let mut names = Vec::new();
+    let mut depth = 0;
+    let mut begins = true;
     for (at, c) in group.char_indices() {
         match c {
             '}' if depth == 0 => break,

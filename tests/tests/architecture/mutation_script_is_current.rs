@@ -26,7 +26,8 @@ fn shell_words(mut text: &str, count: usize) -> Vec<&str> {
 fn quoted_code_and_test_names_exist() {
     let script = fs::read_to_string(root().join("tests/without")).unwrap();
     let sources = rust();
-    let (mut checked, mut stale) = (0, Vec::new());
+    let mut checked = 0;
+    let mut stale = Vec::new();
     for (at, command) in script.match_indices("\nwithout ") {
         let [path, code, _, _, test] = shell_words(&script[at + command.len()..], 5)[..] else {
             panic!("five words");

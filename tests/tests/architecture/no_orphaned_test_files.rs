@@ -9,7 +9,8 @@ use super::{
 fn every_test_file_is_part_of_a_program() {
     let sources = rust();
     let manifests = files("Cargo.toml").into_iter().filter(|file| file.text.contains("autotests = false"));
-    let (mut checked, mut undeclared) = (0, Vec::new());
+    let mut checked = 0;
+    let mut undeclared = Vec::new();
     for manifest in manifests {
         let folder = manifest.path.replace("Cargo.toml", "tests");
         let own: Vec<_> = sources.iter().filter(|source| source.in_crate(&folder)).collect();

@@ -11,7 +11,8 @@ const EXCEPTIONS: [(&str, &str); 1] =
 /// The lines, counted from 1, on which a `Result` with a text as its error begins.
 fn text_errors(code: &str) -> Vec<usize> {
     let has_text_error = |arguments: &str| {
-        let (mut depth, mut previous) = (1, ' ');
+        let mut depth = 1;
+        let mut previous = ' ';
         let end = arguments.find(|c| {
             depth += i32::from(c == '<') - i32::from(c == '>' && previous != '-');
             previous = c;
@@ -28,7 +29,8 @@ fn text_errors(code: &str) -> Vec<usize> {
 
 #[test]
 fn no_result_has_a_text_as_its_error() {
-    let (mut found, mut excused) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut excused = 0;
     for source in rust() {
         if !source.path.contains("/src/") || NOT_PRODUCT.iter().any(|folder| source.in_crate(folder)) {
             continue;

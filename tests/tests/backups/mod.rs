@@ -47,8 +47,8 @@ struct Shell {
 impl Shell {
     fn new(registry: &TestCluster, environment: Vec<(&'static str, String)>) -> Shell {
         let programs = program("namingo-admin").parent().unwrap().display().to_string();
-        let (dir, path) =
-            (registry.data_dir.clone(), format!("{programs}:{}", std::env::var("PATH").unwrap()));
+        let dir = registry.data_dir.clone();
+        let path = format!("{programs}:{}", std::env::var("PATH").unwrap());
         let command = move || {
             let mut command = Command::new("bash");
             command.current_dir(&dir).env("PATH", &path).envs(environment.clone()).arg("-ec");

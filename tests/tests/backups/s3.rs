@@ -93,7 +93,8 @@ fn recovers_from_each_s3_fault() {
     // The last change and one heartbeat may still be on their way. Then the uploads stop.
     let applied = || registry.metric(1, "namingo_raft_applied_index");
     wait_until(&registry, "an idle node uploads nothing", || {
-        let (before, index) = (uploads(&bucket), applied());
+        let before = uploads(&bucket);
+        let index = applied();
         wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
         uploads(&bucket) == before
     });

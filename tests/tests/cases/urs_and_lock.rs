@@ -91,7 +91,8 @@ fn urs_and_registry_lock_over_epp() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let Some(server) = MailServer::serve(&mut registry) else { return };
     serve_zone(&registry, "test");
-    let (mut alpha, mut beta) = (registry.session(1, "alpha"), registry.session(1, "beta"));
+    let mut alpha = registry.session(1, "alpha");
+    let mut beta = registry.session(1, "beta");
     let with_ds = |arguments: &[&str], tag: u16| {
         let (done, output) =
             registry.admin(1, &[arguments, &[format!("{tag} 13 2 {DIGEST}").as_str()]].concat());

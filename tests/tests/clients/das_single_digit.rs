@@ -24,7 +24,8 @@ fn das_answers_one_digit_and_closes_if_configured() {
         ("nic.example\r\n", "3"),
         ("bad.example\r\n", "3"),
     ] {
-        let (mut stream, mut response) = (connect(registry.at(1, 7044)).unwrap(), String::new());
+        let mut stream = connect(registry.at(1, 7044)).unwrap();
+        let mut response = String::new();
         stream.write_all(query.as_bytes()).unwrap();
         stream.read_to_string(&mut response).unwrap();
         assert_eq!(response, expected, "{query:?}");

@@ -29,7 +29,8 @@ fn generated_requests_get_documented_responses() {
     let cases = json(&["verification", "list", "--json"]);
     let invoices = json(&["billing", "invoices", "--json"]);
     let secondary = UdpSocket::bind("127.0.0.1:0").unwrap();
-    let (credentials, work) = (registry.data_dir.join("admin"), tempfile::tempdir().unwrap());
+    let credentials = registry.data_dir.join("admin");
+    let work = tempfile::tempdir().unwrap();
     let url = format!("https://{}", registry.at(1, 7091));
     let mut schemathesis = Command::new(python.with_file_name("schemathesis"));
     schemathesis

@@ -138,7 +138,8 @@ fn a_shop_module_manages_a_domain_before_and_after_its_transfer() {
     assert_public(&registry, "Name Server: ns2.shop.invalid", "ns2.shop.invalid");
 
     alpha.create_host("ns3.shop.invalid");
-    let (add, remove) = (name_servers(&["ns3.shop.invalid"]), name_servers(&["ns2.shop.invalid"]));
+    let add = name_servers(&["ns3.shop.invalid"]);
+    let remove = name_servers(&["ns2.shop.invalid"]);
     alpha.domain("update", &format!("<domain:add>{add}</domain:add><domain:rem>{remove}</domain:rem>"));
     assert_public(&registry, "Name Server: ns3.shop.invalid", "ns3.shop.invalid");
 

@@ -26,7 +26,9 @@ struct Child {
 
 /// The cases, and the signals for `host`, which is signed, and `plain`, which is not.
 fn children(signer: &ZoneSigner) -> (Vec<Child>, String, String) {
-    let (mut all, mut host, mut plain) = (Vec::new(), String::new(), String::new());
+    let mut all = Vec::new();
+    let mut host = String::new();
+    let mut plain = String::new();
     let cases: [(&str, &[&str], &[&str]); 20] = [
         ("update.xx", BOTH, &[]),
         ("key.yy", BOTH, &[]),
@@ -140,7 +142,8 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
     if !are_installed(&PROGRAMS) {
         return;
     }
-    let (registry, signer) = (signed::start(1, "scan_every_s = 2"), ZoneSigner::new());
+    let registry = signed::start(1, "scan_every_s = 2");
+    let signer = ZoneSigner::new();
     let at = |host| at(&registry, host);
     let (children, host, plain) = children(&signer);
     let keys = [(); 3].map(|()| signer.key("replay.xx"));
@@ -154,8 +157,8 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
         Authority::start(at([51, 52][index]), &zones)
     });
     // `lame` is the root's server; `private` is outside the allowed network, so its socket must get nothing
-    let (_silent, private) =
-        (UdpSocket::bind(at(53)).unwrap(), UdpSocket::bind(("127.0.1.54", at(1).port())).unwrap());
+    let _silent = UdpSocket::bind(at(53)).unwrap();
+    let private = UdpSocket::bind(("127.0.1.54", at(1).port())).unwrap();
     let addresses =
         "ns1 A 127.0.0.51\nns2 A 127.0.0.52\nsilent A 127.0.0.53\nprivate A 127.0.1.54\nlame A 127.0.0.2\n";
     let host_key = signer.key("host");
@@ -192,7 +195,8 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
     private.set_nonblocking(true).unwrap();
     assert!(private.recv(&mut [0; 512]).is_err());
     let digest = children[0].ds_after.as_ref().unwrap().rsplit(' ').next().unwrap();
-    let (mut session, mut messages) = (registry.session(1, "alpha"), String::new());
+    let mut session = registry.session(1, "alpha");
+    let mut messages = String::new();
     while let Some(response) =
         Some(session.command("<poll op=\"req\"/>").unwrap()).filter(|response| response.code == 1301)
     {

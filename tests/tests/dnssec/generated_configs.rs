@@ -28,7 +28,8 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     // BIND listens only on addresses that an interface has
     let [signer, bind] =
         [1, 2].map(|port| SocketAddr::from(([127, 0, 0, 1], at(&registry, 1).port() + port)));
-    let (validator, knot) = (at(&registry, VALIDATOR), at(&registry, PUBLIC));
+    let validator = at(&registry, VALIDATOR);
+    let knot = at(&registry, PUBLIC);
     let root = TestRoot::start(
         [ROOT, RESOLVER].map(|host| at(&registry, host)),
         &[],
@@ -52,8 +53,8 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
         &signed::write_configs(&registry, 1, "--signer bind --public bind")[&bind],
     ));
 
-    let (outer, inner) =
-        (wanted_ds(&registry, 1, "xx"), format!("com DS {}", wanted_ds(&registry, 1, "com.xx")));
+    let outer = wanted_ds(&registry, 1, "xx");
+    let inner = format!("com DS {}", wanted_ds(&registry, 1, "com.xx"));
     let records = [
         "_psl TXT \"https://github.com/publicsuffix/list/pull/1\"",
         "@ CAA 0 issue \"ca.example\"",
@@ -112,7 +113,8 @@ fn check_system_files(registry: &TestCluster) {
             &format!("zone config --output {} --signer {signer} --public {public}", dir.display()),
         );
         for path in fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()) {
-            let (text, file) = (fs::read_to_string(&path).unwrap(), path.to_str().unwrap());
+            let text = fs::read_to_string(&path).unwrap();
+            let file = path.to_str().unwrap();
             match () {
                 () if text.contains("rundir") => run(&dir, "/usr/sbin/knotc", &["-c", file, "conf-check"]),
                 () if text.contains("zonesdir") => run(&dir, "/usr/sbin/nsd-checkconf", &[file]),

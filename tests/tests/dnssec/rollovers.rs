@@ -18,7 +18,9 @@ const ZONES: [&str; 3] = ["xx", "com.xx", "yy"];
 /// Asks for names that the resolver has cached and for new ones, until `stop` is dropped. Returns how many responses were
 /// validated, and all others.
 fn probe(resolver: SocketAddr, stop: &mpsc::Receiver<()>) -> (usize, Vec<String>) {
-    let (mut validated, mut failures, mut round) = (0, Vec::new(), 0);
+    let mut validated = 0;
+    let mut failures = Vec::new();
+    let mut round = 0;
     while stop.recv_timeout(Duration::from_millis(150)) == Err(RecvTimeoutError::Timeout) {
         round += 1;
         let queries = ZONES.map(|zone| format!("{zone} SOA first.{zone} DS new-{round}.{zone} A"));
@@ -77,7 +79,8 @@ fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
                 .ok_or_else(|| signer.log())
         });
     }
-    let ((stop, stopped), resolver) = (mpsc::channel(), root.resolver);
+    let (stop, stopped) = mpsc::channel();
+    let resolver = root.resolver;
     let prober = thread::spawn(move || probe(resolver, &stopped));
 
     // xx replaces its KSK, yy its algorithm, and com.xx its ZSK

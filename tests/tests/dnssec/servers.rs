@@ -240,7 +240,8 @@ impl TestRoot {
         more: &str,
     ) -> TestRoot {
         let signer = ZoneSigner::new();
-        let (key, address) = (signer.key("."), format!("a.root. A {}\n", at.ip()));
+        let key = signer.key(".");
+        let address = format!("a.root. A {}\n", at.ip());
         let root = [(".", signer.sign(".", &address, &[&key], FRESH))];
         let authority = Authority::start(at, &[&root[..], zones].concat());
         let mut config = format!(

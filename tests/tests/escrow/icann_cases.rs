@@ -10,7 +10,8 @@ use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 /// Hosts and contacts bring their ROIDs, because the repository ID of `dev` is not registered with IANA.
 fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
     let contacts = |is_used: bool| if is_used { format!("{tld}-c,{tld}-c,{tld}-c") } else { ",,".to_owned() };
-    let (alpha, beta) = (contacts(tld == "maximum"), contacts(["maximum", "registrar"].contains(&tld)));
+    let alpha = contacts(tld == "maximum");
+    let beta = contacts(["maximum", "registrar"].contains(&tld));
     let servers = if tld == "attributes" {
         "ns1.one.attributes=192.0.2.1".to_owned()
     } else {
@@ -108,11 +109,9 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
         ] {
             assert_eq!(xml.contains(expected), tld == "minimum", "{expected}");
         }
-        let (ryde, secret, signer) = (
-            agent.path(&format!("in box/{name}")),
-            agent.path("agent-secret.asc"),
-            agent.path("registry.gpg"),
-        );
+        let ryde = agent.path(&format!("in box/{name}"));
+        let secret = agent.path("agent-secret.asc");
+        let signer = agent.path("registry.gpg");
         all.extend(passed(&registry, tld, &[&ryde, "--decryption-key", &secret, "--signer-key", &signer]));
         let csv = agent.path(&format!("{tld}-csv"));
         run(&registry, 1, &format!("export --format deposit-csv --tld {tld} --reason test"), &[&csv]);

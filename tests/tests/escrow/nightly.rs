@@ -22,8 +22,8 @@ fn files_below(folder: &Path) -> Vec<Vec<u8>> {
 #[test]
 fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
-    let (registry, icann) =
-        (TestCluster::start_with_fixed_clock(1, "2026-03-06T23:59:59Z"), IcannApiMock::start());
+    let registry = TestCluster::start_with_fixed_clock(1, "2026-03-06T23:59:59Z");
+    let icann = IcannApiMock::start();
     assert_eq!(registry.session(1, "alpha").create("expiring.example").unwrap().code, 1000);
     advance(&registry, "364d23h");
     register_many(&registry, 40);

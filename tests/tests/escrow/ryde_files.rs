@@ -13,7 +13,8 @@ fn refused(registry: &TestCluster, command: &str, more: &[&str]) -> String {
 #[test]
 fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     let Some(agent) = EscrowAgent::start("default") else { return };
-    let (old, new) = (TestCluster::start(1, 0), TestCluster::start(1, 0));
+    let old = TestCluster::start(1, 0);
+    let new = TestCluster::start(1, 0);
     for registry in [&old, &new] {
         run(registry, 1, "tld create moved --minimum-data --roid-suffix ICANNRST", &[]);
     }
@@ -24,7 +25,8 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     set_destination(&old, &agent, "escrow moved --part-kib 1");
     let deposit = wait_for(&old, 1, "deposit moved", "delivered");
     let name = deposit["files"][0]["name"].as_str().unwrap().trim_end_matches(".ryde");
-    let (secret, signer) = (agent.path("agent-secret.asc"), agent.path("registry.gpg"));
+    let secret = agent.path("agent-secret.asc");
+    let signer = agent.path("registry.gpg");
     let ours = agent.path(&format!("in box/{name}.ryde"));
     let keys = |file| [file, "--decryption-key", secret.as_str(), "--signer-key", signer.as_str()];
     assert!(refused(&new, "import dry-run", &[&ours]).contains("--decryption-key"));
@@ -50,7 +52,8 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     }
     let report = refused(&new, "rst run --deposit", &keys(&changed));
     assert!(report.contains("RDE_INVALID_SIGNATURE") && report.contains("RDE_DECRYPTION_FAILED"), "{report}");
-    let (other, passphrase) = (agent.path("registry-secret.gpg"), agent.path("passphrase"));
+    let other = agent.path("registry-secret.gpg");
+    let passphrase = agent.path("passphrase");
     let output = refused(
         &new,
         "import dry-run",

@@ -24,7 +24,8 @@ impl MariaDb {
             return None;
         }
         let folder = TempDir::new().unwrap();
-        let (data, log) = (folder.path().join("data"), folder.path().join("log"));
+        let data = folder.path().join("data");
+        let log = folder.path().join("log");
         fs::create_dir(&data).unwrap();
         let mut server = Command::new(SERVER);
         // without accounts it needs no system tables, which take seconds to create

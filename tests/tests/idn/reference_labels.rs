@@ -14,10 +14,12 @@ fn every_label_has_the_disposition_of_icanns_engine() {
     for tag in BTreeSet::from_iter(rows.iter().map(|row| &row[0])) {
         apply(&registry, &tld(tag), &format!("idn = [\"{tag}.xml\"]\nvariants = \"registrant\""));
     }
-    let (mut alpha, mut beta) = (registry.session(1, "alpha"), registry.session(1, "beta"));
+    let mut alpha = registry.session(1, "alpha");
+    let mut beta = registry.session(1, "beta");
     let mut skipped = 0;
     for row in &rows {
-        let (tag, name) = (Some(&row[0]), |label: &str| format!("{label}.{}", tld(&row[0])));
+        let tag = Some(&row[0]);
+        let name = |label: &str| format!("{label}.{}", tld(&row[0]));
         let command = create(&name(&row[2]), "", tag);
         match (&row[1], &row[7]) {
             ("allocatable", "valid") => {

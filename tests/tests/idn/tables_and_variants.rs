@@ -156,8 +156,10 @@ fn tables_and_blocks_survive_a_move() {
     let new = TestCluster::start(1, 0);
     // one TLD gets its tables before its names, the other one afterwards
     for (number, tld, format) in [("1", "before", "deposit"), ("2", "after", "plain")] {
-        let (policy, files) = (old.data_dir.join("policies"), old.data_dir.join(format!("{tld}-files")));
-        let (folder, files) = (policy.to_str().unwrap(), files.to_str().unwrap());
+        let policy = old.data_dir.join("policies");
+        let files = old.data_dir.join(format!("{tld}-files"));
+        let folder = policy.to_str().unwrap();
+        let files = files.to_str().unwrap();
         admin(&old, &["tld", "export", tld, "--to", folder]);
         admin(&old, &["export", files, "--format", format, "--tld", tld, "--reason", "test"]);
         let policy = policy.join(format!("{tld}.toml"));
@@ -187,8 +189,8 @@ fn rdap_names_registered_variants_and_their_table() {
     let registry = TestCluster::start(1, 0);
     let Some(_) = copy_tables(&registry) else { return };
     apply(&registry, "shop", "idn = [\"de.xml\"]\nvariants = \"registrant\"");
-    let (mut alpha, get) =
-        (registry.session(1, "alpha"), |path| http(registry.at(1, RDAP), "GET", path).unwrap().1);
+    let mut alpha = registry.session(1, "alpha");
+    let get = |path| http(registry.at(1, RDAP), "GET", path).unwrap().1;
     let variants = || {
         serde_json::from_str::<serde_json::Value>(&get("/domain/stra%C3%9Fe.shop")).unwrap()["variants"]
             .take()

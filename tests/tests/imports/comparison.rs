@@ -7,7 +7,8 @@ const DOMAINS: &str = "name,created,expiry,registrar,registrant,statuses,name_se
 
 /// By file.
 fn files() -> [(&'static str, String); 5] {
-    let (one, other) = ("A5".repeat(32), "b6".repeat(32));
+    let one = "A5".repeat(32);
+    let other = "b6".repeat(32);
     let domains = format!(
         "{DOMAINS}\n\
          A.Moved.,2020-01-01,2030-01-01,BETA,C-1,serverHold clientHold,NS1.a.moved ns.old.invalid,1 13 2 {one} | 2 8 2 {other},,,,,,\n\

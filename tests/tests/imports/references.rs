@@ -156,11 +156,12 @@ impl FaultyFiles {
             0 => format!("reg{seed}-1"),
             n => [format!("reg{seed}-0"), "beta".into()][usize::from(n % 2 == 0)].clone(),
         };
-        let (mut contacts, mut handles) = (CONTACTS.to_owned(), Vec::new());
+        let mut contacts = CONTACTS.to_owned();
+        let mut handles = Vec::new();
         for n in 0..25 {
             let id = if n == 0 { "demo-holder".to_owned() } else { format!("c{seed}-{n}") };
-            let (registrar, email) =
-                (sponsor(self), if self.maybe_corrupt(&id, 25) { "nowhere" } else { "a@mail.example" });
+            let registrar = sponsor(self);
+            let email = if self.maybe_corrupt(&id, 25) { "nowhere" } else { "a@mail.example" };
             let _ = writeln!(contacts, "{id},{registrar},C{seed}x{n}-OLD,2020-01-01,Ada,Riga,LV,{email}");
             if self.maybe_corrupt(&id, 25) {
                 let _ = writeln!(contacts, "{id},{registrar},C{seed}y{n}-OLD,2020-01-01,Bo,Lund,SE,{email}");
@@ -187,7 +188,8 @@ impl FaultyFiles {
         external.iter().for_each(|name| hosts += &format!("{name},beta,\n"));
         let mut domains = "name,registrar,expiry,created,registrant,name_servers\n".to_owned();
         for n in 0..40 {
-            let (name, registrar) = (domain(n), sponsor(self));
+            let name = domain(n);
+            let registrar = sponsor(self);
             let mut registrant = handles[usize::try_from(self.below(25)).unwrap()].clone();
             let mut servers = vec![format!("ns.{}", domain(self.below(15))), external[0].clone()];
             servers.drain(..usize::from(self.below(3) == 0));

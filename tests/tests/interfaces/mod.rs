@@ -110,7 +110,8 @@ fn every_release_has_the_files_that_are_checked_and_no_other() {
 #[ignore = "writes the files of a release: see tests/keep"]
 fn record() {
     let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
-    let (last, dir) = (root().join(releases().last().unwrap()), root().join(&release));
+    let last = root().join(releases().last().unwrap());
+    let dir = root().join(&release);
     fs::create_dir_all(&dir).unwrap();
     for file in [released_config_keys::CLUSTER, released_config_keys::POLICY, released_cli_session::SCRIPT] {
         if !dir.join(file).exists() {

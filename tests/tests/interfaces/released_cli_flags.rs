@@ -54,7 +54,8 @@ fn probe(line: &str) -> Result<(), String> {
             };
             let required = error.strip_prefix("error: a value is required for '");
             let found = required.and_then(|rest| rest.split('\'').next()?.split_once(' ')).ok_or(&*error)?;
-            let (found, released) = (arity(found.1), rest[1..].join(" "));
+            let found = arity(found.1);
+            let released = rest[1..].join(" ");
             if found.starts_with(&released) { Ok(()) } else { Err(format!("it takes {found}")) }
         }
         _ => Err("this line is not understood".to_owned()),
@@ -80,11 +81,13 @@ pub fn record() -> Lines {
 
 /// Adds what the help of a command and of its subcommands shows.
 fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
-    let (name, help) = (command.join(" "), parse(&[command, &["-h"]].concat()).unwrap());
+    let name = command.join(" ");
+    let help = parse(&[command, &["-h"]].concat()).unwrap();
     lines.insert(name.clone());
     // A description that begins in the next line, or goes on there, is joined to its row.
     let help = help.replace("\n          ", "  ");
-    let (mut heading, mut positionals) = ("", 0);
+    let mut heading = "";
+    let mut positionals = 0;
     for row in help.lines().skip_while(|row| !row.starts_with("Usage:")) {
         let Some(row) = row.strip_prefix("  ") else {
             heading = row;

@@ -155,7 +155,8 @@ pub fn record(release: &str) -> Lines {
 
 /// The commands that the release's session doesn't use.
 pub fn unused_commands(release: &str) -> Vec<String> {
-    let (commands, script) = (leaves(release), read(release, SCRIPT));
+    let commands = leaves(release);
+    let script = read(release, SCRIPT);
     let used = script.iter().filter_map(|line| command_of(line.split_once(' ')?.1, &commands));
     let used: Lines = used.cloned().collect();
     commands.difference(&used).map(|name| format!("{SCRIPT}: {name}")).collect()

@@ -67,7 +67,8 @@ fn describe(line: &str) -> Option<String> {
 
 /// Reads the metrics of all nodes until nothing is missing, or the time is over.
 fn collect(is_complete: impl Fn(&Lines) -> bool) -> Lines {
-    let (registry, mut found) = (start(), Lines::new());
+    let registry = start();
+    let mut found = Lines::new();
     let until = Instant::now() + LIMIT;
     while !is_complete(&found) && Instant::now() < until {
         for node in registry.nodes() {

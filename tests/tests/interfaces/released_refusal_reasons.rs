@@ -42,7 +42,8 @@ fn code() -> Vec<String> {
 
 #[test]
 fn refusals_and_failures_keep_their_words() {
-    let (refusals, code) = (refusals(), code());
+    let refusals = refusals();
+    let code = code();
     check(FILE, |line| match line.strip_prefix("failure ") {
         Some(word) if code.iter().any(|file| file.contains(&format!("\"{word}\""))) => Ok(()),
         _ => is_in(&refusals, line),

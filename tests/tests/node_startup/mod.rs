@@ -126,7 +126,8 @@ fn a_directory_in_use_is_not_opened_twice() {
 
 #[test]
 fn a_foreign_directory_is_refused() {
-    let (example, other) = (ExampleCluster::new(), ExampleCluster::bare());
+    let example = ExampleCluster::new();
+    let other = ExampleCluster::bare();
     let text = fs::read_to_string(other.config()).unwrap();
     fs::write(other.config(), text.replacen("\"example\"", "\"other\"", 1)).unwrap();
     other.init();
@@ -154,7 +155,8 @@ fn a_foreign_directory_is_refused() {
 
 #[test]
 fn a_certificate_that_does_not_fit_its_key_is_named() {
-    let (example, other) = (ExampleCluster::new(), ExampleCluster::new());
+    let example = ExampleCluster::new();
+    let other = ExampleCluster::new();
     for (id, key, certificate) in [(1, "epp.key", "epp.crt"), (2, "node.key", "node.crt")] {
         fs::copy(other.node_dir(id).join(key), example.node_dir(id).join(key)).unwrap();
         let output = refusal(&example.config(), id);
@@ -258,7 +260,8 @@ fn blocked_log_drops_and_counts_lines() {
     registry.kill_dev();
     registry.spawn_unread(1);
     registry.wait_node(1);
-    let (mut session, until) = (registry.session(1, "alpha"), Instant::now() + Duration::from_secs(60));
+    let mut session = registry.session(1, "alpha");
+    let until = Instant::now() + Duration::from_secs(60);
     for n in 0.. {
         let created = session.create(&format!("unread{n}.example")).unwrap();
         assert_eq!(created.code, 1000, "{}", created.xml);

@@ -332,12 +332,15 @@ impl Browser {
     }
 
     async fn driver_request(&self, path: &str, body: &Value) -> Value {
-        let (session, at, body) = (&self.session, ([127, 0, 0, 1], self.port).into(), body.to_string());
+        let session = &self.session;
+        let at = ([127, 0, 0, 1], self.port).into();
+        let body = body.to_string();
         let mut stream = connect(at).expect("chromedriver listens");
         let head = format!("POST /session/{session}/{path} HTTP/1.1\r\nHost: {at}");
         write!(stream, "{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len()).expect("it reads");
         // it keeps the connection open, whatever it is asked
-        let (mut reader, mut length) = (BufReader::new(stream), 0);
+        let mut reader = BufReader::new(stream);
+        let mut length = 0;
         loop {
             let mut line = String::new();
             reader.read_line(&mut line).expect("it answers");

@@ -76,7 +76,8 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
 async fn forty_domains_go_on_hold_in_four_steps() {
     let registry = TestCluster::start(1, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    let (mut session, mut list) = (registry.session(1, "alpha"), "Domain;Name server\r\n".to_owned());
+    let mut session = registry.session(1, "alpha");
+    let mut list = "Domain;Name server\r\n".to_owned();
     for n in 0..41 {
         let create = format!(
             "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>bad-{n}.example\

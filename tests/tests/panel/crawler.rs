@@ -41,11 +41,13 @@ fn every_link_and_form_works_for_the_other_staff() {
 
 fn crawl(is_wanted: fn(Role) -> bool) {
     let registry = TestCluster::demo(1);
-    let (ids, mut client) = (text_ids(), Client::new(&registry));
+    let ids = text_ids();
+    let mut client = Client::new(&registry);
     // a role with more permissions can remove what the others open, so it comes later
     let mut roles = Role::ALL;
     roles.sort_by_key(|role| (role.is_staff(), role.permissions().len()));
-    let (mut findings, mut totals) = (0, [0; 3]);
+    let mut findings = 0;
+    let mut totals = [0; 3];
     for (role, language) in
         roles.into_iter().zip(LANGUAGES.into_iter().cycle()).filter(|(role, _)| is_wanted(*role))
     {
@@ -79,7 +81,8 @@ fn text_ids() -> BTreeSet<String> {
 fn kind_of(url: &str) -> String {
     let (path, query) = url.split_once('?').unwrap_or((url, ""));
     let fill = |route: &'static str| {
-        let (own, given): (Vec<_>, Vec<_>) = (route.split('/').collect(), path.split('/').collect());
+        let own: Vec<_> = route.split('/').collect();
+        let given: Vec<_> = path.split('/').collect();
         let fits = own.len() == given.len()
             && own.iter().zip(&given).all(|(own, is)| own.starts_with('{') || own == is);
         fits.then(|| {
@@ -120,7 +123,8 @@ impl Crawler<'_> {
     fn run(&mut self) {
         self.client.log_in(&self.user);
         let mut logged_in = Instant::now();
-        let (mut queue, mut with_forms) = (VecDeque::from([("/".to_owned(), String::new())]), Vec::new());
+        let mut queue = VecDeque::from([("/".to_owned(), String::new())]);
+        let mut with_forms = Vec::new();
         let mut form_kinds = BTreeSet::new();
         while let Some((url, from)) = queue.pop_front() {
             let opened = self.log.pages.entry(kind_of(&url)).or_default();
@@ -190,7 +194,8 @@ impl Crawler<'_> {
 
     /// Sends a request and follows its redirects. `None`: it led to no page, which may be a finding.
     fn request(&mut self, url: &str, body: Option<&str>, from: &str) -> Option<Response> {
-        let (mut response, mut last) = (self.client.send(url, body), url.to_owned());
+        let mut response = self.client.send(url, body);
+        let mut last = url.to_owned();
         for _ in 0..5 {
             let Some(to) =
                 response.as_ref().ok().filter(|one| one.status == 303).map(|one| one.location.clone())
@@ -224,10 +229,8 @@ impl Crawler<'_> {
         if !given.is_empty() || field.kind == "hidden" {
             return Some(given);
         }
-        let (action, unique) = (
-            form.action.as_str(),
-            format!("{}{number}", self.user.replace("crawler-", "c").replace('-', "")),
-        );
+        let action = form.action.as_str();
+        let unique = format!("{}{number}", self.user.replace("crawler-", "c").replace('-', ""));
         Some(match (field.name.as_str(), field.kind.as_str()) {
             (_, "select") if field.is_required => field.options.last().cloned().unwrap_or_default(),
             (_, "select") => String::new(),

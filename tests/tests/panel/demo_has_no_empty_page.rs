@@ -42,7 +42,8 @@ async fn login_links_lead_to_a_panel_without_empty_pages() {
     let registry = TestCluster::demo(1);
     registry.wait_logged("Ctrl-C");
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    let (first_screen, mut empty) = (registry.log(), Vec::new());
+    let first_screen = registry.log();
+    let mut empty = Vec::new();
     for (role, entries, pictures) in ROLES {
         let line = first_screen.lines().find(|line| line.trim_start().starts_with(role)).expect("a link");
         browser.open(line[line.find("/login/link").expect("a login link")..].trim_end()).await;

@@ -88,7 +88,9 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.press("View data").await;
     browser.wait_for_text(GRANTED).await;
 
-    let (page, mails, log) = (browser.text().await, server.mails().concat(), registry.log());
+    let page = browser.text().await;
+    let mails = server.mails().concat();
+    let log = registry.log();
     for secret in NOT_GRANTED {
         assert!(!page.contains(secret), "{secret} was not granted: {page}");
         assert!(!log.contains(secret), "the log has {secret}");

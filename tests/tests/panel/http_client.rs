@@ -152,7 +152,8 @@ fn fields(html: &str) -> Vec<HtmlField> {
     static START: LazyLock<Regex> =
         LazyLock::new(|| Regex::new("<(input|select|textarea)( [^>]*)>").expect("a pattern"));
     let field = |found: regex_lite::Captures<'_>| {
-        let (element, tag) = (&found[1], &found[2]);
+        let element = &found[1];
+        let tag = &found[2];
         let content =
             || html[found.get(0).map_or(0, |all| all.end())..].split(&format!("</{element}>")).next();
         let kind = attribute(tag, "type").unwrap_or_else(|| element.to_owned());

@@ -26,7 +26,8 @@ async fn mailed_link(browser: &Browser, server: &MailServer, subject: &str) -> S
 
 /// The secret in the page's QR code, or else the key beside it.
 async fn scan(browser: &Browser, registry: &TestCluster) -> TotpSecret {
-    let (picture, key) = (registry.data_dir.join("qr.png"), browser.code_to_copy().await.replace(' ', ""));
+    let picture = registry.data_dir.join("qr.png");
+    let key = browser.code_to_copy().await.replace(' ', "");
     browser.save_screenshot(&picture, &json!({})).await;
     match Command::new("zbarimg").args(["--raw", "-q", "--nodbus"]).arg(picture).output() {
         Ok(read) => {

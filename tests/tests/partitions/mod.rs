@@ -35,7 +35,8 @@ impl Edge {
 
     /// The look-up page, with its head.
     fn page(&self, typed: &str) -> String {
-        let (mut stream, mut text) = (connect(self.rdap).unwrap(), String::new());
+        let mut stream = connect(self.rdap).unwrap();
+        let mut text = String::new();
         write!(stream, "GET /?q={typed} HTTP/1.0\r\nAccept: text/html\r\n\r\n").unwrap();
         stream.read_to_string(&mut text).unwrap();
         text
@@ -60,7 +61,8 @@ impl Edge {
 
     /// Follows a search to its end. Returns the domains, and the status of the last page.
     fn search(&self, query: &str) -> (Vec<String>, u16) {
-        let (mut names, mut path) = (Vec::new(), format!("/domains?{query}"));
+        let mut names = Vec::new();
+        let mut path = format!("/domains?{query}");
         loop {
             let (status, page) = self.rdap(&path);
             let results = page["domainSearchResults"].as_array().into_iter().flatten();

@@ -46,7 +46,8 @@ impl Setup {
     }
 
     fn write_file(&self, north: &str, south: &str) {
-        let (status, config) = (self.edge.status, self.south.data_dir.join("cluster.toml"));
+        let status = self.edge.status;
+        let config = self.south.data_dir.join("cluster.toml");
         let text = format!(
             "[edge]\nmetrics = '{status}'\n[partition.north]\nconfig = 'cluster.toml'\nnode = 2\ntlds = [{north}]\n\
              [partition.south]\nconfig = {config:?}\nnode = 2\ntlds = [{south}]\n"
@@ -268,7 +269,8 @@ fn the_edge_runs_without_its_first_partition_but_not_with_a_wrong_file() {
     fs::write(setup.south.data_dir.join("node-2/withdrawn"), "its digest differs\n").unwrap();
     assert!(refusal().contains("every partition has failed"));
     let path = setup.north.data_dir.join("partitions.toml");
-    let (text, south) = (fs::read_to_string(&path).unwrap(), setup.south.data_dir.display().to_string());
+    let text = fs::read_to_string(&path).unwrap();
+    let south = setup.south.data_dir.display().to_string();
     let without_services = format!("'{south}/cluster.toml'");
     for (old, new, expected) in [
         ("node = 2", "node = 1", "has no edge [node.1]"),

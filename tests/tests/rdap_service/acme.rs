@@ -35,7 +35,8 @@ impl Pebble {
             println!("SKIPPED: pebble is not installed; run tests/run");
             return None;
         }
-        let (at, dir) = (|port| registry.at(1, port).to_string(), &registry.data_dir);
+        let at = |port| registry.at(1, port).to_string();
+        let dir = &registry.data_dir;
         let config = json!({ "pebble": {
             "listenAddress": at(ACME), "managementListenAddress": at(MANAGEMENT),
             "certificate": dir.join("node-1/epp.crt"), "privateKey": dir.join("node-1/epp.key"),
@@ -74,8 +75,8 @@ struct Connection(StreamOwned<ClientConnection, TcpStream>);
 
 impl Connection {
     fn open(tls: &Arc<ClientConfig>, name: &'static str, at: SocketAddr) -> io::Result<Connection> {
-        let (mut client, mut tcp) =
-            (ClientConnection::new(tls.clone(), name.try_into().unwrap()).unwrap(), connect(at)?);
+        let mut client = ClientConnection::new(tls.clone(), name.try_into().unwrap()).unwrap();
+        let mut tcp = connect(at)?;
         client.complete_io(&mut tcp)?;
         Ok(Connection(StreamOwned::new(client, tcp)))
     }
@@ -86,7 +87,8 @@ impl Connection {
 
     fn assert_answers(&mut self) {
         self.0.write_all(b"HEAD /help HTTP/1.1\r\nHost: rdap.nic.test\r\n\r\n").unwrap();
-        let (mut head, mut byte) = (Vec::new(), [0]);
+        let mut head = Vec::new();
+        let mut byte = [0];
         while !head.ends_with(b"\r\n\r\n") {
             self.0.read_exact(&mut byte).unwrap();
             head.extend(byte);
@@ -96,7 +98,8 @@ impl Connection {
 }
 
 fn configure(registry: &TestCluster) {
-    let (path, directory) = (registry.data_dir.join("cluster.toml"), registry.at(1, ACME));
+    let path = registry.data_dir.join("cluster.toml");
+    let directory = registry.at(1, ACME);
     let text = fs::read_to_string(&path).unwrap();
     let lines =
         text.lines().filter(|line| !line.starts_with("rdap_certificate") && !line.starts_with("rdap_key"));

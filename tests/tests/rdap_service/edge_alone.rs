@@ -9,7 +9,8 @@ use tests::test_cluster::TestCluster;
 fn registry() -> TestCluster {
     let mut registry = TestCluster::start(1, 1);
     assert!(registry.stop());
-    let (config, edge) = (registry.data_dir.join("cluster.toml"), registry.at(2, HTTPS));
+    let config = registry.data_dir.join("cluster.toml");
+    let edge = registry.at(2, HTTPS);
     registry.configure("\"NAMINGO\"", "\"ICANNRST\"");
     registry.configure(&format!("[\"{edge}\"]"), &format!("[\"{edge}\", \"[::1]:{}\"]", edge.port()));
     for dir in ["node-1", "node-2", "ca", "admin"] {
@@ -52,7 +53,8 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     registry.wait_until("the edge has the domains", || curl(&registry, &last, &[]).status() == 200);
     registry.kill(1);
 
-    let (v4, ca) = (registry.at(2, HTTPS), registry.data_dir.join("node-2/ca.crt"));
+    let v4 = registry.at(2, HTTPS);
+    let ca = registry.data_dir.join("node-2/ca.crt");
     let (v4, v6) = (v4.to_string(), format!("[::1]:{}", v4.port()));
     let run = |more: &[&str]| {
         let service =
@@ -83,7 +85,8 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     let (is_passed, _, failed, output) = run(&["--test-domain", "example.test"]);
     assert!(!is_passed && failed == ["rdap-01", "rdap-92"], "{output}");
 
-    let (get, head) = (curl(&registry, &last, &["--http2"]), curl(&registry, &last, &["--http2", "--head"]));
+    let get = curl(&registry, &last, &["--http2"]);
+    let head = curl(&registry, &last, &["--http2", "--head"]);
     assert!(
         get.head.starts_with("http/2 200") && get.body.contains("message?domain=hidden.thick"),
         "{}",

@@ -18,8 +18,8 @@ fn registry() -> (TestCluster, String, String) {
     registry.set_policy("example", &[("rdap_search", "\"everybody\"")]);
     register_with_public_name(&registry, "open");
     let domain = curl(&registry, &format!("{}domain/open.test", base_url(&registry, 1)), &[]).json();
-    let (roid, token) =
-        (domain["entities"][1]["handle"].as_str().unwrap().to_owned(), open_account(&registry));
+    let roid = domain["entities"][1]["handle"].as_str().unwrap().to_owned();
+    let token = open_account(&registry);
     (registry, roid, token)
 }
 

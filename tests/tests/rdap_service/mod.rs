@@ -84,7 +84,8 @@ fn register_with_public_name(registry: &TestCluster, label: &str) {
          <contact:disclose flag=\"1\"><contact:name type=\"int\"/></contact:disclose></contact:create></create>"
     ));
     assert_eq!(response.unwrap().code, 1000);
-    let (name, registrant) = (format!("{label}.test"), format!("h-{label}"));
+    let name = format!("{label}.test");
+    let registrant = format!("h-{label}");
     let contacts = ["--registrant", &registrant, "--admin", "demo-admin", "--tech", "demo-tech"];
     admin(registry, &[&["epp", "--as", "alpha", "create", &name][..], &contacts].concat());
 }

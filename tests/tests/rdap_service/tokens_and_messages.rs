@@ -12,7 +12,9 @@ const DISCLOSURE: &str = r#"[{ who = "authority", ground = "crime", fields = ["n
 #[test]
 fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     let registry = TestCluster::start(1, 1);
-    let (voter, edge, token) = (base_url(&registry, 1), base_url(&registry, 2), open_account(&registry));
+    let voter = base_url(&registry, 1);
+    let edge = base_url(&registry, 2);
+    let token = open_account(&registry);
     let status = |url: String, options: &[&str]| curl(&registry, &url, options).status();
     let with_token = ["-H", token.as_str()];
     assert_eq!(status(format!("{voter}domains?name=*"), &with_token), 501);
@@ -54,7 +56,8 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };
     registry.set_policy("test", &[("disclosure", DISCLOSURE)]);
-    let (url, token) = (format!("{}domain/example.test", base_url(&registry, 1)), open_account(&registry));
+    let url = format!("{}domain/example.test", base_url(&registry, 1));
+    let token = open_account(&registry);
     let ask = |query: &str| curl(&registry, &format!("{url}?{query}"), &["-H", &token]);
     let requests =
         || admin(&registry, &["journal", "--json", "--rows", "1000"]).matches("disclosure_ask").count();

@@ -30,7 +30,8 @@ fn flag(line: &str) -> Option<&str> {
 
 /// The help without the options in `global`, without empty lines between options, and without empty sections.
 fn shorten(help: &str, global: &[&str]) -> String {
-    let (mut lines, mut skips) = (Vec::<&str>::new(), false);
+    let mut lines = Vec::<&str>::new();
+    let mut skips = false;
     for line in help.lines().map(str::trim_end).filter(|line| !line.is_empty()) {
         if let Some(flag) = flag(line) {
             skips = global.contains(&flag);

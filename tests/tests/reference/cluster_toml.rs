@@ -39,7 +39,8 @@ fn keys(section: &str) -> Vec<String> {
 }
 
 fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
-    let (backup, mail) = (file.backup.as_ref().unwrap(), file.mail.as_ref().unwrap());
+    let backup = file.backup.as_ref().unwrap();
+    let mail = file.mail.as_ref().unwrap();
     let quoted = |value: &dyn ToString| format!("{:?}", value.to_string());
     let networks = |list: &[_]| format!("{:?}", list.iter().map(ToString::to_string).collect::<Vec<_>>());
     let LimitsConfig { writes, proposals, epp, whois, das, rdap } = file.limits;
@@ -90,7 +91,8 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
 
 #[test]
 fn cluster_toml_reference_is_current() {
-    let (page, defaults) = (Page::read("cluster-toml.md"), defaults(&parse("", "").unwrap()));
+    let page = Page::read("cluster-toml.md");
+    let defaults = defaults(&parse("", "").unwrap());
     let section = |(section, required): (&str, &str)| {
         let shown = section.replace(".1", ".N").replace(".name", ".NAME");
         let is_section = |key: &String| SECTIONS.iter().any(|(name, _)| *name == format!("{section}.{key}"));

@@ -41,7 +41,9 @@ fn figure(text: &str) -> Option<u64> {
 
 #[test]
 fn documented_limits_equal_their_constants() {
-    let (page, mut compared, mut wrong) = (Page::read("limits.md").text, 0, Vec::new());
+    let page = Page::read("limits.md").text;
+    let mut compared = 0;
+    let mut wrong = Vec::new();
     for row in page.lines().filter(|line| line.starts_with('|') && line.contains("<!--")) {
         let (before, comment) = row.split_once("<!--").expect("a comment");
         let stated = figure(before.rsplit('|').next().expect("a cell"));

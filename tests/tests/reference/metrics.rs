@@ -27,7 +27,8 @@ fn row<'p>(page: &'p Page, name: &str) -> (String, Vec<&'p str>) {
 
 #[test]
 fn metrics_reference_is_current() {
-    let (page, mut names) = (Page::read("metrics.md"), BTreeSet::new());
+    let page = Page::read("metrics.md");
+    let mut names = BTreeSet::new();
     for folder in ["node/src", "lib/job/src", "lib/net/src"] {
         declared(&root().join(folder), &mut names);
     }
@@ -40,7 +41,8 @@ fn metrics_reference_is_current() {
 
 #[test]
 fn a_node_exposes_the_documented_names_types_and_labels() {
-    let (page, cluster) = (Page::read("metrics.md"), TestCluster::start(1, 0));
+    let page = Page::read("metrics.md");
+    let cluster = TestCluster::start(1, 0);
     cluster.session(1, "alpha");
     let (_, exposition) = http(cluster.at(1, 7090), "GET", "/metrics").unwrap();
     let types: Vec<_> =

@@ -228,7 +228,8 @@ impl Deployment {
     }
 
     pub fn wait_ready(&self, config: &str, id: u64) {
-        let (at, until) = (self.at(config, id, "metrics"), Instant::now() + TIMEOUT);
+        let at = self.at(config, id, "metrics");
+        let until = Instant::now() + TIMEOUT;
         while !http(at, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
             let log = || fs::read_to_string(self.log(id)).unwrap_or_default();
             assert!(Instant::now() < until, "node {id} is not ready; its log:\n{}", log());

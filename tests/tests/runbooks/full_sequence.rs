@@ -53,7 +53,8 @@ fn backed_up(deployment: &mut Deployment, config: &str, load: WriteLoad) -> Vec<
     load.wait_for(20);
     let acknowledged = load.stop();
     // An idle registry saves its log rarely. Once this later change is saved, all earlier ones are.
-    let (last, until) = (now_ms(), Instant::now() + TIMEOUT);
+    let last = now_ms();
+    let until = Instant::now() + TIMEOUT;
     deployment.run(&format!(
         "NAMINGO_CONFIG={config} namingo-admin domain create at-{last}.example --registrar alpha"
     ));
@@ -149,7 +150,8 @@ fn replace_a_lost_node(deployment: &mut Deployment) {
 
 /// Version 0.2.0 left the section of a removed node in the file.
 fn leave_a_stale_section(deployment: &Deployment) {
-    let (path, port) = (deployment.path("cluster.toml"), 7301 + deployment.ports.offset);
+    let path = deployment.path("cluster.toml");
+    let port = 7301 + deployment.ports.offset;
     let section = format!(
         "[node.2]\nrole = \"voter\"\nraft = \"127.0.0.1:{port}\"\nadmin = \"127.0.0.1:{}\"\n\n[node.3]",
         port + 1
@@ -170,8 +172,8 @@ fn lose_the_majority_and_recover(deployment: &mut Deployment) -> Vec<String> {
     deployment.run(
         "sed '/^\\[node.3\\]/,$d' 'my new.toml' | sed 's/^role = .*/role = \"standby\"/' > no-voter.toml",
     );
-    let (recover, before) =
-        ("namingo-admin cluster recover --from data/cluster/node-1", tree(deployment.dir.path()));
+    let recover = "namingo-admin cluster recover --from data/cluster/node-1";
+    let before = tree(deployment.dir.path());
     for (options, reason) in [
         ("--config cluster.toml", "exists already"),
         ("--config no-voter.toml", "not 0 (without [node.2], which the cluster had removed)"),

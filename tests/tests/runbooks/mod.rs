@@ -71,10 +71,8 @@ fn replace_an_edge_with_interruptions(deployment: &mut Deployment) {
          --metrics 127.0.0.1:7390 --whois 127.0.0.1:7343",
     );
     deployment.start_printed(&output);
-    let (edge, before) = (
-        deployment.file("cluster.toml").nodes[&5].clone(),
-        fs::read(deployment.path("cluster.toml")).unwrap(),
-    );
+    let edge = deployment.file("cluster.toml").nodes[&5].clone();
+    let before = fs::read(deployment.path("cluster.toml")).unwrap();
     // As if it was interrupted after the removal.
     deployment.run(&format!("{ADMIN} cluster remove-node 5"));
     deployment.wait_stopped(5);

@@ -28,12 +28,15 @@ pub fn now_ms() -> i64 {
 impl WriteLoad {
     /// Starts with one session at each of these nodes.
     pub fn start(deployment: &Deployment, config: &str, nodes: &[u64], prefix: &str) -> WriteLoad {
-        let (stop, names) = (Arc::<AtomicBool>::default(), Arc::<Mutex<Acknowledged>>::default());
+        let stop = Arc::<AtomicBool>::default();
+        let names = Arc::<Mutex<Acknowledged>>::default();
         let writers = nodes
             .iter()
             .map(|node| {
-                let (at, prefix) = (deployment.at(config, *node, "epp"), format!("{prefix}-{node}"));
-                let (stop, names) = (stop.clone(), names.clone());
+                let at = deployment.at(config, *node, "epp");
+                let prefix = format!("{prefix}-{node}");
+                let stop = stop.clone();
+                let names = names.clone();
                 thread::spawn(move || write(at, &prefix, &stop, &names))
             })
             .collect();
@@ -42,8 +45,8 @@ impl WriteLoad {
 
     /// Waits until `more` names were acknowledged.
     pub fn wait_for(&self, more: usize) {
-        let (from, until) =
-            (self.names.lock().unwrap().len(), Instant::now() + crate::runbooks::cluster_harness::TIMEOUT);
+        let from = self.names.lock().unwrap().len();
+        let until = Instant::now() + crate::runbooks::cluster_harness::TIMEOUT;
         while self.names.lock().unwrap().len() < from + more {
             assert!(Instant::now() < until, "nobody can write");
             sleep(Duration::from_millis(5));

@@ -9,7 +9,8 @@ const UNSEEN: [&str; 3] = ["charges", "refunds", "zone"];
 
 /// Returns an attribute of all elements with this name, sorted.
 pub fn attributes(xml: &str, element: &str, attribute: &str) -> Vec<String> {
-    let (tag, begin) = (format!("<{element} "), format!("{attribute}=\""));
+    let tag = format!("<{element} ");
+    let begin = format!("{attribute}=\"");
     let tags = xml.split(&tag).skip(1).filter_map(|rest| rest.split('>').next());
     let values = tags.filter_map(|tag| tag.split(&begin).nth(1)?.split('"').next().map(str::to_owned));
     let mut values: Vec<_> = values.collect();

@@ -114,7 +114,8 @@ impl Runner {
     /// Runs a step and checks its expectations.
     pub fn play(&mut self, n: usize, step: &Step, next: Option<&Step>) -> Result<(), String> {
         if let Some(command_name) = step.text("do") {
-            let (by, code) = (step.text("by").unwrap(), step.number("code").unwrap());
+            let by = step.text("by").unwrap();
+            let code = step.number("code").unwrap();
             let name = self.local_name(n, step.text("name").unwrap());
             if by == "operator" {
                 self.operate(command_name, &name, step, code)?;
@@ -159,11 +160,13 @@ impl Runner {
 
     /// Runs an operator's command on a domain and checks whether it succeeds or is refused.
     fn operate(&self, command: &str, name: &str, step: &Step, code: u16) -> Result<(), String> {
-        let (name, reason) = (name.to_owned(), "the story wants it".to_owned());
+        let name = name.to_owned();
+        let reason = "the story wants it".to_owned();
         let list = |key: &str| step.list(key).unwrap_or_default();
         let done = match command {
             "update" => {
-                let (add, remove) = (list("add"), list("rem"));
+                let add = list("add");
+                let remove = list("rem");
                 self.call(&UpdateDomain { name, add, remove, reason, ..UpdateDomain::default() })
             }
             "delete" => self.call(&DeleteDomain { name, reason }),

@@ -96,7 +96,8 @@ fn migrated_domains_keep_dates_tasks_counts_and_zone() {
     let dir = unpacked("cluster");
     migrate(&data(&dir, 2), 2);
     let store = open(&data(&dir, 2), tables::ALL);
-    let (view, answers) = (store.view(), answers(dir.path()));
+    let view = store.view();
+    let answers = answers(dir.path());
     let mut expiries = Vec::new();
     for (name, domain) in view.range(&DOMAIN, ..).map(Result::unwrap) {
         let old = &answers["admin"][format!("domain show {name}")];

@@ -41,7 +41,9 @@ impl ImportStatementArgs {
         };
         result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
         let posted = result.transactions.iter().filter(|one| one.status == "posted").count();
-        let (waiting, known, debits) = (result.transactions.len() - posted, result.known, result.debits);
+        let waiting = result.transactions.len() - posted;
+        let known = result.known;
+        let debits = result.debits;
         let mut text =
             if result.transactions.is_empty() { String::new() } else { render(&result.transactions) };
         text += &format!(

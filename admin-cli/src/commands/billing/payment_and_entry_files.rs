@@ -149,7 +149,9 @@ async fn validate_payments(
 pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput, CliError> {
     let payments = read_payments(file)?;
     validate_payments(client, file, &payments).await?;
-    let (mut posted, mut known, mut progress) = (0, 0, output::Progress::default());
+    let mut posted = 0;
+    let mut known = 0;
+    let mut progress = output::Progress::default();
     for (line, pay) in &payments {
         progress.show(&format!("{} of {} payments", posted + known, payments.len()));
         match client.call(pay).await {

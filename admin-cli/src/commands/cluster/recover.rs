@@ -63,7 +63,8 @@ impl RecoverArgs {
             return render_bootstrap(&bootstrapped, &config, &text);
         }
         let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
-        let (from, config) = (quote(from), quote(config));
+        let from = quote(from);
+        let config = quote(config);
         let more = format!(
             "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  \
              namingo-admin cluster recover --from {from} --config {config}{keys} --yes"

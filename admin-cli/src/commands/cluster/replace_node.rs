@@ -99,7 +99,8 @@ impl ReplaceNodeArgs {
                  If it is lost, use `cluster recover` or `backup restore`"
             )));
         }
-        let (clients, until) = (target.clients_except(file, old)?, Instant::now() + ELECTION_TIMEOUT);
+        let clients = target.clients_except(file, old)?;
+        let until = Instant::now() + ELECTION_TIMEOUT;
         loop {
             let mut problem =
                 CliError::Usage("no other voter or standby is in reach; name one with --endpoint".into());
@@ -140,7 +141,8 @@ impl ReplaceNodeArgs {
         let remove = RemoveNode { id: self.id, accept: true, dry_run };
         let others = status.members.iter().filter(|m| m.id != self.id && m.role == "voter" && m.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
-        let (until, mut rechecks) = (Instant::now() + ELECTION_TIMEOUT, 2);
+        let until = Instant::now() + ELECTION_TIMEOUT;
+        let mut rechecks = 2;
         loop {
             let failure = match client.call(&remove).await {
                 Ok(_) => return Ok(()),
@@ -170,7 +172,8 @@ impl ReplaceNodeArgs {
 
     fn command(&self) -> String {
         let keys = self.keys.as_ref().map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
-        let (id, config) = (self.id, quote(&self.config));
+        let id = self.id;
+        let config = quote(&self.config);
         command_hint::complete(&format!(
             "namingo-admin cluster replace-node {id} --config {config}{keys} --yes"
         ))
@@ -197,7 +200,8 @@ impl ReplaceNodeArgs {
     }
 
     fn render_dry_run(&self, file: &ClusterFile) -> Result<CommandOutput, CliError> {
-        let (old, section) = (self.id, &file.nodes[&self.id]);
+        let old = self.id;
+        let section = &file.nodes[&self.id];
         let addresses: String = section.listeners().map(|(name, at)| format!("  {name} {at}\n")).collect();
         let text = format!(
             "Node {old} would be removed permanently. A new {} would get its settings and these addresses:\n{addresses}\
@@ -212,7 +216,8 @@ impl ReplaceNodeArgs {
     }
 
     fn render_done(&self, file: &ClusterFile, new: u64) -> Result<CommandOutput, CliError> {
-        let (old, written) = (self.id, file.node_dir(new));
+        let old = self.id;
+        let written = file.node_dir(new);
         let text = format!(
             "Node {new} replaces node {old}: its directory is {}, and [node.{old}] in {} is now [node.{new}].\n\
              Copy the file to all machines, and the directory (mode 0700) to the new node's. Node {old} stops by itself.\n\

@@ -84,7 +84,8 @@ mod tests {
         let member =
             |(id, reads): (u64, &Option<u8>)| MemberStatus { id, reads: *reads, ..MemberStatus::default() };
         let members = (1..).zip(reads).map(member).collect();
-        let (cluster_id, cluster_name) = (String::new(), String::new());
+        let cluster_id = String::new();
+        let cluster_name = String::new();
         UpgradePlan::from_status(&ClusterStatus {
             cluster_id,
             cluster_name,

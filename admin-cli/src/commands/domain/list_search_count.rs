@@ -50,7 +50,8 @@ impl ListArgs {
 
     /// Requests pages until there are enough domains, or no more.
     async fn run_with_name(self, client: &Client, name: Option<String>) -> Result<CommandOutput, CliError> {
-        let (filter, limit) = (DomainCriteria { name, ..self.filter }, self.page.limit as usize);
+        let filter = DomainCriteria { name, ..self.filter };
+        let limit = self.page.limit as usize;
         let mut all = DomainListPage { domains: Vec::new(), next: self.page.from };
         loop {
             let max = Some(u16::try_from(limit - all.domains.len()).unwrap_or(u16::MAX));
@@ -82,7 +83,8 @@ impl CountArgs {
 
 /// Counts the domains that match, in as many requests as that needs.
 pub async fn count(client: &Client, filter: &DomainCriteria) -> Result<u64, CliError> {
-    let (mut count, mut from) = (0, None);
+    let mut count = 0;
+    let mut from = None;
     loop {
         let page = client.call(&CountDomains { filter: filter.clone(), from }).await?;
         count += page.count;

@@ -255,7 +255,8 @@ fn render(d: &DomainView) -> String {
 
 /// The domain's present state, and its next deadlines.
 pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
-    let (lifecycle, is_deleted) = (&d.life, d.statuses.iter().any(|status| status == "pendingDelete"));
+    let lifecycle = &d.life;
+    let is_deleted = d.statuses.iter().any(|status| status == "pendingDelete");
     let transfer = lifecycle.transfer.as_ref().map(|transfer| {
         format!(
             "{} requested it on {}; {} can answer until {}",

@@ -14,7 +14,8 @@ pub async fn list(client: &Client, request: &ListPendingCreates) -> Result<Comma
         return CommandOutput::new(&pending, "No domain waits for approval.");
     }
     let row = |it: &PendingCreateView| {
-        let (registrant, price) = (or_dash(it.registrant.as_ref()), or_dash(it.price.as_ref()));
+        let registrant = or_dash(it.registrant.as_ref());
+        let price = or_dash(it.price.as_ref());
         let name = both_forms(&it.name).into_owned();
         [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string()]
     };

@@ -70,7 +70,8 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
     )?;
     for (tenth, writes) in report.pace.iter().enumerate().filter(|(_, writes)| **writes > 0) {
         let height = HEIGHT * f64::from(*writes) / max;
-        let (x, y) = (bar * tenth as f64, labels + HEIGHT - height);
+        let x = bar * tenth as f64;
+        let y = labels + HEIGHT - height;
         write!(
             page,
             "<rect class=\"pace\" x=\"{x:.1}\" y=\"{y:.1}\" width=\"{bar:.2}\" height=\"{height:.1}\"/>"
@@ -78,7 +79,8 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
     }
     for (line, milestone) in report.moments.iter().enumerate() {
         let Some(at) = milestone.at_ms else { continue };
-        let (x, y) = (bar * at as f64 / 100.0, LINE * (line as f64 + 1.0) - 4.0);
+        let x = bar * at as f64 / 100.0;
+        let y = LINE * (line as f64 + 1.0) - 4.0;
         let (anchor, shift) = if x > WIDTH * 0.7 { ("end", -4.0) } else { ("start", 4.0) };
         write!(
             page,

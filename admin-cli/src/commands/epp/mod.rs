@@ -84,7 +84,9 @@ impl EppArgs {
     }
 
     fn execute(&self, session: &mut Session, command: &EppSubcommand) -> Result<CommandOutput, CliError> {
-        let (mut text, mut replies, mut complete) = (String::new(), Vec::new(), true);
+        let mut text = String::new();
+        let mut replies = Vec::new();
+        let mut complete = true;
         for frame in command.frames(session)? {
             let document = session.exchange(&frame).map_err(|e| connection_error(&e))?;
             if self.xml {

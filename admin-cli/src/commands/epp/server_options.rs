@@ -54,7 +54,8 @@ impl EppServerArgs {
             let data_dir = target.directory()?.0.parent().unwrap_or(Path::new(".")).to_owned();
             (load(&find_config(&data_dir))?, data_dir)
         };
-        let (id, path) = (target.node(&data_dir), &file.path);
+        let id = target.node(&data_dir);
+        let path = &file.path;
         let node_dir = paths::node_dir(&data_dir, id);
         let address = file.nodes.get(&id).and_then(|node| node.addresses.epp);
         let address = address.ok_or_else(|| unknown(format!("{}: node {id} has no EPP", path.display())))?;
@@ -65,7 +66,8 @@ impl EppServerArgs {
 
 /// The file that describes the cluster in a data directory. `dev` keeps it inside.
 fn find_config(data_dir: &Path) -> PathBuf {
-    let (inside, default) = (data_dir.join("cluster.toml"), cluster_file());
+    let inside = data_dir.join("cluster.toml");
+    let default = cluster_file();
     let described = ClusterFile::load(&default).ok().and_then(|file| file.data_dir().canonicalize().ok());
     let is_same = described.is_some_and(|dir| data_dir.canonicalize().is_ok_and(|own| own == dir));
     if is_same && !inside.exists() { default } else { inside }

@@ -102,7 +102,8 @@ fn split_into_batches(
     if is_absent || needs_parents && input.index.parents.is_empty() {
         return Ok(());
     }
-    let (mut batch, mut size) = (Vec::new(), 0);
+    let mut batch = Vec::new();
+    let mut size = 0;
     input.read(phase.kinds(), |item| {
         if !phase.contains(input, &item) {
             return Ok(());

@@ -77,7 +77,8 @@ impl Notes {
     }
 
     pub fn text(&self) -> String {
-        let (mut out, mut last) = (String::new(), None);
+        let mut out = String::new();
+        let mut last = None;
         for NoteGroup { effect, kind, what, count, names } in self.groups.values() {
             if last.replace(*effect) != Some(*effect) {
                 let _ = writeln!(out, "\n{}:", heading(*effect));
@@ -155,7 +156,9 @@ impl ReadSummary {
 
     pub fn census_text(&self) -> String {
         let sum = |number: fn(&ReadCount) -> u64| self.census.iter().map(number).sum::<u64>();
-        let (found, read, ignored) = (sum(|it| it.found), sum(|it| it.read), sum(|it| it.ignored));
+        let found = sum(|it| it.found);
+        let read = sum(|it| it.read);
+        let ignored = sum(|it| it.ignored);
         format!(
             "The files have {found} rows and elements: {read} were read, {ignored} were ignored with a notice.\n"
         )

@@ -80,7 +80,8 @@ struct Comparison {
 impl CompareArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let (input, notes) = ImportSource::open(client, &self.files).await?;
-        let (zones, mismatches) = (input.index.target_tlds(), input.lost()?);
+        let zones = input.index.target_tlds();
+        let mismatches = input.lost()?;
         if zones.is_empty() {
             let reason = format!(
                 "the files have no domains in a TLD of this registry\n{}",
@@ -111,7 +112,8 @@ impl CompareArgs {
         let expected =
             ExpectedState { index: &input.index, now, watermark: input.source.watermark(), started };
         let total: u64 = input.index.counts.values().sum();
-        let (mut progress, mut compared) = (Progress::default(), 0_u64);
+        let mut progress = Progress::default();
+        let mut compared = 0_u64;
         input.read(&RecordKind::ALL, |item| {
             compared += 1;
             if compared.is_multiple_of(10_000) {
@@ -273,7 +275,8 @@ impl Comparison {
         client: &Client,
         before_import: Option<u64>,
     ) -> Result<(), CliError> {
-        let (undecided, mut older) = (std::mem::take(&mut self.undecided), HashSet::new());
+        let undecided = std::mem::take(&mut self.undecided);
+        let mut older = HashSet::new();
         for kind in RecordKind::ALL.into_iter().filter(|_| before_import.is_some()) {
             let names = undecided.iter().filter(|doubt| doubt.1 == kind).map(|doubt| doubt.2.clone());
             let found = find(client, FindExisting { before_import, ..lookup(kind, names) }).await?;
@@ -305,8 +308,8 @@ impl Comparison {
         let domains = lookup(RecordKind::Domain, domains.map(|(_, name)| name.clone()));
         let older: HashSet<String> =
             find(client, FindExisting { before_import, ..domains }).await?.into_iter().collect();
-        let (registry, what) =
-            (FileLocation { file: "registry".into(), line: 0 }, "is here, and not in the files");
+        let registry = FileLocation { file: "registry".into(), line: 0 };
+        let what = "is here, and not in the files";
         for (kind, name) in left {
             self.counts.only_here += 1;
             match kind == RecordKind::Contact || older.contains(&name) {
@@ -320,7 +323,8 @@ impl Comparison {
     fn finish(mut self) -> Result<CommandOutput, CliError> {
         self.mismatches.finish()?;
         self.notes.finish()?;
-        let (counts, reading) = (&self.counts, &self.input.index.reading);
+        let counts = &self.counts;
+        let reading = &self.input.index.reading;
         let mut text = reading.census_text();
         for (kind, count) in &counts.equal {
             let _ = writeln!(text, "{count} {} are equal", kind.plural());

@@ -28,7 +28,8 @@ impl Rewrite {
     pub async fn build(client: &Client, input: &Arc<ImportSource>) -> Result<Rewrite, CliError> {
         let Some(prefix) = input.files.contact_prefix.clone() else { return Ok(Rewrite::default()) };
         let prefixed = |handle: &str| format!("{prefix}{handle}").to_ascii_lowercase();
-        let (mut renamed, mut batches) = (HashSet::new(), Batches::spawn(input, ImportPhase::Independent));
+        let mut renamed = HashSet::new();
+        let mut batches = Batches::spawn(input, ImportPhase::Independent);
         while let Some(mut items) = batches.next().await? {
             // a new handle must not be that of another contact in the files
             items.retain(|it| {

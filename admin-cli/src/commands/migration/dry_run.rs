@@ -127,7 +127,8 @@ fn render_missing_registrars(plan: &ImportPlan) -> String {
     }
     for (id, objects) in &plan.missing {
         let name = plan.input.index.registrars.get(&id.to_ascii_lowercase());
-        let (id, name) = (quote(id), name.map_or_else(|| "NAME".to_owned(), quote));
+        let id = quote(id);
+        let name = name.map_or_else(|| "NAME".to_owned(), quote);
         let _ =
             writeln!(out, "  namingo-admin registrar create {id} --name {name}   # has {objects} objects");
     }

@@ -98,7 +98,9 @@ pub async fn receive(
     request: &Wire,
     mut each: impl FnMut(ExportItem) -> Result<(), CliError>,
 ) -> Result<(), CliError> {
-    let (mut rest, mut is_first, mut stopped) = (Vec::new(), true, None);
+    let mut rest = Vec::new();
+    let mut is_first = true;
+    let mut stopped = None;
     let mut line = |line: &[u8]| {
         let garbled = |cause: serde_json::Error| {
             CliError::Failed(format!("the node's response can't be read: {cause}"))

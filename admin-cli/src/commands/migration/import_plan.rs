@@ -73,7 +73,9 @@ impl ImportPlan {
             iana_ids: HashSet::new(),
             input: input.clone(),
         };
-        let (mut undecided, mut progress, mut checked) = (Vec::new(), Progress::default(), 0);
+        let mut undecided = Vec::new();
+        let mut progress = Progress::default();
+        let mut checked = 0;
         let total: u64 = input.index.counts.values().sum();
         for phase in ImportPhase::OBJECTS {
             let mut batches = Batches::spawn(&input, phase);
@@ -137,7 +139,8 @@ impl ImportPlan {
         let mut refused: HashMap<usize, String> = dry_run.refused.into_iter().collect();
         let mut accepted = Vec::new();
         for ((mut item, outside), n) in items.into_iter().zip(outside).zip(first..) {
-            let (kind, exists) = (item.object.kind(), dry_run.existing.contains(&n));
+            let kind = item.object.kind();
+            let exists = dry_run.existing.contains(&n);
             let mut refusal = refused.remove(&n);
             if let Some(reason) =
                 refusal.as_mut().filter(|_| kind == RecordKind::Contact && dry_run.taken.contains(&n))
@@ -242,7 +245,8 @@ impl ImportPlan {
 
     /// Notes what finishing the import does to the hosts that are older than their TLD and are not imported.
     fn note_waiting_hosts(&mut self) -> Result<(), CliError> {
-        let (index, location) = (&self.input.index, FileLocation { file: "registry".into(), line: 0 });
+        let index = &self.input.index;
+        let location = FileLocation { file: "registry".into(), line: 0 };
         let is_imported = |kind, name: &str| {
             index.has(kind, name) && !self.refused.has(kind, name) && !self.rewrite.purged.contains(name)
         };

@@ -119,7 +119,8 @@ pub(super) fn loses_hold(provenance: &RecordMeta) -> bool {
 
 /// Returns whether there were any. Longer lists than any object can have stay as they are, and are refused later.
 fn remove_duplicates<T, K: PartialEq>(list: &mut Vec<T>, key: impl Fn(&T) -> K) -> bool {
-    let (before, mut seen) = (list.len(), Vec::new());
+    let before = list.len();
+    let mut seen = Vec::new();
     if !(2..=100).contains(&before) {
         return false;
     }

@@ -65,7 +65,8 @@ impl ImportSource {
         kinds: &[RecordKind],
         mut each: impl FnMut(SourceItem) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
-        let (index, mut seen) = (&self.index, HashSet::new());
+        let index = &self.index;
+        let mut seen = HashSet::new();
         self.source.read::<CliError>(kinds, |ParsedRecord { location, kind, object }| {
             let (Ok(mut object), mut notes) = (object, Vec::new()) else { return Ok(()) };
             if !self.files.normalize(&mut object, &mut notes) || !index.is_selected(&self.files, &object) {
@@ -91,7 +92,8 @@ impl ImportSource {
         domain
             .attributes
             .extend(domain.hosts.drain(..).map(|name| HostAttrRecord { name, addresses: Vec::new() }));
-        let (suffix, mut has_glue) = (format!(".{}", domain.name), false);
+        let suffix = format!(".{}", domain.name);
+        let mut has_glue = false;
         for server in domain.attributes.iter_mut().filter(|server| server.addresses.is_empty()) {
             let is_below = server.name == domain.name || server.name.ends_with(&suffix);
             if let Some(addresses) = self.index.glue.get(&server.name).filter(|_| is_below) {
@@ -115,7 +117,8 @@ impl ImportSource {
         if objects.is_empty() {
             return Ok(ImportDryRun::default());
         }
-        let (zones, watermark) = (self.index.target_tlds(), self.source.watermark());
+        let zones = self.index.target_tlds();
+        let watermark = self.source.watermark();
         Ok(client.call(&DryRunImport { zones, objects, import, watermark }).await?)
     }
 
@@ -173,7 +176,8 @@ pub fn lookup(kind: RecordKind, names: impl IntoIterator<Item = String>) -> Find
 
 /// Sends a lookup in as many requests as it needs. No object has a name of more than 255 bytes.
 pub async fn find(client: &Client, mut lookup: FindExisting) -> Result<HashSet<String>, CliError> {
-    let (mut all, mut found) = (std::mem::take(&mut lookup.names), HashSet::new());
+    let mut all = std::mem::take(&mut lookup.names);
+    let mut found = HashSet::new();
     all.retain(|name| name.len() <= 255);
     for names in all.chunks(LOOKUPS_MAX) {
         found.extend(client.call(&FindExisting { names: names.to_vec(), ..lookup.clone() }).await?);

@@ -76,7 +76,8 @@ impl ImportArgs {
                 (open.import, open.parts)
             }
             None => {
-                let (zones, source) = (input.index.target_tlds(), input.digest(self.add_registrars)?);
+                let zones = input.index.target_tlds();
+                let source = input.digest(self.add_registrars)?;
                 (client.call(&BeginImport { zones, source, reason: self.reason.clone() }).await?.import, 0)
             }
         };
@@ -145,9 +146,13 @@ impl ImportArgs {
         import: u64,
         next: u32,
     ) -> Result<u64, CliError> {
-        let (input, mut origins) = (plan.input.clone(), HashMap::new());
-        let (mut part, mut imported, mut progress) = (0, 0, Progress::default());
-        let (mut position, total) = (0, input.index.counts.values().sum::<u64>());
+        let input = plan.input.clone();
+        let mut origins = HashMap::new();
+        let mut part = 0;
+        let mut imported = 0;
+        let mut progress = Progress::default();
+        let mut position = 0;
+        let total = input.index.counts.values().sum::<u64>();
         for phase in ImportPhase::OBJECTS.into_iter().chain([ImportPhase::NameServers]) {
             let mut batches = Batches::spawn(&input, phase);
             while let Some(items) = batches.next().await? {
@@ -194,7 +199,8 @@ impl ImportArgs {
         phase: ImportPhase,
         items: Vec<SourceItem>,
     ) -> Result<Vec<SourceItem>, CliError> {
-        let (input, mut accepted) = (plan.input.clone(), Vec::new());
+        let input = plan.input.clone();
+        let mut accepted = Vec::new();
         for mut item in items {
             let kind = item.object.kind();
             let is_skipped = match (phase, kind) {

@@ -100,7 +100,9 @@ impl SourceIndex {
         mut object: ObjectRecord,
         notes: &mut Notes,
     ) -> Result<(), CliError> {
-        let (kind, name, mut own) = (object.kind(), object.name(), Vec::new());
+        let kind = object.kind();
+        let name = object.name();
+        let mut own = Vec::new();
         if !files.normalize(&mut object, &mut own) {
             return notes.add(location, kind, &name, own);
         }

@@ -32,7 +32,8 @@ pub async fn run(client: &Client, step: &MovePortfolio) -> Result<CommandOutput,
 }
 
 fn render(step: &MovePortfolio, moved: &PortfolioMoved, left: u64) -> String {
-    let (MovePortfolio { from, to, .. }, PortfolioMoved { domains, contacts, hosts, .. }) = (step, moved);
+    let MovePortfolio { from, to, .. } = step;
+    let PortfolioMoved { domains, contacts, hosts, .. } = moved;
     let moved = format!("Domains: {domains}, contacts: {contacts}, hosts: {hosts}");
     if left == 0 {
         return format!("{to} has all that {from} had. {moved}");

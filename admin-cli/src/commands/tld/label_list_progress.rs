@@ -32,7 +32,8 @@ impl<'c> ListProgressWatcher<'c> {
     }
 
     async fn follow_request(&mut self) -> std::convert::Infallible {
-        let (started, mut before) = (Instant::now(), None);
+        let started = Instant::now();
+        let mut before = None;
         loop {
             sleep(POLL_INTERVAL).await;
             // nodes of 0.2.0 don't know this query

@@ -328,7 +328,8 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     part: impl Fn(Vec<String>) -> O,
 ) -> Result<LabelsChanged, CliError> {
     let mut progress = Progress::default();
-    let (mut sum, mut waiting) = (LabelsChanged::default(), None::<ApiError>);
+    let mut sum = LabelsChanged::default();
+    let mut waiting = None::<ApiError>;
     for (n, some) in labels.chunks(BATCH_SIZE).enumerate() {
         if n > 0 {
             progress.show(&format!("{} of {} labels", n * BATCH_SIZE, labels.len()));

@@ -223,7 +223,8 @@ fn render_errors(
     file: &Path,
     errors: &[FileDiagnostic],
 ) -> Result<CommandOutput, CliError> {
-    let (mut text, mut total) = (String::new(), 0);
+    let mut text = String::new();
+    let mut total = 0;
     for of_file in errors.chunk_by(|one, next| one.list == next.list) {
         let file = of_file[0].list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
         for error in of_file.iter().take(ERRORS_MAX) {

@@ -63,13 +63,15 @@ impl RealCreates {
         objects: SharedObjects,
     ) -> Result<RealCreates, rustls::Error> {
         let epp = Epp::new(addresses, accounts, true, &EppWorkload::Create)?;
-        let (created, recent) = (AtomicU64::new(0), Mutex::new(None));
+        let created = AtomicU64::new(0);
+        let recent = Mutex::new(None);
         Ok(RealCreates(Arc::new(Shared { epp, objects, run: super::run(), created, recent })))
     }
 
     /// Describes the create for a title.
     pub fn description(&self) -> String {
-        let (registrars, SharedObjects { contacts, hosts }) = (self.registrars(), self.0.objects);
+        let registrars = self.registrars();
+        let SharedObjects { contacts, hosts } = self.0.objects;
         format!(
             "a registrant, two contacts, two name servers, a price, zone published \
              ({registrars} registrars, {contacts} contacts, {hosts} hosts)"
@@ -112,7 +114,8 @@ impl RealCreates {
 
     /// Opens a session. As the number grows, both the registrar and the address change.
     async fn session(&self, number: usize) -> io::Result<(usize, Session)> {
-        let (account, nodes) = (number % self.registrars(), self.0.epp.addresses.len());
+        let account = number % self.registrars();
+        let nodes = self.0.epp.addresses.len();
         Ok((account, self.0.epp.session(account * nodes + number % nodes).await?))
     }
 
@@ -137,7 +140,8 @@ impl RealCreates {
     pub async fn create_fixtures(&self) -> io::Result<()> {
         let mut pool = self.pool(FIXTURE_SESSIONS.next_multiple_of(self.registrars())).await?;
         let contacts: Vec<AtomicU64> = (0..self.registrars()).map(|_| AtomicU64::new(0)).collect();
-        let (creates, hosts) = (self.clone(), AtomicU64::new(0));
+        let creates = self.clone();
+        let hosts = AtomicU64::new(0);
         let next = move |account: usize| {
             let contact = contacts[account].fetch_add(1, Ordering::Relaxed);
             if contact < creates.contacts_per_registrar() {
@@ -184,7 +188,8 @@ impl SessionPool {
     /// # Errors
     /// A connection fails, or a create is refused for another reason than that the name exists.
     pub async fn register(&mut self, labels: Vec<Label>) -> io::Result<()> {
-        let (creates, position) = (self.creates.clone(), AtomicUsize::new(0));
+        let creates = self.creates.clone();
+        let position = AtomicUsize::new(0);
         let next = move |account: usize| {
             let label = labels.get(position.fetch_add(1, Ordering::Relaxed))?;
             creates.remember(account, *label);
@@ -255,7 +260,8 @@ mod tests {
     fn names_use_all_objects_of_their_registrar_and_no_others() {
         let objects = SharedObjects { contacts: 400, hosts: 21 };
         let creates = RealCreates::new(Vec::new(), Accounts { registrars: 4 }.list(), objects).unwrap();
-        let (mut contacts, mut hosts) = (BTreeSet::new(), BTreeSet::new());
+        let mut contacts = BTreeSet::new();
+        let mut hosts = BTreeSet::new();
         for n in 0..1000 {
             let registration = creates.registration(3, &label(n));
             let frame = String::from_utf8(creates.create_frame(3, &label(n))[4..].to_vec()).unwrap();

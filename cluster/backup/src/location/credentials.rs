@@ -120,7 +120,8 @@ pub(super) fn resolve(
 /// Reads a profile from a file in the format of `~/.aws/credentials`.
 fn read(file: &Path, profile: &str) -> Result<S3Config, CredentialsFileError> {
     let text = config::bounded_read::read_text(file)?;
-    let (mut values, mut is_wanted) = (S3Config::new(), false);
+    let mut values = S3Config::new();
+    let mut is_wanted = false;
     for line in text.lines().map(str::trim) {
         if let Some((section, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             is_wanted = section.trim() == profile;

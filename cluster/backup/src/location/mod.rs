@@ -79,7 +79,8 @@ impl BackupLocation {
     }
 
     fn new(store: Arc<dyn ObjectStore>, name: &str, folder: &str) -> BackupLocation {
-        let (name, folder) = (name.to_owned(), Path::from(folder));
+        let name = name.to_owned();
+        let folder = Path::from(folder);
         BackupLocation {
             store,
             name,
@@ -134,7 +135,8 @@ impl BackupLocation {
 
     /// Writes a new file, completely or not at all. Returns false, and writes nothing, if the name is taken.
     pub(crate) async fn create(&self, file: &str, bytes: Bytes) -> Result<bool, BackupError> {
-        let (path, payload) = (self.path(file), PutPayload::from_bytes(bytes));
+        let path = self.path(file);
+        let payload = PutPayload::from_bytes(bytes);
         if !self.lacks_conditional_put.load(Ordering::Relaxed) {
             match self.call(self.store.put_opts(&path, payload.clone(), PutMode::Create.into())).await {
                 Ok(_) => return Ok(true),

@@ -59,7 +59,8 @@ impl<'a> ArchiveReader<'a> {
             }
         }
         let gap = self.names.get(end).map(|later| {
-            let (from, to) = (self.next, later.first - 1);
+            let from = self.next;
+            let to = later.first - 1;
             let missing = format!("entries {from} to {to} of the archived log are missing before it");
             BackupError::damaged(&format!("{}/{}", self.location, later.file()), missing)
         });

@@ -34,7 +34,8 @@ fn mock() -> (String, mpsc::Receiver<String>) {
     let (heads, received) = mpsc::channel();
     thread::spawn(move || {
         for stream in listener.incoming() {
-            let (mut stream, mut head) = (BufReader::new(stream.unwrap()), String::new());
+            let mut stream = BufReader::new(stream.unwrap());
+            let mut head = String::new();
             while stream.read_line(&mut head).unwrap() > 2 {}
             let head = head.to_lowercase();
             let length = head.lines().find_map(|line| line.strip_prefix("content-length: "));
@@ -102,7 +103,8 @@ fn the_role_of_an_instance_is_used_only_on_request_or_within_amazon() {
 
 #[tokio::test]
 async fn a_profile_of_the_file_gives_keys_region_and_endpoint() {
-    let (dir, (url, heads)) = (tempfile::tempdir().unwrap(), mock());
+    let dir = tempfile::tempdir().unwrap();
+    let (url, heads) = mock();
     let file = dir.path().join("credentials");
     let text = format!(
         "[default]\naws_access_key_id=other\n[backup]\r\naws_access_key_id = file-id\r\naws_secret_access_key = a=b\n\
@@ -118,7 +120,8 @@ async fn a_profile_of_the_file_gives_keys_region_and_endpoint() {
 
 #[tokio::test]
 async fn http_needs_permission_in_any_spelling_and_a_proxy_is_used() {
-    let ((url, direct), (proxy, proxied)) = (mock(), mock());
+    let (url, direct) = mock();
+    let (proxy, proxied) = mock();
     let variables = format!("{KEYS} AWS_ENDPOINT_URL={url} AWS_CONDITIONAL_PUT=disabled");
     let error = S3Settings::new(&environment(&variables, Path::new(""), false)).err().unwrap().to_string();
     assert!(error.contains("AWS_ALLOW_HTTP=true"), "{error}");

@@ -20,7 +20,8 @@ impl Harness {
 
     fn hold(&mut self, is_on: bool) {
         let at = Timestamp(START + 1_000 * (self.log.len() as i64 + 1));
-        let (by, verb) = (Actor::operator("test"), Command::RestoreHold(RestoreHold { is_on }));
+        let by = Actor::operator("test");
+        let verb = Command::RestoreHold(RestoreHold { is_on });
         let command = Request { svtrid: self.svtrids.next(), issued: at, by, command: verb };
         self.registry.run_entry(StampedRequest { at, request: command }).unwrap();
     }
@@ -104,7 +105,8 @@ async fn a_held_cluster_that_outlives_the_registry_needs_a_choice() {
 
 #[tokio::test]
 async fn another_registry_an_unmarked_cluster_and_damage_need_a_choice() {
-    let (mut harness, mut other) = (Harness::new(), Harness::new());
+    let mut harness = Harness::new();
+    let mut other = Harness::new();
     harness.runs_as("aa").await;
     other.work(5);
     other.runs_as("bb").await;

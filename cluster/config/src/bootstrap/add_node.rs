@@ -175,7 +175,8 @@ pub(crate) fn find_local_keys(
     file: &ClusterFile,
     manifest: &BootstrapManifest,
 ) -> Result<SealingKeys, BundleError> {
-    let (mut best, mut damage) = (SealingKeys::default(), None);
+    let mut best = SealingKeys::default();
+    let mut damage = None;
     for dir in file.nodes.keys().map(|id| file.node_dir(*id)) {
         let Ok(of) = BootstrapManifest::load(&dir.join(paths::BOOTSTRAP_MANIFEST)) else { continue };
         if of.cluster_id != manifest.cluster_id {
@@ -210,7 +211,9 @@ fn append(path: &Path, text: &str) -> std::io::Result<()> {
 
 impl fmt::Display for AddedNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (id, written, config) = (self.id, self.written.display(), self.config.display());
+        let id = self.id;
+        let written = self.written.display();
+        let config = self.config.display();
         writeln!(f, "Node {id} ({}): created {written}, and added [node.{id}] to {config}.", self.role)?;
         writeln!(
             f,

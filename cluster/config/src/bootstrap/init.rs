@@ -76,7 +76,8 @@ fn new_manifest(file: &ClusterFile) -> Result<BootstrapManifest, InitError> {
         .iter()
         .map(|(id, node)| (*id, NodeSpec { role: node.role, addresses: node.addresses.clone() }))
         .collect();
-    let (cluster_name, repository) = (file.name.clone(), file.repository.clone());
+    let cluster_name = file.name.clone();
+    let repository = file.repository.clone();
     Ok(BootstrapManifest { cluster_id, cluster_name, operator: None, repository, node })
 }
 

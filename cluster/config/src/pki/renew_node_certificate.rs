@@ -98,7 +98,8 @@ fn directory_name(id: u64) -> String {
 impl fmt::Display for RenewedCertificate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let RenewedCertificate { id, written } = self;
-        let (certificate, key) = (paths::NODE_CERTIFICATE, paths::NODE_KEY);
+        let certificate = paths::NODE_CERTIFICATE;
+        let key = paths::NODE_KEY;
         writeln!(f, "Node {id} has a new certificate. Its old ones are refused from now on.")?;
         writeln!(
             f,

@@ -87,7 +87,8 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
             None => imported.added.push(*epoch),
             Some(same) if same == secret => imported.present.push(*epoch),
             Some(other) => {
-                let (ours, theirs) = (hex(&fingerprint(other)), hex(&fingerprint(secret)));
+                let ours = hex(&fingerprint(other));
+                let theirs = hex(&fingerprint(secret));
                 let reason = format!(
                     "has a different key for epoch {epoch} ({theirs}) than the node ({ours}); `namingo-admin keys list` \
                      on a running node shows which one is right"

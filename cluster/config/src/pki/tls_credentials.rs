@@ -50,7 +50,8 @@ impl TlsCredentials {
             authority: read_certificate(authority)?,
         };
         let provider = tls::provider();
-        let (chain, secret) = (vec![credentials.certificate.clone()], credentials.key.clone_key());
+        let chain = vec![credentials.certificate.clone()];
+        let secret = credentials.key.clone_key();
         CertifiedKey::from_der(chain, secret, &provider).map_err(|e| {
             let key = key.display();
             BundleError::new(certificate, format!("does not belong to the key in {key}: {e}"))

@@ -47,7 +47,9 @@ pub fn convert(from: &View, to: &Store) -> Result<(), StorageError> {
             old::Outcome::Refused(refusal) => Outcome::Refused(refusal.into()),
             old::Outcome::Internal => Outcome::Internal,
         };
-        let (by, command, object) = (convert_objects::actor(by), command.into(), object.into());
+        let by = convert_objects::actor(by);
+        let command = command.into();
+        let object = object.into();
         tx.insert(
             &JOURNAL,
             &key,
@@ -277,7 +279,9 @@ fn undo(profile: &mut RegistrarProfile, field: &str, text: String) {
 fn address(line: &str) -> Option<PostalAddress> {
     let (street, rest) = line.split_once(", ")?;
     let (city, country) = rest.rsplit_once(", ")?;
-    let (street, city, country) = (vec![street.into()], city.into(), country.into());
+    let street = vec![street.into()];
+    let city = city.into();
+    let country = country.into();
     Some(PostalAddress { street, city, state: None, postal_code: None, country })
 }
 

@@ -144,7 +144,9 @@ pub fn certificates(pinned: Option<[u8; 32]>) -> Vec<AcceptedCertificate> {
 fn registrar(old: old::Registrar) -> Result<Registrar, StorageError> {
     let old::Registrar { handle, created, updated, profile, password, certificate, suspended, sessions_max } =
         old;
-    let (allow_from, maximum_data, attests) = (Vec::<()>::new(), false, false);
+    let allow_from = Vec::<()>::new();
+    let maximum_data = false;
+    let attests = false;
     let access = (certificates(certificate), allow_from, suspended, sessions_max);
     let billing = BillingProfile::default();
     from_fields(&(
@@ -196,7 +198,8 @@ fn insert_host(tx: &mut Tx, id: HostId, old: old::Host) -> Result<(), StorageErr
             None => tx.insert(&HOST_COUNT, domain, &1)?,
         }
     }
-    let (roid, row) = (None, NO_ROW);
+    let roid = None;
+    let row = NO_ROW;
     let host = Host {
         name,
         sponsor,

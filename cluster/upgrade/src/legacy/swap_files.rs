@@ -54,7 +54,9 @@ pub fn clear_staging(dir: &Path) -> io::Result<PathBuf> {
 }
 
 pub fn switch(dir: &Path, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
-    let (draft, partial, old) = (dir.join(STAGING), dir.join(OLD_FILES_PARTIAL), dir.join(OLD_FILES));
+    let draft = dir.join(STAGING);
+    let partial = dir.join(OLD_FILES_PARTIAL);
+    let old = dir.join(OLD_FILES);
     if !has_state(&old) {
         DirBuilder::new().recursive(true).mode(0o700).create(&partial)?;
         sync(&[&draft, dir])?;

@@ -25,7 +25,8 @@ pub(super) fn read<E: From<SourceError>>(
     log: &Diagnostics,
     visit: Visitor<'_, E>,
 ) -> Result<(), E> {
-    let (mut known, mut ambiguous) = (HashMap::<String, KnownContact>::new(), Vec::new());
+    let mut known = HashMap::<String, KnownContact>::new();
+    let mut ambiguous = Vec::new();
     let hasher = RandomState::new();
     export.sponsored_rows::<E>(|location, row, registrar| {
         for role in &ROLES {

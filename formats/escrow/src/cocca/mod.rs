@@ -121,16 +121,19 @@ impl CoccaExport {
         visit: RowVisitor<'_, E>,
     ) -> Result<(), E> {
         let Some(path) = self.path(table) else { return Ok(()) };
-        let (file, part) = (display_name(path), list_input_files::file_name(path));
+        let file = display_name(path);
+        let part = list_input_files::file_name(path);
         let mut reader = open(path, &table.layout())?;
         let mut lines = if log.is_enabled() { LineCensus::from_file(path)? } else { LineCensus::default() };
         lines.take(reader.header_line(), 1);
         log.found(&part, lines.count());
         log.skipped(&part, lines.take(0, reader.header_line()));
-        let (columns, header) = (reader.columns(), reader.header().to_vec());
+        let columns = reader.columns();
+        let header = reader.header().to_vec();
         for row in reader.by_ref() {
             let line = row.as_ref().map_or_else(|error| error.line.unwrap_or(0), |row| row.line);
-            let (location, mut span) = (FileLocation { file: file.clone(), line }, 1);
+            let location = FileLocation { file: file.clone(), line };
+            let mut span = 1;
             match &row {
                 Err(error) if error.is_fatal => return Err(SourceError::at(&location, &error.message).into()),
                 Ok(row) if log.is_enabled() => {

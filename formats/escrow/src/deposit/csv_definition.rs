@@ -173,7 +173,8 @@ fn file(element: &Element, xml: &InputFile) -> Result<CsvFile, DefinitionError> 
 }
 
 fn for_each_chunk(input: &InputFile, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {
-    let (mut file, mut buffer) = (input.open()?, vec![0; 1 << 20]);
+    let mut file = input.open()?;
+    let mut buffer = vec![0; 1 << 20];
     loop {
         match file.read(&mut buffer)? {
             0 => return Ok(()),

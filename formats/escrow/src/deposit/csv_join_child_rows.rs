@@ -99,8 +99,10 @@ impl<'t> CsvJoin<'t> {
         kind: RecordKind,
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<(), E> {
-        let (family, log) = (table_group(kind), self.log);
-        let (children, hosts) = (self.children(&family)?, self.hosts(kind)?);
+        let family = table_group(kind);
+        let log = self.log;
+        let children = self.children(&family)?;
+        let hosts = self.hosts(kind)?;
         for table in self.tables.iter().filter(|table| table.is(family.parent)) {
             rows(table, log, |row| {
                 let mut own = Vec::new();
@@ -111,7 +113,8 @@ impl<'t> CsvJoin<'t> {
                     own.extend(&found.rows);
                 }
                 row.count_as_read(log);
-                let (location, registrars) = (row.location(), &self.registrars);
+                let location = row.location();
+                let registrars = &self.registrars;
                 let assembly = ObjectRows {
                     row: &row,
                     children: &own,
@@ -190,7 +193,8 @@ impl<'t> CsvJoin<'t> {
 
     /// Reports the rows of the tables that belong to no kind.
     pub fn report_other_tables(&self) -> Result<(), SourceError> {
-        let (log, families) = (self.log, RecordKind::ALL.map(table_group));
+        let log = self.log;
+        let families = RecordKind::ALL.map(table_group);
         let known = || families.iter().flat_map(|family| family.children.iter().chain([&family.parent]));
         for table in
             self.tables.iter().filter(|table| log.is_enabled() && !known().any(|name| table.is(name)))

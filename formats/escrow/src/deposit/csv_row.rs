@@ -64,7 +64,8 @@ pub(super) fn rows<'t, E: From<SourceError>>(
                 *end += cell.len() as u32;
                 Some(*end)
             };
-            let (text, ends) = (cells.concat().into(), cells.iter().scan(0, end).collect());
+            let text = cells.concat().into();
+            let ends = cells.iter().scan(0, end).collect();
             let row = Row {
                 table,
                 file,
@@ -96,7 +97,9 @@ impl Row<'_> {
 
     /// A separator without quotes around it moves all later values to the wrong fields.
     pub fn check_width(&self) -> Result<(), RecordError> {
-        let (cells, fields, table) = (self.ends.len(), self.table.fields.len(), &self.table);
+        let cells = self.ends.len();
+        let fields = self.table.fields.len();
+        let table = &self.table;
         if cells == fields {
             return Ok(());
         }

@@ -230,8 +230,8 @@ impl CsvDepositWriter {
             ObjectRecord::Reserved(reserved) => {
                 let state = name_state(&reserved.state).unwrap_or_default();
                 let idn = reserved.idn.as_ref();
-                let (unicode, table) =
-                    (idn.and_then(|idn| idn.unicode_name.as_ref()), idn.map(|idn| &idn.table));
+                let unicode = idn.and_then(|idn| idn.unicode_name.as_ref());
+                let table = idn.map(|idn| &idn.table);
                 self.row(
                     "NNDN",
                     &[&reserved.name, state, &time(reserved.created), text(unicode), text(table)],
@@ -301,13 +301,17 @@ impl CsvDepositWriter {
         else {
             return Ok(());
         };
-        let (requested, action, expiry) = (requested.to_string(), action.to_string(), time(*expiry));
+        let requested = requested.to_string();
+        let action = action.to_string();
+        let expiry = time(*expiry);
         let cells = [name, status, gaining, &requested, acting, &action, &expiry];
         self.row(table, if table == "domainTransfer" { &cells } else { &cells[..6] })
     }
 
     fn domain(&mut self, domain: &DomainRecord) -> Result<(), SourceError> {
-        let (name, meta, idn) = (domain.name.as_str(), &domain.past, domain.idn.as_ref());
+        let name = domain.name.as_str();
+        let meta = &domain.past;
+        let idn = domain.idn.as_ref();
         self.row(
             "domain",
             &[
@@ -376,7 +380,8 @@ impl CsvDepositWriter {
     }
 
     fn contact(&mut self, contact: &ContactRecord) -> Result<(), SourceError> {
-        let (id, meta) = (contact.id.as_str(), &contact.past);
+        let id = contact.id.as_str();
+        let meta = &contact.past;
         let [(voice, voice_ext), (fax, fax_ext)] = [&contact.voice, &contact.fax].map(phone);
         self.row(
             "contact",
@@ -412,7 +417,8 @@ impl CsvDepositWriter {
 
     fn registrar(&mut self, registrar: &RegistrarRecord) -> Result<(), SourceError> {
         let iana = registrar.iana_id.map(|id| id.to_string()).unwrap_or_default();
-        let (created, updated) = (time(registrar.created), time(registrar.updated));
+        let created = time(registrar.created);
+        let updated = time(registrar.updated);
         let nowhere = AddressRecord::default();
         let mut cells = vec![registrar.id.as_str(), &registrar.name, &iana, text(registrar.status.as_ref())];
         cells.extend(address_cells(registrar.address.as_ref().unwrap_or(&nowhere)));
@@ -441,6 +447,7 @@ fn phone(phone: &Option<PhoneRecord>) -> (&str, &str) {
 /// Three lines of street, city, state, postal code, country.
 fn address_cells(address: &AddressRecord) -> [&str; 7] {
     let line = |n: usize| address.street.get(n).map_or("", String::as_str);
-    let (state, code) = (text(address.state.as_ref()), text(address.postal_code.as_ref()));
+    let state = text(address.state.as_ref());
+    let code = text(address.postal_code.as_ref());
     [line(0), line(1), line(2), &address.city, state, code, &address.country]
 }

@@ -81,7 +81,8 @@ impl<'t> ObjectRows<'_, 't> {
 
     /// `field`: the one that has the status.
     fn meta(&self, statuses: &str, field: &str) -> Result<RecordMeta, RecordError> {
-        let (row, at) = (self.row, self.at);
+        let row = self.row;
+        let at = self.at;
         let mut meta = RecordMeta {
             roid: Some(row.required("rdeCsv:fRoid")?),
             registrar: self.registrar_id("rdeCsv:fClID")?,
@@ -199,7 +200,8 @@ impl<'t> ObjectRows<'_, 't> {
         dedup(&mut domain.rgp, |rgp| (rgp.status.clone(), rgp.until, rgp.years), |rgp| rgp.until.is_none());
         dedup(&mut domain.hosts, Clone::clone, |_| true);
         self.read_children("domainNameServersAddresses", |row| {
-            let (name, address) = (row.required("csvHost:fName")?, row.get("csvHost:fAddr"));
+            let name = row.required("csvHost:fName")?;
+            let address = row.get("csvHost:fAddr");
             match domain.attributes.iter_mut().find(|server| server.name.eq_ignore_ascii_case(&name)) {
                 Some(server) => server.addresses.extend(address),
                 None => {
@@ -225,7 +227,8 @@ impl<'t> ObjectRows<'_, 't> {
     }
 
     fn registrar(&self) -> Result<RegistrarRecord, RecordError> {
-        let (row, at) = (self.row, self.at);
+        let row = self.row;
+        let at = self.at;
         Ok(RegistrarRecord {
             id: self.registrar_id("csvRegistrar:fId")?,
             name: row

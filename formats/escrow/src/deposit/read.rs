@@ -32,7 +32,8 @@ pub(crate) struct Deposit {
 impl Deposit {
     /// Reads as much of the file as is needed to know which model it uses.
     pub fn open(xml: &InputFile) -> Result<Deposit, SourceError> {
-        let (mut elements, log) = (XmlReader::open(xml)?, Diagnostics::default());
+        let mut elements = XmlReader::open(xml)?;
+        let log = Diagnostics::default();
         let watermark = read_prologue(&mut elements, &xml.path, &log)?;
         let mut deposit = Deposit { xml: xml.clone(), watermark, tables: None, registrars: BTreeMap::new() };
         let mut described = Vec::new();

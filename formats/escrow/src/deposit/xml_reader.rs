@@ -119,7 +119,9 @@ impl XmlReader {
 
     /// Reads everything inside an element whose start tag was just read.
     pub fn read_subtree(&mut self, start: Element) -> Result<Element, SourceError> {
-        let (mut open, mut elements, mut bytes) = (vec![start], 1, 0);
+        let mut open = vec![start];
+        let mut elements = 1;
+        let mut bytes = 0;
         loop {
             if bytes > OBJECT_BYTES_MAX {
                 let limit = OBJECT_BYTES_MAX >> 20;

@@ -88,7 +88,9 @@ impl Cells<'_> {
     pub fn address(&self, prefix: &str) -> Option<AddressRecord> {
         let get = |column: &str| self.get(&format!("{prefix}{column}"));
         let street: Vec<String> = ["street1", "street2", "street3"].into_iter().filter_map(get).collect();
-        let (state, postal_code, country) = (get("state"), get("postal_code"), get("country"));
+        let state = get("state");
+        let postal_code = get("postal_code");
+        let country = get("country");
         if street.is_empty()
             && [&get("city"), &state, &postal_code, &country].iter().all(|part| part.is_none())
         {

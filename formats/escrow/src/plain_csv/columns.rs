@@ -155,7 +155,8 @@ pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, 
 }
 
 fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
-    let (note, class) = (row.get("note"), row.get("price_class"));
+    let note = row.get("note");
+    let class = row.get("price_class");
     let mut state = row.get("state").unwrap_or_default().to_ascii_lowercase();
     match state.as_str() {
         "reserved" | "blocked" | "token" => {}
@@ -184,7 +185,8 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
 
 fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
     let postal = |prefix: &str, is_local| {
-        let (name, org) = (row.get(&format!("{prefix}name")), row.get(&format!("{prefix}org")));
+        let name = row.get(&format!("{prefix}name"));
+        let org = row.get(&format!("{prefix}org"));
         let address = row.address(prefix);
         if name.is_none() && org.is_none() && address.is_none() {
             return None;
@@ -194,7 +196,8 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
     };
     let items =
         |column| row.words(column).iter().map(|item| normalize_keywords::disclosed(item)).collect::<Vec<_>>();
-    let (show, hide) = (items("show"), items("hide"));
+    let show = items("show");
+    let hide = items("hide");
     let disclose = match (show.is_empty(), hide.is_empty()) {
         (true, true) => None,
         (false, true) => Some(DiscloseRecord { show: true, items: show }),
@@ -245,7 +248,8 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
 
 /// `addPeriod until 2026-01-31, 2 years | renewPeriod`, or a list of bare statuses.
 fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, RecordError> {
-    let (text, mut periods) = (row.get("rgp").unwrap_or_default(), Vec::new());
+    let text = row.get("rgp").unwrap_or_default();
+    let mut periods = Vec::new();
     for item in text.split(['|', ';', '\n']).map(str::trim) {
         if normalize_keywords::items(item).all(normalize_keywords::is_rgp_status) {
             let bare =

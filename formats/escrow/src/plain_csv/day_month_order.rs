@@ -55,7 +55,8 @@ pub(super) fn with_year_first(
     order: impl FnOnce() -> Option<DateOrder>,
 ) -> Option<(String, DateOrder)> {
     let (first, second, rest) = parts(text)?;
-    let (order, (year, time)) = (order()?, rest.split_at(4));
+    let order = order()?;
+    let (year, time) = rest.split_at(4);
     let (day, month) = if order == DateOrder::DayFirst { (first, second) } else { (second, first) };
     Some((format!("{year}-{month:02}-{day:02}{time}"), order))
 }
@@ -63,6 +64,8 @@ pub(super) fn with_year_first(
 /// The two numbers before a year of four digits, and the rest from the year on.
 fn parts(text: &str) -> Option<(u8, u8, &str)> {
     let mut parts = text.splitn(3, '/');
-    let (first, second, rest) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?, parts.next()?);
+    let first = parts.next()?.parse().ok()?;
+    let second = parts.next()?.parse().ok()?;
+    let rest = parts.next()?;
     (rest.bytes().take_while(u8::is_ascii_digit).count() == 4).then_some((first, second, rest))
 }

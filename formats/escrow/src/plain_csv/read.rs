@@ -40,7 +40,9 @@ pub(super) fn objects<E: From<SourceError>>(
     log: &Diagnostics,
     visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
 ) -> Result<(), E> {
-    let (kind, file, part) = (table.kind, table.name(), table.census_key());
+    let kind = table.kind;
+    let file = table.name();
+    let part = table.census_key();
     let mut reader = open(table, has_nulls)?;
     let mut lines = match &table.sheet {
         _ if !log.is_enabled() => LineCensus::default(),
@@ -50,7 +52,8 @@ pub(super) fn objects<E: From<SourceError>>(
     lines.take(reader.header_line(), 1);
     log.found(&part, lines.count());
     log.skipped(&part, lines.take(0, reader.header_line()));
-    let (columns, header) = (reader.columns(), reader.header().to_vec());
+    let columns = reader.columns();
+    let header = reader.header().to_vec();
     let key = if matches!(kind, RecordKind::Registrar | RecordKind::Contact) { "id" } else { "name" };
     if header.is_empty() {
         log.ignored(&FileLocation { file: file.clone(), line: 0 }, format!("{part}, which is empty"));
@@ -59,7 +62,8 @@ pub(super) fn objects<E: From<SourceError>>(
     let date_order = &|| *order;
     for row in reader.by_ref() {
         let line = row.as_ref().map_or_else(|error| error.line.unwrap_or(0), |row| row.line);
-        let (location, mut span) = (FileLocation { file: file.clone(), line }, 1);
+        let location = FileLocation { file: file.clone(), line };
+        let mut span = 1;
         let object = match row {
             Err(error) if error.is_fatal => return Err(SourceError::from_table(&file, error).into()),
             Err(error) => Err(RecordError::Row(error)),

@@ -23,7 +23,8 @@ fn read(files: &[(&str, &[u8])]) -> ReadResult {
     let folder = folder(files);
     let source = RecordSource::open(folder.path()).unwrap();
     assert_eq!(source.format(), DataFormat::Cocca);
-    let (mut objects, mut errors) = (Vec::new(), Vec::new());
+    let mut objects = Vec::new();
+    let mut errors = Vec::new();
     let audit = source.audit::<SourceError>(|found| {
         match found.object {
             Ok(object) => objects.push(object),
@@ -128,7 +129,8 @@ fn reads_export_saved_by_spreadsheet() {
     let saved = "\u{feff}Domains\r\n\r\nRegistrant Name;NAME;Registrar ID;Expiry Date;registrant_contact_id\r\n\
         Zoé;a.test;alpha;31.01.2028;c-1\r\n;;;;\r\n";
     let saved: Vec<u8> = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let (clean, saved) = (read(&[("Domains.csv", clean.as_bytes())]), read(&[("DOMAINS.CSV", &saved)]));
+    let clean = read(&[("Domains.csv", clean.as_bytes())]);
+    let saved = read(&[("DOMAINS.CSV", &saved)]);
     assert_eq!(clean.names(), ["c-1", "a.test"]);
     assert_eq!(saved.objects, clean.objects);
 }

@@ -137,8 +137,8 @@ fn a_sponsor_can_be_named_by_its_iana_id() {
 #[test]
 fn any_character_can_be_the_separator() {
     for (written, separator) in [("&#9;", "\t"), ("|", "|"), ("§", "§")] {
-        let (attributes, rows) =
-            (format!("name='domain' sep='{written}'"), DOMAINS.2.replace(',', separator));
+        let attributes = format!("name='domain' sep='{written}'");
+        let rows = DOMAINS.2.replace(',', separator);
         assert_eq!(read(deposit(&[(&attributes, FIELDS, &rows)])).domain("b.test").past.registrar, "alpha");
     }
 }
@@ -149,7 +149,8 @@ fn reads_ds_record_with_key_data() {
     let fields = fields.map(|field| format!("csvDomain:f{field}")).join(" ");
     let rows = "a.test,59409,13,2,00ea,257,3,13,AAEC\nb.test,,,,,257,3,13,AAEC\n";
     let read = read(deposit(&[DOMAINS, ("name='dnssec'", &fields, rows)]));
-    let (with_ds, with_key) = (read.domain("a.test"), read.domain("b.test"));
+    let with_ds = read.domain("a.test");
+    let with_key = read.domain("b.test");
     assert_eq!(
         (with_ds.ds[0].key_tag, with_ds.ds[0].digest.as_str(), with_ds.keys.len()),
         (59409, "00EA", 0)

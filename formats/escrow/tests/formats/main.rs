@@ -30,7 +30,8 @@ struct ReadResult {
 impl ReadResult {
     /// Fails unless the census agrees with the readers.
     fn from_source(source: &RecordSource) -> Result<ReadResult, SourceError> {
-        let (mut objects, mut errors) = (Vec::new(), Vec::new());
+        let mut objects = Vec::new();
+        let mut errors = Vec::new();
         let audit = source.audit::<SourceError>(|found| {
             match found.object {
                 Ok(object) => objects.push(object),

@@ -81,7 +81,8 @@ fn infers_date_order_from_other_rows() {
             format!("name,registrar,expiry,created,updated\na.test,alpha,03/04/2030 1:30 PM,{created}\n");
         folder(&[("domains.csv", rows)])
     };
-    let (british, american) = (read(beside("25/01/2020,")), read(beside("1/25/2020,")));
+    let british = read(beside("25/01/2020,"));
+    let american = read(beside("1/25/2020,"));
     assert_eq!(british.domain("a.test").expiry, time("2030-04-03T13:30:00Z"));
     assert_eq!(american.domain("a.test").expiry, time("2030-03-04T13:30:00Z"));
     american.assert_notices(&["assumed: in dates with slashes, the month comes first"]);
@@ -255,7 +256,8 @@ fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
         zip.start_file(name, SimpleFileOptions::default()).unwrap();
         zip.write_all(xml.as_bytes()).unwrap();
     };
-    let (mut listed, mut links) = (String::new(), String::new());
+    let mut listed = String::new();
+    let mut links = String::new();
     for (n, (name, text)) in sheets.iter().enumerate() {
         let cell = |cell: &str| format!("<c t='inlineStr'><is><t>{cell}</t></is></c>");
         let row = |row: &str| format!("<row>{}</row>", row.split(',').map(cell).collect::<String>());

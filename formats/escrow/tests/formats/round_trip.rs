@@ -189,7 +189,8 @@ fn object() -> impl Strategy<Value = ObjectRecord> {
     });
     let registrar = (word(), text(), option::of(address()), option::of(1..9999u32)).prop_map(
         |(id, name, address, iana_id)| {
-            let (phone, status) = (Some("+31.201234567".into()), Some("ok".into()));
+            let phone = Some("+31.201234567".into());
+            let status = Some("ok".into());
             ObjectRecord::Registrar(Box::new(RegistrarRecord {
                 id,
                 name,

@@ -102,7 +102,8 @@ fn a_missing_host_and_a_wrong_count_are_named() {
 #[test]
 fn the_schema_check_agrees_with_libxml2() {
     let Some(schema) = shared_sample("xsd/driver-rde.xsd") else { return };
-    let (folder, lines) = (tempfile::tempdir().unwrap(), VALID.lines().collect::<Vec<_>>());
+    let folder = tempfile::tempdir().unwrap();
+    let lines = VALID.lines().collect::<Vec<_>>();
     let mut variants = Vec::new();
     for (index, line) in
         lines.iter().enumerate().filter(|(_, line)| line.contains("</") || line.contains("/>"))
@@ -132,8 +133,9 @@ fn the_schema_check_agrees_with_libxml2() {
     let Ok(output) = xmllint.current_dir(folder.path()).output() else {
         return println!("SKIPPED: no xmllint");
     };
-    let (verdicts, mut wrong, mut valid) =
-        (String::from_utf8_lossy(&output.stderr).into_owned(), Vec::new(), 0);
+    let verdicts = String::from_utf8_lossy(&output.stderr).into_owned();
+    let mut wrong = Vec::new();
+    let mut valid = 0;
     let accepted: BTreeSet<&str> =
         verdicts.lines().filter_map(|line| line.strip_suffix(" validates")).collect();
     // the schema allows an empty digest, and libxml2 skips what isn't base64

@@ -95,7 +95,8 @@ fn every_encoding_gives_the_same_text() {
         r#"<registrar xmlns="urn:ietf:params:xml:ns:rdeRegistrar-1.0"><id>mueller</id><name>{name}</name></registrar>"#
     );
     let text = deposit(&registrar.repeat(1000));
-    let (wide, latin) = (text.replace("UTF-8", "UTF-16"), text.replace("UTF-8", "ISO-8859-1"));
+    let wide = text.replace("UTF-8", "UTF-16");
+    let latin = text.replace("UTF-8", "ISO-8859-1");
     let latin1 = |text: &str| text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<_>>();
     let invalid: &[&str] = &["assumed: the encoding that the file's bytes show"];
     for (bytes, notices) in [

@@ -76,7 +76,8 @@ impl Canvas {
 
     /// Breaks a text into lines, at spaces where it can.
     pub fn wrap(&self, text: &str, style: Style, width: f32) -> Vec<String> {
-        let (mut lines, mut line) = (Vec::new(), String::new());
+        let mut lines = Vec::new();
+        let mut line = String::new();
         for c in text.chars() {
             line.push(c);
             if c != ' ' && self.width(&line, style) > width {
@@ -112,7 +113,8 @@ impl Canvas {
     /// EPC069-12 asks for error correction level M. The caller leaves a margin around it.
     pub fn qr_code(&mut self, x: f32, y: f32, side: f32, text: &str) -> Result<(), PdfError> {
         let code = QrCode::with_error_correction_level(text, EcLevel::M).map_err(|_| PdfError::QrCode)?;
-        let (modules, width) = (code.to_colors(), code.width());
+        let modules = code.to_colors();
+        let width = code.width();
         let unit = side / width as f32;
         let dark = modules.iter().enumerate().filter(|(_, color)| **color == Color::Dark);
         let boxes =
@@ -133,8 +135,8 @@ impl Canvas {
             for mark in marks {
                 match mark {
                     Mark::Text { x, y, style, text } => {
-                        let (start, font) =
-                            (Point::from_xy(*x, *y), fonts[usize::from(style.is_bold)].clone());
+                        let start = Point::from_xy(*x, *y);
+                        let font = fonts[usize::from(style.is_bold)].clone();
                         surface.set_fill(fill(style.gray));
                         surface.draw_glyphs(start, &self.glyphs(text, *style), font, text, style.size, false);
                     }

@@ -139,7 +139,8 @@ impl Writer<'_> {
             self.property(RIGHT, "due", &self.date(self.invoice.due()));
         }
         if !self.invoice.is_advance() {
-            let (first, last) = (self.date(month.start()), self.date(month.next().start().plus_ms(-1)));
+            let first = self.date(month.start());
+            let last = self.date(month.next().start().plus_ms(-1));
             self.property(RIGHT, "period", &format!("{first} – {last}"));
         }
         if let Some(of) = self.invoice.corrects {
@@ -200,7 +201,8 @@ impl Writer<'_> {
             }
             let rate =
                 if self.invoice.tax == TaxTreatment::Standard { self.rate(item.rate) } else { "–".into() };
-            let (quantity, sum) = (self.language.number(&count.to_string()), item.price * i64::from(*count));
+            let quantity = self.language.number(&count.to_string());
+            let sum = item.price * i64::from(*count);
             self.row(BODY, &lines, [quantity, self.amount(item.price), rate, self.amount(sum)]);
         }
     }
@@ -271,7 +273,8 @@ impl Writer<'_> {
         self.make_room(11.0 * LINE);
         self.canvas.rule((LEFT, RIGHT), self.y - 8.0, 0);
         self.y += LINE;
-        let (reference, right) = (PaymentReference::Invoice(*number), RIGHT - QR_SIDE - 24.0);
+        let reference = PaymentReference::Invoice(*number);
+        let right = RIGHT - QR_SIDE - 24.0;
         if let Some(payload) = epc_payload(seller, *currency, Some(*payable), reference) {
             self.canvas.qr_code(RIGHT - QR_SIDE, self.y - 8.0, QR_SIDE, &payload)?;
             self.canvas.text_right((RIGHT, QR_SIDE), self.y + QR_SIDE + 10.0, SMALL, &self.t("scan"));

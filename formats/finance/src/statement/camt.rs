@@ -31,7 +31,8 @@ fn invalid(node: Node<'_, '_>, problem: impl Into<String>) -> StatementError {
 
 /// The tree is built by recursion, so its depth is checked first.
 fn ensure_shallow(xml: &str) -> Result<(), StatementError> {
-    let (mut reader, mut depth) = (quick_xml::Reader::from_str(xml), 0_usize);
+    let mut reader = quick_xml::Reader::from_str(xml);
+    let mut depth = 0_usize;
     loop {
         match reader.read_event().map_err(|error| StatementError::Xml(error.to_string()))? {
             Event::Start(_) if depth == DEPTH_MAX => return Err(StatementError::NotCamt),
@@ -51,7 +52,8 @@ pub fn parse(xml: &str) -> Result<BankStatement, StatementError> {
     let message = named("BkToCstmrStmt")
         .find(|message| find(*message, "Stmt").is_some())
         .ok_or(StatementError::NotCamt)?;
-    let (mut statement, mut pending) = (BankStatement::default(), 0);
+    let mut statement = BankStatement::default();
+    let mut pending = 0;
     for entry in children(message, "Stmt").flat_map(|part| children(part, "Ntry")) {
         if text(entry, &["Sts/Cd", "Sts"]).is_some_and(|status| status != "BOOK") {
             pending += 1;
@@ -120,7 +122,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
         let found = amount(find(*part, "Amt").or_else(|| find(*part, "AmtDtls/TxAmt/Amt"))?).ok()?;
         (found.currency == booked.currency).then(|| found.units * sign(*part).unwrap_or(direction))
     };
-    let (total, reference) = (booked.units * direction, own(entry, "AcctSvcrRef"));
+    let total = booked.units * direction;
+    let reference = own(entry, "AcctSvcrRef");
     let adds_up =
         |shares: &Vec<i64>| shares.iter().map(|units| i128::from(*units)).sum::<i128>() == total.into();
     match parts.iter().map(share).collect::<Option<Vec<_>>>().filter(adds_up) {

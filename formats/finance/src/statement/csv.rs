@@ -64,8 +64,10 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
             return Err(StatementError::Line { line: reader.header_line(), problem });
         }
     }
-    let (mut statement, mut pending) = (BankStatement::default(), 0);
-    let (has_amount, has_direction) = (reader.has("amount"), reader.has("direction"));
+    let mut statement = BankStatement::default();
+    let mut pending = 0;
+    let has_amount = reader.has("amount");
+    let has_direction = reader.has("direction");
     for row in reader.by_ref() {
         let row = row?;
         if is_any(NOT_BOOKED, row.get("status")) {

@@ -94,7 +94,8 @@ fn damaged_files_are_read_or_refused() {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (state >> 33) as usize % max
     };
-    let (mut accepted, mut refused) = (0, 0);
+    let mut accepted = 0;
+    let mut refused = 0;
     for round in 0..600 {
         let mut bytes = [CAMT, CSV][round % 2].as_bytes().to_vec();
         let at = below(bytes.len());

@@ -43,7 +43,8 @@ impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn reencrypt(self) {
         let mut job = self.leader_job("reencryption", SPEC);
-        let (progress, mut reached) = (job.progress(), None);
+        let progress = job.progress();
+        let mut reached = None;
         loop {
             if job.wait().await.was_interrupted {
                 reached = None;

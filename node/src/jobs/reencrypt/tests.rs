@@ -58,17 +58,22 @@ impl Fixture {
         }));
         for (name, data) in [("test", DataModel::Maximum), ("example", DataModel::Minimum)] {
             let policy = Policy { data, ..Policy::default() };
-            let (name, roid_suffix) = (name.into(), "TEST".into());
+            let name = name.into();
+            let roid_suffix = "TEST".into();
             fixture.run(Command::TldCreate(Box::new(TldCreate { name, roid_suffix, policy })));
         }
         fixture.activate(1);
         let password =
             password_hash::seal(&fixture.keys, "main", "alpha", ([1; 16], random()), "alpha-secret").unwrap();
         let profile = RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() };
-        let (handle, certificate, allow_from, sessions_max) = ("Alpha".into(), None, Vec::new(), 100);
+        let handle = "Alpha".into();
+        let certificate = None;
+        let allow_from = Vec::new();
+        let sessions_max = 100;
         let create = RegistrarCreate { handle, profile, password, certificate, allow_from, sessions_max };
         fixture.run(Command::RegistrarCreate(Box::new(create)));
-        let (random, secret) = (([1; 16], random()), TotpSecret::new([5; TOTP_SECRET_LEN]));
+        let random = ([1; 16], random());
+        let secret = TotpSecret::new([5; TOTP_SECRET_LEN]);
         let password = auth::seal_password(&fixture.keys, "main", "ada", random, "ada-long-secret").unwrap();
         let codes = auth::seal_totp_secret(&fixture.keys, "main", "ada", [6; 12], &secret).unwrap();
         fixture.run(Command::UserAdd(Box::new(UserAdd {

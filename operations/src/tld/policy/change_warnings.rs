@@ -43,11 +43,13 @@ pub(crate) fn hidden_price_increases(
     new: &Policy,
     now: Timestamp,
 ) -> Result<Vec<String>, StorageError> {
-    let (before, mut warnings) = (tld::payers(view, old)?, Vec::new());
+    let before = tld::payers(view, old)?;
+    let mut warnings = Vec::new();
     if before.is_empty() {
         return Ok(warnings);
     }
-    let (was, is) = (old.notice_days, new.notice_days);
+    let was = old.notice_days;
+    let is = new.notice_days;
     if is.create < was.create || is.renew < was.renew {
         warnings.push("Later price increases will need less notice than registrars can count on now.".into());
     }
@@ -64,7 +66,8 @@ pub(crate) fn hidden_price_increases(
             Promotion { until: running.until, ..one.clone() } == *running && one.until >= running.until
         };
         if !new.promotion.iter().any(is_kept) {
-            let (name, last) = (&running.name, running.until.plus_ms(-1).date());
+            let name = &running.name;
+            let last = running.until.plus_ms(-1).date();
             warnings
                 .push(format!("The promotion {name} is running, and registrars count on it until {last}."));
         }
@@ -87,7 +90,8 @@ pub(crate) fn open_periods(policy: &Policy, now: Timestamp) -> Vec<String> {
     let early = policy.early_access.iter().map(|early| (early.from, early.until(), "early access"));
     let mut steps: Vec<_> = phases.chain(early).collect();
     steps.sort_unstable();
-    let (mut warnings, mut covered) = (Vec::new(), Timestamp(now.0 - now.0 % 1000));
+    let mut warnings = Vec::new();
+    let mut covered = Timestamp(now.0 - now.0 % 1000);
     for (begins, ends, name) in steps {
         if covered < begins {
             let [from, until] = [covered, begins].map(|at| at.to_string().replace(".000", ""));
@@ -118,7 +122,8 @@ pub(crate) fn publication(
     old: Option<&Policy>,
     new: &Policy,
 ) -> Result<Vec<String>, StorageError> {
-    let (servers, mut warnings) = (&new.dns.servers, Vec::new());
+    let servers = &new.dns.servers;
+    let mut warnings = Vec::new();
     if servers.is_empty() || old.is_some_and(|old| old.dns.servers == *servers) {
         return Ok(warnings);
     }

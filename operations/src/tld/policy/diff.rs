@@ -73,7 +73,9 @@ fn changed_keys(old: &Policy, new: &Policy) -> Vec<(&'static PolicyKey, PolicyCh
     let mut changes = Vec::new();
     for (key, ((_, old), (_, new))) in KEYS.iter().zip(old.pairs().into_iter().zip(new.pairs())) {
         if old != new {
-            let (rows, old, new) = (changed_rows(&old, &new), abbreviate(old), abbreviate(new));
+            let rows = changed_rows(&old, &new);
+            let old = abbreviate(old);
+            let new = abbreviate(new);
             let new = match rows.len().div_ceil(2) {
                 _ if old != new => new,
                 0 => "in another order".to_owned(),
@@ -169,7 +171,8 @@ fn price_change(kind: &BuyerSegment, change: &PriceChange, old: &Policy, now: Ti
         price.map_or_else(|| "none".to_owned(), |money| money.currency.format_amount(money.units))
     };
     let who = kind.registrar.as_deref().or(kind.group.as_deref());
-    let (what, who) = (change.describe(), who.map(|who| format!(", {who}")).unwrap_or_default());
+    let what = change.describe();
+    let who = who.map(|who| format!(", {who}")).unwrap_or_default();
     let (column, rest) = what.split_at(change.column.as_str().len());
     let days = (change.from.0 - now.0) / 86_400_000;
     let from = change.from.to_string().replace(".000Z", "Z");

@@ -27,7 +27,8 @@ impl PolicyTables {
         old: Option<&Policy>,
         texts: &BTreeMap<String, String>,
     ) -> Result<PolicyTables, ApiError> {
-        let (mut read, mut tables) = (PolicyTables::default(), Vec::new());
+        let mut read = PolicyTables::default();
+        let mut tables = Vec::new();
         if let Some(old) = old {
             file.policy.keep_table_versions(old);
         }

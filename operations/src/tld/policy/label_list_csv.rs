@@ -66,7 +66,8 @@ impl LabelFile<'_> {
             return found;
         };
         let mut add = |row: &TableRow| {
-            let (label, tld) = (label_list_columns::normalize_label(row.get("label"), self.tld), self.tld);
+            let label = label_list_columns::normalize_label(row.get("label"), self.tld);
+            let tld = self.tld;
             if label.contains('.') || DomainName::parse(&format!("{label}.{tld}")).is_err() {
                 return Err(LabelRowError::InvalidLabel(label));
             }
@@ -110,7 +111,8 @@ pub(crate) fn parse_reservation(
     label: &str,
     row: &TableRow,
 ) -> Result<(ReservationType, String), LabelRowError> {
-    let (word, note) = (row.get("kind"), row.exact("note"));
+    let word = row.get("kind");
+    let note = row.exact("note");
     let Some((_, kind)) = KINDS.iter().find(|(known, _)| spreadsheet::same_word(known, word)) else {
         return Err(LabelRowError::UnknownKind { label: label.into(), kind: word.into() });
     };

@@ -100,7 +100,8 @@ impl ListDiff {
     fn add_rows(&mut self, label: &str, was: &ListEntry, is: &ListEntry) {
         let class = |listed: &ListEntry| listed.class.as_ref().map(|class| format!("class {class}"));
         let restriction = |listed: &ListEntry| {
-            let (kind, note) = (listed.kind?, &listed.note);
+            let kind = listed.kind?;
+            let note = &listed.note;
             Some(if note.is_empty() { kind.to_string() } else { format!("{kind}, {note:?}") })
         };
         self.premium.add(label, [was, is].map(class));
@@ -128,7 +129,8 @@ impl ListDiff {
     }
 
     pub fn for_command(view: &View, apply: &PolicyApply) -> Result<ListDiff, StorageError> {
-        let (mut summary, (tld, _)) = (ListDiff::default(), apply.policy.parts());
+        let mut summary = ListDiff::default();
+        let (tld, _) = apply.policy.parts();
         each_change(view, apply, |label, was, is| summary.add(view, tld, label, [was, is]))?;
         Ok(summary)
     }
@@ -166,7 +168,8 @@ fn each_change(
     let stored = tld.map(|tld| tld::label_entries(view, tld, String::new())).transpose()?;
     let mut stored = stored.into_iter().flatten().peekable();
     for entry in tld::staged_entries(view, number, String::new()) {
-        let ((label, is), mut was) = (entry?, ListEntry::default());
+        let (label, is) = entry?;
+        let mut was = ListEntry::default();
         while let Some(old) = stored.next_if(|old| !old.as_ref().is_ok_and(|(known, _)| *known > label)) {
             let (known, old) = old?;
             if known == label {
@@ -180,7 +183,8 @@ fn each_change(
 
 /// The differences between two versions of a TLD's lists.
 pub(crate) fn between(old: &tld::LabelLists, new: &tld::LabelLists) -> Vec<PolicyChange> {
-    let (mut summary, unlisted) = (ListDiff::default(), ListEntry::default());
+    let mut summary = ListDiff::default();
+    let unlisted = ListEntry::default();
     for label in BTreeSet::from_iter(old.keys().chain(new.keys())) {
         let [was, is] = [old, new].map(|lists| lists.get(label).unwrap_or(&unlisted));
         summary.add_rows(label, was, is);

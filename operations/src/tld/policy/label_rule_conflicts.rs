@@ -28,7 +28,8 @@ pub(super) fn find(
         return Ok(Vec::new());
     }
     let before = idn::table_set(view, &old.idn)?;
-    let (mut invalid, mut by_index) = (Rows::default(), BTreeMap::<String, Vec<DomainName>>::new());
+    let mut invalid = Rows::default();
+    let mut by_index = BTreeMap::<String, Vec<DomainName>>::new();
     for item in tld::domains(view, tld) {
         let (name, _) = item?;
         let label = unicode_label(&name);

@@ -72,7 +72,8 @@ pub fn read_policy(text: &str) -> PolicyFile {
 impl PolicyFile {
     /// Reads the value of a key, or records its errors.
     fn read_key(&mut self, text: &str, key: &str, value: Spanned<DeValue<'_>>) {
-        let (read, mut reader) = (to_spanned(&value), PolicyReader::default());
+        let read = to_spanned(&value);
+        let mut reader = PolicyReader::default();
         if self.policy.read(key, &read, &mut reader) {
             if reader.gave_up {
                 self.unparsed.push(key.to_owned());

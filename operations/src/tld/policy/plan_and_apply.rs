@@ -215,7 +215,8 @@ fn compare(
     let notices = std::mem::take(&mut lists.notices);
     drop(lists);
     diagnostics.extend(stage_long_lists::needs_level(file, &entries, feature_level::current(view)?));
-    let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
+    let before = old.as_ref().map(|old| &old.policy);
+    let at = Timestamp(view.header().state_time);
     diagnostics.extend(state_conflicts::find(view, by, &name, before, file)?);
     if !diagnostics.is_empty() {
         return Ok(Err(diagnostics));
@@ -239,7 +240,8 @@ fn compare(
     let (notified, early) =
         before.map_or(Ok((0, None)), |old| change_warnings::price_notices(view, old, &file.policy))?;
     needs.extend(early.map(|early| format!("--reason, because {early}")));
-    let (mut labels, unlisted) = (ListDiff::default(), ListEntry::default());
+    let mut labels = ListDiff::default();
+    let unlisted = ListEntry::default();
     for (label, is) in &entries {
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }

@@ -30,14 +30,14 @@ impl PolicyLists {
             }
             texts.get_key_value(name)
         };
-        let (premium, reserved) = (source("premium", &file.premium), source("reserved", &file.reserved));
+        let premium = source("premium", &file.premium);
+        let reserved = source("reserved", &file.reserved);
         let tld = file.tld.as_deref().unwrap_or_default();
-        let (diagnostics, notices) = (&mut lists.diagnostics, &mut lists.notices);
+        let diagnostics = &mut lists.diagnostics;
+        let notices = &mut lists.notices;
         if let Some((name, text)) = premium {
-            let (list, class) =
-                (LabelFile { name, text, tld }, |label: &str, row: &spreadsheet::TableRow| {
-                    parse_class(file, label, row)
-                });
+            let list = LabelFile { name, text, tld };
+            let class = |label: &str, row: &spreadsheet::TableRow| parse_class(file, label, row);
             lists.premium = Some(list.read(&label_list_columns::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {

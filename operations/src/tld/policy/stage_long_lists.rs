@@ -44,7 +44,8 @@ impl Query for ShowListProgress {
         let Some((_, change)) = tld::list_change(&context.view().await?, &tld)? else {
             return Ok(ListProgress::default());
         };
-        let (labels, is_applied) = (change.upload.labels, matches!(change.state, ListState::Committed(_)));
+        let labels = change.upload.labels;
+        let is_applied = matches!(change.state, ListState::Committed(_));
         let done = if is_applied { labels.saturating_sub(change.stored) } else { change.stored };
         Ok(ListProgress { labels, done, is_applied })
     }

@@ -17,7 +17,8 @@ pub(crate) fn find(
     old: Option<&Policy>,
     file: &PolicyFile,
 ) -> Result<Vec<FileDiagnostic>, ApiError> {
-    let (new, now) = (&file.policy, Timestamp(view.header().state_time));
+    let new = &file.policy;
+    let now = Timestamp(view.header().state_time);
     let mut diagnostics = file.locate(
         &[new.conflicts(view, old, now)?, new.dns.record_errors(view, tld)?, lints::check(old, new, now)]
             .concat(),

@@ -19,7 +19,8 @@ fn servers(f: &mut Formatter<'_>, all: &[SocketAddr], key: Option<&str>) -> fmt:
 
 impl fmt::Display for BindConfig<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (server, own) = (self.0, self.0.directory());
+        let server = self.0;
+        let own = self.0.directory();
         writeln!(
             f,
             "{}\noptions {{\n    directory \"{}\";",
@@ -53,7 +54,9 @@ impl fmt::Display for BindConfig<'_> {
 
 impl BindConfig<'_> {
     fn write_zone(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
-        let (server, name, algorithm) = (self.0, &served.zone.name, served.zone.algorithm.name);
+        let server = self.0;
+        let name = &served.zone.name;
+        let algorithm = served.zone.algorithm.name;
         if server.signs() {
             writeln!(f, "\ndnssec-policy \"zone-{name}\" {{\n    keys {{")?;
             writeln!(f, "        ksk lifetime unlimited algorithm {algorithm};")?;

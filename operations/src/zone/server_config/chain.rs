@@ -142,7 +142,8 @@ impl Chain {
         let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
         let guests =
             |name: &DomainName| Vec::from_iter(self.guests.iter().filter(|guest| guest.serves(name)));
-        let (mut secondaries, mut parents) = (Vec::new(), Vec::new());
+        let mut secondaries = Vec::new();
+        let mut parents = Vec::new();
         match role {
             Role::Signer | Role::Standby => {
                 secondaries.push((&self.own.key, validator.to_vec()));

@@ -32,9 +32,10 @@ fn remotes<'a>(kind: &str, servers: impl IntoIterator<Item = &'a SocketAddr>) ->
 
 impl fmt::Display for KnotConfig<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (server, own) = (self.0, self.0.directory());
-        let (run, storage) =
-            (own.as_deref().unwrap_or("/run/knot"), own.as_deref().unwrap_or("/var/lib/knot"));
+        let server = self.0;
+        let own = self.0.directory();
+        let run = own.as_deref().unwrap_or("/run/knot");
+        let storage = own.as_deref().unwrap_or("/var/lib/knot");
         writeln!(
             f,
             "{}\nserver:\n    listen: {}\n    rundir: \"{run}\"",
@@ -115,7 +116,8 @@ impl KnotConfig<'_> {
     }
 
     fn write_policy(&self, f: &mut Formatter<'_>, served: &ServedZone<'_>) -> fmt::Result {
-        let (name, short_timings) = (&served.zone.name, self.0.short_timings);
+        let name = &served.zone.name;
+        let short_timings = self.0.short_timings;
         if !served.parents.is_empty() {
             let (interval, delay) = if short_timings { ("1", "5") } else { ("10m", "1h") };
             writeln!(

@@ -93,8 +93,10 @@ impl Workflow for GenerateServerConfig {
         let signer = self.signer.unwrap_or(NameServerSoftware::Knot);
         self.validate(signer)?;
         let control = &context.services().control;
-        let (cluster, statuses) = (control.cluster_status().await, control.check_signed_zones().await);
-        let (view, mut warnings) = (context.view().await?, Vec::new());
+        let cluster = control.cluster_status().await;
+        let statuses = control.check_signed_zones().await;
+        let view = context.view().await?;
+        let mut warnings = Vec::new();
         let providers = zone::providers(&view)?;
         let (name, provider) = self.choose(&providers)?;
         let is_guest =
@@ -221,13 +223,15 @@ impl GenerateServerConfig {
         statuses: &[SigningStatus],
         warnings: &mut Vec<String>,
     ) -> Result<Vec<Zone>, ApiError> {
-        let (mut zones, requested) = (Vec::new(), self.requested_algorithms()?);
+        let mut zones = Vec::new();
+        let requested = self.requested_algorithms()?;
         for (name, published) in zone::all(view)?.into_iter().filter(|(name, _)| provider.serves(name)) {
             let Some(published) = published.filter(|zone| zone.serial.is_some()) else {
                 warnings.push(format!("{name} is left out, because it is not published"));
                 continue;
             };
-            let (ttl, own) = (published.dns.ttl_s, published.dns.own_records(&name));
+            let ttl = published.dns.ttl_s;
+            let own = published.dns.own_records(&name);
             let ttls =
                 own.iter().filter_map(|record| record.ttl_s).chain([ttl.ns, ttl.ds, ttl.glue, ttl.negative]);
             let max_ttl_s = ttls.max().unwrap_or_default();
@@ -284,7 +288,8 @@ impl GenerateServerConfig {
             NameServerSoftware::Bind => bind::BindConfig(server).to_string(),
             NameServerSoftware::Nsd => nsd::NsdConfig(server).to_string(),
         };
-        let (role, address) = (server.role.as_str().to_owned(), server.at.to_string());
+        let role = server.role.as_str().to_owned();
+        let address = server.at.to_string();
         ServerConfigFile { name: server.name(), role, address, software, text: Secret::new(text) }
     }
 }

@@ -7,7 +7,9 @@ pub(super) struct NsdConfig<'s>(pub &'s Server<'s>);
 
 impl fmt::Display for NsdConfig<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (server, key, own) = (self.0, self.0.key, self.0.directory());
+        let server = self.0;
+        let key = self.0.key;
+        let own = self.0.directory();
         writeln!(
             f,
             "{}\nserver:\n    ip-address: {}@{}",

@@ -24,9 +24,11 @@ use registry::{
 use std::cmp::Reverse;
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let (mut all, now) = (billing::receivables(&ctx.view)?, ctx.state_time());
+    let mut all = billing::receivables(&ctx.view)?;
+    let now = ctx.state_time();
     all.sort_by_key(|one| {
-        let (overdue, open) = (one.overdue(now), one.open());
+        let overdue = one.overdue(now);
+        let open = one.open();
         (overdue == 0, open == 0, one.currency, Reverse(overdue), Reverse(open), one.account.balance)
     });
     if ctx.query.get("as") == "csv" {
@@ -56,7 +58,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let money = |units| format_money(one.currency, units);
         let unpaid = format!("/invoices?kind=unpaid&registrar={}", found.handle);
         let owed = |units, shown: Inline| if units == 0 { Inline::Muted("–".into()) } else { shown };
-        let (open, overdue) = (one.open(), one.overdue(now));
+        let open = one.open();
+        let overdue = one.overdue(now);
         let open_text = ctx.t_args("billing-open-amount", &[("amount", money(open).into())]);
         table.push(vec![
             Cell::from(Inline::object_link(to, found.profile.name)).sub((open > 0).then_some(open_text)),
@@ -117,7 +120,8 @@ pub fn overview_blocks(ctx: &RequestContext) -> Result<Vec<Block>, PageError> {
 
 /// What waits for the user: overdue invoices, and for staff, payments to assign and months to close.
 pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageError> {
-    let (mut tasks, now) = (Vec::new(), ctx.state_time());
+    let mut tasks = Vec::new();
+    let now = ctx.state_time();
     if !can_open(ctx, "/invoices") {
         return Ok(tasks);
     }
@@ -129,7 +133,8 @@ pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageErr
             TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text, when: Line::default() };
         tasks.extend((count > 0).then_some((now, item)));
     };
-    let (unpaid, tenant) = (billing::unpaid_invoices(&ctx.view)?, ctx.tenant()?);
+    let unpaid = billing::unpaid_invoices(&ctx.view)?;
+    let tenant = ctx.tenant()?;
     let own = unpaid.iter().filter(|(invoice, _)| tenant.covers(invoice.registrar));
     add(
         "overdue",

@@ -82,7 +82,8 @@ fn waiting(
     let rate = |(code, rate): (&String, &String)| {
         Some((Currency::parse(code)?, Decimal::parse(rate)?.millionths()?))
     };
-    let (mut lines, mut currencies) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut currencies = Vec::new();
     for blocked in
         billing::blocked_invoices(&ctx.view, month, &request.rates.iter().filter_map(rate).collect())?
     {
@@ -134,13 +135,15 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let (waiting, currencies) = waiting(&ctx, month, &request)?;
     page.blocks.extend(waiting.map(Block::Card));
-    let (rates, hidden) = (ctx.query.get("rates"), Field::hidden("month", month.to_string()));
+    let rates = ctx.query.get("rates");
+    let hidden = Field::hidden("month", month.to_string());
     if !currencies.is_empty() || !rates.is_empty() {
         let value = currencies.iter().fold(rates.to_owned(), |text, currency| format!("{text} {currency}="));
         let field =
             Field::new("rates", ctx.t("billing-rates"), value.trim()).hint(ctx.t("billing-rates-hint"));
-        let (action, fields, button) =
-            ("/close-month".into(), vec![hidden.clone(), field], ctx.t("billing-rates-apply"));
+        let action = "/close-month".into();
+        let fields = vec![hidden.clone(), field];
+        let button = ctx.t("billing-rates-apply");
         page = page.block(Card::untitled().section(Form {
             action,
             fields,

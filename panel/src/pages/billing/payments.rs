@@ -102,14 +102,16 @@ fn upload_card(ctx: &RequestContext) -> Result<Card, PageError> {
             .kind(FieldKind::Select(options));
         fields.push(field.hint(ctx.t("billing-statement-currency-hint")));
     }
-    let (action, button, hint) =
-        ("/payments/import".into(), ctx.t("billing-review"), ctx.t("billing-import-hint"));
+    let action = "/payments/import".into();
+    let button = ctx.t("billing-review");
+    let hint = ctx.t("billing-import-hint");
     let form = Form { action, fields, button, hint, is_primary: true, ..Form::default() };
     Ok(Card::new("import", ctx.t("billing-import")).section(form))
 }
 
 async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let (context, before) = (ctx.operation_context()?, ctx.query.get("from").parse().ok());
+    let context = ctx.operation_context()?;
+    let before = ctx.query.get("from").parse().ok();
     let mut page = Page::new("payments", ctx.t("menu-payments")).subtitle(ctx.t("billing-payments-lede"));
     if ctx.has_permission(Permission::AccountCredit) {
         page = page.block(upload_card(ctx)?);
@@ -119,10 +121,8 @@ async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
         let title = ctx.t("billing-unassigned");
         page = page.block(Card::new("unassigned", title.clone()).section(table(ctx, title, &waiting)));
     }
-    let (all, title) = (
-        ListBankTransactions { unassigned: false, before }.run(&context).await?,
-        ctx.t("billing-transactions"),
-    );
+    let all = ListBankTransactions { unassigned: false, before }.run(&context).await?;
+    let title = ctx.t("billing-transactions");
     let mut card = match all.is_empty() {
         true => Card::new("transactions", title).section(Line::from(ctx.t("billing-no-transactions"))),
         false => Card::new("transactions", title.clone()).section(table(ctx, title, &all)),
@@ -200,7 +200,8 @@ fn find(ctx: &RequestContext) -> Result<(u64, BankTransactionView), PageError> {
 
 /// Each unpaid invoice, those over this very amount first, and then each account. A value is `clID` or `clID NUMBER`.
 fn targets(ctx: &RequestContext, money: Money) -> Result<Vec<(String, String)>, PageError> {
-    let (mut invoices, mut accounts) = (Vec::new(), Vec::new());
+    let mut invoices = Vec::new();
+    let mut accounts = Vec::new();
     for one in billing::receivables(&ctx.view)?.into_iter().filter(|one| one.currency == money.currency) {
         let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
         let name = &found.profile.name;
@@ -253,7 +254,8 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     };
     page = page.block(Card::new("assign", ctx.t("billing-assign")).section(form));
     if one.status != "ignored" {
-        let (action, hint) = (format!("{}/ignore", path(number)), ctx.t("billing-ignore-hint"));
+        let action = format!("{}/ignore", path(number));
+        let hint = ctx.t("billing-ignore-hint");
         let form = Form { action, hint, button: ctx.t("billing-ignore"), ..Form::default() };
         page = page.block(Card::new("ignore", ctx.t("billing-ignore-title")).section(form));
     }
@@ -267,8 +269,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
 pub async fn assign(ctx: RequestContext) -> PageResult {
     let (transaction, one) = find(&ctx)?;
-    let (page, mut words) =
-        (transaction_page(&ctx, transaction, &one)?, ctx.form.words("target").into_iter());
+    let page = transaction_page(&ctx, transaction, &one)?;
+    let mut words = ctx.form.words("target").into_iter();
     let Some(registrar) = words.next() else {
         return Ok(PageResponse::form_error(page, ctx.t("billing-assign-nothing")));
     };

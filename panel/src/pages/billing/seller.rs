@@ -107,8 +107,10 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn update(ctx: RequestContext) -> PageResult {
-    let (old, form) = (load(&ctx).await?, &ctx.form);
-    let (page, chosen) = (page(&ctx, &old)?, currencies(&ctx, &old)?.1);
+    let old = load(&ctx).await?;
+    let form = &ctx.form;
+    let page = page(&ctx, &old)?;
+    let chosen = currencies(&ctx, &old)?.1;
     let days =
         (ctx.number("invoice_day", "seller-invoice-day"), ctx.number("payment_days", "seller-payment-days"));
     let (invoice_day, payment_days) = match days {
@@ -132,7 +134,8 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     if let Some(currency) = chosen {
         let accounts = bank_accounts.get_or_insert_default();
         accounts.retain(|account| account.currency != currency.as_str());
-        let (bic, bank) = (form.non_empty("bic"), form.non_empty("bank"));
+        let bic = form.non_empty("bic");
+        let bank = form.non_empty("bank");
         accounts.extend(form.non_empty("number").map(|number| BankAccountView {
             currency: currency.to_string(),
             number,

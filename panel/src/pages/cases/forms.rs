@@ -101,7 +101,8 @@ pub async fn open(mut ctx: RequestContext) -> PageResult {
         Ok(received) => received,
         Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
     };
-    let (names, measure) = (listed_names(ctx.form.get("names")), ctx.form.non_empty("measure"));
+    let names = listed_names(ctx.form.get("names"));
+    let measure = ctx.form.non_empty("measure");
     let request = OpenDomainCase {
         names: names.clone(),
         skip_unknown: true,
@@ -201,7 +202,8 @@ fn measure_options(ctx: &RequestContext) -> Result<MeasureOptions, Line> {
 pub async fn act(mut ctx: RequestContext) -> PageResult {
     let upload = merge_upload(&mut ctx);
     let (number, word) = chosen(&ctx)?;
-    let (form, context) = (action_page(&ctx, number, word), ctx.operation_context()?);
+    let form = action_page(&ctx, number, word);
+    let context = ctx.operation_context()?;
     let (options, due) = match upload
         .and_then(|()| measure_options(&ctx))
         .and_then(|options| Ok((options, time(&ctx, "due")?)))
@@ -209,7 +211,8 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
         Ok(parsed) => parsed,
         Err(message) => return Ok(PageResponse::form_error(form, message)),
     };
-    let (names, text) = (listed_names(ctx.form.get("names")), ctx.form.non_empty("text"));
+    let names = listed_names(ctx.form.get("names"));
+    let text = ctx.form.non_empty("text");
     let added = if word == "add" { names.clone() } else { Vec::new() };
     let prepared = match (word, due) {
         ("add", _) => AddCaseDomains { number, names, skip_unknown: true }.prepare(&context).await,

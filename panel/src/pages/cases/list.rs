@@ -13,7 +13,8 @@ use operations::{CASE_QUEUES, CASES_LISTED_MAX, DomainCaseView, ListDomainCases,
 use registry::{cases::Category, view};
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let (domain, category) = (ctx.query.non_empty("domain"), ctx.query.non_empty("category"));
+    let domain = ctx.query.non_empty("domain");
+    let category = ctx.query.non_empty("category");
     let usual = if ctx.is_staff() && domain.is_none() { "staff" } else { "all" };
     let queue = CASE_QUEUES
         .into_iter()

@@ -53,7 +53,8 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 
 /// The report, or the field that is wrong and why.
 fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, String)>, PageError> {
-    let (lines, text) = (listed_names(ctx.form.get("urls")), ctx.form.get("text"));
+    let lines = listed_names(ctx.form.get("urls"));
+    let text = ctx.form.get("text");
     let invalid = |field: &'static str| Ok(Err((field, ctx.t(&format!("abuse-report-{field}-invalid")))));
     if !(1..=LINES_MAX).contains(&lines.len()) {
         return invalid("urls");
@@ -69,18 +70,21 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     if text.is_empty() || text.chars().count() > CASE_TEXT_MAX {
         return invalid("text");
     }
-    let (name, email) = (ctx.form.get("name").to_owned(), ctx.form.get("email").to_owned());
+    let name = ctx.form.get("name").to_owned();
+    let email = ctx.form.get("email").to_owned();
     // a name is kept only together with an address
     let is_anonymous = name.is_empty() && email.is_empty();
     if !is_anonymous && !is_email(&registry::view::ascii_email(&email)) {
         return invalid("email");
     }
-    let (services, person) = (&ctx.panel.services, Person { name, email, language: ctx.texts.tag().into() });
+    let services = &ctx.panel.services;
+    let person = Person { name, email, language: ctx.texts.tag().into() };
     let reporter = match (!is_anonymous).then(|| services.seal_reporter(&person)).transpose() {
         Err(error) if error.reason == "name" => return invalid("name"),
         sealed => sealed?,
     };
-    let (names, evidence) = (found.names, services.seal_evidence(text, found.urls)?);
+    let names = found.names;
+    let evidence = services.seal_evidence(text, found.urls)?;
     let reference = String::new();
     Ok(Ok(DomainCaseOpen {
         category,

@@ -62,7 +62,8 @@ fn approval_card(ctx: &RequestContext) -> Card {
     let mut fields: Vec<Field> =
         sent.into_iter().map(|name| Field::hidden(name, ctx.form.get(name))).collect();
     fields.push(Field::hidden("approve-shrink", "yes"));
-    let (button, hint) = (ctx.t("abuse-shrink-request"), ctx.t("abuse-shrink-request-hint"));
+    let button = ctx.t("abuse-shrink-request");
+    let hint = ctx.t("abuse-shrink-request-hint");
     Card::untitled().section(Form {
         id: "shrink",
         action: ctx.url.clone(),

@@ -26,7 +26,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
 /// Staff add a note, and registrars answer.
 pub async fn comment(ctx: RequestContext) -> PageResult {
-    let (number, form) = (number(&ctx)?, page(&ctx).await?);
+    let number = number(&ctx)?;
+    let form = page(&ctx).await?;
     let text = ctx.form.get("text").to_owned();
     if ctx.is_staff() {
         let note = AddCaseNote { number, text: Some(text), urls: ctx.form.lines("urls") };
@@ -168,7 +169,8 @@ fn comment_card(ctx: &RequestContext, number: u64) -> Card {
         let urls = Field::new("urls", ctx.t("abuse-urls"), ctx.form.get("urls")).kind(FieldKind::TextArea(2));
         fields.push(urls.hint(ctx.t("abuse-note-urls-hint")));
     }
-    let (action, button) = (format!("{}/comment", path(number)), label(ctx, kind, "button"));
+    let action = format!("{}/comment", path(number));
+    let button = label(ctx, kind, "button");
     let form =
         Form { id: "comment-form", action, fields, button, is_primary: !ctx.is_staff(), ..Form::default() };
     Card::new("comment", label(ctx, kind, "title")).section(form)

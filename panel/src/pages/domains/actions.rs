@@ -132,12 +132,14 @@ pub(super) async fn prepare(
     name: &DomainName,
     domain: &Domain,
 ) -> Result<Result<Prepared, ApiError>, PageError> {
-    let (context, form) = (ctx.operation_context()?, &ctx.form);
+    let context = ctx.operation_context()?;
+    let form = &ctx.form;
     let unchanged =
         UpdateDomain { name: name.to_string(), reason: form.get("reason").into(), ..UpdateDomain::default() };
     let words =
         |statuses: &[Status]| statuses.iter().map(|status| status.as_str().to_owned()).collect::<Vec<_>>();
-    let (text, reason) = (name.to_string(), unchanged.reason.clone());
+    let text = name.to_string();
+    let reason = unchanged.reason.clone();
     let update = match action {
         DomainAction::Hold => UpdateDomain { add: words(&[hold_status(ctx)]), ..unchanged },
         DomainAction::Release => UpdateDomain { remove: words(&[hold_status(ctx)]), ..unchanged },
@@ -261,7 +263,8 @@ fn with_contacts(
     for (role, word) in ROLES.into_iter().filter(|(_, word)| is_given(word)) {
         let had: Vec<String> =
             old.contacts.iter().filter(|(is, _)| *is == role).map(|(_, h)| h.clone()).collect();
-        let (has, link) = (ctx.form.words(word), |handle| ContactLink { role: role.into(), handle });
+        let has = ctx.form.words(word);
+        let link = |handle| ContactLink { role: role.into(), handle };
         update.add_contacts.extend(without(&has, &had).into_iter().map(link));
         update.remove_contacts.extend(without(&had, &has).into_iter().map(link));
     }

@@ -26,8 +26,8 @@ const BULK_ACTIONS: [DomainAction; 10] = [
 ];
 
 fn allowed_actions(ctx: &RequestContext) -> impl Iterator<Item = (DomainAction, &'static str)> {
-    let (writes, holds) =
-        (ctx.has_permission(Permission::DomainWrite), ctx.has_permission(Permission::DomainHold));
+    let writes = ctx.has_permission(Permission::DomainWrite);
+    let holds = ctx.has_permission(Permission::DomainHold);
     let may = move |action: DomainAction| {
         writes || (holds && matches!(action, DomainAction::Hold | DomainAction::Release))
     };
@@ -104,7 +104,9 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         return refused(message.into());
     }
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
-    let (mut commands, mut missing, mut steps) = (Vec::new(), Vec::new(), Vec::new());
+    let mut commands = Vec::new();
+    let mut missing = Vec::new();
+    let mut steps = Vec::new();
     for (typed, stored) in &names {
         let Some((name, domain)) = find(&latest, stored)? else {
             missing.push(typed.clone());

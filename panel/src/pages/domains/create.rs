@@ -47,7 +47,8 @@ fn typed_names(ctx: &RequestContext, text: &str) -> Result<Result<Names, Line>, 
         Ok(words) => words,
         Err(message) => return Ok(Err(message)),
     };
-    let (tlds, mut names) = (tld::all(&ctx.view)?, Vec::new());
+    let tlds = tld::all(&ctx.view)?;
+    let mut names = Vec::new();
     for word in words {
         match word.contains('.') {
             true => names.push(word),
@@ -186,7 +187,8 @@ async fn details(
     if ctx.is_staff() && buyer(ctx)?.is_none() {
         return Ok(Err(ctx.t_args("register-field-missing", &[("field", ctx.t("registrar").into())]).into()));
     }
-    let (mut registrant, mut before) = (ctx.form.non_empty("owner"), Vec::new());
+    let mut registrant = ctx.form.non_empty("owner");
+    let mut before = Vec::new();
     if has_contacts(ctx, names)? {
         match (&registrant, contact_form::is_filled(ctx)) {
             (Some(_), false) => {}
@@ -284,8 +286,10 @@ async fn review(
 ) -> PageResult {
     let all = names.iter().map(|(_, name)| crate::server::percent_encode(name)).collect::<Vec<_>>().join("+");
     let back = if all.len() > 4000 { "/domains/new".into() } else { format!("/domains/new?names={all}") };
-    let (context, count) = (ctx.operation_context()?, [("n", names.len().into())]);
-    let (button, before) = (ctx.t_args("register-button", &count), Step::all(ctx, details.before.clone()));
+    let context = ctx.operation_context()?;
+    let count = [("n", names.len().into())];
+    let button = ctx.t_args("register-button", &count);
+    let before = Step::all(ctx, details.before.clone());
     if let [(name, stored)] = names {
         let mut after = new_hosts::create_commands(ctx, details.later.clone(), sponsor(ctx)).await?;
         if !after.is_empty() {
@@ -298,7 +302,8 @@ async fn review(
             Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
         return preview::propose(ctx, create_request(ctx, stored, &details)?, dialog, Some(form)).await;
     }
-    let (reason, mut commands) = (ctx.form.get("reason").to_owned(), Vec::new());
+    let reason = ctx.form.get("reason").to_owned();
+    let mut commands = Vec::new();
     if let Some(alert) = bulk_preview::check_steps(ctx, &before, &reason)? {
         return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
     }

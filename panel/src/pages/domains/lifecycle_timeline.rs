@@ -19,13 +19,15 @@ fn days_ms(number: u16) -> i64 {
 
 /// How much of a period has passed, in percent. It reaches 100 only at the end.
 fn percent_elapsed(from: Timestamp, to: Timestamp, now: Timestamp) -> u8 {
-    let (elapsed, all) = (now.0.saturating_sub(from.0).max(0), to.0.saturating_sub(from.0).max(1));
+    let elapsed = now.0.saturating_sub(from.0).max(0);
+    let all = to.0.saturating_sub(from.0).max(1);
     u8::try_from((100_i128 * i128::from(elapsed) / i128::from(all)).clamp(0, 99)).unwrap_or(99)
 }
 
 /// The past, present and next stages.
 pub fn stages(ctx: &RequestContext, domain: &Domain, policy: &Policy) -> Vec<Drawn> {
-    let (texts, now) = (ctx.texts, ctx.state_time());
+    let texts = ctx.texts;
+    let now = ctx.state_time();
     let stage = |id: &str, at: String, more: String, done| Drawn {
         title: texts.t(&format!("life-{id}")),
         lines: [at, more].into_iter().filter(|line| !line.is_empty()).collect(),
@@ -111,7 +113,8 @@ pub fn upcoming_events(
 ) -> Vec<TodoItem> {
     let now = ctx.state_time();
     let task = |id: &str, severity, shape, at: Timestamp| {
-        let (title, text) = (ctx.t(&format!("next-{id}")).into(), ctx.t(&format!("next-{id}-text")));
+        let title = ctx.t(&format!("next-{id}")).into();
+        let text = ctx.t(&format!("next-{id}-text"));
         (at, TodoItem { severity, shape, title, text, when: ctx.texts.relative_time(now, at).into() })
     };
     let neutral = |id, at| task(id, Severity::Neutral, Shape::Ring, at);

@@ -240,7 +240,8 @@ async fn export(ctx: RequestContext, text: String, filter: DomainFilter) -> Page
                     domains(&ctx.view, &ctx.panel.cache, &filter, from.as_deref(), EXPORT_STEP)?;
                 for item in domains {
                     let statuses = item.statuses.join(" ");
-                    let (created, expiry) = (item.created.to_string(), item.expiry.to_string());
+                    let created = item.created.to_string();
+                    let expiry = item.expiry.to_string();
                     let row = [item.name.to_string(), item.registrar, statuses, created, expiry];
                     if !rows.add(row.map(Into::into).to_vec()) {
                         return Ok(());

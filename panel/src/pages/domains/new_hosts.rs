@@ -88,7 +88,8 @@ pub async fn create_commands(
     servers: Vec<NameServer>,
     sponsor: &str,
 ) -> Result<Vec<Command>, PageError> {
-    let (context, mut commands) = (ctx.operation_context()?, Vec::new());
+    let context = ctx.operation_context()?;
+    let mut commands = Vec::new();
     for NameServer { name, addresses } in servers {
         let create = CreateHost { name, sponsor: sponsor.to_owned(), addresses, reason: String::new() };
         commands.push(create.prepare(&context).await?.command);

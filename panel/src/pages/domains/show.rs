@@ -97,7 +97,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
-    let (domain, texts) = (&info.domain, ctx.texts);
+    let domain = &info.domain;
+    let texts = ctx.texts;
     let hosts = info.hosts.iter().map(ToString::to_string);
     let hosts: Vec<String> =
         hosts.chain(domain.attributes.iter().map(|host| host.name.to_string())).collect();

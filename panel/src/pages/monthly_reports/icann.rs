@@ -70,7 +70,8 @@ impl Subject {
     }
 
     fn page(&self, ctx: &RequestContext) -> Result<Page, PageError> {
-        let (month, shown) = (self.month, &self.shown);
+        let month = self.month;
+        let shown = &self.shown;
         let args = [("tld", unicode(&self.name).into()), ("month", month_name(ctx, month).into())];
         let mut page = Page::new("reports", ctx.t_args("reports-icann-title", &args))
             .breadcrumb("/reports", ctx.t("menu-reports"));
@@ -79,8 +80,9 @@ impl Subject {
         } else if ctx.has_permission(Permission::AccountCredit)
             && (shown.transactions.can_be_sent() || shown.activity.can_be_sent())
         {
-            let (action, button, hint) =
-                (format!("{}/send", self.path()), ctx.t("reports-send"), ctx.t("reports-send-hint"));
+            let action = format!("{}/send", self.path());
+            let button = ctx.t("reports-send");
+            let hint = ctx.t("reports-send-hint");
             page = page.block(preview::form_card(Form { action, button, hint, ..Form::default() }));
         }
         let transactions = reports::transactions_report(&ctx.view, &self.tld, month)?;
@@ -106,8 +108,8 @@ impl Subject {
         shown: &MonthlyReportView,
         report: &IcannReport,
     ) -> Card {
-        let (title, text) =
-            (ctx.t(&format!("reports-kind-{kind}")), ctx.t(&format!("reports-status-{}", shown.status)));
+        let title = ctx.t(&format!("reports-kind-{kind}"));
+        let text = ctx.t(&format!("reports-status-{}", shown.status));
         let status = match shown.status.as_str() {
             "delivered" => Inline::ok(text),
             "ready" | "queued" => Inline::Status(Severity::Info, Shape::Half, text),
@@ -159,7 +161,8 @@ impl Subject {
             .hint(ctx.t("reports-provider-hint"))
             .required();
         let [a, b, c, d] = DNS_FIELDS.map(|(name, id)| input(ctx, name, id));
-        let (udp, tcp) = (Field::heading("UDP".into()), Field::heading("TCP".into()));
+        let udp = Field::heading("UDP".into());
+        let tcp = Field::heading("TCP".into());
         self.with_form(ctx, card, "dns", vec![provider, udp, a, b, tcp, c, d])
     }
 
@@ -229,7 +232,8 @@ impl Subject {
         title: &str,
         request: Result<impl Mutation, Line>,
     ) -> PageResult {
-        let (page, button) = (self.page(ctx)?, ctx.t(if title == "reports-send" { title } else { "save" }));
+        let page = self.page(ctx)?;
+        let button = ctx.t(if title == "reports-send" { title } else { "save" });
         // an exemption is reported in the month of its decision
         let done = if title == "reports-exemptions" {
             path(&self.name, Month::of(ctx.state_time()))
@@ -275,9 +279,11 @@ fn count(ctx: &RequestContext, (name, label): (&str, &str)) -> Result<Option<u64
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
-    let (subject, form) = (Subject::load(&ctx).await?, &ctx.form);
-    let (tld, month, registrar) =
-        (subject.name.to_string(), subject.month.to_string(), form.get("registrar").to_owned());
+    let subject = Subject::load(&ctx).await?;
+    let form = &ctx.form;
+    let tld = subject.name.to_string();
+    let month = subject.month.to_string();
+    let registrar = form.get("registrar").to_owned();
     let small = |name, label| ctx.number::<u32>(name, label).map(Option::unwrap_or_default);
     match ctx.path.get("act") {
         "send" => subject.propose(&ctx, "reports-send", Ok(SendMonthlyReports { tld, month })).await,
@@ -299,15 +305,16 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         }
         "disputes" => {
             let request = small("won", "reports-won").and_then(|won| {
-                let (lost, undecided) =
-                    (small("lost", "reports-lost-disputes")?, small("undecided", "reports-undecided")?);
+                let lost = small("lost", "reports-lost-disputes")?;
+                let undecided = small("undecided", "reports-undecided")?;
                 Ok(SetDisputes { tld, month, registrar, won, lost, undecided })
             });
             subject.propose(&ctx, "reports-disputes", request).await
         }
         "exemption" => {
             let request = small("requested", "reports-requested").and_then(|requested| {
-                let (month, reason) = (form.get("month").into(), form.get("reason").into());
+                let month = form.get("month").into();
+                let reason = form.get("reason").into();
                 Ok(DecideExemption {
                     tld,
                     month,

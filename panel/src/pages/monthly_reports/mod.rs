@@ -19,7 +19,8 @@ use registry::{
 use std::{cmp::Reverse, collections::BTreeMap};
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let (running, tlds) = (Month::of(ctx.state_time()), tld::all(&ctx.view)?);
+    let running = Month::of(ctx.state_time());
+    let tlds = tld::all(&ctx.view)?;
     let first = tlds.iter().map(|(_, tld)| Month::of(tld.created)).min().unwrap_or(running);
     let month = match ctx.query.non_empty("month") {
         Some(text) => Month::parse(&text)
@@ -85,8 +86,9 @@ fn table(
             .map(|count| group_digits(&count.to_string()));
         [Cell::from(first), domains.into()].into_iter().chain(counts.map(Cell::from)).collect::<Vec<_>>()
     };
-    let (mut table, mut totals, mut rows) =
-        (Table::new(caption, columns), Figures::default(), Vec::from_iter(rows));
+    let mut table = Table::new(caption, columns);
+    let mut totals = Figures::default();
+    let mut rows = Vec::from_iter(rows);
     rows.sort_by_key(|(_, figures)| Reverse((figures.get(Figure::Domains), figures.adds())));
     for (id, figures) in rows {
         let name: Line = match registrar::by_id(&ctx.view, id)? {

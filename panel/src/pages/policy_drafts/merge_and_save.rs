@@ -106,7 +106,8 @@ impl DraftEditor {
             title: ctx.form.get("title").into(),
             keys,
         };
-        let (by, services) = (ctx.current_user()?.user.actor(""), &ctx.panel.services);
+        let by = ctx.current_user()?.user.actor("");
+        let services = &ctx.panel.services;
         let command = save.prepare(&ctx.operation_context()?).await?.command;
         match services.backend.submit(command, by, services.svtrids.next()).await? {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {

@@ -14,7 +14,8 @@ use registry::tld::{KEYS, Policy, PolicyKey};
 
 /// The numbers of a key that has several: the name of each field, the id of its label, and its value.
 fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
-    let (ttl, notice) = (policy.dns.ttl_s, &policy.notice_days);
+    let ttl = policy.dns.ttl_s;
+    let notice = &policy.notice_days;
     match key {
         "create_years" => vec![
             ("years_least", "key-years-least", policy.create_years.0.into()),
@@ -108,7 +109,8 @@ fn to_list<'w>(words: impl Iterator<Item = &'w str>) -> String {
 
 /// The value of a key in the form, in TOML. `None`: the form doesn't have it.
 fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
-    let (form, key) = (&ctx.form, KEYS.iter().find(|key| key.name == name)?);
+    let form = &ctx.form;
+    let key = KEYS.iter().find(|key| key.name == name)?;
     let part = |field: &str| to_toml(form.get(field));
     Some(match name {
         "create_years" if form.has("years_least") => {
@@ -125,7 +127,8 @@ fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
             let contact = form.non_empty("dns_contact").map(|text| format!("contact = {}, ", to_toml(&text)));
             let ttl = ["ns", "ds", "glue", "negative"]
                 .map(|kind| format!("{kind} = {}", part(&format!("ttl_{kind}"))));
-            let (contact, ttl) = (contact.unwrap_or_default(), ttl.join(", "));
+            let contact = contact.unwrap_or_default();
+            let ttl = ttl.join(", ");
             let records = to_list(form.get("dns_records").lines().map(str::trim));
             format!("{{ servers = {servers}, {contact}ttl_s = {{ {ttl} }}, records = {records} }}")
         }
@@ -141,7 +144,8 @@ fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
 }
 
 fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let (mut all, mut advanced) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut advanced = Vec::new();
     for (group, _) in GROUPS {
         let mut own = Vec::new();
         for (key, value) in policy_keys::of_group(&base.policy, group) {

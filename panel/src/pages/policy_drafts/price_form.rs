@@ -124,7 +124,8 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line>
     let code = ctx.form.get("currency").to_uppercase();
     let currency = Currency::parse(&code).ok_or_else(|| ctx.t("amount-unreadable"))?;
     let from = Timestamp::parse(ctx.form.get("from")).ok_or_else(|| ctx.t("date-unreadable"))?;
-    let (class, scope) = (class_name(ctx), parse_scope(ctx.form.get("whom")));
+    let class = class_name(ctx);
+    let scope = parse_scope(ctx.form.get("whom"));
     let now = prices_at(base, currency, class, &scope, from);
     let mut prices = [const { None }; 4];
     for (at, column) in PricedCommand::ALL.into_iter().enumerate() {

@@ -122,13 +122,15 @@ fn describe(ctx: &RequestContext, key: &PolicyKey, value: &str, policy: &Policy)
             )
         }
         ("label_length", ..) => {
-            let (least, most) = (i64::from(policy.label_length.0), i64::from(policy.label_length.1));
+            let least = i64::from(policy.label_length.0);
+            let most = i64::from(policy.label_length.1);
             ctx.t_args("key-characters-range", &[("least", least.into()), ("most", most.into())])
         }
         ("pending_create_days", _, Ok(0)) => ctx.t("key-not-required"),
         ("registry_lock_fee", ..) => crate::effect_cards::format_amounts(&policy.registry_lock_fee.0),
         ("notice_days", ..) => {
-            let (create, renew) = (i64::from(policy.notice_days.create), i64::from(policy.notice_days.renew));
+            let create = i64::from(policy.notice_days.create);
+            let renew = i64::from(policy.notice_days.renew);
             ctx.t_args("key-notice-days-value", &[("create", create.into()), ("renew", renew.into())])
         }
         ("dns", ..) => {

@@ -45,7 +45,8 @@ pub fn change_dates(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Timesta
 
 /// A card for each currency.
 pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageError> {
-    let (buyer, dates) = (buyer(ctx)?, change_dates(ctx, policy)?);
+    let buyer = buyer(ctx)?;
+    let dates = change_dates(ctx, policy)?;
     let card = |currency: &Currency| {
         let times = [ctx.state_time()].into_iter().chain(dates.iter().copied());
         let prices: Vec<_> = times.map(|at| prices_at(policy, &buyer, *currency, at)).collect();

@@ -101,7 +101,8 @@ pub(super) async fn serve_connection(
 ) {
     let shared = server.clone();
     let service = service_fn(move |request: Request<Incoming>| {
-        let (server, caller) = (shared.clone(), caller.clone());
+        let server = shared.clone();
+        let caller = caller.clone();
         async move { Ok::<_, Infallible>(respond(&server, &caller, request).await) }
     });
     net::http_connection::serve_connection(stream, service, LIMITS, &server.inner.connections, shutdown)
@@ -188,7 +189,8 @@ async fn handle_request(
 }
 
 async fn read_body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, ApiError> {
-    let (max, too_large) = (size_limits::request_max(name), || size_limits::too_large(name));
+    let max = size_limits::request_max(name);
+    let too_large = || size_limits::too_large(name);
     if request.body().size_hint().lower() > max as u64 {
         return Err(too_large());
     }

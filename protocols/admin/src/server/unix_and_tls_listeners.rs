@@ -64,7 +64,8 @@ pub(super) trait Authenticate<Raw, Stream>: Send + 'static {
 
 pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: Shutdown) {
     let place = socket.location();
-    let (pending, slots) = (Arc::new(Semaphore::new(PENDING_MAX)), Arc::new(Semaphore::new(SESSIONS_MAX)));
+    let pending = Arc::new(Semaphore::new(PENDING_MAX));
+    let slots = Arc::new(Semaphore::new(SESSIONS_MAX));
     let sources = SourceLimiter::new(PENDING_PER_SOURCE_MAX);
     let mut sessions = JoinSet::new();
     info!(service = "admin", %place, "listening");
@@ -92,8 +93,11 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
             debug!(service = "admin", ?source, "connection refused: its source holds too many");
             continue;
         }
-        let (server, authenticator, shutdown) = (server.clone(), socket.authenticator(), shutdown.clone());
-        let (pending_permits, slots) = ((place, share), slots.clone());
+        let server = server.clone();
+        let authenticator = socket.authenticator();
+        let shutdown = shutdown.clone();
+        let pending_permits = (place, share);
+        let slots = slots.clone();
         sessions.spawn(async move {
             let connections = &server.inner.connections;
             let _open = connections.metrics.connections(connections.service).opened();

@@ -92,7 +92,8 @@ fn run(node: &Node, by: Actor, command: Command) {
 
 /// Alpha creates for two years, beta requests transfers, and the sponsor does the rest.
 async fn send(node: &Node, name: &str, command: &str) {
-    let (domain, name) = (show(node, name).await, name.to_owned());
+    let domain = show(node, name).await;
+    let name = name.to_owned();
     let sponsor = actor(node, domain.as_ref().map_or("alpha", |domain| &domain.sponsor));
     let authinfo = NewAuthInfo::for_import(&KEYS, [1; 16], "aB3$aB3$aB3$aB3$aB3$").unwrap();
     let verb = match command {

@@ -14,7 +14,8 @@ const DAY_MS: i64 = 86_400_000;
 /// A node with the TLD `example` and one registrar.
 async fn start() -> Node {
     let node = Node::start().await;
-    let (name, roid_suffix) = ("example".into(), "EXAMPLE".into());
+    let name = "example".into();
+    let roid_suffix = "EXAMPLE".into();
     let create = CreateTld {
         name,
         model: ContactModel::Minimum,
@@ -117,10 +118,12 @@ async fn plan_counts_affected_domains_and_applies_once() {
 #[tokio::test]
 async fn every_version_of_a_policy_is_kept_and_compared() {
     let node = start().await;
-    let (first, change) = (export(&node).await, ["redemption_days = 30", "redemption_days = 40"]);
+    let first = export(&node).await;
+    let change = ["redemption_days = 30", "redemption_days = 40"];
     let second = first.replace(change[0], change[1]);
     node.advance_ms(DAY_MS);
-    let (before, number) = (node.now(), plan(&node, &second).await.number);
+    let before = node.now();
+    let number = plan(&node, &second).await.number;
     node.advance_ms(DAY_MS);
     apply(&node, &second, &number).await.unwrap();
     let all = node.client.call(&ListPolicyVersions { name: "example".into() }).await.unwrap();
@@ -322,8 +325,8 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
     let closed = plan(&node, &file).await;
     assert_eq!(closed.thoughts, [""; 0]);
     apply(&node, &file, &closed.number).await.unwrap();
-    let (view, alpha) =
-        (node.backend.store().view(), crate::actions::domain_lifecycle::actor(&node, "alpha"));
+    let view = node.backend.store().view();
+    let alpha = crate::actions::domain_lifecycle::actor(&node, "alpha");
     let refusal = availability(&view, &ViewCache::default(), &alpha, "a.launch").unwrap().unwrap();
     assert!(refusal.to_string().contains("open to everybody from 2027-04-01"), "{refusal}");
 }

@@ -244,7 +244,8 @@ impl Node {
         fs::create_dir(socket.parent().unwrap()).unwrap();
         let bound = UnixSocket::bind(&socket).unwrap();
         let (trigger, shutdown) = net::shutdown();
-        let (serve, stop) = (server.clone(), shutdown.clone());
+        let serve = server.clone();
+        let stop = shutdown.clone();
         let serving = tokio::spawn(async move { serve.serve_unix(bound, stop).await });
         let client = Client::socket(&socket);
         Node { client, socket, backend: solo, server, clock, trigger, shutdown, serving, dir }
@@ -283,7 +284,8 @@ impl Node {
         };
         let voice = Phone { number: "+31.201234567".into(), extension: Some("12".into()) };
         let email = "ada@example.com".into();
-        let (voice, kind) = (Some(voice), RegistrantKind::default());
+        let voice = Some(voice);
+        let kind = RegistrantKind::default();
         let data = ContactData {
             postal: vec![postal],
             voice,
@@ -328,7 +330,8 @@ impl Node {
     }
 
     pub fn serve_tls(&self, socket: TlsSocket) {
-        let (serve, stop) = (self.server.clone(), self.shutdown.clone());
+        let serve = self.server.clone();
+        let stop = self.shutdown.clone();
         tokio::spawn(async move { serve.serve_tls(socket, stop).await });
     }
 

@@ -46,7 +46,8 @@ pub(super) fn agreed_request(
 
 /// The DS records that a server asks for, and their keys if those are needed.
 fn requested(name: &DomainName, apex: &Apex, needs_keys: bool) -> Result<(Vec<Ds>, Vec<DnsKey>), Finding> {
-    let (mut ds, keys) = (apex.cds.ds(), apex.cdnskey.keys());
+    let mut ds = apex.cds.ds();
+    let keys = apex.cdnskey.keys();
     let algorithms = || ds.iter().map(|ds| ds.algorithm).chain(keys.iter().map(|key| key.algorithm));
     // algorithm 0 turns DNSSEC off, and must be alone (RFC 8078 section 4)
     if algorithms().any(|algorithm| algorithm == 0) {

@@ -52,7 +52,8 @@ impl Client {
             return Ok(addresses);
         }
         let (v4, v6) = tokio::join!(self.resolve(name, Rtype::A), self.resolve(name, Rtype::AAAA));
-        let (mut addresses, mut ttl_s) = (Vec::new(), CACHE_MAX_S);
+        let mut addresses = Vec::new();
+        let mut ttl_s = CACHE_MAX_S;
         for response in [v4, v6] {
             let records = match response {
                 Ok(response) => response.answer,

@@ -120,8 +120,8 @@ impl RrSet {
     pub fn signed_by(&self, zone: &WireName, keys: &[DnsKey]) -> Option<Validity> {
         let now = Timestamp::now().into_int();
         let valid = self.signatures.iter().filter_map(|signature| {
-            let (inception, expiration) =
-                (signature.inception().into_int(), signature.expiration().into_int());
+            let inception = signature.inception().into_int();
+            let expiration = signature.expiration().into_int();
             if is_later(inception, now) || is_later(now, expiration) || !signature.signer_name().name_eq(zone)
             {
                 return None;
@@ -176,8 +176,10 @@ impl Client {
             Some(Data::Soa(data)) => data.serial().into_int(),
             _ => return Err(QueryError::Lame),
         };
-        let (mut cds, mut cdnskey, mut dnskey, mut dnskey_message) =
-            (RrSet::default(), RrSet::default(), RrSet::default(), None);
+        let mut cds = RrSet::default();
+        let mut cdnskey = RrSet::default();
+        let mut dnskey = RrSet::default();
+        let mut dnskey_message = None;
         // most zones are unsigned, and cost one query
         if wants_cds && !soa.signatures.is_empty() {
             cds = set(&self.ask(at, &zone, Rtype::CDS).await?, Rtype::CDS);

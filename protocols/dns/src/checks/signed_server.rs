@@ -72,7 +72,8 @@ fn record_sets(response: &Response) -> Vec<RrSet> {
     let mut sets = Vec::new();
     for section in [&response.answer, &response.authority] {
         for (index, record) in section.iter().enumerate() {
-            let (owner, rtype) = (record.owner(), record.rtype());
+            let owner = record.owner();
+            let rtype = record.rtype();
             let is_first =
                 !section[..index].iter().any(|earlier| earlier.rtype() == rtype && earlier.owner() == owner);
             if is_first && rtype != Rtype::RRSIG {

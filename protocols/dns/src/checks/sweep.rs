@@ -49,11 +49,15 @@ impl<B: Backend> Scanner<B> {
         goes_on: &(dyn Fn() -> bool + Sync),
     ) -> Result<(), CheckError> {
         self.client.ensure_validating().await?;
-        let (period, mut next_at) = (Duration::from_secs(1) / rate.max(1), Instant::now());
-        let (running, unfinished, changed) = (JoinSet::new(), BTreeMap::new(), Vec::new());
+        let period = Duration::from_secs(1) / rate.max(1);
+        let mut next_at = Instant::now();
+        let running = JoinSet::new();
+        let unfinished = BTreeMap::new();
+        let changed = Vec::new();
         let mut sweep = Sweep { progress, running, unfinished, changed, stored_at: Instant::now() };
         loop {
-            let (view, after) = (self.backend.view(Freshness::Local).await?, sweep.progress.after.clone());
+            let view = self.backend.view(Freshness::Local).await?;
+            let after = sweep.progress.after.clone();
             let page = tokio::task::spawn_blocking(move || zone::scan_targets(&view, after, PAGE_ROWS));
             let (targets, Some(last)) = page.await?? else { break };
             for target in targets {

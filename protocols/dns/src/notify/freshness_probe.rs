@@ -29,12 +29,14 @@ pub(super) struct Probes {
 impl Probes {
     /// For the current version.
     pub fn for_zone(view: &View, origin: &DomainName, zone: &PublishedZone) -> Result<Probes, StorageError> {
-        let (mut probes, mut serial) = (Probes::default(), zone.serial);
+        let mut probes = Probes::default();
+        let mut serial = zone.serial;
         for number in (zone.diff_range.0..zone.diff_range.1).rev().take(VERSIONS_MAX) {
             let found = view.get(&ZONE_DIFFERENCE, &(zone.id, number))?;
             let Some(difference) = found.filter(|difference| Some(difference.to) == serial) else { break };
             let changed = difference.changes.into_iter().filter_map(|change| {
-                let (ns, ds) = (change.old.ns != change.new.ns, change.old.ds != change.new.ds);
+                let ns = change.old.ns != change.new.ns;
+                let ds = change.old.ds != change.new.ds;
                 (ns || ds)
                     .then_some(Probe { name: change.name, rtype: if ns { Rtype::NS } else { Rtype::DS } })
             });

@@ -90,7 +90,8 @@ fn soa(message: &Message<&[u8]>) -> Option<Response> {
 
 /// The NS records of a delegation are in the authority section, all others in the answer section.
 fn has_exactly(message: &Message<&[u8]>, probe: &Probe, expected: &[DnsRecord]) -> Option<bool> {
-    let (owner, mut seen) = (wire_name(&probe.name), vec![false; expected.len()]);
+    let owner = wire_name(&probe.name);
+    let mut seen = vec![false; expected.len()];
     for section in [message.answer().ok()?, message.authority().ok()?] {
         for record in section.limit_to::<ZoneRecordData<&[u8], ParsedName<&[u8]>>>() {
             let record = record.ok()?;

@@ -50,7 +50,8 @@ impl Registrar {
             let read = clock.clone();
             Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))))
         });
-        let (trids, follower) = (SvTridGenerator::new(1, 0xb007), ZoneFollower::default());
+        let trids = SvTridGenerator::new(1, 0xb007);
+        let follower = ZoneFollower::default();
         let mut new =
             Registrar { nodes, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
         new.bootstrap();
@@ -184,7 +185,8 @@ impl Registrar {
     pub fn send_random_command(&mut self) {
         let pause = self.random_below(300).try_into().unwrap();
         self.clock.fetch_add(pause, Ordering::Relaxed);
-        let (domain, host) = (self.domain(), self.host());
+        let domain = self.domain();
+        let host = self.host();
         let hosts = NameServers::Objects(vec![host.clone()]);
         let part = DomainAddRem { hosts, ..DomainAddRem::default() };
         let hold = DomainAddRem { statuses: vec!["clientHold".into()], ..DomainAddRem::default() };

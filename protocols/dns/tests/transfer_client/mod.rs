@@ -72,7 +72,8 @@ impl Secondary {
         let mut sequence = ClientSequence::request(self.key.clone(), &mut request, Time48::now()).unwrap();
         let mut stream = TcpStream::connect(self.at).await.unwrap();
         stream.write_all(request.finish().as_stream_slice()).await.unwrap();
-        let (mut lines, mut newest): (Vec<(Rtype, String, u32)>, _) = (Vec::new(), None);
+        let mut lines: Vec<(Rtype, String, u32)> = Vec::new();
+        let mut newest = None;
         loop {
             let mut bytes = vec![0; stream.read_u16().await.unwrap().into()];
             stream.read_exact(&mut bytes).await.unwrap();
@@ -129,7 +130,8 @@ impl Secondary {
             (Rtype::SOA, *serial),
             "differences from the serial that was asked for"
         );
-        let (mut adds, mut count) = (true, 0);
+        let mut adds = true;
+        let mut count = 0;
         for (rtype, line, at) in &lines[1..lines.len() - 1] {
             if *rtype == Rtype::SOA {
                 adds = !adds;

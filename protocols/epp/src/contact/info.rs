@@ -38,7 +38,8 @@ fn execute(
         visibility = Visibility::Full;
     }
     let found = info::info(ctx.view, id, found, visibility)?;
-    let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
+    let handle = &found.contact.handle;
+    let sealed = &found.contact.sealed;
     let data = contact::open(&ctx.service.keys, &ctx.client.repository, handle, sealed)?;
     let state =
         registrant_verification::contact_state(ctx.view, ctx.client, handle).map_err(RuleError::from)?;

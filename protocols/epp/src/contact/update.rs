@@ -142,9 +142,11 @@ impl Change {
         if matches!(&self.postal[..], [first, second] if first.kind == second.kind) {
             return Err(Refusal::ContactInvalid { fault: ContactDataError::PostalRepeated }.into());
         }
-        let (keys, repository) = (&ctx.service.keys, &ctx.client.repository);
+        let keys = &ctx.service.keys;
+        let repository = &ctx.client.repository;
         let old = contact::open(keys, repository, &found.handle, &found.sealed)?;
-        let (mut new, names_email) = (old.clone(), self.email.is_some());
+        let mut new = old.clone();
+        let names_email = self.email.is_some();
         self.apply(&mut new);
         check_extensions(&new)?;
         let repository = ctx.service.cache.repository(ctx.view)?;

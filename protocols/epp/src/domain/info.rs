@@ -85,7 +85,8 @@ async fn execute(
 
 /// Creates the response, with the data of extensions.
 fn response(mut found: DomainInfo, ctx: &ReadContext<'_>) -> ResponseBody {
-    let (ds, keys) = (std::mem::take(&mut found.domain.ds), std::mem::take(&mut found.domain.keys));
+    let ds = std::mem::take(&mut found.domain.ds);
+    let keys = std::mem::take(&mut found.domain.keys);
     // the sponsor of a deleted name needs its deadlines
     let is_deleted = found.domain.stage.is_deleted();
     let rgp = found.domain.rgp_statuses(ctx.now()).into_iter();

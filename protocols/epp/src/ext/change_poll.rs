@@ -68,7 +68,8 @@ fn change(event: &PollMessage) -> Option<Change> {
 /// Adds to a message what was done, when, by whom and why.
 pub(crate) fn extend(message: &QueuedMessage, who: String, response: ResponseBody) -> ResponseBody {
     let Some(change) = change(&message.content) else { return response };
-    let (at, svtrid) = (message.at, message.svtrid);
+    let at = message.at;
+    let svtrid = message.svtrid;
     let case = match &message.content {
         PollMessage::Case { case, .. } => Some(case.case_id()),
         _ => message.dispute_case().map(|(procedure, number)| (procedure, number.to_owned())),

@@ -78,7 +78,8 @@ fn amount(element: &Element<'_>, is_credit: bool) -> Result<Decimal, SyntaxError
         let has_right_sign =
             |_: &Decimal| text.starts_with('-') == is_credit || text.trim_matches(['-', '0', '.']).is_empty();
         found.filter(has_right_sign).ok_or_else(|| {
-            let (name, sign) = (element.local, if is_credit { " with a minus" } else { "" });
+            let name = element.local;
+            let sign = if is_credit { " with a minus" } else { "" };
             SyntaxError::schema(element, format!("'{name}' must be a decimal number{sign}"))
         })
     })

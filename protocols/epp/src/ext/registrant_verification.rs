@@ -124,7 +124,8 @@ fn render(w: &mut XmlWriter, state: &RegistrantState, event: Option<&'static str
             w.empty("verify:claim", &attributes);
         }
         for case in &state.cases {
-            let (names, hold) = (case.names.to_string(), case.hold.to_string());
+            let names = case.names.to_string();
+            let hold = case.hold.to_string();
             let delete = case.delete.map(|at| at.to_string());
             let mut attributes = vec![("zone", case.tld.as_str()), ("names", &*names), ("hold", &*hold)];
             attributes.extend(delete.as_deref().map(|delete| ("delete", delete)));

@@ -67,7 +67,8 @@ pub fn address(element: &Element<'_>) -> Result<RawAddress, SyntaxError> {
 /// A text is not an address of its version.
 pub(crate) fn addresses(parsed: &[RawAddress], element: &(Ns, &str)) -> Result<Vec<IpAddr>, EppError> {
     let of_its_version = |address: &RawAddress| {
-        let (text, (ns, local)) = (&address.text, element);
+        let text = &address.text;
+        let (ns, local) = element;
         let reason = format!("'{text}' is not an IP address of the given version");
         let value = || ErrorValue::new(ns.clone(), local, text);
         address.parse().ok_or_else(|| EppError::new(ResultCode::ParameterSyntax, reason).with_value(value()))

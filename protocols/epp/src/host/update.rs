@@ -48,7 +48,8 @@ pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
         let new_name = s.opt("chg", |chg| chg.seq(|s| s.one("name", label)))?;
         let subject = CommandSubject::new(Ns::Host, &*name);
         let build = move |_: &EppService, _: &LoggedInClient| {
-            let (add, rem) = (add.to_command()?, rem.to_command()?);
+            let add = add.to_command()?;
+            let rem = rem.to_command()?;
             Ok(Command::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name })))
         };
         Ok(WriteCommand::sealed("host:update", subject, build, |_| ResponseBody::default()))

@@ -52,7 +52,8 @@ impl<'f> Element<'f> {
     ) -> Result<T, SyntaxError> {
         let mut seq = Seq::new(self);
         if let Some(child) = seq.peek() {
-            let (name, child_name) = (self.local, clip(child.local));
+            let name = self.local;
+            let child_name = clip(child.local);
             return Err(SyntaxError::schema(
                 child,
                 format!("'{name}' holds text, so '{child_name}' is misplaced"),

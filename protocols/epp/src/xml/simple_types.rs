@@ -80,7 +80,9 @@ pub fn uint(element: &Element<'_>, text: &str, range: RangeInclusive<u32>) -> Re
     let zero = all_digits && digits.bytes().all(|byte| byte == b'0');
     let value = if zero { Some(0) } else { value };
     value.filter(|value| range.contains(value)).ok_or_else(|| {
-        let (name, min, max) = (element.local, range.start(), range.end());
+        let name = element.local;
+        let min = range.start();
+        let max = range.end();
         SyntaxError::schema(element, format!("'{name}' must be a number from {min} to {max}"))
     })
 }
@@ -117,7 +119,8 @@ pub fn enumeration<T: Copy>(
 ) -> Result<T, SyntaxError> {
     words.iter().find(|(word, _)| *word == text).map(|(_, meaning)| *meaning).ok_or_else(|| {
         let known: Vec<&str> = words.iter().map(|(word, _)| *word).collect();
-        let (got, known) = (clip(text), known.join(", "));
+        let got = clip(text);
+        let known = known.join(", ");
         SyntaxError::schema(element, format!("{what} '{got}' is none of: {known}"))
     })
 }

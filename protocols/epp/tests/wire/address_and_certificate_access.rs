@@ -33,7 +33,8 @@ fn withdraw(byte: u8) -> AccessChange {
 #[tokio::test]
 async fn address_is_checked_before_the_password_and_during_the_session() {
     let server = TestServer::new();
-    let (mut inside, mut outside) = (server.login("alpha").await, server.connect_from("198.51.100.9").await);
+    let mut inside = server.login("alpha").await;
+    let mut outside = server.connect_from("198.51.100.9").await;
     change(&server, "alpha", allow(&["192.0.2.0/24"]));
     for password in ["alpha-secret", "wrong-secret"] {
         let response = outside.expect(&login("alpha", password), 2200).await;
@@ -56,11 +57,9 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
 async fn accepts_two_certificates_and_ends_sessions_of_a_withdrawn_one() {
     let server = TestServer::new();
     change(&server, "pinned", accept(6, None));
-    let (mut old, mut idle, mut new) = (
-        server.connect_with(Some(Fingerprint([5; 32]))).await,
-        server.connect_with(Some(Fingerprint([5; 32]))).await,
-        server.connect_with(Some(Fingerprint([6; 32]))).await,
-    );
+    let mut old = server.connect_with(Some(Fingerprint([5; 32]))).await;
+    let mut idle = server.connect_with(Some(Fingerprint([5; 32]))).await;
+    let mut new = server.connect_with(Some(Fingerprint([6; 32]))).await;
     for client in [&mut old, &mut idle, &mut new] {
         client.expect(&login("pinned", "pinned-secret"), 1000).await;
     }
@@ -69,7 +68,8 @@ async fn accepts_two_certificates_and_ends_sessions_of_a_withdrawn_one() {
     assert!(response.contains("the client certificate was withdrawn"), "{response}");
     old.assert_closed().await;
     new.expect(&thin("a.example"), 1000).await;
-    let (service, backend) = (server.service.clone(), server.backend.clone());
+    let service = server.service.clone();
+    let backend = server.backend.clone();
     let watch = tokio::spawn(async move { service.sessions.watch(&backend, &service.cache).await });
     idle.assert_closed().await;
     new.expect(&object("info", "domain", &name("a.example")), 1000).await;

@@ -9,7 +9,8 @@ async fn a_long_check_lets_a_short_one_of_another_registrar_pass() {
     for object_kind in ["domain", "host", "contact"] {
         let mut server = TestServer::new();
         Arc::get_mut(&mut server.service).expect("no session yet").limits.checks_max = 500;
-        let (mut alpha, mut beta) = (server.login("alpha").await, server.login("beta").await);
+        let mut alpha = server.login("alpha").await;
+        let mut beta = server.login("beta").await;
         let check = |names: usize| {
             let tag = if object_kind == "contact" { "id" } else { "name" };
             let object_of = |n| format!("<{tag}>ns{n}.a.test</{tag}>");

@@ -14,8 +14,9 @@ fn suspend(server: &TestServer<registry::Standalone>) {
 #[tokio::test]
 async fn the_next_command_ends_the_session_whatever_it_is() {
     let server = TestServer::new();
-    let (mut reader, mut writer, mut poller) =
-        (server.login("alpha").await, server.login("alpha").await, server.login("alpha").await);
+    let mut reader = server.login("alpha").await;
+    let mut writer = server.login("alpha").await;
+    let mut poller = server.login("alpha").await;
     let mut other = server.login("beta").await;
     suspend(&server);
     let response = reader.expect(&object("info", "domain", &name("a.example")), 2501).await;
@@ -47,10 +48,12 @@ async fn suspension_is_reported_only_after_authentication() {
 #[tokio::test]
 async fn idle_sessions_end_by_themselves_and_others_stay() {
     let server = TestServer::new();
-    let (service, backend) = (server.service.clone(), server.backend.clone());
+    let service = server.service.clone();
+    let backend = server.backend.clone();
     let watch = tokio::spawn(async move { service.sessions.watch(&backend, &service.cache).await });
-    let (mut idle, mut second, mut other) =
-        (server.login("alpha").await, server.login("alpha").await, server.login("beta").await);
+    let mut idle = server.login("alpha").await;
+    let mut second = server.login("alpha").await;
+    let mut other = server.login("beta").await;
     suspend(&server);
     idle.assert_closed().await;
     second.assert_closed().await;

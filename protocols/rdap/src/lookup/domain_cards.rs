@@ -68,7 +68,8 @@ impl Cards<'_> {
     }
 
     fn dates(&self) -> Card {
-        let (domain, date) = (self.domain, |at: Timestamp| Value::text(self.texts.date(at)));
+        let domain = self.domain;
+        let date = |at: Timestamp| Value::text(self.texts.date(at));
         let rows = self.rows([
             ("date-registered", Some(date(domain.created))),
             ("date-expires", Some(date(domain.expiry))),
@@ -119,7 +120,8 @@ impl Cards<'_> {
     }
 
     fn contact_rows(&self, contact: &PublicDomainContact) -> Vec<Row> {
-        let (public, postal) = (&contact.public, contact.public.preferred());
+        let public = &contact.public;
+        let postal = contact.public.preferred();
         let address = postal.map(|postal| {
             let place = [&postal.postal_code, &postal.city, &postal.state].into_iter().flatten();
             let parts: Vec<&str> =

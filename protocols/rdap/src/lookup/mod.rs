@@ -75,7 +75,8 @@ pub(crate) async fn respond<B: Backend>(
     let parameters = Parameters::parse(request.uri.query()).unwrap_or_default();
     let typed = parameters.get("q").unwrap_or_default().trim();
     let name = typed_name::parse(typed);
-    let (partitions, mut sources) = (&repositories.partitions, Vec::new());
+    let partitions = &repositories.partitions;
+    let mut sources = Vec::new();
     let current = partitions.current();
     for (index, backend) in partitions.backends(partitions.select_all()) {
         if let Ok(db) = backend.view(Freshness::Local).await {
@@ -220,7 +221,8 @@ impl<'a, B> Lookup<'a, B> {
             observer(QueryKind::Page, Some(&name));
         }
         let texts = self.page.texts;
-        let (status, domain) = (self.status(&name)?, view::domain(db, &service.cache, &name)?);
+        let status = self.status(&name)?;
+        let domain = view::domain(db, &service.cache, &name)?;
         let is_in_doubt = self.partitions.routes().may_have_unknown_tld(typed.as_str().as_bytes())
             && self.current != self.partitions.all();
         if (status == DasStatus::Unavailable || is_in_doubt) && domain.is_none() {

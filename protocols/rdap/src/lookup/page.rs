@@ -58,7 +58,8 @@ impl Texts {
     pub(super) fn date(self, at: Timestamp) -> String {
         let date = at.date();
         let part = |n: usize| date.split('-').nth(n).unwrap_or_default().trim_start_matches('0').to_owned();
-        let (months, number) = (self.get("months"), part(1).parse().unwrap_or(1_usize));
+        let months = self.get("months");
+        let number = part(1).parse().unwrap_or(1_usize);
         let month = months.split(',').nth(number - 1).unwrap_or_default().trim();
         self.with("date", &[("day", part(2).into()), ("month", month.into()), ("year", part(0).into())])
     }
@@ -147,7 +148,8 @@ pub(super) struct Verdict {
 
 impl Verdict {
     pub(super) fn new(texts: Texts, name: &DomainName, status: DasStatus) -> Verdict {
-        let (unicode, status) = (to_unicode(name), status.as_str());
+        let unicode = to_unicode(name);
+        let status = status.as_str();
         Verdict {
             ascii: unicode.as_ref().map(|_| name.to_string()),
             name: unicode.unwrap_or_else(|| name.to_string()),

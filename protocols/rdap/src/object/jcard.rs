@@ -139,7 +139,9 @@ impl Serialize for Value<'_> {
 /// array (RFC 7095 section 3.3.1.3).
 impl Serialize for Address<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let (city, region, code) = (self.city, self.region, self.code);
+        let city = self.city;
+        let region = self.region;
+        let code = self.code;
         match self.street {
             [] => ("", "", "", city, region, code, "").serialize(serializer),
             [line] => ("", "", line, city, region, code, "").serialize(serializer),

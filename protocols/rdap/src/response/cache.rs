@@ -98,7 +98,8 @@ impl CacheSlot<'_> {
             *cached.uri == *self.uri && cached.since <= at && cached.until.is_none_or(|until| at < until)
         };
         Ok(self.cache.entries.find(self.db, self.hash)?.filter(is_valid).map(|cached| {
-            let (mut body, time) = (cached.body.to_vec(), at.to_rfc3339());
+            let mut body = cached.body.to_vec();
+            let time = at.to_rfc3339();
             body[cached.time_offset..][..time.len()].copy_from_slice(&time);
             body.into()
         }))

@@ -23,7 +23,8 @@ pub const WEAK_CIPHERS: [u16; 10] =
 
 /// Connects to every address. The other cases use those that send a greeting.
 pub fn connect_all(harness: &mut Harness<'_>) -> TestResult {
-    let (mut reached, mut greeting) = (Vec::new(), XmlElement::default());
+    let mut reached = Vec::new();
+    let mut greeting = XmlElement::default();
     for server in &harness.inputs.servers {
         harness.row(&format!("connect to {server}"), |_| {
             let session = Session::open(server).map_err(|e| connect_failure(&e))?;

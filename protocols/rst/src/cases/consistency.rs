@@ -30,7 +30,8 @@ pub fn statuses(
         &[],
         |_| None,
         |harness, cells| {
-            let (action, status) = (cells.get("action"), cells.get("status"));
+            let action = cells.get("action");
+            let status = cells.get("status");
             let content = format!("{key}<{action}><status s=\"{status}\"/></{action}>");
             if harness.run_row_command(client, cells, &object("update", kind, &content))?.is_some() {
                 if action == "add" {

@@ -57,7 +57,8 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
     let test_table = TestDataTable::parse(include_str!("../../data/epp-14-data.csv"));
     let zone = harness.tld.name.clone();
     for client in BOTH {
-        let (hosts, interface) = (harness.settings().hosts, harness.settings().dnssec);
+        let hosts = harness.settings().hosts;
+        let interface = harness.settings().dnssec;
         let is_thick = harness.settings().contacts[client as usize].is_some();
         let skip = move |cells: &Cells| {
             // Later rows say 'attributes' only because their cell is blank. They are not about glue and have no ns1.
@@ -137,8 +138,8 @@ fn expect_domain(
     let sent = ["ns1", "ns2"].map(|ns| cells.get(ns).to_owned()).into_iter().filter(|name| !name.is_empty());
     let found = info.texts(element).into_iter().map(str::to_owned);
     expect_values(PROPERTIES, element, &[&names(found.collect())], &[&names(sent.collect())])?;
-    let (created, expiry) =
-        (info.text("crDate").unwrap_or_default(), info.text("exDate").unwrap_or_default());
+    let created = info.text("crDate").unwrap_or_default();
+    let expiry = info.text("exDate").unwrap_or_default();
     let years = cells.get("period").parse().unwrap_or(0);
     if !is_later(created, expiry, years) {
         let expected = format!("exDate: {years} years after {created}");
@@ -197,8 +198,8 @@ pub fn is_later(from: &str, to: &str, years: u32) -> bool {
 fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> TestResult {
     let name = harness.name();
     let right = harness.domain(client, &name);
-    let (hosts, contact_id) =
-        (harness.settings().hosts, harness.settings().contacts[client as usize].clone());
+    let hosts = harness.settings().hosts;
+    let contact_id = harness.settings().contacts[client as usize].clone();
     let all = NAME_SERVERS.map(|name| (name, Vec::new()));
     let (other, error) = match hosts {
         RstHostModel::Objects => {

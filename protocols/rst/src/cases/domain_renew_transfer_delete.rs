@@ -71,7 +71,8 @@ pub fn reject(harness: &mut Harness<'_>) -> TestResult {
 
 /// The second registrar requests a transfer of the first one's domain, and the first one answers with `answer`.
 fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
-    let (losing, gaining) = (TestRegistrar::One, TestRegistrar::Two);
+    let losing = TestRegistrar::One;
+    let gaining = TestRegistrar::Two;
     let domain = harness.register(losing)?;
     let name = elements("name", [&*domain]);
     let before = harness.info(losing, "domain", &domain)?.root;

@@ -52,7 +52,8 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
     let test_table = TestDataTable::parse(include_str!("../../data/epp-16-ns-data.csv"));
     let mut set: Vec<String> = NAME_SERVERS.map(str::to_owned).into();
     harness.rows(&test_table, &[("$DOMAIN", domain)], skip, |harness, cells| {
-        let (action, host) = (cells.get("action"), cells.get("hostname"));
+        let action = cells.get("action");
+        let host = cells.get("hostname");
         if cells.get("createIfNeeded") == "true" {
             harness.host(client, host)?;
         }

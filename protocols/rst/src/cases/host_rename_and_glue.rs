@@ -18,7 +18,8 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
     if !harness.host_case() {
         return Ok(());
     }
-    let (zone, reserved) = (harness.tld.name.clone(), harness.reserved()?);
+    let zone = harness.tld.name.clone();
+    let reserved = harness.reserved()?;
     let reserved = reserved.first().cloned().unwrap_or_default();
     let mut host = format!("ns0.epp-23.rst.{}.icann", harness.rng.letters(18));
     harness.host(TestRegistrar::One, &host)?;

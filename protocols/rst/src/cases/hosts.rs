@@ -72,7 +72,8 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
         &[("$TLD", &zone)],
         |_| None,
         |harness, cells| {
-            let (name, version) = (cells.get("name"), cells.get("ip"));
+            let name = cells.get("name");
+            let version = cells.get("ip");
             if cells.get("createParentFirst") == "true" {
                 harness.parent(TestRegistrar::One, name)?;
             }
@@ -131,7 +132,8 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
         &[],
         |_| None,
         |harness, cells| {
-            let (action, sent) = (cells.get("action"), cells.get("addr"));
+            let action = cells.get("action");
+            let sent = cells.get("addr");
             let change = address(cells.get("ip"), sent);
             let content = format!("{}<{action}>{change}</{action}>", elements("name", [&*host]));
             if harness

@@ -67,7 +67,8 @@ fn with_variants(harness: &mut Harness<'_>, tag: &str, allocatable: &Allocatable
 }
 
 fn only_for_owner(harness: &mut Harness<'_>, tag: &str, variant: &str) -> TestResult {
-    let (one, two) = (TestRegistrar::One, TestRegistrar::Two);
+    let one = TestRegistrar::One;
+    let two = TestRegistrar::Two;
     let by_other = create(harness, two, tag, variant);
     harness.refused(two, "IDN_VARIANT_SERVER_ACCEPTS_VARIANT_CREATE_FROM_INCORRECT_REGISTRAR", &by_other)?;
     let mut error = "IDN_VARIANT_SERVER_REJECTS_VARIANT_CREATE_FROM_SAME_REGISTRAR";

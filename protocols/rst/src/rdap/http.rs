@@ -61,7 +61,8 @@ pub fn expect(
 
 pub fn request(server: &Server, method: &str, base_url: &str, path: &str) -> io::Result<Response> {
     let (host, prefix) = base_url.trim_start_matches("https://").split_once('/').unwrap_or_default();
-    let (started, tcp) = (Instant::now(), TcpStream::connect_timeout(&server.address, TIMEOUT)?);
+    let started = Instant::now();
+    let tcp = TcpStream::connect_timeout(&server.address, TIMEOUT)?;
     tcp.set_read_timeout(Some(TIMEOUT))?;
     tcp.set_write_timeout(Some(TIMEOUT))?;
     let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
@@ -69,7 +70,8 @@ pub fn request(server: &Server, method: &str, base_url: &str, path: &str) -> io:
         StreamOwned::new(ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?, tcp);
     let fields = format!("Host: {host}\r\nAccept: application/rdap+json\r\nConnection: close");
     stream.write_all(format!("{method} /{prefix}{path} HTTP/1.1\r\n{fields}\r\n\r\n").as_bytes())?;
-    let (mut bytes, mut buffer) = (Vec::new(), [0; 8192]);
+    let mut bytes = Vec::new();
+    let mut buffer = [0; 8192];
     loop {
         match stream.read(&mut buffer) {
             Ok(0) => break,

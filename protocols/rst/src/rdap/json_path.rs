@@ -5,7 +5,8 @@ use serde_json::Value;
 
 /// The selected values. `None` if the path has other syntax.
 pub fn select<'v>(root: &'v Value, path: &str) -> Option<Vec<&'v Value>> {
-    let (mut nodes, mut rest) = (vec![root], path.strip_prefix(['$', '@'])?);
+    let mut nodes = vec![root];
+    let mut rest = path.strip_prefix(['$', '@'])?;
     while !rest.is_empty() {
         let items: Vec<&Value> = nodes.iter().copied().flat_map(super::profile::list).collect();
         let selected: Vec<&'v Value>;

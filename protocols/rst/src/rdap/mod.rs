@@ -100,7 +100,8 @@ impl Run<'_> {
             Err(failure) if failure.error.is_empty() => (Verdict::Skipped, failure),
             Err(failure) => (Verdict::Failed, failure),
         };
-        let (zone, exchanges) = (String::new(), Vec::new());
+        let zone = String::new();
+        let exchanges = Vec::new();
         self.report.findings.push(Finding {
             case,
             zone,

@@ -109,7 +109,8 @@ impl Document<'_> {
     }
 
     fn preamble(&mut self, class: Class) {
-        let (root, uri) = (self.root, self.uri);
+        let root = self.root;
+        let uri = self.uri;
         let has = |word: &str| list(&root["rdapConformance"]).any(|own| own == word);
         for word in &CONFORMANCE[..if class == Class::Error { 1 } else { 3 }] {
             self.need(has(word), &format!("{word} in rdapConformance"));
@@ -189,7 +190,8 @@ impl Document<'_> {
     }
 
     fn domain(&mut self, asked: &str) {
-        let (root, uri) = (self.root, self.uri);
+        let root = self.root;
+        let uri = self.uri;
         self.need(root["objectClassName"] == "domain", "the class domain");
         self.need(text(&root["ldhName"]).eq_ignore_ascii_case(asked), "the name that was asked for");
         self.need(!asked.contains("xn--") || root["unicodeName"].is_string(), "unicodeName");

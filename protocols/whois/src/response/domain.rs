@@ -50,7 +50,9 @@ fn write_contacts(text: &mut TextWriter, domain: &PublicDomain) {
 fn write_dnssec(text: &mut TextWriter, domain: &PublicDomain) {
     text.field("DNSSEC", if domain.ds.is_empty() { "unsigned" } else { "signedDelegation" });
     for ds in &domain.ds {
-        let (tag, algorithm, digest_type) = (ds.key_tag, ds.algorithm, ds.digest_type);
+        let tag = ds.key_tag;
+        let algorithm = ds.algorithm;
+        let digest_type = ds.digest_type;
         text.field("DNSSEC DS Data", format_args!("{tag} {algorithm} {digest_type} {}", ds.digest_hex()));
     }
 }

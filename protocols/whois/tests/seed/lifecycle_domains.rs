@@ -42,12 +42,14 @@ pub fn repository() -> Standalone {
     life.alpha("2028-01-02T12:00:00Z", delete("deleted.example"));
     life.alpha("2028-01-02T12:00:00Z", delete("restored.example"));
     life.beta("2028-01-04T12:00:00Z", transfer("transferred.example", TransferOp::Request));
-    let (name, change) = ("restored.example".into(), None);
+    let name = "restored.example".into();
+    let change = None;
     let restore = DomainRestore { name, op: RestoreOp::Request, report: None, change };
     life.alpha("2028-01-05T12:00:00Z", Command::DomainRestore(restore));
     life.alpha("2028-01-07T12:00:00Z", transfer("transferred.example", TransferOp::Approve));
     life.beta("2028-01-08T12:00:00Z", transfer("asked-for.example", TransferOp::Request));
-    let (name, from) = ("renewed.example".into(), "2028-12-20".into());
+    let name = "renewed.example".into();
+    let from = "2028-12-20".into();
     life.alpha("2028-01-08T12:00:00Z", Command::DomainRenew(DomainRenew { name, from, period: None }));
     life.alpha("2028-01-09T12:00:00Z", life.create("new.example", 1));
     life.run(NOW, Actor::System, Command::Heartbeat);

@@ -54,7 +54,8 @@ pub fn repository() -> Standalone {
 pub fn other_forms() -> Standalone {
     let seed = Seed::new();
     seed.policy();
-    let (hosts, dnssec) = (HostModel::Attributes, DnssecInterface::Key);
+    let hosts = HostModel::Attributes;
+    let dnssec = DnssecInterface::Key;
     let policy = Policy { hosts, dnssec, ..Policy::default() };
     let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
     seed.run(Command::TldCreate(Box::new(create)));
@@ -136,7 +137,8 @@ impl Seed {
         };
         // Names are transferred a year after their authInfo was set.
         let policy = Policy { icann: name == "test", data, contacts, authinfo_days: 0, ..Policy::default() };
-        let (name, roid_suffix) = (name.into(), roid_suffix.into());
+        let name = name.into();
+        let roid_suffix = roid_suffix.into();
         self.run(Command::TldCreate(Box::new(TldCreate { name, roid_suffix, policy })));
     }
 
@@ -144,13 +146,17 @@ impl Seed {
         let context = SealContext { repository: REPOSITORY, kind: "password", handle };
         let password = self.keys.seal(&context, [1; NONCE_BYTES], b"not used here").unwrap();
         let handle = handle.into();
-        let (certificate, allow_from, sessions_max) = (None, Vec::new(), 100);
+        let certificate = None;
+        let allow_from = Vec::new();
+        let sessions_max = 100;
         let create = RegistrarCreate { handle, profile, password, certificate, allow_from, sessions_max };
         self.run(Command::RegistrarCreate(Box::new(create)));
     }
 
     fn reserve(&self, label: &str, kind: ReservationType) {
-        let (tld, label, note) = ("example".into(), label.into(), "a note that is not public".into());
+        let tld = "example".into();
+        let label = label.into();
+        let note = "a note that is not public".into();
         self.run(Command::ReserveLabel(ReserveLabel { tld, label, kind, note }));
     }
 

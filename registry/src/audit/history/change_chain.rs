@@ -80,7 +80,9 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
 
     fn step(&mut self, (key, after): Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
         let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
-        let (mut before, mut secrets, mut next) = (after.clone(), Vec::new(), None);
+        let mut before = after.clone();
+        let mut secrets = Vec::new();
+        let mut next = None;
         // a row may change an object more than once
         for event in row.events.iter().rev() {
             let Some(change) = R::change(event, &self.name) else { continue };

@@ -68,7 +68,8 @@ pub struct PreviewDraft {
 
 impl PreviewDraft {
     pub fn new(view: &View, at: Timestamp) -> PreviewDraft {
-        let ((tx, _), index) = (apply::begin_dry_run(view, at), view.header().index);
+        let (tx, _) = apply::begin_dry_run(view, at);
+        let index = view.header().index;
         PreviewDraft { tx, view_index: index, index }
     }
 

@@ -82,7 +82,8 @@ impl Rule for ApprovalRequest {
         }
         // read before old approvals are deleted, so that no number is reused
         let last = ctx.range_rev(&APPROVAL, ..).next().transpose()?;
-        let (number, until) = (last.map_or(1, |(number, _)| number + 1), ctx.at.plus_ms(LIFETIME_MS));
+        let number = last.map_or(1, |(number, _)| number + 1);
+        let until = ctx.at.plus_ms(LIFETIME_MS);
         purge_expired(ctx)?;
         let new = Approval {
             planned: Some(self.command.clone()),

@@ -40,7 +40,8 @@ pub(super) fn add(
     else {
         return Ok((Vec::new(), 0));
     };
-    let (old, day) = (ctx.get(&DAILY_TOTALS, &user)?, day_of(ctx.at));
+    let old = ctx.get(&DAILY_TOTALS, &user)?;
+    let day = day_of(ctx.at);
     let today = old.clone().filter(|old| old.day == day);
     let mut new = today.unwrap_or(DailyTotals { day, ..DailyTotals::default() });
     new.domains = new.domains.saturating_add(domains);

@@ -56,7 +56,8 @@ impl Rule for CredentialsUpdate {
         if !panel_session::load_own_session(ctx, &self.user, &self.session)?.is_stepped_up(ctx.at) {
             return Err(Refusal::SessionExpired.into());
         }
-        let (mut user, mut sign_in) = (old.clone(), load(ctx, &self.user)?);
+        let mut user = old.clone();
+        let mut sign_in = load(ctx, &self.user)?;
         match &self.edit {
             CredentialEdit::Password(password) => {
                 user.password = Some(password.clone());

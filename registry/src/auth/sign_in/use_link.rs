@@ -83,7 +83,8 @@ impl Rule for UserLinkUse {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_node(ctx)?;
         let old = active_user(ctx, &self.name, ctx.at)?.ok_or(Refusal::LinkInvalid)?;
-        let (mut user, mut sign_in) = (old.clone(), load(ctx, &self.name)?);
+        let mut user = old.clone();
+        let mut sign_in = load(ctx, &self.name)?;
         let link = sign_in.valid_link(self.serial, ctx.at).cloned().ok_or(Refusal::LinkInvalid)?;
         sign_in.remove_link(link.kind);
         match (link.kind, &self.action) {

@@ -127,7 +127,8 @@ fn taxable_part(
 }
 
 fn payment_item(price: i64) -> InvoiceItem {
-    let (tld, class) = (String::new(), STANDARD.into());
+    let tld = String::new();
+    let class = STANDARD.into();
     InvoiceItem { tld, kind: LedgerEntryKind::Payment, class, years: 0, price, rate: 0 }
 }
 

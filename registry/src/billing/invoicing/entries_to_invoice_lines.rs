@@ -35,8 +35,10 @@ pub(super) fn sum_month(
         Ok(tax) => tax == TaxTreatment::Standard,
         Err(missing) => return Ok(Err(missing)),
     };
-    let (mut items, mut credits) = (InvoiceItems::new(), BTreeMap::<InvoiceNumber, InvoiceItems>::new());
-    let (mut tlds, mut without_rate) = (BTreeMap::new(), None);
+    let mut items = InvoiceItems::new();
+    let mut credits = BTreeMap::<InvoiceNumber, InvoiceItems>::new();
+    let mut tlds = BTreeMap::new();
+    let mut without_rate = None;
     for_each_price(db, key, |posted, price| {
         let item = item(db, &mut tlds, posted, price)?;
         let (items, item) = if price < 0
@@ -87,14 +89,16 @@ fn for_each_price(
     (registrar, currency, month): AccountMonthKey,
     mut visit: impl FnMut(&PostedEntry, i64) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
-    let (mut refunded, mut reversed) = (BTreeMap::<EventKey, i64>::new(), BTreeSet::new());
+    let mut refunded = BTreeMap::<EventKey, i64>::new();
+    let mut reversed = BTreeSet::new();
     // the newest entries come first, so a refund is known before its charge
     for posted in entries(db, registrar, currency, None) {
         let posted = posted?;
         if posted.row.at < month.start() {
             break;
         }
-        let (entry, units) = (&posted.entry, posted.entry.money.units);
+        let entry = &posted.entry;
+        let units = posted.entry.money.units;
         if !entry.kind.is_invoiced() || entry.month != month || units == 0 || reversed.remove(&posted.key) {
             continue;
         }
@@ -136,7 +140,8 @@ fn item(
     if let btree_map::Entry::Vacant(vacant) = tlds.entry(entry.tld) {
         vacant.insert(tld::by_id(db, entry.tld)?.map(|(name, _)| name.to_string()).unwrap_or_default());
     }
-    let (tld, class) = (tlds[&entry.tld].clone(), entry.class.as_deref().unwrap_or(STANDARD).into());
+    let tld = tlds[&entry.tld].clone();
+    let class = entry.class.as_deref().unwrap_or(STANDARD).into();
     Ok(InvoiceItem { tld, kind: entry.kind, class, years: entry.years, price, rate: 0 })
 }
 

@@ -66,7 +66,8 @@ struct Sums {
 
 /// The index of the first journal row at or after an instant.
 fn first_since(db: &impl Read, at: Timestamp) -> Result<u64, StorageError> {
-    let (mut low, mut high) = (0, db.header().index + 1);
+    let mut low = 0;
+    let mut high = db.header().index + 1;
     while low < high {
         let middle = low + (high - low) / 2;
         match db.range(&JOURNAL, (middle, 0)..).next().transpose()? {
@@ -125,7 +126,8 @@ impl Sums {
 }
 
 pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageError> {
-    let (mut sums, mut report) = (Sums::default(), MonthReport::default());
+    let mut sums = Sums::default();
+    let mut report = MonthReport::default();
     for posted in posted_since(view, month)? {
         sums.add(month, &posted?);
     }
@@ -197,7 +199,9 @@ impl MonthReport {
                 self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
             }
             if opening != 0 || closing != 0 || of(&sums.moved) != 0 {
-                let (opening, moved, closing) = (money(opening), money(of(&sums.moved)), money(closing));
+                let opening = money(opening);
+                let moved = money(of(&sums.moved));
+                let closing = money(closing);
                 self.accounts.push(AccountMonth { name, opening, moved, closing });
             }
         }
@@ -215,7 +219,8 @@ impl MonthReport {
         sums: &Sums,
         invoices: &[Invoice],
     ) -> Result<(), StorageError> {
-        let (mut tax, mut sold) = (sums.tax.clone(), sums.sold.clone());
+        let mut tax = sums.tax.clone();
+        let mut sold = sums.sold.clone();
         let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
         for invoice in invoices {
             let sign = if invoice.number.is_credit { -1 } else { 1 };
@@ -242,7 +247,8 @@ impl MonthReport {
                 .push(format!("the tax that was booked and that on invoices differ by {difference}"));
         }
         for ((id, currency), units) in sold.into_iter().filter(|(_, units)| *units != 0) {
-            let (handle, difference) = (registrar::handle_of(view, id)?, Money { units, currency });
+            let handle = registrar::handle_of(view, id)?;
+            let difference = Money { units, currency };
             let account = crate::billing::account(view, id, currency)?.unwrap_or_default();
             if account.open.iter().any(|(open, ..)| *open == month) {
                 self.warnings.push(format!("{handle}: {difference} is not invoiced yet"));
@@ -252,7 +258,8 @@ impl MonthReport {
             }
         }
         for ((id, vat_id, currency), units) in union {
-            let (registrar, net) = (registrar::handle_of(view, id)?, Money { units, currency });
+            let registrar = registrar::handle_of(view, id)?;
+            let net = Money { units, currency };
             self.intra_eu_sales.push(IntraEuSale { registrar, vat_id, net });
         }
         Ok(())

@@ -190,7 +190,8 @@ struct OpenAccount {
 
 /// The accounts with months up to `last` that are not closed.
 fn open_accounts(view: &View, last: Month) -> Result<Vec<OpenAccount>, StorageError> {
-    let (mut all, skips_empty) = (Vec::new(), feature_level::current(view)? >= 3);
+    let mut all = Vec::new();
+    let skips_empty = feature_level::current(view)? >= 3;
     for item in view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default()))) {
         let ((_, registrar, currency), account) = item?;
         let mut open = OpenAccount::default();
@@ -284,11 +285,13 @@ impl MonthClose {
     /// The month's invoice, without a number. Uses up the advances that it deducts. Rebates that exceed the purchases get
     /// a credit note, which names that invoice.
     fn own_documents(&self, ctx: &mut RuleContext<'_>, blank: &Invoice) -> Result<Vec<Invoice>, RuleError> {
-        let (level, has_credit) = (feature_level::current(ctx)?, net(&self.items) < 0);
+        let level = feature_level::current(ctx)?;
+        let has_credit = net(&self.items) < 0;
         let is_credited = |item: &InvoiceItem| has_credit && (item.price < 0 || level < 2);
         let (credited, mut items): (InvoiceItems, InvoiceItems) =
             self.items.clone().into_iter().partition(|(item, _)| is_credited(item));
-        let (mut all, mut of) = (Vec::new(), None);
+        let mut all = Vec::new();
+        let mut of = None;
         if !items.is_empty() {
             items.extend(deduct(ctx, self.registrar, self.currency, &self.advances)?);
             all.push(Invoice { items, ..blank.clone() });
@@ -375,7 +378,8 @@ pub(super) fn issue(
     invoice: &mut Invoice,
 ) -> Result<InvoiceNumber, StorageError> {
     invoice.number = next_number(ctx, invoice.number)?;
-    let (is_credit, tax) = (invoice.number.is_credit, invoice.tax_amount());
+    let is_credit = invoice.number.is_credit;
+    let tax = invoice.tax_amount();
     if tax != 0 {
         let units = if is_credit { tax } else { -tax };
         let money = Money { units, currency: invoice.currency };

@@ -275,7 +275,8 @@ impl RuleContext<'_> {
             priced_by: quote.priced_by,
             ..entry(item.registrar, item.service.into(), money)
         };
-        let (grace_days, is_standard) = (item.grace_days, quote.is_standard);
+        let grace_days = item.grace_days;
+        let is_standard = quote.is_standard;
         self.charges.lines.push(Line { mode, entry, grace_days, is_standard });
     }
 

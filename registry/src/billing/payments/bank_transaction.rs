@@ -155,8 +155,10 @@ impl BankImport {
     /// Whether another statement had the same amount on the same day, unless from another registrar. A bank's CSV and
     /// camt.053 files often name one transaction differently.
     fn resembles_imported(&self, db: &impl Read, new: &NewBankTransaction) -> Result<bool, StorageError> {
-        let (booking, payer) = (&new.booking, new.payer.as_ref());
-        let (day, currency) = (booking.day.0, booking.money.currency);
+        let booking = &new.booking;
+        let payer = new.payer.as_ref();
+        let day = booking.day.0;
+        let currency = booking.money.currency;
         for item in db.range(&BANK_REFERENCE, (day, currency, String::new())..) {
             let (key, number) = item?;
             if (key.0, key.1) != (day, currency) {

@@ -107,7 +107,8 @@ pub fn totals(
     accounts: &[Receivable],
     month: Month,
 ) -> Result<BTreeMap<Currency, BillingTotals>, StorageError> {
-    let (mut all, now) = (BTreeMap::<Currency, BillingTotals>::new(), Timestamp(db.header().state_time));
+    let mut all = BTreeMap::<Currency, BillingTotals>::new();
+    let now = Timestamp(db.header().state_time);
     for one in accounts {
         let sums = all.entry(one.currency).or_default();
         sums.revenue -=
@@ -178,7 +179,8 @@ pub(super) fn apply_payment(
     mut units: i64,
 ) -> Result<(), StorageError> {
     for found in invoices {
-        let (key, old) = (found.number.key(), named_payments(ctx, found.number)?);
+        let key = found.number.key();
+        let old = named_payments(ctx, found.number)?;
         let new = (old + units).clamp(0, found.payable);
         units -= new - old;
         match ctx.get(&INVOICE_PAID, &key)? {

@@ -55,7 +55,8 @@ impl PaymentReference {
             Some(id) => PaymentReference::Account(RegistrarId(id.parse().ok()?)),
             None => {
                 let (year, nth) = body.split_at_checked(4)?;
-                let (year, nth) = (year.parse().ok()?, nth.parse().ok()?);
+                let year = year.parse().ok()?;
+                let nth = nth.parse().ok()?;
                 PaymentReference::Invoice(InvoiceNumber { is_credit: false, year, nth })
             }
         };
@@ -86,7 +87,8 @@ pub struct Payer {
 
 /// Matches a payer's text. `None`: it names no account in this currency, or those of several registrars.
 pub fn match_payment(db: &impl Read, currency: Currency, text: &str) -> Result<Option<Payer>, StorageError> {
-    let (mut registrars, mut invoices) = (BTreeSet::new(), Vec::new());
+    let mut registrars = BTreeSet::new();
+    let mut invoices = Vec::new();
     for reference in PaymentReference::find_all(text) {
         match reference {
             PaymentReference::Invoice(number) => {
@@ -116,9 +118,10 @@ mod tests {
 
     #[test]
     fn references_are_found_however_banks_write_them() {
-        let (invoice, account) =
-            (PaymentReference::Invoice(NUMBER), PaymentReference::Account(RegistrarId(12)));
-        let (code, printed) = (invoice.electronic(), invoice.printed().to_lowercase());
+        let invoice = PaymentReference::Invoice(NUMBER);
+        let account = PaymentReference::Account(RegistrarId(12));
+        let code = invoice.electronic();
+        let printed = invoice.printed().to_lowercase();
         for text in
             [format!("SVWZ+{code}4 Mai"), format!("surf {printed}, thanks"), "Inv. 2027-000123.".into()]
         {

@@ -170,7 +170,8 @@ pub(crate) fn exceeds_approval_threshold(
     let Some(discount) = &create.terms.discount else { return Ok(false) };
     let Ok(name) = CommandField::Object.parse_name(&create.tld) else { return Ok(false) };
     let Some(tld) = tld::by_name(db, &name)? else { return Ok(false) };
-    let (policy, buyer) = (&tld.policy, Buyer::default());
+    let policy = &tld.policy;
+    let buyer = Buyer::default();
     let max = i64::from(policy.token_alone.0);
     let command = if create.terms.is_for_transfer { PricedCommand::Transfer } else { PricedCommand::Create };
     let looks_ahead = feature_level::current(db)? >= 2;
@@ -315,7 +316,8 @@ impl Rule for TokenCreate {
         if ctx.has(&TOKEN, &self.hash.0)? {
             return Err(Refusal::Exists { object: "the token".into() }.into());
         }
-        let (id, created) = (ctx.next_id(), ctx.at);
+        let id = ctx.next_id();
+        let created = ctx.at;
         let token = AllocationToken {
             id,
             tld: tld.id,

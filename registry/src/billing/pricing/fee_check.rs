@@ -121,7 +121,8 @@ pub fn check_fees(
         return nothing("nothing costs anything in this zone".into());
     }
     let Some((currency, _)) = account_in(view, policy, client.registrar)? else {
-        let (currency, reason) = (policy.currencies.first().copied(), Some(no_account(policy).to_string()));
+        let currency = policy.currencies.first().copied();
+        let reason = Some(no_account(policy).to_string());
         return Ok(DomainFees { currency, reason, ..DomainFees::default() });
     };
     if client.currency.is_some_and(|requested| requested != currency.as_str()) {

@@ -55,7 +55,8 @@ impl Discount {
     /// The discounted price. Each year is rounded separately, half a unit up, so that a year costs the same in every
     /// period. `None`: the promotion has no price in this currency.
     pub fn reduced(&self, parts: &[PricePart<'_>], currency: Currency, years: u8) -> Option<i64> {
-        let (mut left, mut total) = (years, 0);
+        let mut left = years;
+        let mut total = 0;
         for part in parts {
             let count = if part.is_whole { part.years } else { part.years.min(left) };
             if count > left || count == 0 {
@@ -63,7 +64,8 @@ impl Discount {
                 continue;
             }
             left -= count;
-            let (cheap, full) = (i64::from(count), i64::from(part.years - count));
+            let cheap = i64::from(count);
+            let full = i64::from(part.years - count);
             total += match self {
                 Discount::Percent(percent) => {
                     let price = (part.price * i64::from(100 - percent) + 50) / 100;

@@ -167,7 +167,8 @@ impl Order<'_> {
 
     /// Whether a client must state the fee of a create: the price is not an ordinary one, or it is large.
     pub fn requires_fee_extension(&self, db: &impl Read, quote: &Quote) -> Result<bool, StorageError> {
-        let (policy, Money { units, currency }) = (&self.tld.policy, quote.money);
+        let policy = &self.tld.policy;
+        let Money { units, currency } = quote.money;
         let early = policy.early_access.as_ref().and_then(|early| early.fee(currency, self.at));
         let is_expensive = !quote.is_standard
             || early.is_some()
@@ -221,7 +222,8 @@ pub(crate) fn renewal_obstacle(
         return Ok(None);
     }
     let currency = account_in(db, policy, registrar)?.map_or(*first, |(currency, _)| currency);
-    let (class, service) = (class.unwrap_or(STANDARD), BillableService::AutoRenew);
+    let class = class.unwrap_or(STANDARD);
+    let service = BillableService::AutoRenew;
     let order = Order { tld, class, registrar, service, years: 1, at, phase: None, discount: None };
     match order.quote_in(db, currency) {
         Err(RuleError::Storage(error)) => Err(error),

@@ -148,7 +148,8 @@ impl Rule for Reseal {
         }
         for ResealedUser { name, row, password, totp_secret } in &self.users {
             let Some(old) = ctx.get(&USER, name)?.filter(|user| user.row == *row) else { continue };
-            let (password, totp_secret) = (password.clone(), totp_secret.clone());
+            let password = password.clone();
+            let totp_secret = totp_secret.clone();
             ctx.replace(&USER, name, &old, &User { password, totp_secret, ..old.clone() })?;
         }
         for (key, sealed) in &self.former_contacts {

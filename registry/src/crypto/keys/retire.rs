@@ -102,7 +102,8 @@ impl Rule for KeyRetired {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        let (epoch, at) = (load_ended(ctx, self.epoch)?, ctx.at);
+        let epoch = load_ended(ctx, self.epoch)?;
+        let at = ctx.at;
         advance(ctx, self.epoch, epoch, EpochStage::Retired { at })
     }
 }

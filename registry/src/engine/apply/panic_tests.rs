@@ -138,7 +138,8 @@ fn a_panic_of_the_early_check_is_left_to_apply() {
 fn refusal_rolls_back_writes() {
     let fixture = Fixture::new();
     let mut tx = fixture.backend.store().begin();
-    let (before, writer) = (tx.header().clone(), JournalWriter::dry(1, START));
+    let before = tx.header().clone();
+    let writer = JournalWriter::dry(1, START);
     let attempt = attempt(&mut tx, &ALPHA, START, &writer, None, |ctx| -> Result<(), RuleError> {
         let id = RegistrarId(ctx.next_id());
         ctx.add(&REGISTRAR_SUSPENDED, &id)?;
@@ -249,14 +250,16 @@ proptest! {
     fn batching_does_not_change_outcomes(picks in proptest::collection::vec(0..6usize, 1..12)) {
         let pool = ["a.example", "poison-a.example", "b.example", "poison-b.example", "x_.example", "c.example"];
         let names: Vec<&str> = picks.into_iter().map(|i| pool[i]).collect();
-        let (together, apart) = (Fixture::new(), Fixture::new());
+        let together = Fixture::new();
+        let apart = Fixture::new();
         let whole = batch(&together, &steps(&together, &names));
         let singles: Vec<_> = steps(&apart, &names)
             .iter()
             .flat_map(|step| batch(&apart, std::slice::from_ref(step)))
             .collect();
         prop_assert_eq!(whole, singles);
-        let (one, other) = (together.view(), apart.view());
+        let one = together.view();
+        let other = apart.view();
         prop_assert_eq!(one.header(), other.header());
         verify_digest(&one).unwrap();
     }

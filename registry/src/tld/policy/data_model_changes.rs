@@ -73,7 +73,8 @@ impl Policy {
             return Ok(None);
         }
         let currency = account_in(db, self, sponsor)?.map_or(*first, |(currency, _)| currency);
-        let (buyer, now) = (Buyer::default(), Timestamp(db.header().state_time));
+        let buyer = Buyer::default();
+        let now = Timestamp(db.header().state_time);
         let price = self.pricing(currency, &buyer, now).total(class, PricedCommand::Renew, 1);
         Ok(price.is_none().then_some(currency))
     }

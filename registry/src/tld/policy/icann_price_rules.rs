@@ -74,7 +74,8 @@ impl Policy {
             let (Some(was), None) = (change.was, change.is) else { continue };
             let first = now.plus_days(old.notice_days.for_command(change.column));
             if change.from < first && self.has_class(&change.class, was.currency) {
-                let (what, currency) = (change.describe(), was.currency);
+                let what = change.describe();
+                let currency = was.currency;
                 return Err(
                     breach("price", &format!("keep one in {currency} for {what} until {first}")).into()
                 );

@@ -174,7 +174,8 @@ impl PolicyValue for Vec<LabelPattern> {
         rows(self.iter().map(|row| {
             let status = row.status.map(|it| format!(", status = {}", quoted(ReservationType::from(it))));
             let class = row.class.as_ref().map(|class| format!(", class = {}", quoted(class)));
-            let (status, class) = (status.unwrap_or_default(), class.unwrap_or_default());
+            let status = status.unwrap_or_default();
+            let class = class.unwrap_or_default();
             format!("{{ match = {}{status}{class} }},", row.pattern.to_toml())
         }))
     }

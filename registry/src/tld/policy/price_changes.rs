@@ -132,7 +132,8 @@ impl<'p> PriceComparison<'p> {
         let split = |one: &'p Policy, other: &'p Policy| -> (Vec<_>, Vec<_>) {
             one.price.iter().partition(|row| other.price.contains(row) && !has_moved(row))
         };
-        let ((before, removed), (after, added)) = (split(old, new), split(new, old));
+        let (before, removed) = split(old, new);
+        let (after, added) = split(new, old);
         // the last one of equal rows counts, so another order can change a price, too
         let same = before.iter().zip(&after).take_while(|(before, after)| before == after).count();
         let changed = [&removed[..], &added[..], &before[same..], &after[same..]].concat();
@@ -172,7 +173,8 @@ impl<'p> PriceComparison<'p> {
     /// # Errors
     /// Too much changes at once.
     pub fn all(&mut self, db: &impl Read) -> Result<Vec<(BuyerSegment, Vec<PriceChange>)>, RuleError> {
-        let (segments, level) = (self.segments(db)?.into_iter(), feature_level::current(db)?);
+        let segments = self.segments(db)?.into_iter();
+        let level = feature_level::current(db)?;
         Ok(segments
             .map(|segment| Ok((segment.clone(), self.changes_for(&segment, level)?)))
             .collect::<Result<_, Refusal>>()?)
@@ -192,7 +194,8 @@ impl<'p> PriceComparison<'p> {
 
     /// What changes for some buyers. Prices that follow those of the class `standard` are not listed again.
     fn changes_for(&mut self, segment: &BuyerSegment, level: u8) -> Result<Vec<PriceChange>, Refusal> {
-        let (buyer, currency) = (segment.buyer(), segment.currency);
+        let buyer = segment.buyer();
+        let currency = segment.currency;
         let own = |row: &&&PriceRow| row.currency == currency && buyer.is_in_scope(&row.whom);
         let changed: Vec<_> = self.changed.iter().filter(own).copied().collect();
         let classes: BTreeSet<&str> = changed.iter().map(|row| &*row.class).collect();
@@ -218,8 +221,8 @@ impl<'p> PriceComparison<'p> {
                             .total(class, command, years)
                     };
                     let change = |years| {
-                        let (was, is) =
-                            (price(self.old, &lists[0], years), price(self.new, &lists[1], years));
+                        let was = price(self.old, &lists[0], years);
+                        let is = price(self.new, &lists[1], years);
                         (was != is).then(|| PriceChange {
                             column: command,
                             class: class.into(),
@@ -262,7 +265,8 @@ pub fn early_rise<'c>(
     let first = |change: &PriceChange| change.notice_days(old).map(|days| now.plus_days(days));
     let early = |change: &&PriceChange| first(change).is_some_and(|first| change.from < first);
     let change = changes.into_iter().filter(|_| old.is_priced()).find(early)?;
-    let ((was, is), first) = (change.was.zip(change.is)?, first(change)?);
+    let (was, is) = change.was.zip(change.is)?;
+    let first = first(change)?;
     let years = if change.years == 1 { String::new() } else { format!(", {} years", change.years) };
     let what = format!("{}, class {}{years}", change.column.as_str(), change.class);
     Some(Refusal::PriceNotice { what, was, is, at: change.from, first })
@@ -270,7 +274,8 @@ pub fn early_rise<'c>(
 
 /// The registrars that can pay in a TLD, each with its currency.
 pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(RegistrarId, Currency)>, StorageError> {
-    let (mut payers, mut last) = (Vec::new(), None);
+    let mut payers = Vec::new();
+    let mut last = None;
     for item in db.range(&ACCOUNT, ..AccountOwner::Tld(TldId::NONE).key(Currency::default())) {
         let ((_, id, _), _) = item?;
         let id = RegistrarId(id);

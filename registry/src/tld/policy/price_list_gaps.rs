@@ -52,7 +52,8 @@ impl Policy {
         let begins = self.currencies.iter().map(|currency| (*currency, STANDARD, now));
         let ends = self.price.iter().filter_map(|row| Some((row.currency, &*row.class, row.until?)));
         let mut edges: Vec<Edge<'_>> = begins.chain(ends).collect();
-        let (mut commands, mut gaps) = (vec![PricedCommand::Renew], Vec::new());
+        let mut commands = vec![PricedCommand::Renew];
+        let mut gaps = Vec::new();
         if feature_level::current(db)? >= 2 {
             gaps.extend(self.circular_prices(now));
             edges.extend(self.class_begins(old, now));
@@ -103,7 +104,9 @@ impl Policy {
 
     /// What the price list lacks for a command.
     fn gaps_in(&self, command: PricedCommand, edges: &[Edge<'_>], now: Timestamp) -> Vec<PolicyError> {
-        let (word, buyer, mut gaps) = (command.as_str(), Buyer::default(), Vec::new());
+        let word = command.as_str();
+        let buyer = Buyer::default();
+        let mut gaps = Vec::new();
         for (n, row) in
             self.price.iter().enumerate().filter(|(_, row)| row.until.is_none_or(|until| now < until))
         {
@@ -143,7 +146,8 @@ impl Policy {
         }
         for item in db.range(&ACCOUNT, ..) {
             let (key, _) = item?;
-            let (id, currency) = (RegistrarId(key.1), key.2);
+            let id = RegistrarId(key.1);
+            let currency = key.2;
             let could_pay =
                 key == AccountOwner::Registrar(id).key(currency) && old.currencies.contains(&currency);
             if could_pay && account_in(db, self, id)?.is_none() {

@@ -226,10 +226,8 @@ fn optional<T>(
 fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<PriceRow> {
     let of = fields.require("currency", reader).and_then(|value| currency("currency", value, reader));
     let class = optional(fields, "class", reader, PolicyReader::text).unwrap_or_else(|| STANDARD.into());
-    let (own, group) = (
-        optional(fields, "registrar", reader, PolicyReader::text),
-        optional(fields, "group", reader, PolicyReader::text),
-    );
+    let own = optional(fields, "registrar", reader, PolicyReader::text);
+    let group = optional(fields, "group", reader, PolicyReader::text);
     if own.is_some() && group.is_some() {
         reader.error(fields.at, "a price is for a registrar or for a group: write one row for each");
     }
@@ -275,7 +273,9 @@ fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
     let from = fields.require("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.require("until", reader).and_then(|value| reader.instant("until", value));
     if let Some((from, until)) = from.zip(until).filter(|(from, until)| until <= from) {
-        let (name, from, until) = (name.as_deref().unwrap_or_default(), from.date(), until.date());
+        let name = name.as_deref().unwrap_or_default();
+        let from = from.date();
+        let until = until.date();
         reader.error(fields.at, format!("promotion {name} ends on {until}, before it begins on {from}"));
     }
     let on = match fields.take("on") {

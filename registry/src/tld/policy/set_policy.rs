@@ -133,7 +133,8 @@ impl Policy {
         old: Option<&Policy>,
         now: Timestamp,
     ) -> Result<Vec<PolicyError>, StorageError> {
-        let (mut errors, level) = (unknown_registrars(db, self)?, feature_level::current(db)?);
+        let mut errors = unknown_registrars(db, self)?;
+        let level = feature_level::current(db)?;
         errors.extend(self.level_errors(level));
         if old.is_some() || level >= 2 {
             errors.extend(self.gaps(db, old, now)?);

@@ -23,7 +23,9 @@ impl LabelBatch {
 
     /// The command that makes this change for one label.
     pub fn command_for(&self, label: &str) -> Command {
-        let (tld, label, kind) = (self.tld.clone(), label.to_owned(), self.kind);
+        let tld = self.tld.clone();
+        let label = label.to_owned();
+        let kind = self.kind;
         match self.note.clone() {
             Some(note) => Command::ReserveLabel(ReserveLabel { tld, label, kind, note }),
             None => Command::UnreserveLabel(UnreserveLabel { tld, label, kind }),

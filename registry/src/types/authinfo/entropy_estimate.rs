@@ -35,7 +35,8 @@ const BOTH_CASES: usize = 595;
 /// The estimated entropy of a code, in bits.
 pub(super) fn bits(code: &str) -> u8 {
     let chars: Vec<char> = code.chars().take(EXAMINED_MAX).map(|c| c.to_ascii_lowercase()).collect();
-    let (mut at, mut choices) = (0, 0);
+    let mut at = 0;
+    let mut choices = 0;
     while at < chars.len() {
         let length = pattern_at(&chars, at);
         at += if length < PATTERN_MIN { 1 } else { length };

@@ -10,10 +10,11 @@ use registry::billing::{
 /// `2027-000001 alpha 21.50 S 4.52 26.02 EUR`.
 pub fn issued_as(invoice: &Invoice) -> String {
     let sign = if invoice.number.is_credit { -1 } else { 1 };
-    let (net, tax) = (sign * invoice.net(), sign * invoice.tax_amount());
+    let net = sign * invoice.net();
+    let tax = sign * invoice.tax_amount();
     let [net, tax, total] = [net, tax, net + tax].map(|units| invoice.currency.format_amount(units));
-    let (of, who) =
-        (invoice.corrects.map(|of| format!(" of {of}")).unwrap_or_default(), handle(invoice.registrar));
+    let of = invoice.corrects.map(|of| format!(" of {of}")).unwrap_or_default();
+    let who = handle(invoice.registrar);
     format!("{} {who} {net} {} {tax} {total} {}{of}", invoice.number, invoice.tax.code(), invoice.currency)
 }
 

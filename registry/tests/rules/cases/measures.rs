@@ -90,8 +90,8 @@ fn unhold_names_a_cause_that_is_not_stored() {
 fn replaced_name_servers_stay_linked_and_return() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create_host("ns.own.invalid", &[]));
-    let (name_servers, secdns) =
-        (name_servers(&["ns.own.invalid"]), SecDns { ds: vec![ds(7)], ..SecDns::default() });
+    let name_servers = name_servers(&["ns.own.invalid"]);
+    let secdns = SecDns { ds: vec![ds(7)], ..SecDns::default() };
     fixture.done(&ALPHA, create(DomainCreate { name_servers, secdns, ..domain("a.example") }));
     fixture.done(&ALPHA, statuses("a.example", &["clientHold"], &[]));
     let before = stored(&fixture, "a.example");

@@ -91,7 +91,8 @@ fn request_lock(name: &str, change: NewLockChange) -> Command {
 /// The answer of a lock contact to the request that waits.
 fn respond(fixture: &Fixture, domain: &str, contact: usize, confirms: bool) -> Command {
     let lock = registry::registry_lock::by_name(&fixture.view(), &name(domain)).unwrap().unwrap();
-    let (request, contact) = (lock.request.unwrap().number, lock.contacts[contact]);
+    let request = lock.request.unwrap().number;
+    let contact = lock.contacts[contact];
     lock_act(domain, LockAction::Respond { request, contact, confirms })
 }
 
@@ -118,7 +119,8 @@ fn without_dates(domain: registry::domain::Domain) -> registry::domain::Domain {
 
 /// Each as `serverHold case 1`.
 fn causes(fixture: &Fixture, domain: &str) -> Vec<String> {
-    let (view, name) = (fixture.view(), name(domain));
+    let view = fixture.view();
+    let name = name(domain);
     let policy = registry::tld::by_name(&view, &name.parent().unwrap()).unwrap().unwrap().policy;
     let all = registry::restriction::causes(&view, &name, &stored(fixture, domain), &policy, fixture.now());
     all.unwrap().iter().map(|(status, cause)| format!("{} {cause}", status.as_str())).collect()

@@ -64,7 +64,8 @@ impl World {
 
     /// Begins something, or ends it if it is there.
     fn toggle(&mut self, party: Party) {
-        let (fixture, ends) = (&self.fixture, self.wants.remove(&party).is_some());
+        let fixture = &self.fixture;
+        let ends = self.wants.remove(&party).is_some();
         let of_staff =
             |words: &[&str]| if ends { statuses(NAME, &[], words) } else { statuses(NAME, words, &[]) };
         let mut commands = Vec::new();
@@ -134,7 +135,8 @@ impl World {
     /// Checks that the statuses and the zone show the union of what everybody wants.
     fn assert_union(&mut self, client_hold: bool) {
         let wanted = |kind| self.wants.values().any(|wants| wants.contains(&kind));
-        let (holds, redirects) = (wanted(MeasureKind::Hold), wanted(MeasureKind::Redirect));
+        let holds = wanted(MeasureKind::Hold);
+        let redirects = wanted(MeasureKind::Redirect);
         let locks = redirects || wanted(MeasureKind::Lock);
         let shown: BTreeSet<String> =
             causes(&self.fixture, NAME).iter().filter_map(|it| Some(it.split_once(' ')?.0.into())).collect();

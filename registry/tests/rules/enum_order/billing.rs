@@ -153,7 +153,9 @@ pub fn figures_set() -> Command {
 }
 
 pub fn agp_exempt() -> Command {
-    let (tld, registrar, month) = ("test".into(), "alpha".into(), Month::default());
+    let tld = "test".into();
+    let registrar = "alpha".into();
+    let month = Month::default();
     Command::AgpExempt(Box::new(AgpExempt {
         tld,
         registrar,
@@ -165,6 +167,7 @@ pub fn agp_exempt() -> Command {
 }
 
 pub fn reports_send() -> Command {
-    let (tld, month) = ("test".into(), Month::default());
+    let tld = "test".into();
+    let month = Month::default();
     Command::ReportsSend(Box::new(ReportsSend { tld, month, transactions: None, activity: None }))
 }

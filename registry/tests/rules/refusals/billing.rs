@@ -75,7 +75,8 @@ fn purchases_and_payments_are_refused() {
 pub fn cases() -> Vec<Case> {
     let fixture = priced();
     let new = |name: &str| create(domain(name));
-    let (currency, cost) = (euro("1.00").currency, euro("12.00"));
+    let currency = euro("1.00").currency;
+    let cost = euro("12.00");
     let with = |terms| fixture.refused(&ALPHA, new("a.example").with_terms(terms));
     let long = create(DomainCreate { period: years(3), ..domain("a.example") });
     let invalid = |refusal| match refusal {
@@ -217,8 +218,8 @@ fn operator_can_waive_a_fee_and_the_price_is_recorded() {
 
 #[test]
 fn a_token_is_removed_once() {
-    let (fixture, remove) =
-        (Fixture::new(), Command::TokenRemove(TokenRemove { hash: TokenHash::new("open") }));
+    let fixture = Fixture::new();
+    let remove = Command::TokenRemove(TokenRemove { hash: TokenHash::new("open") });
     fixture.done(&operator(), token(1));
     fixture.done(&operator(), remove.clone());
     assert_eq!(fixture.refused(&operator(), remove).reason(), "not_found");

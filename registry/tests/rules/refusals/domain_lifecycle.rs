@@ -110,7 +110,8 @@ pub fn transfers() -> Vec<Case> {
     let answer = |op| transfer("a.example", op, AuthProof::Missing, None);
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let months = Some(Period { number: 18, unit: PeriodUnit::Month });
-    let (none, other) = (Refusal::NotPendingTransfer { name: name() }, Refusal::NotParty { name: name() });
+    let none = Refusal::NotPendingTransfer { name: name() };
+    let other = Refusal::NotParty { name: name() };
     let own = Refusal::AlreadySponsor { name: name() };
     let to_alpha = Command::DomainMove(DomainMove { name: name(), to: "alpha".into() });
     let query =
@@ -232,7 +233,8 @@ pub fn objects() -> Vec<Case> {
     fixture.done(&BETA, create(DomainCreate { name_servers: uses, ..domain("b.example") }));
     let address = |text: &str| HostAddRem { addresses: vec![text.parse().unwrap()], ..HostAddRem::default() };
     let host = |name: &str, add, rem, new_name: Option<&str>| {
-        let (name, new_name) = (name.into(), new_name.map(str::to_owned));
+        let name = name.into();
+        let new_name = new_name.map(str::to_owned);
         fixture.refused(&ALPHA, Command::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name })))
     };
     let none = HostAddRem::default;

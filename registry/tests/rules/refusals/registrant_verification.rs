@@ -24,13 +24,15 @@ pub fn verifying(names: PendingState) -> Fixture {
     let data = registry::tld::DataModel::Maximum;
     let policy = Policy { data, contacts, verify: vec![level], needs_phone: true, ..Policy::default() };
     fixture.done(&operator(), set_policy(&fixture, "test", policy));
-    let (handle, attests) = ("alpha".into(), Some(true));
+    let handle = "alpha".into();
+    let attests = Some(true);
     fixture.done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
     fixture
 }
 
 pub fn proof(claim: Claim, means: &str, fixture: &Fixture) -> Evidence {
-    let (method, at) = (VerificationMethod::Reach, fixture.now());
+    let method = VerificationMethod::Reach;
+    let at = fixture.now();
     Evidence { claims: Claims::only(claim), method, means: means.into(), at, reference: None }
 }
 
@@ -44,7 +46,11 @@ pub fn attest(handle: &str, evidence_items: Vec<Evidence>) -> Command {
 
 pub fn review(handle: &str, good: Claims, wrong: Claims) -> Command {
     let handle = handle.into();
-    let (unclear, back, with, by, of) = (Claims::NONE, Claims::NONE, None, Verifier::Registry, None);
+    let unclear = Claims::NONE;
+    let back = Claims::NONE;
+    let with = None;
+    let by = Verifier::Registry;
+    let of = None;
     Command::VerificationReview(VerificationReview {
         handle,
         verified: good,
@@ -121,7 +127,8 @@ fn a_lapsed_name_is_restored_after_the_proof_alone() {
     fixture.advance(60 * DAY);
     fixture.tick(500);
     let restore = || {
-        let (name, op) = ("a.test".into(), RestoreOp::Request);
+        let name = "a.test".into();
+        let op = RestoreOp::Request;
         Command::DomainRestore(DomainRestore { name, op, report: None, change: None })
     };
     let claims = Claims::only(Claim::Email);
@@ -140,7 +147,8 @@ fn a_lapsed_name_is_restored_after_the_proof_alone() {
 
 #[test]
 fn a_repeated_result_of_the_provider_changes_nothing() {
-    let (fixture, by) = (verifying(PendingState::In), operator().with_reason("checked"));
+    let fixture = verifying(PendingState::In);
+    let by = operator().with_reason("checked");
     let result = |good, wrong| {
         let Command::VerificationReview(review) = review("reg-1", good, wrong) else { unreachable!() };
         Command::ProviderResult(Box::new(registry::verification::provider_result::ProviderResult {
@@ -149,7 +157,8 @@ fn a_repeated_result_of_the_provider_changes_nothing() {
         }))
     };
     let stored = || contact::by_handle(&fixture.view(), "reg-1").unwrap().unwrap().1;
-    let (before, name) = (stored(), Claims::only(Claim::Name));
+    let before = stored();
+    let name = Claims::only(Claim::Name);
     fixture.done(&by, result(name, Claims::NONE));
     let verified = stored();
     assert_ne!(verified, before);

@@ -312,7 +312,9 @@ fn label_reservations_are_refused() {
 pub fn labels() -> Vec<Case> {
     let fixture = Fixture::new();
     let marked = |tld: &str, label: &str, note: &str| {
-        let (tld, label, note) = (tld.into(), label.into(), note.into());
+        let tld = tld.into();
+        let label = label.into();
+        let note = note.into();
         fixture.refused(
             &operator(),
             Command::ReserveLabel(ReserveLabel { tld, label, kind: ReservationType::Blocked, note }),

@@ -167,11 +167,13 @@ pub fn claims(words: Option<Vec<String>>) -> Claims {
 
 /// Executes a step of a scenario. `None`: it is not about disclosure.
 pub fn execute(fixture: &Fixture, accounts: &Accounts, step: &Step) -> Option<u16> {
-    let (by, domain) = (step.text("by")?, step.text("name")?);
+    let by = step.text("by")?;
+    let domain = step.text("name")?;
     let who = || staff_user(step.text("who").unwrap());
     let (author, command) = match step.text("do")? {
         "ask" => {
-            let (ground, fields) = (step.text("ground").unwrap(), claims(step.list("fields")));
+            let ground = step.text("ground").unwrap();
+            let fields = claims(step.list("fields"));
             let account = accounts.get(by).map(|kind| (by, *kind));
             let Command::DisclosureSubmit(mut new) = (match account {
                 Some(account) => submit_as(&fixture.view(), account, domain, ground, fields),

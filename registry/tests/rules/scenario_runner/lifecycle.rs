@@ -99,7 +99,8 @@ impl LifecycleRunner<'_> {
     pub fn execute(&self, step: &Step) -> u16 {
         let by = actor(step.text("by").unwrap());
         if step.text("op") == Some("query") {
-            let (name, proof) = (step.text("name").unwrap(), self.proof(step));
+            let name = step.text("name").unwrap();
+            let proof = self.proof(step);
             return match transfer::query(&self.fixture.view(), &by, name, &proof) {
                 Ok(_) => 1000,
                 Err(RuleError::Refused(no)) => no.code(),
@@ -141,7 +142,8 @@ impl LifecycleRunner<'_> {
             "create" => {
                 let hosts = step.list("ns").unwrap_or_else(|| OUTSIDE.map(str::to_owned).into());
                 let registrant = step.text("registrant").map(str::to_owned);
-                let (name_servers, authinfo) = (domain::NameServers::Objects(hosts), strong());
+                let name_servers = domain::NameServers::Objects(hosts);
+                let authinfo = strong();
                 create(DomainCreate { period, name_servers, registrant, authinfo, ..domain(&name) })
             }
             "renew" => {
@@ -209,8 +211,11 @@ impl LifecycleRunner<'_> {
 
     /// Compares everything that happened since the previous step with what the step lists.
     pub fn compare_events(&mut self, step: &Step, location: &str) {
-        let (mut polls, mut charges, mut refunds) = (Vec::new(), Vec::new(), Vec::new());
-        let (mut mails, mut alerts) = (Vec::new(), Vec::new());
+        let mut polls = Vec::new();
+        let mut charges = Vec::new();
+        let mut refunds = Vec::new();
+        let mut mails = Vec::new();
+        let mut alerts = Vec::new();
         for item in self.fixture.view().range(&JOURNAL, self.unseen..) {
             let (key, row) = item.unwrap();
             self.unseen = (key.0, key.1 + 1);
@@ -268,7 +273,8 @@ impl LifecycleRunner<'_> {
     }
 
     pub fn compare_domain(&self, step: &Step, location: &str) {
-        let (view, now) = (self.fixture.view(), self.fixture.now());
+        let view = self.fixture.view();
+        let now = self.fixture.now();
         let text = step.text("see").or_else(|| step.text("name")).unwrap();
         if let Some(expected) = step.text("das") {
             assert_eq!(das(&view, text).unwrap().as_str(), expected, "das, {location}");

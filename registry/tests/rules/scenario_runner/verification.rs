@@ -54,7 +54,8 @@ pub fn scenarios() -> Vec<Scenario> {
 fn configure(fixture: &Fixture, keys: &Table) -> Accounts {
     let mut rules =
         RepositorySettings { mail_domains: vec![THROWAWAY.into()], ..RepositorySettings::default() };
-    let (mut accounts, mut trusted) = (Accounts::new(), Vec::<String>::new());
+    let mut accounts = Accounts::new();
+    let mut trusted = Vec::<String>::new();
     for (key, value) in keys.clone() {
         match key.as_str() {
             "email_change_hours" => rules.email_change_hours = value.try_into().unwrap(),
@@ -159,7 +160,8 @@ impl<'s> VerificationRunner<'s> {
         if let Some(code) = disclosure::execute(&self.lifecycle.fixture, &self.accounts, step) {
             return code;
         }
-        let (by, name) = (step.text("by").unwrap(), step.text("name").unwrap_or_default().to_owned());
+        let by = step.text("by").unwrap();
+        let name = step.text("name").unwrap_or_default().to_owned();
         let whole = || CaseDecide { handle: name.clone(), tld: None, decision: CaseDecision::Withdraw };
         let command = match step.text("do").unwrap() {
             "contact-create" => self.create(step, &name),
@@ -251,7 +253,8 @@ impl<'s> VerificationRunner<'s> {
 
     /// Makes up the data after an update. Also returns the claims that the update sends.
     pub fn changed_data(&mut self, step: &Step, handle: &str) -> (ContactData, Claims) {
-        let (changed, same) = (claims(step.list("change")), claims(step.list("same")));
+        let changed = claims(step.list("change"));
+        let same = claims(step.list("same"));
         let mut new = self.data(handle);
         let n = self.emails.get(handle).map_or(0, Vec::len);
         changed.iter().for_each(|claim| change(&mut new, claim, n));

@@ -79,7 +79,9 @@ fn extension(kind: Option<RegistrantKind>, step: &Step) -> String {
 
 fn proof(proof: &Evidence) -> String {
     let claims = proof.claims.iter().map(Claim::as_str).collect::<Vec<_>>().join(" ");
-    let (method, means, at) = (proof.method.as_str(), &proof.means, proof.at);
+    let method = proof.method.as_str();
+    let means = &proof.means;
+    let at = proof.at;
     format!(
         "<verify:proof claims=\"{claims}\" method=\"{method}\" with=\"{means}\" at=\"{at}\" ref=\"KYC-1\"/>"
     )

@@ -17,7 +17,8 @@ const OUT_OF_ZONE: [&str; 4] = ["serverHold", "clientHold", "pendingDelete", "in
 
 /// Three commands answer with `verify:state`. It must be the same as in the contact's info.
 pub fn compare_reply(server: &mut Server, reply: &EppResponse, step: &Step, location: &str) {
-    let (command, name) = (step.text("do").unwrap(), step.text("name").unwrap());
+    let command = step.text("do").unwrap();
+    let name = step.text("name").unwrap();
     let handle = match command {
         "contact-create" | "contact-update" if reply.is_success() => name,
         "create" if reply.is_success() => step.text("registrant").unwrap(),

@@ -8,7 +8,8 @@ impl ClusterFile {
     /// Returns the keys whose value differs in `newer`, with dots, such as `limits.epp.connections`. Ignores comments,
     /// order, and defaults that are written out.
     pub fn changed_keys(&self, newer: &ClusterFile) -> Vec<String> {
-        let (old, new) = (self.values(), newer.values());
+        let old = self.values();
+        let new = newer.values();
         let all: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         all.into_iter().filter(|key| old.get(*key) != new.get(*key)).cloned().collect()
     }

@@ -25,7 +25,9 @@ pub(crate) fn renumbered(text: &str, numbers: &BTreeMap<u64, u64>) -> String {
 
 /// Drops the sections of these nodes. Comments after a section's last key stay: they may belong to the next one.
 pub(crate) fn without_sections(text: &str, nodes: &[u64]) -> String {
-    let (mut out, mut comments, mut drops) = (String::new(), String::new(), false);
+    let mut out = String::new();
+    let mut comments = String::new();
+    let mut drops = false;
     for line in text.split_inclusive('\n') {
         let start = line.trim_start();
         if start.starts_with('[') {

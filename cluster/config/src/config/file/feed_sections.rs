@@ -49,7 +49,8 @@ pub(super) fn read(root: &Section<'_>) -> Result<BTreeMap<String, FeedConfig>, C
 }
 
 fn read_feed(section: &Section<'_>) -> Result<FeedConfig, ConfigError> {
-    let (url, category) = (section.text("url")?, section.text("category")?);
+    let url = section.text("url")?;
+    let category = section.text("category")?;
     let is_local = ["http://127.0.0.1:", "http://localhost:"].iter().any(|local| url.starts_with(local));
     if !is_url(url) || !(url.starts_with("https://") || is_local) {
         return Err(

@@ -332,7 +332,8 @@ impl<'a> Section<'a> {
         let number = self.integer(key)?;
         match number {
             Some(number) if !range.contains(&number) => {
-                let (min, max) = (range.start(), range.end());
+                let min = range.start();
+                let max = range.end();
                 Err(self.error(key, format!("{number} is not a number from {min} to {max}")))
             }
             fine => Ok(fine),
@@ -384,7 +385,8 @@ fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
 
 /// Counts the insertions, deletions, replacements and swaps of neighbours between two words (restricted edit distance).
 fn edit_distance(a: &str, b: &str) -> usize {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().take(64).collect(), b.chars().collect());
+    let a: Vec<char> = a.chars().take(64).collect();
+    let b: Vec<char> = b.chars().collect();
     let mut rows = vec![(0..=b.len()).collect::<Vec<_>>()];
     for i in 1..=a.len() {
         let mut row = vec![i];

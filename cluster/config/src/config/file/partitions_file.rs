@@ -94,7 +94,8 @@ impl PartitionsFile {
             if let Some((other, _)) =
                 earlier.find(|(other, its)| its.node_dir(other.node) == file.node_dir(*node))
             {
-                let (dir, other) = (file.node_dir(*node), &other.name);
+                let dir = file.node_dir(*node);
+                let other = &other.name;
                 let advice = "give each cluster its own data_dir";
                 return Err(error(
                     "config",
@@ -129,7 +130,8 @@ fn read_partitions(root: &Section<'_>) -> Result<Vec<PartitionSection>, ConfigEr
             root.error("partition", format!("an edge needs 1 to {PARTITIONS_MAX} sections [partition.NAME]"))
         );
     }
-    let (all, mut partitions) = (root.section("partition", &names)?, Vec::new());
+    let all = root.section("partition", &names)?;
+    let mut partitions = Vec::new();
     for name in names {
         let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if !(1..=32).contains(&name.len()) || !name.bytes().all(is_allowed) {
@@ -227,7 +229,8 @@ mod tests {
 
     #[test]
     fn a_mutated_file_is_refused_or_round_trips() {
-        let (mut seed, mut accepted) = (1_u64, 0);
+        let mut seed = 1_u64;
+        let mut accepted = 0;
         let mut below = |limit: usize| {
             seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             (seed >> 33) as usize % limit

@@ -91,7 +91,8 @@ impl ReplayContext<'_> {
         if self.tx.has(&HOST_NAME, &name)? {
             return Err(Refusal::Exists { object: name.to_string() }.into());
         }
-        let (origin, id) = (self.origin(create.sponsor.as_deref())?, HostId(self.tx.next_id()));
+        let origin = self.origin(create.sponsor.as_deref())?;
+        let id = HostId(self.tx.next_id());
         if let Some(domain) = &superordinate {
             let others = self
                 .tx
@@ -100,7 +101,8 @@ impl ReplayContext<'_> {
             ensure(others < SUBORDINATES_MAX && self.get(&DOMAIN, domain)?.origin.sponsor == origin.sponsor)?;
             self.tx.add(&HOST_SUPERORDINATE, &(domain.clone(), id))?;
         }
-        let (addresses, statuses) = (create.addresses.clone(), Statuses::default());
+        let addresses = create.addresses.clone();
+        let statuses = Statuses::default();
         self.put(&HOST, &id, &Host { name: name.clone(), origin, addresses, statuses, superordinate })?;
         self.put(&HOST_NAME, &name, &id)?;
         Ok(Reply::HostCreated { name: name.to_string(), created: self.at })
@@ -155,7 +157,8 @@ impl ReplayContext<'_> {
     }
 
     fn renew(&mut self, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
-        let (due, expiry) = ((old.expiry.0, EXPIRY, name.clone()), old.expiry.plus_years(1));
+        let due = (old.expiry.0, EXPIRY, name.clone());
+        let expiry = old.expiry.plus_years(1);
         ensure(expiry > old.expiry && self.tx.contains(&DUE, &due)?)?;
         self.put(&DOMAIN, name, &Domain { expiry, ..old.clone() })?;
         self.tx.remove_key(&DUE, &due)?;

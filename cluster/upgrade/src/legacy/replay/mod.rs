@@ -76,7 +76,8 @@ fn parse(name: &str) -> Result<DomainName, RuleError> {
 
 impl Replay {
     pub fn new(state: &Tx) -> Result<Replay, StorageError> {
-        let (now, mut issued) = (Timestamp(state.header().state_time), BTreeMap::new());
+        let now = Timestamp(state.header().state_time);
+        let mut issued = BTreeMap::new();
         for item in state.range_rev(&JOURNAL, ..) {
             let (_, row) = item?;
             if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
@@ -185,7 +186,8 @@ impl ReplayContext<'_> {
     ) -> Result<(), StorageError> {
         let Entry { svtrid, issued, ref by, .. } = *self.entry;
         let by = if due.is_some() { Actor::System } else { by.clone() };
-        let (command, changes) = (command.to_owned(), std::mem::take(&mut self.changes));
+        let command = command.to_owned();
+        let changes = std::mem::take(&mut self.changes);
         let row = JournalRow { at: self.at, due, issued, svtrid, by, command, object, outcome, changes };
         self.tx.insert(&JOURNAL, &(self.index, self.step), &row)?;
         self.step += 1;

@@ -137,7 +137,8 @@ impl ReplayContext<'_> {
         let old = self.get(&POLL_QUEUE, &registrar)?;
         let next =
             self.tx.row_keys(&POLL, (registrar, old.head)..=(registrar, u64::MAX)).next().transpose()?;
-        let (left, next) = (old.len.saturating_sub(1), next.map(|(_, id)| id));
+        let left = old.len.saturating_sub(1);
+        let next = next.map(|(_, id)| id);
         self.put(&POLL_QUEUE, &registrar, &PollQueue { len: left, head: next.unwrap_or(id) })?;
         Ok(Reply::Acknowledged { left, next })
     }

@@ -53,7 +53,8 @@ impl ReplayContext<'_> {
         let mut contacts_required = create.contacts_required.clone();
         contacts_required.sort_unstable();
         contacts_required.dedup();
-        let (id, roid_suffix) = (TldId(self.tx.next_id()), create.roid_suffix.clone());
+        let id = TldId(self.tx.next_id());
+        let roid_suffix = create.roid_suffix.clone();
         self.put(
             &TLD,
             &name,

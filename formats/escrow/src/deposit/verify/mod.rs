@@ -380,7 +380,8 @@ impl Verifier<'_> {
     }
 
     fn csv_objects(&mut self) -> Result<(), SourceError> {
-        let (tables, log) = (std::mem::take(&mut self.manifest.tables), Diagnostics::default());
+        let tables = std::mem::take(&mut self.manifest.tables);
+        let log = Diagnostics::default();
         let join = CsvJoin::new(&tables, &BTreeMap::new(), &log)?;
         for table in tables.iter().filter(|table| table.is("idnLanguage")) {
             rows::<SourceError>(table, &log, |row| {

@@ -159,7 +159,8 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
     if kind == "any" {
         return Ok(());
     }
-    let (own, complex) = (|| sanitize(&element.name), SCHEMA.get(kind));
+    let own = || sanitize(&element.name);
+    let complex = SCHEMA.get(kind);
     let declared = complex.map_or(&[][..], |complex| &complex.attributes);
     let is_declared =
         |name: &str, value: &str| declared.iter().any(|it| it.name == name && is_valid(value, it.kind));
@@ -178,7 +179,8 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
             let fits =
                 |child: &Element, it: &Particle| child.name == it.name && child.namespace == *namespace;
             let chosen = alternatives.iter().find(|it| children.peek().is_some_and(|child| fits(child, it)));
-            let (particle, mut count) = (chosen.unwrap_or(&alternatives[0]), 0);
+            let particle = chosen.unwrap_or(&alternatives[0]);
+            let mut count = 0;
             while count < particle.max
                 && let Some(child) = children.next_if(|child| fits(child, particle))
             {

@@ -59,7 +59,8 @@ impl Verifier<'_> {
                 .fatal(6, "RDE_OBJECT_COUNT_MISMATCH", || format!("the deposit has {headers} headers"));
         }
         for (uri, stated) in &self.manifest.header {
-            let (namespace, actual) = (short(uri), self.count_of(short(uri)));
+            let namespace = short(uri);
+            let actual = self.count_of(short(uri));
             if let Some(stated) = stated.filter(|stated| *stated != actual && !UNCOUNTED.contains(&namespace))
             {
                 let message =
@@ -139,7 +140,8 @@ impl Verifier<'_> {
         if self.total("NNDN") == 0 {
             self.verdict.skipped.push((12, "the deposit has no NNDN"));
         }
-        let (objects, findings) = (&self.objects, &mut self.findings);
+        let objects = &self.objects;
+        let findings = &mut self.findings;
         if model == DepositDataModel::Maximum {
             objects.without_registrant.report(
                 findings,
@@ -187,7 +189,8 @@ impl Verifier<'_> {
                 .findings
                 .fatal(13, "RDE_MULTIPLE_EPP_PARAMS_OBJECTS", || format!("the deposit has {count}")),
         }
-        let (objects, extensions) = (&self.manifest.epp_objects, &self.manifest.epp_extensions);
+        let objects = &self.manifest.epp_objects;
+        let extensions = &self.manifest.epp_extensions;
         let standard =
             [("domain", true), ("host", has_hosts), ("contact", model != DepositDataModel::Minimum)];
         for (name, is_required) in standard {
@@ -231,7 +234,8 @@ impl Verifier<'_> {
             return self.verdict.skipped.push((14, "the domains are in CSV files"));
         }
         for (scope, element) in &self.manifest.policies {
-            let (object, child) = (local_name(scope), local_name(element));
+            let object = local_name(scope);
+            let child = local_name(element);
             let Some((kind, _)) = KINDS.iter().find(|(_, name)| name.eq_ignore_ascii_case(object)) else {
                 continue;
             };

@@ -82,7 +82,8 @@ pub(super) fn assess(
 }
 
 fn keys(zone: &WatchedZone, apex: &Apex, parent_ds: &[Ds]) -> Vec<ZoneKey> {
-    let (cds, cdnskey) = (apex.cds.ds(), apex.cdnskey.keys());
+    let cds = apex.cds.ds();
+    let cdnskey = apex.cdnskey.keys();
     let key = |key: &DnsKey| ZoneKey {
         ds: key.ds(&zone.name),
         is_ksk: key.flags & SEP != 0,

@@ -97,7 +97,8 @@ impl ZoneWatch {
 
     /// Reads what the next round needs.
     pub fn prepare(&self, view: &View) -> Result<Vec<WatchedZone>, StorageError> {
-        let (providers, mut zones) = (zone::providers(view)?, Vec::new());
+        let providers = zone::providers(view)?;
+        let mut zones = Vec::new();
         for (name, tld) in tld::all(view)? {
             let Some(published) = zone::by_name(view, &name)? else { continue };
             let mut servers = Vec::new();
@@ -120,7 +121,8 @@ impl ZoneWatch {
             let sample = zone::delegations_after(view, &name, &published, memory.sampled.as_ref(), SAMPLE)?;
             memory.sampled = sample.last().cloned();
             let follows_cds = own_parent.is_some() && tld.policy.parent_ds == ParentDs::Cds;
-            let (row, dns) = (tld.row, published.dns);
+            let row = tld.row;
+            let dns = published.dns;
             zones.push(WatchedZone { name, row, dns, servers, sample, own_parent, follows_cds, memory });
         }
         lock(&self.zones).retain(|name, _| zones.iter().any(|zone| zone.name == *name));
