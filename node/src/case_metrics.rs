@@ -6,8 +6,8 @@ use prometheus_client::{
     metrics::{MetricType, gauge::ConstGauge},
 };
 use registry::{
-    Timestamp,
-    cases::{self, CaseQueue, HOUR_MS},
+    HOUR_MS, Timestamp,
+    cases::{self, CaseQueue},
 };
 use std::{fmt, sync::Arc};
 use storage::{Read, Store};

@@ -1,6 +1,6 @@
 //! Translations, from the Fluent files in `lang/`, and the format of numbers, dates and amounts.
 
-use registry::Timestamp;
+use registry::{DAY_MS, HOUR_MS, MINUTE_MS, Timestamp};
 use translations::{Catalog, Language};
 
 pub use translations::Arg;
@@ -12,10 +12,6 @@ tokio::task_local! {
     /// The language of the request that this task answers.
     static CURRENT: Texts;
 }
-
-const MINUTE_MS: i64 = 60_000;
-const HOUR_MS: i64 = 60 * MINUTE_MS;
-const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// The texts of one language.
 #[derive(Clone, Copy, Debug)]

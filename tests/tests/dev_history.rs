@@ -1,6 +1,6 @@
 //! A new `dev` registry has a year of history, and only its bootstrap stamps commands with past times.
 
-use registry::Timestamp;
+use registry::{DAY_MS, Timestamp};
 use serde_json::Value;
 use std::{
     collections::BTreeSet,
@@ -11,8 +11,6 @@ use tests::{
     name_servers::are_installed,
     test_cluster::{TestCluster, whois},
 };
-
-const DAY_MS: i64 = 86_400_000;
 
 fn json(cluster: &TestCluster, line: &str) -> Value {
     let arguments: Vec<_> = line.split(' ').chain(["--json"]).collect();

@@ -14,7 +14,7 @@ use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, S
 use clap::{Args, Subcommand};
 use config::{ClusterFile, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
-use registry::Timestamp;
+use registry::{DAY_MS, Timestamp};
 use serde::Serialize;
 use std::{
     collections::BTreeMap,
@@ -28,7 +28,6 @@ use std::{
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// After how many files the progress is updated.
 const PROGRESS_FILES: u64 = 50;
-const DAY_MS: i64 = 24 * 3_600_000;
 
 #[derive(Debug, Subcommand)]
 pub enum BackupCommand {

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use operations::{ClusterStatus, MemberStatus, NodeControl, Services};
 use panel::{PanelContext, PanelMemory};
 use registry::{
-    Actor, Command, Outcome, Request, StampedRequest, SvTridGenerator, Timestamp,
+    Actor, Command, DAY_MS, Outcome, Request, StampedRequest, SvTridGenerator, Timestamp,
     audit::daily_usage_counts::{self, Usage, UsageCount},
     auth::{self, Role, SessionBegin, UserAdd},
     billing::{
@@ -52,7 +52,6 @@ use storage::Store;
 pub const STAFF: &str = "ada";
 pub const OWNER: &str = "olga";
 const REPOSITORY: &str = "main";
-const DAY_MS: i64 = 86_400_000;
 /// 2026-09-24, a Thursday.
 const START: i64 = 1_790_208_000_000;
 const DAYS: i64 = 91;

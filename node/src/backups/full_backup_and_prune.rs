@@ -3,10 +3,8 @@
 use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupManifest};
 use job::{Job, JobProgress};
-use registry::{Backend, Timestamp};
+use registry::{Backend, HOUR_MS, Timestamp};
 use std::sync::Arc;
-
-const HOUR_MS: i64 = 3_600_000;
 
 impl BackupService {
     /// Runs until the task is dropped.

@@ -3,9 +3,7 @@
 use super::{Seeder, tlds_and_registrars::REGISTRARS};
 use crate::{jobs::JobError, registry_clock};
 use command_log::{CommandLog, CommandRecord};
-use registry::registrar;
-
-const MINUTE_MS: i64 = 60_000;
+use registry::{MINUTE_MS, registrar};
 
 pub fn append(seeder: &Seeder<'_>, log: &CommandLog) -> Result<(), JobError> {
     let (handle, _) = REGISTRARS[REGISTRARS.len() - 1];

@@ -12,7 +12,7 @@ use command_log::{CommandLog, CommandRecord};
 use futures_util::future::join_all;
 use job::JobProgress;
 use registry::{
-    Actor, Backend, Command, DomainName, Outcome, Reply, Timestamp,
+    Actor, Backend, Command, DAY_MS, DomainName, Outcome, Reply, Timestamp,
     audit::daily_usage_counts::{self, DayKey, Usage, UsageCount},
     billing::{self, ExchangeRates, PaymentReference},
     domain::{self, Domain, DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
@@ -24,7 +24,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-const DAY_MS: i64 = 86_400_000;
 /// The last days have a step each.
 const DAILY_DAYS: i64 = 90;
 const EARLIER_STEP_DAYS: i64 = 5;

@@ -3,7 +3,7 @@
 use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow, context::scan};
 use clap::Args;
 use registry::{
-    Command, Outcome, SvTrid, Timestamp,
+    Command, DAY_MS, Outcome, SvTrid, Timestamp,
     audit::{
         history::field_text,
         journal_search::{self, AuditFilter},
@@ -21,8 +21,6 @@ use std::sync::{
 };
 use storage::{Read, View};
 use tokio::sync::Semaphore;
-
-const DAY_MS: i64 = 86_400_000;
 
 /// Shows the outcome of a command. Use it after the error `unknown_outcome`.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

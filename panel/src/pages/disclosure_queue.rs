@@ -20,7 +20,7 @@ use crate::{
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
-    DisclosureId,
+    DisclosureId, HOUR_MS,
     auth::Permission,
     contact,
     disclosure::{
@@ -30,7 +30,6 @@ use registry::{
 };
 
 const ROWS: usize = 100;
-const HOUR_MS: i64 = 3_600_000;
 /// Less than a third of the usual time.
 const SOON_MS: i64 = 24 * HOUR_MS;
 

@@ -13,7 +13,7 @@ use crate::{
     weekly_expiry_counts::{self, WeeklyCounts},
 };
 use registry::{
-    RegistrarId, Timestamp,
+    DAY_MS, RegistrarId, Timestamp,
     audit::{daily_usage_counts, daily_usage_counts::Usage},
     auth::Permission,
     billing::{Currency, LedgerAccount},
@@ -21,7 +21,6 @@ use registry::{
     view::{DomainFilter, paged_lists},
 };
 
-const DAY_MS: i64 = 86_400_000;
 const MONTH_MS: i64 = 30 * DAY_MS;
 /// About a month.
 const SOON_WEEKS: usize = 4;

@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{ExtendCase, HoldCase, Mutation, OpenCase, ReviewClaims, WithdrawCase};
 use registry::{
-    ContactId, DomainName, Timestamp,
+    ContactId, DAY_MS, DomainName, Timestamp,
     auth::Permission,
     contact::{self, Contact},
     domain::Domain,
@@ -24,7 +24,6 @@ use registry::{
 };
 
 const ROWS: usize = 100;
-const DAY_MS: i64 = 86_400_000;
 
 /// Whether some TLD verifies registrants.
 pub fn is_enabled(ctx: &RequestContext) -> bool {

@@ -5,7 +5,7 @@ use crate::{
     harness::{Harness, TestResponse, add_user},
 };
 use registry::{
-    Actor, Command, DomainName, Timestamp,
+    Actor, Command, DAY_MS, DomainName, Timestamp,
     auth::{
         self, Role, SessionBegin,
         approval::{self, ApprovalGrant},
@@ -23,7 +23,6 @@ const STEPS: usize = 70;
 const NAMES: u64 = 12;
 const REGISTRARS: [&str; 2] = ["alpha", "beta"];
 const CODE: &str = "h7Kq2mZp9RtW4xYc8VbN3jLd6FgS";
-const DAY_MS: i64 = 86_400_000;
 
 /// A xorshift generator.
 struct Random(u64);

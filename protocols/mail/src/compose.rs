@@ -8,7 +8,7 @@ use crate::{
     verification_provider::ProviderRequest,
 };
 use registry::{
-    ContactId, DomainName, RuleError, Timestamp,
+    ContactId, DomainName, HOUR_MS, RuleError, Timestamp,
     crypto::seal::{Keys, SealError},
     engine::event::StaffAlert,
     mail::{
@@ -20,7 +20,6 @@ use registry::{
 };
 use storage::{Read, StorageError, View};
 
-const HOUR_MS: i64 = 3_600_000;
 /// Where they are in `2027-03-01T12:00:00.000Z`.
 const HOUR_AND_MINUTE: std::ops::Range<usize> = 11..16;
 

@@ -8,7 +8,8 @@ use std::{
 
 use hyper::{Method, http::request::Parts};
 use registry::{
-    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTridGenerator, Timestamp, contact,
+    Actor, Backend, Command, DomainName, Freshness, HOUR_MS, Outcome, Reply, SvTridGenerator, Timestamp,
+    contact,
     contact::ContactData,
     crypto::seal::Keys,
     disclosure::{
@@ -36,7 +37,6 @@ const ATTEMPTS: usize = 3;
 
 /// How many disclosures a node grants to one account in an hour. It limits what a stolen token reveals.
 const DISCLOSURES_MAX: u32 = 100;
-const HOUR_MS: i64 = 3_600_000;
 
 /// For each account, the hour of its last disclosure, and how many it got in that hour.
 #[derive(Default)]

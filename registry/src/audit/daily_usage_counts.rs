@@ -2,7 +2,7 @@
 //! nodes that answered them. Both go through the log, so that every node shows the same figures. They are a minute old.
 
 use crate::{
-    RegistrarId, TldId, domain,
+    DAY_MS, RegistrarId, TldId, domain,
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
@@ -20,7 +20,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError, View};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many journal rows one count examines.
 const ROWS_MAX: usize = 20_000;
 /// How many rows of [`Usage`] one command can have.

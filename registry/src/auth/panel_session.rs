@@ -3,6 +3,7 @@
 
 use super::{User, active_user};
 use crate::{
+    HOUR_MS, MINUTE_MS,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
@@ -21,9 +22,6 @@ pub const SESSIONS_MAX: usize = 20;
 pub const STEP_UP_MS: i64 = 5 * MINUTE_MS;
 /// How many expired sessions each new one deletes at most. It is more than one, so their number falls.
 const PURGE_MAX: usize = 4;
-
-const MINUTE_MS: i64 = 60_000;
-const HOUR_MS: i64 = 60 * MINUTE_MS;
 
 /// The SHA-256 of the browser's secret.
 pub type SessionToken = [u8; 32];

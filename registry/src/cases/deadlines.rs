@@ -1,8 +1,8 @@
 //! The scheduled tasks of a case: it returns from registrars, staff are alerted, and the reporter is erased.
 
-use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, HOUR_MS, by_number, write};
+use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, by_number, write};
 use crate::{
-    Timestamp,
+    HOUR_MS, Timestamp,
     crypto::document,
     engine::{
         event::{Event, StaffAlert},

@@ -1,8 +1,8 @@
 //! The measures of a case, and how they are undone.
 
-use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, HOUR_MS, invalid, notices, words};
+use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, invalid, notices, words};
 use crate::{
-    DomainName, RegistrarId, auth,
+    DomainName, HOUR_MS, RegistrarId, auth,
     auth::Permission,
     domain,
     domain::{Domain, DomainMove},

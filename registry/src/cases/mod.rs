@@ -38,7 +38,6 @@ use storage::{Read, Record, StorageError};
 pub const DOMAINS_MAX: usize = 1000;
 /// How many entries the history of a case can have before staff can only lift measures and close it.
 pub const HISTORY_MAX: usize = 500;
-pub const HOUR_MS: i64 = 3_600_000;
 /// The time that staff have for a new case, unless they set another deadline. URS orders have the same.
 pub const ACTION_HOURS: u16 = 24;
 

@@ -2,10 +2,10 @@
 
 use super::{
     ACTION_HOURS, CaseDomain, CaseQueue, CaseSource, CaseState, CaseStep, Category, DOMAINS_MAX, DomainCase,
-    HOUR_MS, MeasureOrder, invalid, newest, of_domain, queued, write,
+    MeasureOrder, invalid, newest, of_domain, queued, write,
 };
 use crate::{
-    Actor, Timestamp,
+    Actor, HOUR_MS, Timestamp,
     contact::ValueHash,
     crypto::document::Document,
     domain,

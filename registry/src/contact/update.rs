@@ -5,7 +5,7 @@ use super::{
     identity_number, load_sponsored, notify_operation, open, seal_and_hash, write,
 };
 use crate::{
-    ContactId,
+    ContactId, HOUR_MS,
     crypto::seal::{Keys, NONCE_BYTES, SealError},
     domain::{ensure_linked_only_by, is_linked_by},
     engine::{
@@ -25,8 +25,6 @@ use crate::{
     verification::{Claim, Claims, Evidence, RecheckReason},
 };
 use serde::{Deserialize, Serialize};
-
-const HOUR_MS: i64 = 3_600_000;
 
 /// An update as requested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,13 +2,11 @@
 //! report by the end of the day, monthly reports within 20 days.
 
 use super::{
-    Channel, DAY_MS, Delivery, DeliveryId, DeliveryKind, DeliveryState, Destination, destination,
-    destinations,
+    Channel, Delivery, DeliveryId, DeliveryKind, DeliveryState, Destination, destination, destinations,
 };
-use crate::{DomainName, Timestamp, tld};
+use crate::{DAY_MS, DomainName, HOUR_MS, Timestamp, tld};
 use storage::{Read, StorageError};
 
-const HOUR_MS: i64 = 3_600_000;
 /// How far back a list of duties goes, in days.
 const HISTORY_DAYS_MAX: i64 = 731;
 

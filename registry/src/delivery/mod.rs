@@ -19,7 +19,7 @@ pub use record_step::{DeliveryRecord, DeliveryStep};
 pub use resend::DeliveryResend;
 
 use crate::{
-    DomainName, Refusal, RuleError, Timestamp, TldId,
+    DAY_MS, DomainName, Refusal, RuleError, Timestamp, TldId,
     engine::{
         rule_and_context::RuleContext,
         tables::{DELIVERY, REPORT_QUEUE},
@@ -30,7 +30,6 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Key, Read, Record, StorageError};
 
-pub const DAY_MS: i64 = 86_400_000;
 /// The largest report, in bytes.
 pub const REPORT_BYTES_MAX: usize = 1 << 20;
 /// The most parts of one deposit.

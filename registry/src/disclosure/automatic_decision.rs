@@ -2,11 +2,10 @@
 //! unknown, or the policy requires no review.
 
 use super::{
-    DisclosedData, DisclosureDecision, DisclosureRequest, DisclosureState, HOUR_MS, ObjectionPeriod,
-    send_email,
+    DisclosedData, DisclosureDecision, DisclosureRequest, DisclosureState, ObjectionPeriod, send_email,
 };
 use crate::{
-    ContactId, DisclosureId, contact,
+    ContactId, DisclosureId, HOUR_MS, contact,
     contact::{Contact, PublicContact},
     domain,
     engine::{

@@ -36,7 +36,7 @@ pub use submit_request::{DisclosureConfirm, DisclosureSubmit};
 pub use yearly_statistics::{DisclosureStats, MIN_PUBLISHED_COUNT, yearly_stats};
 
 use crate::{
-    ContactId, DisclosureId,
+    ContactId, DisclosureId, HOUR_MS,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::RuleContext,
@@ -53,7 +53,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
 
-const HOUR_MS: i64 = 3_600_000;
 /// How long an answer may take.
 const RESPONSE_MS: i64 = 72 * HOUR_MS;
 /// The same if a life is at stake or an attack is running.

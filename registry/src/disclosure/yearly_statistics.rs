@@ -1,7 +1,8 @@
 //! Yearly statistics for publication: the number of requests by legal basis and result, and the response time.
 
-use super::{DisclosureRequest, DisclosureState, HOUR_MS};
+use super::{DisclosureRequest, DisclosureState};
 use crate::{
+    HOUR_MS,
     engine::tables::DISCLOSURE,
     tld::RequesterKind,
     types::{

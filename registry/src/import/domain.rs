@@ -7,7 +7,7 @@ use super::{
     reserved_name::priced_class,
 };
 use crate::{
-    ContactId, DomainId, RegistrarId, contact,
+    ContactId, DAY_MS, DomainId, RegistrarId, contact,
     contact::ContactRole,
     domain,
     domain::{DeletedBy, Domain, DomainStage, GracePeriod, NameServers, SecDns, write},
@@ -33,8 +33,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::{borrow::Cow, sync::Arc};
 use storage::Read;
-
-const DAY_MS: i64 = 86_400_000;
 
 const STATUSES: [Status; 10] = [
     Status::ClientDeleteProhibited,

@@ -5,6 +5,7 @@
 //! cursor stays where it is.
 
 use crate::{
+    MINUTE_MS,
     audit::daily_usage_counts::day_of,
     contact,
     contact::ContactData,
@@ -34,7 +35,6 @@ use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use storage::{Key, Read, Record, StorageError, View};
 
-const MINUTE_MS: i64 = 60_000;
 /// Pauses between the tries for one mail, in minutes. The last one is repeated.
 const BACKOFF_MINUTES: [i64; 6] = [5, 15, 60, 180, 360, 720];
 /// How long a mail is tried.

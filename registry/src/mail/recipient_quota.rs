@@ -2,6 +2,7 @@
 
 use super::{Mail, MailNotice, MailNoticeKind, MailRecipient};
 use crate::{
+    DAY_MS,
     contact::ValueHash,
     engine::{
         event::{Event, StaffAlert},
@@ -18,7 +19,6 @@ use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use storage::{Read, Record, StorageError};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many notices one mail has at most. If that many wait, further verification requests are dropped: reminders
 /// repeat them.
 const NOTICES_MAX: usize = 50;

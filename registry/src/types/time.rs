@@ -9,6 +9,11 @@ use storage::{Key, StorageError};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Timestamp(pub i64);
 
+pub const MINUTE_MS: i64 = 60_000;
+pub const HOUR_MS: i64 = 60 * MINUTE_MS;
+/// Unix time has no leap seconds, so every day in UTC has this length.
+pub const DAY_MS: i64 = 24 * HOUR_MS;
+
 /// 0000-01-01T00:00:00Z and 9999-12-30T22:00:00Z. Years in RFC 3339 have four digits. The calendar library keeps a
 /// margin of a day at the end, so that the last instant can be shown in every time zone.
 const FIRST_MS: i64 = -62_167_219_200_000;

@@ -3,7 +3,7 @@
 
 use super::Claims;
 use crate::{
-    ContactId, ObjectId, contact,
+    ContactId, DAY_MS, ObjectId, contact,
     contact::{Contact, fold_handle},
     domain::Domain,
     engine::{
@@ -19,8 +19,6 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
-
-const DAY_MS: i64 = 86_400_000;
 
 /// Why a case was opened. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, contact,
+    ContactId, DAY_MS, contact,
     contact::Contact,
     domain,
     engine::{
@@ -26,7 +26,6 @@ use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use storage::{Read, Record, StorageError};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many names one step deletes.
 const DELETED_MAX: usize = 500;
 /// After how many days staff are alerted again about domains that must not be deleted.

@@ -6,7 +6,7 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    ContactId, RegistrarId, contact,
+    ContactId, DAY_MS, RegistrarId, contact,
     contact::Contact,
     engine::{
         outcome::Reply,
@@ -24,7 +24,6 @@ use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use storage::{Read, Record, StorageError};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many contacts one step examines.
 const SCANNED_MAX: usize = 5_000;
 

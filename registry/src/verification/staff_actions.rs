@@ -9,7 +9,7 @@ use super::{
     triggers::new_case,
 };
 use crate::{
-    DomainName, contact, domain,
+    DAY_MS, DomainName, contact, domain,
     engine::{
         feature_level,
         outcome::Reply,
@@ -22,7 +22,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many days staff can add at once.
 const DAYS_MAX: u16 = 364;
 

@@ -8,7 +8,7 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, ObjectId, RegistrarId, contact,
+    ContactId, DAY_MS, ObjectId, RegistrarId, contact,
     contact::Contact,
     domain,
     domain::Domain,
@@ -25,8 +25,6 @@ use crate::{
     types::{domain_name::DomainName, time::Timestamp},
 };
 use storage::{Read, StorageError};
-
-const DAY_MS: i64 = 86_400_000;
 
 impl Policy {
     /// The risk level of a registrant with a domain; `None`: nothing is required.

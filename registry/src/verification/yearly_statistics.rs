@@ -2,7 +2,7 @@
 
 use super::{CaseTransition, RegistrantEvent, VerificationStatus};
 use crate::{
-    TldId,
+    DAY_MS, TldId,
     engine::{event::Event, journal::JournalRow, record_with_history::RecordChange, tables::VERIFY_COUNT},
     poll::message::PollMessage,
     types::{
@@ -13,7 +13,6 @@ use crate::{
 use std::collections::BTreeMap;
 use storage::{Read, StorageError};
 
-const DAY_MS: i64 = 86_400_000;
 /// The prefix of the counters of responses after so many days.
 const DAYS: &str = "days ";
 

@@ -2,6 +2,7 @@
 
 use super::{PublishedZone, next_version::ZoneDraft, records_of_name};
 use crate::{
+    HOUR_MS,
     tld::{DnsPolicy, Policy},
     types::{domain_name::DomainName, time::Timestamp},
 };
@@ -9,8 +10,6 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Read, StorageError};
 
-/// The period for which losses are added up.
-pub(super) const HOUR_MS: i64 = 3_600_000;
 /// This many names may always be removed, since the percentage of a small zone can be less than one name.
 const REMOVALS_ALWAYS_ALLOWED: u64 = 10;
 

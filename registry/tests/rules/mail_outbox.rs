@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, Command, Outcome,
+    Actor, Command, HOUR_MS, Outcome,
     contact::ContactData,
     domain::DomainCreate,
     mail::{
@@ -12,8 +12,6 @@ use registry::{
     tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
     verification::Claim,
 };
-
-const HOUR_MS: i64 = 3_600_000;
 
 /// A registry with a TLD that verifies each new registrant, and so many mails in its journal.
 fn with_mails(number: usize) -> Fixture {

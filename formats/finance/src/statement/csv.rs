@@ -2,12 +2,10 @@
 
 use super::{BankStatement, StatementError, StatementLine, is_reference};
 use registry::{
-    Timestamp,
+    DAY_MS, Timestamp,
     billing::{Currency, Money},
 };
 use spreadsheet::{ColumnSpec, NoticeEffect, TableLayout, TableReader, TableRow, TableSource, same_word};
-
-const DAY_MS: i64 = 86_400_000;
 
 #[rustfmt::skip]
 const COLUMNS: [ColumnSpec; 11] = [

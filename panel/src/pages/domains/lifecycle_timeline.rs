@@ -5,13 +5,11 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Timestamp,
+    DAY_MS, Timestamp,
     domain::{Domain, DomainStage},
     tld::{AtExpiry, Policy},
     verification::VerificationCase,
 };
-
-const DAY_MS: i64 = 86_400_000;
 
 fn days_ms(number: u16) -> i64 {
     i64::from(number) * DAY_MS

@@ -8,11 +8,10 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Timestamp,
+    DAY_MS, Timestamp,
     billing::{Buyer, Currency, Money, Price, PriceRow, PriceScope, PricedCommand, STANDARD},
 };
 
-const DAY_MS: i64 = 86_400_000;
 const GROUP_PREFIX: &str = "group:";
 
 /// Who pays the price: everybody, a group of registrars, or one registrar.

@@ -8,12 +8,11 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Timestamp,
+    DAY_MS, Timestamp,
     billing::{Discount, LaunchPhase, PriceScope, Promotion, STANDARD},
     engine::event::BillableService,
 };
 
-const DAY_MS: i64 = 86_400_000;
 const MONTH_DAYS: i64 = 30;
 const SERVICES: [(&str, BillableService); 4] = [
     ("create", BillableService::Create),

@@ -6,10 +6,8 @@ use operations::{
     CreateTld, DeleteDomain, DeletePreview, DomainView, MoveDomain, RefundView, RenewDomain, RestoreDomain,
     SearchJournal, ShowDomain, UpdateDomain,
 };
-use registry::{poll::queue, registrar};
+use registry::{DAY_MS, poll::queue, registrar};
 use serde_json::json;
-
-const DAY_MS: i64 = 86_400_000;
 
 async fn start() -> Node {
     let node = Node::start().await;

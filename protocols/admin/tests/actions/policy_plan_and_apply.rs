@@ -6,10 +6,8 @@ use operations::{
     ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy, ListPolicyVersions, PlanPolicy,
     PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
 };
-use registry::{domain::check::availability, view::ViewCache};
+use registry::{DAY_MS, domain::check::availability, view::ViewCache};
 use std::collections::BTreeMap;
-
-const DAY_MS: i64 = 86_400_000;
 
 /// A node with the TLD `example` and one registrar.
 async fn start() -> Node {

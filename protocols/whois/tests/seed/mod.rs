@@ -17,7 +17,7 @@ use std::{
 };
 
 use registry::{
-    Actor, Command, Outcome, Standalone, SvTridGenerator, Timestamp,
+    Actor, Command, MINUTE_MS, Outcome, Standalone, SvTridGenerator, Timestamp,
     contact::{
         ContactCreate, ContactData, ContactRole, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType,
         PreparedContact,
@@ -38,7 +38,6 @@ use registry::{
 };
 
 const REPOSITORY: &str = "main";
-const MINUTE_MS: i64 = 60_000;
 
 /// Creates the sample repository.
 pub fn repository() -> Standalone {

@@ -17,6 +17,7 @@ pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
+    DAY_MS,
     engine::{
         actor::Actor,
         command::Command,
@@ -35,8 +36,6 @@ pub const LIFETIME_MS: i64 = 7 * DAY_MS;
 pub const PENDING_MAX: usize = 1000;
 /// The same limit for each registrar. Registrars don't count against the registry's limit.
 const PENDING_PER_REGISTRAR_MAX: usize = 20;
-
-const DAY_MS: i64 = 86_400_000;
 
 /// A command that needs approval, and the decision. Its number is its key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,11 +1,10 @@
 //! Requests four-eyes approval for a command.
 
 use super::{
-    Approval, DAY_MS, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint,
-    pending,
+    Approval, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint, pending,
 };
 use crate::{
-    billing,
+    DAY_MS, billing,
     engine::{
         command::Command,
         outcome::Reply,

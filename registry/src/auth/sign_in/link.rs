@@ -2,7 +2,7 @@
 
 use super::{SignIn, UserMail, load, send};
 use crate::{
-    Refusal, Timestamp,
+    HOUR_MS, Refusal, Timestamp,
     auth::{User, active_user, invalid},
     crypto::seal::{Keys, SealError, Sealed},
     engine::rule_and_context::RuleContext,
@@ -10,8 +10,6 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
-
-const HOUR_MS: i64 = 3_600_000;
 
 /// How many links go to unconfirmed addresses of one user in a day.
 const MAILS_PER_DAY: usize = 10;

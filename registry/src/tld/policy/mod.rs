@@ -23,6 +23,7 @@ pub(crate) mod value_with_file_position;
 pub(crate) mod verification_settings;
 
 use crate::{
+    DAY_MS,
     billing::{Currency, EarlyAccess, LaunchPhase, PriceRow, Promotion},
     contact::ContactRole,
     domain::Domain,
@@ -43,7 +44,6 @@ use verification_settings::{Countries, Hour, RiskRule, VerificationLevel, Verify
 
 /// The longest period, in days. With a whole year, one expiry could fall into the period of the previous one.
 const DAYS_MAX: u16 = 364;
-const DAY_MS: i64 = 86_400_000;
 /// The largest number of years in any key.
 const YEARS_MAX: u8 = 99;
 
