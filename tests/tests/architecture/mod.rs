@@ -128,8 +128,9 @@ const MAY_USE: &[(&str, &[&str])] = &[
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
-const REGISTRY_USES: [&str; 12] = [
+const REGISTRY_USES: [&str; 13] = [
     "argon2",
+    "data-encoding",
     "icu_normalizer",
     "idna",
     "ipnet",
