@@ -94,7 +94,8 @@ pub async fn preview(ctx: &RequestContext, batch: BulkProposal) -> PageResult {
 
 /// Like [`preview`], with commands that must run first, such as the creation of name servers that all domains get.
 pub async fn preview_with_steps(ctx: &RequestContext, batch: BulkProposal, before: Vec<Step>) -> PageResult {
-    let (ctx, view) = (ctx.clone(), ctx.latest_view().await);
+    let ctx = ctx.clone();
+    let view = ctx.latest_view().await;
     run_blocking(move || preview_page(&ctx, &view, batch, before).map(PageResponse::from)).await
 }
 
@@ -160,7 +161,7 @@ fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
 }
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError> {
-    encrypted_form_field::open(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), text)
+    encrypted_form_field::open(ctx, SEAL_KIND, &ctx.current_user()?.user.name, text)
         .ok_or(PageError::NotFound)
 }
 
@@ -175,7 +176,7 @@ pub fn confirm_page(ctx: &RequestContext, text: &str, alert: Alert) -> Result<Pa
 }
 
 fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Result<Form, PageError> {
-    let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, ticket)?;
     Ok(Form {
         action: "/apply-all".into(),
         fields: vec![Field::hidden("ticket", sealed)],

@@ -12,7 +12,8 @@ use storage::codec;
 /// This node has no keys.
 pub fn seal<T: Serialize>(
     ctx: &RequestContext,
-    (kind, owner): (&str, &str),
+    kind: &str,
+    owner: &str,
     value: &T,
 ) -> Result<String, PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
@@ -24,7 +25,7 @@ pub fn seal<T: Serialize>(
 }
 
 /// Opens a value from [`seal`]. `None`: it was altered, or belongs to another user.
-pub fn open<T: DeserializeOwned>(ctx: &RequestContext, (kind, owner): (&str, &str), text: &str) -> Option<T> {
+pub fn open<T: DeserializeOwned>(ctx: &RequestContext, kind: &str, owner: &str, text: &str) -> Option<T> {
     let repository = ctx.panel.repository(&ctx.view).ok()?;
     let sealed: Sealed = codec::decode_record(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()?;
     let context = SealContext { repository: &repository, kind, handle: owner };

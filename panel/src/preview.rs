@@ -135,7 +135,7 @@ const SEAL_KIND: &str = "panel plan";
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
     let owner = &ctx.current_user()?.user.name;
-    encrypted_form_field::open(ctx, (SEAL_KIND, owner), text).ok_or(PageError::NotFound)
+    encrypted_form_field::open(ctx, SEAL_KIND, owner, text).ok_or(PageError::NotFound)
 }
 
 /// Prepares a request and shows what it would do. If it is invalid or would be refused, `form` is shown again with the
@@ -255,7 +255,7 @@ async fn preview_page(
 ) -> Result<Page, PageError> {
     let dialog = &ticket.dialog;
     let needs_approval = ticket.needs_approval;
-    let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, ticket)?;
     let mut page = Page::new("", dialog.title.clone())
         .subtitle(crate::components::Line::from(dialog.explanation.clone()).and(ctx.t("plan-lede")))
         .block(steps_block(ctx, needs_approval))

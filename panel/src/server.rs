@@ -143,7 +143,7 @@ async fn handle(
         return Ok(text_response(StatusCode::BAD_REQUEST, "this is no form, or it is too long"));
     };
     let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
-    let ctx = match build_context(panel, &parts, (path, is_public), form).await {
+    let ctx = match build_context(panel, &parts, path, is_public, form).await {
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
@@ -195,7 +195,8 @@ async fn read_form(parts: &Parts, body: Body) -> Option<Params> {
 async fn build_context(
     panel: Arc<PanelContext>,
     parts: &Parts,
-    (path, is_public): (Params, bool),
+    path: Params,
+    is_public: bool,
     form: Params,
 ) -> Result<RequestContext, Unavailable> {
     let view = panel.services.backend.view(Freshness::Local).await?;

@@ -19,7 +19,9 @@ use serde::{Deserialize, Serialize};
 /// How long the second step of a login can take.
 const CODE_TIMEOUT_MS: i64 = 10 * 60_000;
 /// The purpose for which [`PasswordStep`] is sealed.
-const SEAL_PURPOSE: (&str, &str) = ("panel log-in", "");
+const SEAL_KIND: &str = "panel log-in";
+/// Empty, because no user is logged in yet.
+const SEAL_OWNER: &str = "";
 
 /// The first step of a login. The form of the second step carries it, sealed.
 #[derive(Serialize, Deserialize)]
@@ -70,7 +72,7 @@ fn password_page(ctx: &RequestContext, to: &str, error_id: Option<&str>) -> Page
 
 fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>) -> Result<Page, PageError> {
     let hidden = [
-        Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_PURPOSE, first)?),
+        Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_KIND, SEAL_OWNER, first)?),
         Field::hidden("to", local_path(ctx.form.get("to"))),
     ];
     let form = Form {
@@ -96,7 +98,8 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     }
     let again =
         |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, ctx.form.get("to"), Some(id)))));
-    let first: Option<PasswordStep> = encrypted_form_field::open(&ctx, SEAL_PURPOSE, ctx.form.get("first"));
+    let first: Option<PasswordStep> =
+        encrypted_form_field::open(&ctx, SEAL_KIND, SEAL_OWNER, ctx.form.get("first"));
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
         return again("log-in-late");
     };
@@ -105,7 +108,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     let with_proof =
         |ctx: &RequestContext, user: User| Ok(second_factor::verify(ctx, &user)?.map(|proof| (user, proof)));
     let Some((user, proof)) =
-        check_password(&ctx, throttle_keys, (&first.name, &first.password), with_proof).await?
+        check_password(&ctx, throttle_keys, &first.name, &first.password, with_proof).await?
     else {
         tracing::info!(peer = %ctx.peer, "a log-in to the panel failed");
         return again("log-in-wrong");
@@ -137,7 +140,8 @@ pub async fn begin_session(
 async fn check_password<T: Send + 'static>(
     ctx: &RequestContext,
     throttle_keys: Vec<String>,
-    (name, password): (&str, &str),
+    name: &str,
+    password: &str,
     more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
 ) -> Result<Option<T>, PageError> {
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
@@ -163,7 +167,7 @@ async fn check_password<T: Send + 'static>(
 pub async fn is_own_password(ctx: &RequestContext, password: &str) -> Result<bool, PageError> {
     let name = &ctx.current_user()?.user.name;
     let checked =
-        check_password(ctx, vec![format!("proof {name}")], (name, password), |_, _| Ok(Some(()))).await?;
+        check_password(ctx, vec![format!("proof {name}")], name, password, |_, _| Ok(Some(()))).await?;
     Ok(checked.is_some())
 }
 

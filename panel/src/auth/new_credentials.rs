@@ -63,7 +63,7 @@ pub struct Authenticator<'a> {
 impl<'a> Authenticator<'a> {
     /// The secret that the form sent, or else a new one.
     pub fn new(ctx: &'a RequestContext, user: &'a str) -> Authenticator<'a> {
-        let sent = encrypted_form_field::open(ctx, (SEAL_KIND, user), ctx.form.get("secret"));
+        let sent = encrypted_form_field::open(ctx, SEAL_KIND, user, ctx.form.get("secret"));
         Authenticator {
             ctx,
             user,
@@ -86,7 +86,7 @@ impl<'a> Authenticator<'a> {
     }
 
     pub fn fields(&self) -> Result<[Field; 2], PageError> {
-        let sealed = encrypted_form_field::seal(self.ctx, (SEAL_KIND, self.user), &self.bytes)?;
+        let sealed = encrypted_form_field::seal(self.ctx, SEAL_KIND, self.user, &self.bytes)?;
         Ok([super::second_factor::code_field(self.ctx, None), Field::hidden("secret", sealed)])
     }
 

@@ -60,19 +60,21 @@ fn user_handle(ctx: &RequestContext, user: &str) -> Option<UserHandle16> {
 
 fn with_challenge(
     ctx: &RequestContext,
-    (method, user): (&'static str, &str),
-    (state, options): (Vec<u8>, &impl Serialize),
+    method: &'static str,
+    user: &str,
+    state: Vec<u8>,
+    options: &impl Serialize,
     mut form: Form,
 ) -> Option<PasskeyForm> {
     let challenge: Challenge = (state, wall_clock());
-    let sealed = encrypted_form_field::seal(ctx, (&format!("passkey {method}"), user), &challenge).ok()?;
+    let sealed = encrypted_form_field::seal(ctx, &format!("passkey {method}"), user, &challenge).ok()?;
     form.fields.push(Field::hidden("challenge", sealed));
     let options = serde_json::to_string(options).ok()?;
     Some(PasskeyForm { form, method, options, error: ctx.t("accounts-passkey-failed"), unsupported: None })
 }
 
 fn sent_challenge(ctx: &RequestContext, method: &str, user: &str) -> Option<Challenge> {
-    encrypted_form_field::open(ctx, (&format!("passkey {method}"), user), ctx.form.get("challenge"))
+    encrypted_form_field::open(ctx, &format!("passkey {method}"), user, ctx.form.get("challenge"))
 }
 
 /// Makes `form` create a passkey. `None`: passkeys don't work at this address.
@@ -93,7 +95,7 @@ pub fn creation_form(
     options.authenticator_selection.user_verification = UserVerificationRequirement::Preferred;
     options.extensions.cred_props = None;
     let (server, client) = options.start_ceremony().ok()?;
-    with_challenge(ctx, ("create", user), (server.encode().ok()?, &client), form)
+    with_challenge(ctx, "create", user, server.encode().ok()?, &client, form)
 }
 
 /// The passkey that the form of [`creation_form`] sent. `None`: it is not valid.
@@ -125,7 +127,7 @@ pub fn request_form(ctx: &RequestContext, user: &str, form: Form) -> Option<Pass
     let mut options = DiscoverableCredentialRequestOptions::passkey(&rp_id);
     options.0.user_verification = UserVerificationRequirement::Preferred;
     let (server, client) = options.start_ceremony().ok()?;
-    with_challenge(ctx, ("get", user), (server.encode().ok()?, &client), form)
+    with_challenge(ctx, "get", user, server.encode().ok()?, &client, form)
 }
 
 /// Checks the signature that the form of [`request_form`] sent. The rules make sure that it counts only once.

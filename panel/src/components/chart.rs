@@ -70,7 +70,8 @@ impl Chart {
         label: String,
         categories: &[String],
         series: &[Series],
-        (summary, numbers): (String, Table),
+        summary: String,
+        numbers: Table,
     ) -> Chart {
         let sum = |below: bool, at: usize| -> u64 {
             series.iter().filter(|s| s.below == below).map(|s| s.values.get(at).copied().unwrap_or(0)).sum()
@@ -107,11 +108,7 @@ impl Chart {
     }
 
     /// One horizontal bar for each line, with its name and value.
-    pub fn horizontal_bars(
-        label: String,
-        lines: &[(String, u64)],
-        (summary, numbers): (String, Table),
-    ) -> Chart {
+    pub fn horizontal_bars(label: String, lines: &[(String, u64)], summary: String, numbers: Table) -> Chart {
         let max = lines.iter().map(|(_, n)| *n).max().unwrap_or(0).max(1) as f64;
         let mut elements = Vec::new();
         for (at, (name, number)) in lines.iter().enumerate() {
@@ -149,7 +146,8 @@ impl Chart {
         label: String,
         categories: &[String],
         values: &[i64],
-        (summary, numbers): (String, Table),
+        summary: String,
+        numbers: Table,
     ) -> Chart {
         let top = values.iter().copied().max().unwrap_or(0).max(1) as f64;
         let lowest = values.iter().copied().min().unwrap_or(0).min(0) as f64;
@@ -226,7 +224,8 @@ mod tests {
                 "a".into(),
                 &categories,
                 &[series(false), series(true)],
-                ("b".into(), Table::default()),
+                "b".into(),
+                Table::default(),
             );
             for element in &chart.elements {
                 if let ChartElement::Box { x, y, width, height, .. } = element {

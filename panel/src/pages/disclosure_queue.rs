@@ -101,7 +101,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let waiting = disclosure::list_open(&ctx.view, ROWS)?;
     let answered = disclosure::list_decided(&ctx.view, None, ROWS / 4)?;
     let card = |id, title: &str, none: &str, all: &[(DisclosureId, DisclosureRequest)]| {
-        let (title, card) = (ctx.t(title), Card::new(id, ctx.t(title)));
+        let title = ctx.t(title);
+        let card = Card::new(id, title.clone());
         match all.is_empty() {
             true => card.section(Line::from(ctx.t(none))),
             false => card.section(table(&ctx, title, all)),

@@ -216,5 +216,5 @@ fn throughput_chart(ctx: &RequestContext, throughput: &[u32]) -> Chart {
     };
     let numbers = Table::new(label.clone(), columns).with_rows(time_labels.iter().zip(&values).map(row));
     let series = Series { class: "m1", name: ctx.t("drill-writes"), values, below: false };
-    Chart::bars(label, &time_labels, &[series], (ctx.t("show-numbers"), numbers))
+    Chart::bars(label, &time_labels, &[series], ctx.t("show-numbers"), numbers)
 }

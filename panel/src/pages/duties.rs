@@ -25,7 +25,7 @@ fn kind_name(ctx: &RequestContext, kind: &str) -> String {
     ctx.t(&format!("duty-kind-{kind}"))
 }
 
-fn title(ctx: &RequestContext, (kind, tld, period): (&str, &str, &str)) -> String {
+fn title(ctx: &RequestContext, kind: &str, tld: &str, period: &str) -> String {
     ctx.t_args(
         "duty-title",
         &[("kind", kind_name(ctx, kind).into()), ("tld", tld.into()), ("period", period.into())],
@@ -44,7 +44,7 @@ pub fn task(ctx: &RequestContext) -> Result<Option<(Timestamp, TodoItem)>, PageE
         let item = TodoItem {
             severity: Severity::Error,
             shape: Shape::Square,
-            title: Inline::link(PATH, title(ctx, (id.kind.as_str(), id.tld.as_str(), &period))).into(),
+            title: Inline::link(PATH, title(ctx, id.kind.as_str(), id.tld.as_str(), &period)).into(),
             text: ctx.t(&format!("duty-status-{}", duty.status.as_str())),
             when: ctx.texts.relative_time(ctx.state_time(), duty.deadline).into(),
         };
@@ -173,7 +173,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
-    let mut page = Page::new("duties", title(ctx, (duty.kind.as_str(), &duty.tld, &duty.period)));
+    let mut page = Page::new("duties", title(ctx, duty.kind.as_str(), &duty.tld, &duty.period));
     page = page.breadcrumb(PATH, ctx.t("menu-duties"));
     if let Some(error) = &duty.error {
         page = page.alert(Alert::new(Severity::Error, error.clone()));
@@ -233,7 +233,7 @@ pub async fn resend(ctx: RequestContext) -> PageResult {
         reason: ctx.form.get("reason").into(),
     };
     let dialog = Dialog::new(
-        title(&ctx, (duty.kind.as_str(), &duty.tld, &duty.period)),
+        title(&ctx, duty.kind.as_str(), &duty.tld, &duty.period),
         ctx.t("duty-resend"),
         path(&duty),
     );

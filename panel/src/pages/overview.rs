@@ -157,7 +157,7 @@ fn expiry_chart(ctx: &RequestContext, weeks: &WeeklyCounts) -> Card {
     let rows = days.iter().zip(weeks).map(|(day, n)| vec![Cell::from(day.as_str()), format_count(*n).into()]);
     let table = Table::new(ctx.t("expiry-weeks"), columns).compact().with_rows(rows);
     let label = ctx.t_args("expiry-weeks-label", &[("n", weeks.iter().sum::<u64>().into())]);
-    let chart = Chart::horizontal_bars(label, &lines, (ctx.t("show-numbers"), table));
+    let chart = Chart::horizontal_bars(label, &lines, ctx.t("show-numbers"), table);
     Card::new("expiry", ctx.t("expiry-weeks")).section(chart)
 }
 
@@ -192,7 +192,7 @@ fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
         let table = Table::new(ctx.t(id), columns).compact().with_rows(names.iter().enumerate().map(row));
         let sum: u64 = series.iter().flat_map(|one| &one.values).sum();
         let label = ctx.t_args(&format!("{id}-label"), &[("n", sum.into())]);
-        Card::new(id, ctx.t(id)).section(Chart::bars(label, &short, &series, (ctx.t("show-numbers"), table)))
+        Card::new(id, ctx.t(id)).section(Chart::bars(label, &short, &series, ctx.t("show-numbers"), table))
     };
     let registrations = chart(
         "names-a-day",

@@ -64,7 +64,7 @@ fn time(ctx: &RequestContext, name: &str) -> Result<Option<DateTime>, Line> {
     Ok(parsed.transpose()?.map(DateTime))
 }
 
-fn form_page(ctx: &RequestContext, page: Page, (action, back): (String, String), fields: Vec<Field>) -> Page {
+fn form_page(ctx: &RequestContext, page: Page, action: String, back: String, fields: Vec<Field>) -> Page {
     let back = Some(Button::new(back, ctx.t("abuse-back")));
     page.block(preview::form_card(Form {
         action,
@@ -89,7 +89,7 @@ fn new_page(ctx: &RequestContext) -> Page {
         field(ctx, "measure", "abuse-first-measure").kind(FieldKind::Select(measures)),
     ];
     let page = Page::new("cases", ctx.t("abuse-new")).breadcrumb("/cases", ctx.t("menu-cases"));
-    form_page(ctx, page, ("/cases/new".into(), "/cases".into()), fields)
+    form_page(ctx, page, "/cases/new".into(), "/cases".into(), fields)
 }
 
 pub async fn new(ctx: RequestContext) -> PageResult {
@@ -178,7 +178,7 @@ fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
         .breadcrumb("/cases", ctx.t("menu-cases"))
         .breadcrumb(path(number), title(ctx, number))
         .subtitle(label(ctx, "about", word));
-    form_page(ctx, page, (format!("{}/act", path(number)), path(number)), fields)
+    form_page(ctx, page, format!("{}/act", path(number)), path(number), fields)
 }
 
 /// The form of an action. A selection of domains is posted, because it may be too long for a URL.

@@ -19,7 +19,7 @@ use registry::{
 /// How many URLs or domains one report can have.
 const LINES_MAX: usize = 20;
 
-fn page(ctx: &RequestContext, (invalid, error): (&str, &str)) -> Page {
+fn page(ctx: &RequestContext, invalid: &str, error: &str) -> Page {
     let field =
         |name: &'static str| Field::new(name, ctx.t(&format!("abuse-report-{name}")), ctx.form.get(name));
     let urls = ctx.form.non_empty("urls").unwrap_or_else(|| ctx.query.get("domain").to_owned());
@@ -48,7 +48,7 @@ fn page(ctx: &RequestContext, (invalid, error): (&str, &str)) -> Page {
 }
 
 pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, ("", "")).into())
+    Ok(page(&ctx, "", "").into())
 }
 
 /// The report, or the field that is wrong and why.
@@ -101,7 +101,7 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
 pub async fn create(ctx: RequestContext) -> PageResult {
     let report = match read(&ctx)? {
         Ok(report) => report,
-        Err((field, error)) => return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, (field, &error))))),
+        Err((field, error)) => return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, field, &error)))),
     };
     let throttle = &ctx.panel.memory.abuse_throttle;
     if !throttle.admit(ctx.peer) {
@@ -112,10 +112,10 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         Ok(Reply::CaseOpened { number }) => number,
         Ok(other) => return Err(PageError::Internal(format!("a report was answered with {other:?}"))),
         Err(Refusal::TooManyRequests { .. }) => {
-            return Ok(PageResponse::form_error(page(&ctx, ("", "")), ctx.t("abuse-report-full")));
+            return Ok(PageResponse::form_error(page(&ctx, "", ""), ctx.t("abuse-report-full")));
         }
         Err(refusal) => {
-            let form = page(&ctx, ("", "")).alert(preview::refusal_alert(&ctx, &refusal));
+            let form = page(&ctx, "", "").alert(preview::refusal_alert(&ctx, &refusal));
             return Ok(PageResponse::InvalidForm(Box::new(form)));
         }
     };

@@ -100,7 +100,8 @@ fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
         ctx.t_args("abuse-chart", &[("n", total.into())]),
         &months,
         &series,
-        (ctx.t("abuse-numbers"), numbers),
+        ctx.t("abuse-numbers"),
+        numbers,
     )
 }
 

@@ -368,7 +368,8 @@ fn action_in_path(ctx: &RequestContext) -> Result<(DomainAction, &'static str), 
 
 fn page(
     ctx: &RequestContext,
-    (action, word): (DomainAction, &str),
+    action: DomainAction,
+    word: &str,
     name: &DomainName,
     domain: &Domain,
 ) -> Result<Page, PageError> {
@@ -410,7 +411,7 @@ fn find(ctx: &RequestContext, action: DomainAction) -> Result<(DomainName, Domai
 pub async fn form(ctx: RequestContext) -> PageResult {
     let (action, word) = action_in_path(&ctx)?;
     let (name, domain) = find(&ctx, action)?;
-    let page = page(&ctx, (action, word), &name, &domain)?;
+    let page = page(&ctx, action, word, &name, &domain)?;
     let alert = match check(&ctx, action, &name, &domain).await {
         // without fields, the review is the first step
         Ok(()) if form_fields(&ctx, action, &domain)?.is_empty() => return submit(ctx).await,
@@ -426,7 +427,7 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let (action, word) = action_in_path(&ctx)?;
     let (name, domain) = find(&ctx, action)?;
-    let form = page(&ctx, (action, word), &name, &domain)?;
+    let form = page(&ctx, action, word, &name, &domain)?;
     if let Some(error) = find_syntax_error(&ctx) {
         return Ok(PageResponse::form_error(form, error));
     }

@@ -17,7 +17,8 @@ const ROWS: usize = 8;
 /// `None`: the user may not see accounts, or nothing was ever paid.
 pub fn card(
     ctx: &RequestContext,
-    (name, domain): (&DomainName, &Domain),
+    name: &DomainName,
+    domain: &Domain,
     changes: &[history::HistoryEntry],
 ) -> Result<Option<Card>, PageError> {
     if !ctx.has_permission(Permission::AccountRead) {

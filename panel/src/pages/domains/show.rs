@@ -92,7 +92,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     right.extend(crate::pages::delegations::domain_card(&ctx, &name, &domain)?);
     right.insert(0, crate::pages::cases::domain_card::card(&ctx, &name, &domain, &tld.policy).await?.into());
     left.extend(verification_cases::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
-    right.extend(charges_card::card(&ctx, (&name, &domain), &entries)?.map(Block::Card));
+    right.extend(charges_card::card(&ctx, &name, &domain, &entries)?.map(Block::Card));
     Ok(page.block(lifecycle_card).block(Block::Columns("aside", left, right)).into())
 }
 

@@ -270,7 +270,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 }
 
 /// A count that may have been pasted with separators between its thousands.
-fn count(ctx: &RequestContext, (name, label): (&str, &str)) -> Result<Option<u64>, Line> {
+fn count(ctx: &RequestContext, name: &str, label: &str) -> Result<Option<u64>, Line> {
     let groups: Vec<&str> = ctx.form.get(name).split([',', '.', ' ', '\u{a0}', '\u{202f}']).collect();
     match groups.concat().parse() {
         Ok(count) if groups[1..].iter().all(|group| group.len() == 3) => Ok(Some(count)),
@@ -288,19 +288,20 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     match ctx.path.get("act") {
         "send" => subject.propose(&ctx, "reports-send", Ok(SendMonthlyReports { tld, month })).await,
         "dns" => {
-            let request =
-                DNS_FIELDS.into_iter().map(|field| count(&ctx, field)).collect::<Result<Vec<_>, _>>().map(
-                    |counts| SetDnsFigures {
-                        tld,
-                        month,
-                        provider: form.get("provider").into(),
-                        udp_received: counts[0],
-                        udp_responded: counts[1],
-                        tcp_received: counts[2],
-                        tcp_responded: counts[3],
-                        remove: counts.iter().all(Option::is_none),
-                    },
-                );
+            let request = DNS_FIELDS
+                .into_iter()
+                .map(|(name, label)| count(&ctx, name, label))
+                .collect::<Result<Vec<_>, _>>()
+                .map(|counts| SetDnsFigures {
+                    tld,
+                    month,
+                    provider: form.get("provider").into(),
+                    udp_received: counts[0],
+                    udp_responded: counts[1],
+                    tcp_received: counts[2],
+                    tcp_responded: counts[3],
+                    remove: counts.iter().all(Option::is_none),
+                });
             subject.propose(&ctx, "reports-dns", request).await
         }
         "disputes" => {

@@ -34,7 +34,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         all.push((name, reports::month_figures(&ctx.view, tld.id, month)?));
     }
     if ctx.query.get("as") == "csv" {
-        return export(&ctx, (month, is_closed), &all);
+        return export(&ctx, month, is_closed, &all);
     }
     let title = ctx.t_args("reports-title", &[("month", month_name(&ctx, month).into())]);
     let button =
@@ -103,7 +103,8 @@ fn table(
 
 fn export(
     ctx: &RequestContext,
-    (month, is_closed): (Month, bool),
+    month: Month,
+    is_closed: bool,
     all: &[(DomainName, BTreeMap<RegistrarId, Figures>)],
 ) -> PageResult {
     let columns = Figure::columns();
