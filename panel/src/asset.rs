@@ -2,6 +2,7 @@
 //! for ever.
 
 use bytes::Bytes;
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use std::sync::LazyLock;
 
@@ -39,7 +40,7 @@ static VERSION: LazyLock<String> = LazyLock::new(|| {
 
 /// A short digest, for the path of a file.
 pub fn version_of(content: &[u8]) -> String {
-    digest(&SHA256, content).as_ref()[..DIGEST_BYTES].iter().map(|byte| format!("{byte:02x}")).collect()
+    HEXLOWER.encode(&digest(&SHA256, content).as_ref()[..DIGEST_BYTES])
 }
 
 /// The path of a file.

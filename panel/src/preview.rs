@@ -21,7 +21,7 @@ use crate::{
 };
 use operations::{ApiError, Mutation, Prepared, approval_request};
 use registry::{
-    Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
+    Command, Freshness, MINUTE_MS, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Unavailable,
     audit::history::CommandPreview,
     auth::{self, required_permission},
     engine::{event::BillableService, journal},
@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
 
 /// How long a preview can be confirmed. An older one is computed and shown again.
-const PREVIEW_TTL_MS: i64 = 30 * 60_000;
+const PREVIEW_TTL_MS: i64 = 30 * MINUTE_MS;
 /// Outcomes of older commands may be forgotten. Then the journal is searched.
 const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
 

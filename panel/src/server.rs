@@ -26,6 +26,7 @@ use net::{
     Listener, Metrics, Service, Shutdown, Tls,
     http_connection::{ConnectionMetrics, HttpLimits, serve_connection},
 };
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{Command, Freshness, Unavailable, auth, reports::Counter, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 
@@ -327,16 +328,9 @@ fn with_cookie(mut response: Response<Body>, cookie: &str) -> Response<Body> {
 
 /// Encodes a text for use in a query.
 pub fn percent_encode(text: &str) -> String {
-    let mut out = String::new();
-    for byte in text.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b'/' => {
-                out.push(byte.into());
-            }
-            _ => out.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    out
+    const ESCAPED: &AsciiSet =
+        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'/');
+    utf8_percent_encode(text, ESCAPED).to_string()
 }
 
 fn redirect(to: &str) -> Response<Body> {

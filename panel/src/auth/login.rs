@@ -11,13 +11,13 @@ use crate::{
     request_context::{CurrentUser, RequestContext},
 };
 use registry::{
-    Command, Refusal, Timestamp,
+    Command, MINUTE_MS, Refusal, Timestamp,
     auth::{self, SessionEnd, User},
 };
 use serde::{Deserialize, Serialize};
 
 /// How long the second step of a login can take.
-const CODE_TIMEOUT_MS: i64 = 10 * 60_000;
+const CODE_TIMEOUT_MS: i64 = 10 * MINUTE_MS;
 /// The purpose for which [`PasswordStep`] is sealed.
 const SEAL_KIND: &str = "panel log-in";
 /// Empty, because no user is logged in yet.

@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{BillingEffect, PostPayment, SetAccount};
 use registry::{
-    DomainName, RegistrarId, TldId,
+    DAY_MS, DomainName, RegistrarId, TldId,
     auth::Permission,
     billing::{
         self, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind, Money,
@@ -263,7 +263,7 @@ fn daily_table(
         Column::number(ctx.t("balance-after")),
     ];
     let mut table = Table::new(ctx.t("entries"), columns);
-    for day in entries.chunk_by(|a, b| a.at().0.div_euclid(86_400_000) == b.at().0.div_euclid(86_400_000)) {
+    for day in entries.chunk_by(|a, b| a.at().0.div_euclid(DAY_MS) == b.at().0.div_euclid(DAY_MS)) {
         let mut groups: Vec<DayGroup> = Vec::new();
         for PostedEntry { entry, .. } in day {
             let name = entry_label(ctx, entry);

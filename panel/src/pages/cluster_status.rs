@@ -13,12 +13,14 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{ClusterStatus, ElectionRecord, MemberStatus};
-use registry::{auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld};
+use registry::{
+    DAY_MS, auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld,
+};
 
 /// A node that is this far behind is shown as lagging.
 const LAG_WARNING_MS: i64 = 3000;
 /// Backups are made at least daily, so an older one is a warning.
-const BACKUP_WARNING_MS: i64 = 2 * 86_400_000;
+const BACKUP_WARNING_MS: i64 = 2 * DAY_MS;
 
 fn voters(health: &ClusterStatus) -> impl Iterator<Item = &MemberStatus> {
     health.members.iter().filter(|member| member.role == "voter")

@@ -12,7 +12,7 @@ use crate::{
 use command_log::CommandQuery;
 use operations::EppSessions;
 use registry::{
-    RegistrarId, Timestamp,
+    DAY_MS, RegistrarId, Timestamp,
     audit::daily_usage_counts,
     auth::Permission,
     registrar::Registrar,
@@ -20,7 +20,7 @@ use registry::{
 };
 
 /// For how long a refused login is shown, if no other has succeeded since.
-const RECENT_MS: i64 = 7 * 86_400_000;
+const RECENT_MS: i64 = 7 * DAY_MS;
 
 /// The blocks at the top of a registrar's page, and the card with its sessions.
 pub async fn blocks(

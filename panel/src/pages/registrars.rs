@@ -17,7 +17,7 @@ use operations::{
     UpdateRegistrar,
 };
 use registry::{
-    RegistrarId, Timestamp,
+    DAY_MS, RegistrarId, Timestamp,
     audit::history::{ObjectKind, history},
     auth::Permission,
     registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
@@ -162,7 +162,7 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
         let short = fingerprint.get(..16).unwrap_or_default().to_owned();
         let ends: Line = match certificate.until {
             None => Inline::Muted(ctx.t("not-known")).into(),
-            Some(until) if until.0 - now.0 < 30 * 86_400_000 => Inline::warning(ctx.texts.date(until)).into(),
+            Some(until) if until.0 - now.0 < 30 * DAY_MS => Inline::warning(ctx.texts.date(until)).into(),
             Some(until) => Inline::ok(ctx.texts.date(until)).into(),
         };
         vec![Cell::from(Inline::Code(format!("{short}…"))), ends.into()]

@@ -11,6 +11,7 @@ use operations::{
     MemberStatus, Milestone, NodeControl, Services,
 };
 use panel::{PanelContext, PanelMemory};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     auth::{self, Role, SessionBegin, UserAdd},
@@ -381,7 +382,9 @@ impl Harness {
     }
 
     pub async fn post(&self, user_name: &str, path: &str, fields: &[(&str, &str)]) -> TestResponse {
-        let fields = fields.iter().map(|(name, value)| format!("{name}={}", percent_encode(value)));
+        let fields = fields
+            .iter()
+            .map(|(name, value)| format!("{name}={}", utf8_percent_encode(value, NON_ALPHANUMERIC)));
         let body = fields.collect::<Vec<_>>().join("&");
         self.request(user_name, "POST", path, body, &[("sec-fetch-site", "same-origin")]).await
     }
@@ -514,16 +517,6 @@ fn contact_data(mark: &str) -> ContactData {
         kind: RegistrantKind::default(),
         identity: None,
     }
-}
-
-fn percent_encode(text: &str) -> String {
-    text.bytes()
-        .map(
-            |byte| {
-                if byte.is_ascii_alphanumeric() { char::from(byte).into() } else { format!("%{byte:02X}") }
-            },
-        )
-        .collect()
 }
 
 /// The value of a hidden field.

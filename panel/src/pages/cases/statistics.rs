@@ -12,7 +12,7 @@ use crate::{
     server::percent_encode,
 };
 use operations::{CaseStatistics, CaseStatisticsRow, CountDomainCases, Query};
-use registry::types::time::Month;
+use registry::{MINUTE_MS, types::time::Month};
 
 /// The chart shows the last months of a longer period.
 const BARS_MAX: usize = 36;
@@ -123,7 +123,9 @@ fn table(
         Column::number(ctx.t("abuse-median")),
     ];
     let row = |row: &CaseStatisticsRow| {
-        let median = row.median_action_minutes.and_then(|minutes| i64::try_from(minutes * 60_000).ok());
+        let median = row
+            .median_action_minutes
+            .and_then(|minutes| i64::try_from(minutes * MINUTE_MS.unsigned_abs()).ok());
         let counts =
             [row.cases, row.domains, row.measures.get("hold").copied().unwrap_or_default()].map(format_count);
         let texts = [key(row)]
