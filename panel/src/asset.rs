@@ -61,6 +61,6 @@ mod tests {
     #[test]
     fn css_and_js_stay_below_60_kb() {
         let bytes: usize = ASSETS[..2].iter().map(|asset| asset.text.len()).sum();
-        assert!(bytes < 60_000, "{bytes} octets");
+        assert!(bytes < 60_000, "{bytes} bytes");
     }
 }

@@ -107,7 +107,7 @@ fn spawn_stream(
                 PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
                 _ => ctx.t("export-broken"),
             };
-            tracing::warn!(?problem, "an export broke off");
+            tracing::warn!(?problem, "CSV export was interrupted");
             let _ = rows.add(vec![message.into()]);
         }
         rows.flush();

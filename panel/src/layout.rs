@@ -233,7 +233,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
         confirmation: crate::done_notice::from_query(ctx),
     };
     layout.render().unwrap_or_else(|error| {
-        tracing::error!(%error, "a page could not be written");
+        tracing::error!(%error, "failed to render a page");
         String::new()
     })
 }

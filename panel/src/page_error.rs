@@ -111,7 +111,7 @@ impl PageError {
             PageError::Internal(error) => {
                 // the query may be a search for personal data
                 let page = ctx.url.split('?').next().unwrap_or_default();
-                tracing::error!(%error, page, "a page of the panel met a fault");
+                tracing::error!(%error, page, "internal error on a panel page");
                 "problem-fault"
             }
         };

@@ -1,4 +1,4 @@
-//! Reads telephone numbers as people type them.
+//! Reads telephone numbers as users type them.
 
 use registry::contact::is_e164;
 

@@ -160,7 +160,7 @@ impl RequestContext {
         match self.panel.services.backend.view(Freshness::Linearizable).await {
             Ok(view) => view,
             Err(error) => {
-                tracing::debug!(%error, "the panel reads this node's own state");
+                tracing::debug!(%error, "falling back to this node's local state");
                 self.view.clone()
             }
         }

@@ -111,7 +111,7 @@ async fn serve_brand(
 
 fn immutable_file(file: Option<(impl AsRef<str>, impl Into<Body>)>) -> Response<Body> {
     let Some((media_type, bytes)) = file else {
-        return text_response(StatusCode::NOT_FOUND, "there is no such file");
+        return text_response(StatusCode::NOT_FOUND, "file not found");
     };
     let mut response: Response<Body> = Response::new(bytes.into());
     csrf_and_security_headers::add_security_headers(response.headers_mut(), true);
@@ -141,7 +141,7 @@ async fn handle(
         false => Some(Params::default()),
     };
     let Some(form) = form else {
-        return Ok(text_response(StatusCode::BAD_REQUEST, "this is no form, or it is too long"));
+        return Ok(text_response(StatusCode::BAD_REQUEST, "the form is invalid or too large"));
     };
     let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
     let ctx = match build_context(panel, &parts, path, is_public, form).await {

@@ -31,7 +31,7 @@ pub async fn handle(
     match process(&panel, peer, &headers, &body).await {
         Ok(()) => text_response(StatusCode::OK, "thank you"),
         Err((status, message)) => {
-            tracing::info!(%peer, message, "results of the verification service were refused");
+            tracing::info!(%peer, message, "rejected results from the verification service");
             text_response(status, &message)
         }
     }
@@ -44,10 +44,13 @@ async fn process(
     body: &[u8],
 ) -> Result<(), Rejection> {
     let Some(provider) = &panel.provider else {
-        return Err((StatusCode::NOT_FOUND, "this registry has no such service".into()));
+        return Err((StatusCode::NOT_FOUND, "no verification service is configured".into()));
     };
     if panel.memory.link_throttle.is_blocked(peer) {
-        return Err((StatusCode::TOO_MANY_REQUESTS, "too many wrong signatures; wait a minute".into()));
+        return Err((
+            StatusCode::TOO_MANY_REQUESTS,
+            "too many invalid signatures; try again in a minute".into(),
+        ));
     }
     let header = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
     if body.len() > BODY_BYTES_MAX {
@@ -66,13 +69,13 @@ async fn process(
     match panel.services.backend.submit(command, Actor::System, panel.services.svtrids.next()).await {
         Ok(Outcome::Done(_)) => Ok(()),
         Ok(Outcome::Refused(refusal)) => Err((StatusCode::CONFLICT, refusal.to_string())),
-        Ok(_) => Err(unavailable("nothing was done; send it again".into())),
+        Ok(_) => Err(unavailable("the results were not saved; retry the request".into())),
         Err(message) => Err(unavailable(message.to_string())),
     }
 }
 
 async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Result<Command, Rejection> {
-    let gone = || (StatusCode::CONFLICT, "there is no such case any more".to_owned());
+    let gone = || (StatusCode::CONFLICT, "the case no longer exists".to_owned());
     let (registrant, case) = results.case_ids().ok_or_else(gone)?;
     let unavailable = |message: String| (StatusCode::SERVICE_UNAVAILABLE, message);
     let view = panel

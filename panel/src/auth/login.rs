@@ -110,7 +110,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     let Some((user, proof)) =
         check_password(&ctx, throttle_keys, &first.name, &first.password, with_proof).await?
     else {
-        tracing::info!(peer = %ctx.peer, "a log-in to the panel failed");
+        tracing::info!(peer = %ctx.peer, "panel login failed");
         return again("log-in-wrong");
     };
     // whoever needed a recovery code should see how many are left, and replace the authenticator

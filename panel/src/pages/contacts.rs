@@ -57,7 +57,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, text).await;
     }
     let mut found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
-    // the journal keeps the filter of an export, so it must be no person's name
+    // The journal keeps the filter of an export, so it must not be a personal name.
     let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
     if from.is_none() {
         let by_data = find_own(&ctx, &text, ROWS).await?.into_iter().map(|(contact, _)| contact);
@@ -404,7 +404,7 @@ fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError>
     ))
 }
 
-/// Only the registrar's own people may edit personal data.
+/// Only the registrar's own users may edit personal data.
 fn find_sponsored(ctx: &RequestContext) -> Result<Contact, PageError> {
     let (_, contact) = find(ctx)?;
     if ctx.registrar() == Some(contact.sponsor) { Ok(contact) } else { Err(PageError::Forbidden) }

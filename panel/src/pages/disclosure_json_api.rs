@@ -70,11 +70,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         Err(message) => return json_error(400, "body", message.to_string()),
     };
     if body.why.trim().is_empty() || body.why.chars().count() > REASON_MAX {
-        return json_error(
-            400,
-            "why",
-            format!("say why you need the data, in {REASON_MAX} characters at most"),
-        );
+        return json_error(400, "why", format!("provide a reason of at most {REASON_MAX} characters"));
     }
     // a registrant may change its data between the sealing and the command
     for _ in 0..3 {
@@ -128,7 +124,9 @@ async fn execute(
             json(201, &created)
         }
         Ok(_) => Err(PageError::Busy),
-        Err(Refusal::NothingToDo) => json_error(400, "fields", "name a ground, and at least one field"),
+        Err(Refusal::NothingToDo) => {
+            json_error(400, "fields", "provide a legal basis and at least one field")
+        }
         Err(refusal) => json_error(422, refusal.reason(), refusal.to_string()),
     }
 }

@@ -198,7 +198,7 @@ async fn start_provider_check(ctx: &RequestContext, one: &OpenedLink) -> PageRes
             .subtitle(ctx.t("link-service-text"))
             .block(Alert::new(Severity::Info, Inline::link(offer.link, ctx.t("link-service-go")))),
         Err(error) => {
-            tracing::warn!(%error, "the verification service could not be asked");
+            tracing::warn!(%error, "request to the verification service failed");
             Page::new("", ctx.t("link-service"))
                 .block(Alert::new(Severity::Warn, ctx.t("link-service-silent")))
         }

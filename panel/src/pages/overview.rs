@@ -114,7 +114,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     }
     stats.push(labelled_stat(ctx, "registrars", format_count(registrar::all(&ctx.view)?.len() as u64)));
     stats.push(labelled_stat(ctx, "nodes", format_count(health.members.len() as u64)));
-    // for those who see no domains, the money is what matters
+    // Billing matters most to users who can't see domains.
     let money = super::billing::balances::overview_blocks(ctx)?;
     if money.is_empty() || ctx.has_permission(Permission::DomainRead) {
         page = page.block(Block::Stats(stats));

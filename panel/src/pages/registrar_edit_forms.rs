@@ -112,7 +112,7 @@ fn field_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Optio
     (new != *old).then(|| new.unwrap_or_default())
 }
 
-/// Like [`field_change`], for a phone number as people type it. The registry refuses what is none.
+/// Like [`field_change`], for a phone number as users type it. The registry refuses an invalid one.
 fn phone_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Option<String> {
     let typed = field_change(ctx, name, old)?;
     Some(crate::phone_number::normalize(&typed, ctx.form.get("country")).unwrap_or(typed))

@@ -212,7 +212,7 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     preview::show(&ctx, prepared, dialog.explain(about), Some(form)).await
 }
 
-/// What a lock will cost. A request books nothing, so its review has no other amount.
+/// What a lock will cost. A request posts no charge, so its review has no other amount.
 fn fee_notice(ctx: &RequestContext, name: &DomainName) -> Result<Option<String>, PageError> {
     let Some(found) = registry::domain::by_name(&ctx.view, name)? else { return Ok(None) };
     let Some((_, tld)) = registry::tld::all(&ctx.view)?.into_iter().find(|(tld, _)| name.is_child_of(tld))

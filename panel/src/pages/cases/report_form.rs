@@ -110,7 +110,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let next = if report.reporter.is_some() { "abuse-report-mailed" } else { "abuse-report-keep" };
     let number = match ctx.submit(Command::DomainCaseOpen(Box::new(report)), Actor::System).await? {
         Ok(Reply::CaseOpened { number }) => number,
-        Ok(other) => return Err(PageError::Internal(format!("a report was answered with {other:?}"))),
+        Ok(other) => return Err(PageError::Internal(format!("unexpected reply to a report: {other:?}"))),
         Err(Refusal::TooManyRequests { .. }) => {
             return Ok(PageResponse::form_error(page(&ctx, "", ""), ctx.t("abuse-report-full")));
         }

@@ -108,7 +108,7 @@ async fn check(
     if is_set { Err(PageError::Invalid(ctx.t("review-already-set"))) } else { Ok(()) }
 }
 
-/// An action that lacks only money keeps its button. Its page says what is missing.
+/// An action that lacks only funds keeps its button. Its page says what is missing.
 fn is_offered(checked: &Result<(), PageError>) -> bool {
     use Refusal::{InsufficientFunds, NoAccount, NotForSale};
     matches!(

@@ -1,4 +1,4 @@
-//! The keys of a policy for people: their groups, labels and values in words.
+//! The keys of a policy as users see them: their groups, labels and values in words.
 //!
 //! What kind of value a key has follows from its declaration. So a new key appears here, and in the form, by itself. Its
 //! label is the text `key-NAME`, or else its remark in policy files.
