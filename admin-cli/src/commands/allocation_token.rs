@@ -49,10 +49,12 @@ async fn add(client: &Client, request: &CreateToken) -> Result<CommandOutput, Cl
 impl TokenCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+
         match self {
             TokenCommand::Add(request) => add(&client, &request).await,
             TokenCommand::List(request) => {
                 let all = client.call(&request).await?;
+
                 let list =
                     |texts: &[String]| if texts.is_empty() { "any".to_owned() } else { texts.join(",") };
                 let rows: Vec<_> = all
@@ -68,6 +70,7 @@ impl TokenCommand {
                         ]
                     })
                     .collect();
+
                 CommandOutput::new(
                     &all,
                     columns(["TOKEN", "LABELS", "REGISTRARS", "USES LEFT", "OFF", "UNTIL"], &rows),

@@ -87,6 +87,7 @@ fn render(pending: &ApprovalDetails) -> String {
         let is_below = |field: &str| pending.policy.iter().any(|change| change.key == field);
         object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
     };
+
     let fields = KeyValues::default()
         .with("approval", &approval.number)
         .with("command", &format!("{} {}", approval.verb, approval.object))
@@ -100,9 +101,11 @@ fn render(pending: &ApprovalDetails) -> String {
         .with_each("would", pending.effects.iter())
         .with_optional("but", pending.obstacle.as_ref())
         .text();
+
     if pending.policy.is_empty() {
         return fields;
     }
+
     format!(
         "{fields}\n{}{}",
         policy::render_pending_changes(&pending.policy),

@@ -139,6 +139,7 @@ impl BackupCommand {
                 let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
+
                 let (SelectedCluster { catalog, notice }, own_id) = source.select_with_own_id().await?;
                 let is_own =
                     catalog.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == own_id.as_ref());
@@ -149,6 +150,7 @@ impl BackupCommand {
                         source.config.display()
                     )));
                 }
+
                 let pruned = backup::prune(&catalog, before).await?;
                 let removed: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let backups = removed.len();
@@ -163,12 +165,14 @@ impl BackupCommand {
                 let at = restore.at.map(|at| at.0);
                 let selector = ClusterSelector { cluster: restore.cluster.as_deref(), configured: None, at };
                 let SelectedCluster { catalog, notice } = backup::select(&location, selector).await?;
+
                 if restore.dry_run {
                     let dry_run =
                         backup::restore_dry_run(&catalog, at, &restore.keys, &restore.config).await?;
                     let output = recover::render_dry_run(&dry_run)?;
                     return Ok(CommandOutput { text: notice + &output.text, ..output });
                 }
+
                 let bootstrapped = backup::restore(&catalog, at, &restore.keys, &restore.config).await?;
                 render_bootstrap(
                     &bootstrapped,
@@ -215,15 +219,18 @@ fn cluster_id(file: &ClusterFile) -> Option<String> {
 async fn create(target: &TargetNode) -> Result<CommandOutput, CliError> {
     let client = target.client()?;
     let BackupStatus { begun, .. } = client.call(&CreateBackup {}).await?;
+
     loop {
         let status = client.call(&ShowBackupStatus {}).await?;
         if status.running && status.begun == begun {
             tokio::time::sleep(POLL_INTERVAL).await;
             continue;
         }
+
         if let Some(reason) = status.failure {
             return Err(CliError::Failed(format!("no backup was made: {reason}")));
         }
+
         let text = match &status.last {
             Some(last) => {
                 format!(
@@ -247,12 +254,14 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
             catalog.backups.len()
         ));
     }
+
     let found = backup::verify(&catalog).await?;
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
         damage: found.damage.iter().map(ToString::to_string).collect(),
     };
+
     let mut text = notice + &render_table(&checked.sound);
     if let (Some(first), Some(until)) = (checked.sound.first(), checked.until) {
         let until = format!("\nAny second from {} to {until} can be restored.\n", first.time);
@@ -261,6 +270,7 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
     for damage in &checked.damage {
         let _ = writeln!(text, "DAMAGED: {damage}");
     }
+
     Ok(CommandOutput::new(&checked, text)?
         .with_success(checked.damage.is_empty() && !checked.sound.is_empty()))
 }
@@ -275,6 +285,7 @@ pub fn render_bootstrap(
     let changes: Vec<String> =
         renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
     let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
+
     let mut text = format!(
         "{before}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
          Updated {}: {}.\n\
@@ -284,6 +295,7 @@ pub fn render_bootstrap(
         changes.join(", "),
         start(*first)
     );
+
     let others: Vec<u64> = cluster.nodes.iter().copied().filter(|id| id != first).collect();
     if !others.is_empty() {
         let folders: Vec<String> = others.iter().map(|id| format!("node-{id}/")).collect();
@@ -296,12 +308,14 @@ pub fn render_bootstrap(
         );
         text.extend(others.into_iter().map(start));
     }
+
     let options = format!("--data-dir {} --node {first}", quote(&cluster.data_dir));
     let _ = write!(
         text,
         "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
          copy:\n  namingo-admin {options} restore-hold status\n  namingo-admin {options} restore-hold resume\n"
     );
+
     let restored = RestoreReport {
         cluster_id: &cluster.cluster_id,
         index: *index,

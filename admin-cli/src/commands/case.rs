@@ -100,6 +100,7 @@ impl NameFile {
 impl CaseCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+
         let (receipt, number, what) = match self {
             CaseCommand::List(request) => {
                 let reply = client.call(&request).await?;
@@ -136,6 +137,7 @@ impl CaseCommand {
             CaseCommand::Deadline(it) => (client.call(&it).await?, it.number, "the deadline is set"),
             CaseCommand::Close(it) => (client.call(&it).await?, it.number, "closed"),
         };
+
         CommandOutput::receipt(&receipt, &format!("case {number}: {what}"))
     }
 }
@@ -152,6 +154,7 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
     if cases.is_empty() {
         return "there are no such cases; `--queue all` lists every case".into();
     }
+
     let row = |case: &DomainCaseView| {
         let more = if case.domains > 1 { format!(" +{}", case.domains - 1) } else { String::new() };
         let due = case.due.map_or_else(|| "-".into(), |at| at.to_string());
@@ -164,10 +167,12 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
             due,
         ]
     };
+
     let table = columns(
         ["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"],
         &cases.iter().map(row).collect::<Vec<_>>(),
     );
+
     match cases.len() {
         CASES_LISTED_MAX => format!("{table}There may be more: add `--skip {}`.", skipped + CASES_LISTED_MAX),
         _ => table,

@@ -241,6 +241,7 @@ impl ShowArgs {
             let kind = self.kind.as_str();
             return Err(CliError::Failed(format!("{tld} has no such {kind}: see `namingo-admin duty list`")));
         };
+
         let file = |file: &operations::DepositFileView| {
             format!("{}, {} bytes, SHA-256 {}", file.name, file.bytes, file.sha256)
         };
@@ -253,6 +254,7 @@ impl ShowArgs {
             .with_each("files", duty.files.iter().map(file))
             .with_optional("receipt", receipt(duty))
             .with_each("notes", notes(duty));
+
         CommandOutput::new(duty, text.text())
     }
 }
@@ -289,11 +291,13 @@ fn render_list(view: &DutiesView) -> String {
             or_dash(receipt(duty)),
         ]
     };
+
     let rows: Vec<[String; 7]> = view.duties.iter().map(row).collect();
     let mut text = match rows.is_empty() {
         true => format!("{NOTHING}\n"),
         false => columns(["TLD", "DUTY", "PERIOD", "DEADLINE", "STATUS", "REVISION", "RECEIPT"], &rows),
     };
+
     // older notes are in `duty show`
     for same in view.duties.chunk_by(|one, other| (&one.tld, one.kind) == (&other.tld, other.kind)) {
         let Some(duty) = same.iter().find(|duty| duty.revision.is_some()) else { continue };
@@ -307,6 +311,7 @@ fn render_list(view: &DutiesView) -> String {
             );
         }
     }
+
     for missing in view.destinations.iter().filter(|it| it.address.is_none()) {
         let _ = write!(
             text,
@@ -315,6 +320,7 @@ fn render_list(view: &DutiesView) -> String {
             missing.kind
         );
     }
+
     text
 }
 

@@ -162,6 +162,7 @@ fn render(view: &KeysView) -> String {
 
 fn row(view: &KeysView, e: &EpochView) -> [String; 10] {
     let current = if view.current == Some(e.epoch) { "*" } else { "" };
+
     let mut remarks = Vec::new();
     if !e.missing_on.is_empty() {
         remarks.push(format!("MISSING on {}", comma_separated(&e.missing_on)));
@@ -172,6 +173,7 @@ fn row(view: &KeysView, e: &EpochView) -> [String; 10] {
     if e.stage == "retired" {
         remarks.push("its key may be removed".to_owned());
     }
+
     [
         format!("{}{current}", e.epoch),
         e.stage.clone(),

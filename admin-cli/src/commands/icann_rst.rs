@@ -259,6 +259,7 @@ impl RstArgs {
                 "there is no case {unknown}; `namingo-admin rst cases` lists them, and those of RDAP need --rdap"
             )));
         }
+
         if self.escrow.is_wanted(&self.cases)? {
             let has_host_objects =
                 self.registry.host_model.map(|model| matches!(model, HostModelArg::Objects));
@@ -267,6 +268,7 @@ impl RstArgs {
             let is_passed = report.count(Verdict::Failed) == 0;
             return Ok(CommandOutput::new(&report, render_report(&report, None))?.with_success(is_passed));
         }
+
         if let Some(url) = rdap {
             let seed = self.seed.map_or_else(random_seed, Ok)?;
             let report =
@@ -276,6 +278,7 @@ impl RstArgs {
                 CommandOutput::new(&report, render_report(&report, Some(seed)))?.with_success(complete)
             );
         }
+
         let frames = self.frames;
         let inputs = self.inputs(&self.service.resolve(target)?)?;
         let mut last = ("", String::new());
@@ -285,12 +288,14 @@ impl RstArgs {
                 output::note(&format!("{} {}", finding.case, finding.zone));
             }
         });
+
         let keeps_frames = |finding: &Finding| match frames {
             None => false,
             Some(FramesArg::All) => true,
             Some(FramesArg::Failed) => finding.verdict == Verdict::Failed,
         };
         report.findings.iter_mut().filter(|finding| !keeps_frames(finding)).for_each(|f| f.exchanges.clear());
+
         let complete = report.count(Verdict::Failed) == 0;
         Ok(CommandOutput::new(&report, render_report(&report, Some(inputs.seed)))?.with_success(complete))
     }
@@ -302,6 +307,7 @@ impl RstArgs {
         let extension =
             registry.login_extension.as_ref().map(|path| input::read_text(path, input::SMALL_FILE_MAX));
         let extension = extension.transpose()?;
+
         let registrar =
             |clid: &str, password: &Option<PathBuf>, identity: Option<_>, data: Option<DataModelArg>| {
                 let mut login = endpoint.login(clid, password.as_deref())?;
@@ -319,9 +325,11 @@ impl RstArgs {
                     data,
                 })
             };
+
         let first = identity(one.certificate01.as_ref(), one.key01.as_ref());
         let second = identity(two.certificate02.as_ref(), two.key02.as_ref());
         let without = |element: &&str| !registry.without_contact_element.iter().any(|known| known == element);
+
         Ok(RstInputs {
             hosts: endpoint.hosts.clone(),
             servers: endpoint.servers(&endpoint.tls(None)?)?,
@@ -387,6 +395,7 @@ fn render_report(report: &RstReport, seed: Option<u64>) -> String {
     };
     let rows: Vec<[String; 5]> = report.findings.iter().map(row).collect();
     let mut text = columns(["CASE", "RESULT", "WHAT", "EXPECTED", "RECEIVED"], &rows);
+
     for finding in &report.findings {
         if !finding.exchanges.is_empty() || finding.verdict == Verdict::Failed {
             let _ = writeln!(text, "\n{} {}: {}", finding.case, finding.verdict, finding.what);
@@ -396,6 +405,7 @@ fn render_report(report: &RstReport, seed: Option<u64>) -> String {
         {
             let _ = writeln!(text, "{}: {explained}", finding.error);
         }
+
         for exchange in &finding.exchanges {
             let _ = writeln!(
                 text,
@@ -407,6 +417,7 @@ fn render_report(report: &RstReport, seed: Option<u64>) -> String {
             );
         }
     }
+
     let count = |verdict| report.count(verdict);
     let _ = writeln!(
         text,

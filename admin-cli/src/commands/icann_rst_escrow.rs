@@ -47,6 +47,7 @@ impl EscrowArgs {
     ) -> Result<RstReport, CliError> {
         let deposit = find_file(self.deposit.as_deref().unwrap_or(Path::new("")))?;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+
         let mut report = rst::run_escrow(EscrowInputs {
             decryption_key: delivery::ryde::is_ryde(&deposit)
                 .then(|| self.keys.decryption_key())
@@ -65,6 +66,7 @@ impl EscrowArgs {
             is_country: registry::types::country_codes::is_country,
             now: RecordTime(i64::try_from(now.as_millis()).unwrap_or(i64::MAX)),
         });
+
         // a deposit that can't be read must not pass because that case was not asked for
         let is_critical = |finding: &rst::Finding| {
             finding.verdict == rst::Verdict::Failed && ["rde-03", "rde-04"].contains(&finding.case)
@@ -72,6 +74,7 @@ impl EscrowArgs {
         report
             .findings
             .retain(|it| cases.is_empty() || is_critical(it) || cases.iter().any(|case| case == it.case));
+
         Ok(report)
     }
 }

@@ -43,6 +43,7 @@ impl RdapArgs {
                 "--rdap must be a base URL such as https://rdap.example/, with a slash at its end".into(),
             ));
         };
+
         let (name, port) =
             host.rsplit_once(':').filter(|(_, port)| !port.ends_with(']')).unwrap_or((host, "443"));
         let tls = tls(&ca.map_or(Trust::System, Trust::File), None, rustls::ALL_VERSIONS);
@@ -57,6 +58,7 @@ impl RdapArgs {
                 .map_err(|error| CliError::Failed(error.to_string()))?,
             addresses => addresses.iter().map(at).collect(),
         };
+
         let names = |option: &str, all: &[String]| {
             let parse = |text: &String| {
                 let name = registry::view::parse_name(text).map(|name| name.to_string());
@@ -64,11 +66,13 @@ impl RdapArgs {
             };
             all.iter().map(parse).collect::<Result<Vec<_>, _>>()
         };
+
         if let Some(handle) =
             self.test_entity.iter().find(|handle| !handle.bytes().all(|byte| byte.is_ascii_graphic()))
         {
             return Err(CliError::Usage(format!("--test-entity {handle:?} is not a handle")));
         }
+
         Ok(RdapInputs {
             base_url: url.to_owned(),
             servers,

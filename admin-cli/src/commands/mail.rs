@@ -52,6 +52,7 @@ pub enum MailCommand {
 impl MailCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+
         match self {
             MailCommand::Status => {
                 let queue = client.call(&ShowMailQueue {}).await?;
@@ -79,6 +80,7 @@ impl MailCommand {
                         BounceReport::Ignored(reason) => return render_bounce(&ignored(&reason.to_string())),
                     },
                 };
+
                 match client.call(&returned).await {
                     Ok(done) => render_bounce(&done),
                     Err(error) if is_temporary(&error) => Ok(CommandOutput {
@@ -131,6 +133,7 @@ fn render_queue(queue: &MailQueueView) -> String {
         (..) => "0".to_owned(),
     };
     let closed = queue.closed_since.as_ref().zip(queue.error.as_ref());
+
     let fields = KeyValues::default()
         .with("server", queue.server.as_deref().unwrap_or("none: this node has no section [mail]"))
         .with_optional("takes nothing since", closed.map(|(since, error)| format!("{since}: {error}")))
@@ -143,9 +146,11 @@ fn render_queue(queue: &MailQueueView) -> String {
         .with("sent today", &queue.sent)
         .with("given up today", &queue.given_up)
         .with("no mailbox today", &queue.no_mailbox);
+
     if queue.refused.is_empty() {
         return fields.text();
     }
+
     let row = |mail: &operations::RefusedMail| {
         let since = mail.since.to_string();
         let next = mail.next.to_string();

@@ -124,6 +124,7 @@ fn render(shown: &MonthlyReportsView) -> String {
         |report: &MonthlyReportView| [report.file.clone(), report.status.clone(), report.missing.join(", ")];
     let mut text =
         columns(["REPORT", "STATUS", "MISSING"], &[&shown.transactions, &shown.activity].map(report));
+
     if !shown.dns.is_empty() {
         let provider = |(name, counts): (&String, &[u64; 4])| {
             let [a, b, c, d] = counts.map(|count| count.to_string());
@@ -132,6 +133,7 @@ fn render(shown: &MonthlyReportsView) -> String {
         let heading = ["DNS PROVIDER", "UDP RECEIVED", "UDP ANSWERED", "TCP RECEIVED", "TCP ANSWERED"];
         text = text + "\n" + &columns(heading, &shown.dns.iter().map(provider).collect::<Vec<_>>());
     }
+
     if !shown.exemptions.is_empty() {
         let rows = shown.exemptions.iter().map(|it| {
             [
@@ -149,5 +151,6 @@ fn render(shown: &MonthlyReportsView) -> String {
                 &rows.collect::<Vec<_>>(),
             );
     }
+
     text
 }

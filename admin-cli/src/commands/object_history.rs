@@ -57,6 +57,7 @@ impl HistoryCommand {
             HistoryCommand::Tld(args) => (HistoryObjectKind::Tld, args),
             HistoryCommand::User(args) => (HistoryObjectKind::Person, args),
         };
+
         let client = target.client()?;
         let max = usize::from(args.changes);
         let mut all = HistoryView::default();
@@ -69,8 +70,10 @@ impl HistoryCommand {
                 break;
             }
         }
+
         let is_truncated = all.next.is_some() || all.entries.len() > max;
         all.entries.truncate(max);
+
         let mut text: String = all.entries.iter().map(|entry| render_entry(entry, &args.name)).collect();
         if is_truncated {
             let _ = writeln!(text, "There are earlier changes: use --changes {}", max.saturating_mul(5));

@@ -52,6 +52,7 @@ pub enum PrivacyCommand {
 impl PrivacyCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+
         match self {
             PrivacyCommand::Request { subject, erase } => {
                 let records = client.call(&subject).await?;
@@ -60,6 +61,7 @@ impl PrivacyCommand {
                     true => Some(client.call(&EraseDataSubject { subject }).await?),
                     false => None,
                 };
+
                 let mut parts: Vec<_> =
                     records.iter().map(|record| render_record(record, receipt.is_some())).collect();
                 let total = records.len();
@@ -83,6 +85,7 @@ impl PrivacyCommand {
                     true => client.call(&ShowSettings {}).await?,
                     false => client.call(&request).await?,
                 };
+
                 let days = |days: u16| if days == 0 { "off".to_owned() } else { format!("{days} days") };
                 let text = KeyValues::default()
                     .with("unused contacts", &days(settings.unused_contact_days))

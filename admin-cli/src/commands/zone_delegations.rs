@@ -54,6 +54,7 @@ impl DelegationCommand {
 
 async fn list(client: &Client, request: &ListDelegationFindings) -> Result<CommandOutput, CliError> {
     let page = client.call(request).await?;
+
     let mut rows = Vec::new();
     for domain in &page.domains {
         for finding in &domain.findings {
@@ -65,10 +66,12 @@ async fn list(client: &Client, request: &ListDelegationFindings) -> Result<Comma
             ]);
         }
     }
+
     let mut text = columns(["DOMAIN", "REGISTRAR", "SINCE", "FINDING"], &rows);
     if let Some(next) = &page.next {
         let _ = writeln!(text, "\nThere are more: add --after {next}");
     }
+
     if let Some(scan) = &page.scan {
         let state = scan.finished.map_or_else(|| "is running".to_owned(), |at| format!("ended at {at}"));
         let _ = writeln!(
@@ -80,5 +83,6 @@ async fn list(client: &Client, request: &ListDelegationFindings) -> Result<Comma
     if page.cds_opt_out == Some(true) {
         text.push_str("\nThe registrar has opted out of DS automation.\n");
     }
+
     CommandOutput::new(&page, text)
 }

@@ -191,6 +191,7 @@ impl DecisionArgs {
 
 async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let zones = client.call(&ListZones {}).await?;
+
     let row = |zone: &ZoneView| {
         [
             both_forms(&zone.zone).into_owned(),
@@ -202,6 +203,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     };
     let rows: Vec<_> = zones.iter().map(row).collect();
     let mut text = columns(["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"], &rows);
+
     let server = |zone: &ZoneView| {
         let name = both_forms(&zone.zone).into_owned();
         let behind = move |s: u64| format!("{s} s behind");
@@ -226,9 +228,11 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         text.push('\n');
         text.push_str(&columns(["ZONE", "PROVIDER", "SERVER", "SERIAL", "", "LAST ERROR"], &servers));
     }
+
     for zone in &zones {
         write_advice(&mut text, zone);
         text.extend(zone.dnssec.as_ref().map(|signing| zone_signing::describe(&zone.zone, signing)));
+
         if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
             let name = &zone.zone;
             let shown = both_forms(&zone.zone);
@@ -239,6 +243,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
             );
         }
     }
+
     CommandOutput::new(&zones, text)
 }
 
@@ -302,6 +307,7 @@ impl ProviderCommand {
                     key,
                     zones: provider.zone,
                 };
+
                 let added = client.call(&add).await?;
                 if add.key.is_some() {
                     return CommandOutput::new(
@@ -349,6 +355,7 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
 
 async fn list(client: &Client) -> Result<CommandOutput, CliError> {
     let providers = client.call(&ListProviders {}).await?;
+
     let mut rows = Vec::new();
     for provider in &providers {
         for server in &provider.servers {
@@ -369,6 +376,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             ]);
         }
     }
+
     let mut text = columns(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &rows);
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
@@ -377,5 +385,6 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             let _ = writeln!(text, "{} is limited to: {}", provider.name, zones.join(", "));
         }
     }
+
     CommandOutput::new(&providers, text)
 }

@@ -51,7 +51,9 @@ impl ConfigArgs {
             self.request.directory =
                 Some(std::path::absolute(&output).map_err(failed)?.display().to_string());
         }
+
         let configs = client.call(&self.request).await?;
+
         let mut files = Vec::new();
         let mut rows = Vec::new();
         for file in &configs.files {
@@ -64,6 +66,7 @@ impl ConfigArgs {
                 software: file.software,
             });
         }
+
         let mut text =
             columns(["FILE", "SERVER", if self.local { "START WITH" } else { "INSTALL AS" }], &rows);
         text.push_str("\nThe files contain TSIG secrets. `namingo-admin zone status` shows the next step once the servers run.\n");
@@ -111,6 +114,7 @@ pub fn describe(zone: &str, signing: &SigningView) -> String {
         let _ = write!(text, " Signatures are valid until {expiry}.");
     }
     text.push('\n');
+
     let row = |key: &ZoneKeyView| {
         let signs = match (key.signs_keys, key.signs_zone) {
             (true, true) => "keys, zone",
@@ -129,9 +133,11 @@ pub fn describe(zone: &str, signing: &SigningView) -> String {
         let rows: Vec<_> = signing.keys.iter().map(row).collect();
         text.push_str(&columns(["KEY", "ROLE", "ALGORITHM", "SIGNS", "IN PARENT", "DS"], &rows));
     }
+
     for problem in &signing.problems {
         let _ = writeln!(text, "Problem: {}.", problem.message);
     }
+
     match (signing.next_step.as_str(), signing.retire_after) {
         ("set_ds", _) => {
             text.push_str(
@@ -151,5 +157,6 @@ pub fn describe(zone: &str, signing: &SigningView) -> String {
         ("wait", _) => text.push_str("Next: wait. Resolvers must forget old records before the next step.\n"),
         _ => {}
     }
+
     text
 }

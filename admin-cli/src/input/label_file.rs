@@ -16,6 +16,7 @@ pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
         "" => Err(EmptyName),
         name => Ok(Some((row.line, name.to_owned()))),
     })?;
+
     // A header of one word is a valid label, too. It can only be told apart above whole names.
     if let [(line, first), rest @ ..] = &rows[..]
         && !rest.is_empty()
@@ -34,6 +35,7 @@ pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
         table_file::print_notices(file, &[notice]);
         rows.drain(..usize::from(is_header));
     }
+
     let mut seen = HashSet::new();
     Ok(rows
         .iter()

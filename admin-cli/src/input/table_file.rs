@@ -17,6 +17,7 @@ pub fn read<T, E: Display>(
     let bytes = input::read_bytes(file, input::FILE_MAX)?;
     let mut values = Vec::new();
     let mut errors = FileErrors::new(file);
+
     match TableReader::new(TableSource::bytes(&bytes), layout) {
         Ok(mut reader) => {
             for row in reader.by_ref() {
@@ -27,6 +28,7 @@ pub fn read<T, E: Display>(
                     Err(error) => errors.add(error.line, &error.message),
                 }
             }
+
             print_notices(file, &reader.notices());
             if values.is_empty() && errors.count == 0 {
                 output::note(&located(file, None, &"the file has no rows"));
@@ -34,6 +36,7 @@ pub fn read<T, E: Display>(
         }
         Err(error) => errors.add(error.line, &error.message),
     }
+
     errors.report(outcome).map_or(Ok(values), |report| Err(CliError::Usage(report)))
 }
 

@@ -54,6 +54,7 @@ impl Submission {
             Submission::Done(receipt) => format!("{what} (svTRID {})\n", receipt.svtrid),
             Submission::AwaitingApproval { waits } => command_hint::complete(&format!("{waits}\n")),
         };
+
         if let Some(password) = secrets.password {
             text += &format!("password, shown only now: {password}\n");
         }
@@ -72,6 +73,7 @@ impl Submission {
                 "{directory} holds the certificate and its key: give it to the user, and keep no copy\n"
             );
         }
+
         let output = CommandOutput::new(&Report { submission: self, secrets }, text)?;
         Ok(if matches!(self, Submission::Done(_)) { output } else { output.awaiting_approval() })
     }

@@ -30,8 +30,10 @@ impl ImportStatementArgs {
         let invalid = |error: &dyn std::fmt::Display| {
             CliError::Usage(format!("{}\nNothing was imported.", located(&self.file, None, error)))
         };
+
         let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
         let statement = finance::statement_text(&bytes).map_err(|error| invalid(&error))?;
+
         let request = ImportStatement { statement, currency: self.currency.clone(), dry_run: self.dry_run };
         let result = match client.call(&request).await {
             Err(CallError::Failed(failure)) if failure.reason == "statement" => {
@@ -40,10 +42,12 @@ impl ImportStatementArgs {
             result => result?,
         };
         result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
+
         let posted = result.transactions.iter().filter(|one| one.status == "posted").count();
         let waiting = result.transactions.len() - posted;
         let known = result.known;
         let debits = result.debits;
+
         let mut text =
             if result.transactions.is_empty() { String::new() } else { render(&result.transactions) };
         text += &format!(
@@ -56,6 +60,7 @@ impl ImportStatementArgs {
                 "`namingo-admin billing transactions --unassigned` lists what is left.\n",
             );
         }
+
         CommandOutput::new(&result, text)
     }
 }

@@ -136,12 +136,14 @@ async fn validate_payments(
             }
             result => result?,
         };
+
         for ((line, _), refusal) in part.iter().zip(refusals) {
             if let Some(refusal) = refusal {
                 errors.add(Some(*line), &refusal);
             }
         }
     }
+
     errors.report(NOTHING_POSTED).map_or(Ok(()), |report| Err(CliError::Failed(report)))
 }
 
@@ -176,16 +178,19 @@ pub async fn post_manual_entries(
 ) -> Result<EntryPosted, CliError> {
     let problem = "belongs to payments: post those with `billing pay --file`, or remove the column";
     let layout = layout(ENTRY).refuse_columns(&["reference"], problem);
+
     let rows = table_file::read(file, &layout, NOTHING_POSTED, |row| {
         let of = row.value("entry").map(str::to_owned);
         let is_entry = |text: &str| text.split('.').map(|part| part.parse::<u64>().is_ok()).eq([true; 3]);
         if of.is_none() && row.ignored().any(|(at, value)| at == 3 && is_entry(value.trim())) {
             return Err(RowError::UnnamedEntryColumn);
         }
+
         let entry =
             |(registrar, money): (String, Money)| NewEntry { registrar, amount: money.to_string(), of };
         Ok(parse_row(file, row)?.map(|found| (row.line, entry(found))))
     })?;
+
     let (lines, entries): (Vec<u64>, _) = rows.into_iter().unzip();
     client.call(&PostEntries { entries, reason }).await.map_err(|mut error| {
         // the node counts entries, not lines

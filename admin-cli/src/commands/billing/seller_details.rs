@@ -83,10 +83,12 @@ impl SellerArgs {
 
     fn apply_to(self, old: SetSeller) -> Result<SetSeller, CliError> {
         let edited = |new: Option<String>, old| new.or(old).filter(|text| !text.is_empty());
+
         let mut bank_accounts = old.bank_accounts;
         if let Some(text) = &self.bank_account {
             let form = || CliError::Usage("a bank account is written as EUR=NL91ABNA0417164300".into());
             let (currency, number) = text.split_once('=').ok_or_else(form)?;
+
             let accounts = bank_accounts.get_or_insert_default();
             accounts.retain(|old| !old.currency.eq_ignore_ascii_case(currency));
             let new = BankAccountView {
@@ -97,6 +99,7 @@ impl SellerArgs {
             };
             accounts.extend((!number.is_empty()).then_some(new));
         }
+
         Ok(SetSeller {
             name: self.name.unwrap_or(old.name),
             street: if self.street.is_empty() { old.street } else { self.street },

@@ -96,8 +96,10 @@ impl AddNodeArgs {
             panel: self.panel,
             rdap_url: self.rdap_url,
         };
+
         let prepared = PendingNode::prepare(&self.config, self.role, addresses, self.keys.as_deref());
         let pending = prepared.map_err(failed)?;
+
         let allocate = AllocateNode {
             role: api_role(self.role),
             cluster_id: pending.cluster_id().to_owned(),
@@ -105,6 +107,7 @@ impl AddNodeArgs {
         };
         let here = (pending.data_dir(), pending.nodes());
         let NodeAllocated { id, contacts } = call_any_node(target, here, &allocate).await?;
+
         let created = pending.complete(id, contacts).map_err(failed)?;
         CommandOutput::new(
             &AddNodeReport { id, written: &created.written, config: &created.config },

@@ -209,6 +209,7 @@ fn render_status(status: &ClusterStatus) -> String {
         "cluster {} ({}): {leader} in term {}; feature level {}; seen by node {}\n\n",
         status.cluster_name, status.cluster_id, status.term, status.level, status.node
     );
+
     let rows: Vec<_> = status.members.iter().map(|member| member_row(status, member)).collect();
     let heading = [
         "NODE",
@@ -223,16 +224,19 @@ fn render_status(status: &ClusterStatus) -> String {
     ];
     out.push_str(&columns(heading, &rows));
     out.push('\n');
+
     for member in &status.members {
         let addresses: Vec<_> = member.addresses.iter().map(|(name, at)| format!("{name} {at}")).collect();
         let _ = writeln!(out, "node {}: {}", member.id, addresses.join(", "));
     }
+
     for member in
         status.members.iter().filter(|m| m.clock.as_deref().is_some_and(|c| !c.starts_with("agrees")))
     {
         let clock = options_for(member).complete(member.clock.as_deref().unwrap_or_default());
         let _ = writeln!(out, "node {}: its clock: {clock}", member.id);
     }
+
     for member in status.members.iter().filter(|m| m.disk_full) {
         let _ = writeln!(
             out,
@@ -240,6 +244,7 @@ fn render_status(status: &ClusterStatus) -> String {
             member.id
         );
     }
+
     out
 }
 

@@ -114,13 +114,16 @@ fn render_loss(loss: &RecoveryLoss) -> String {
         "This disk ends with entry {} of {}. What other nodes acknowledged after it is lost.\n",
         loss.index, loss.time
     );
+
     if loss.uncertain.is_empty() {
         text.push_str("No command on it is uncertain.\n");
         return text;
     }
+
     text.push_str(
         "These last commands are kept, but their registrars may have got no response, or another one:\n\n",
     );
+
     let rows: Vec<[String; 5]> = loss
         .uncertain
         .iter()
@@ -134,6 +137,7 @@ fn render_loss(loss: &RecoveryLoss) -> String {
             ]
         })
         .collect();
+
     text.push_str(&columns(["TIME", "REGISTRAR", "COMMAND", "OBJECT", "SVTRID"], &rows));
     text.push('\n');
     text

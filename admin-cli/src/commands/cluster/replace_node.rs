@@ -62,23 +62,28 @@ impl ReplaceNodeArgs {
             let is_complete = self.yes || !file.nodes.contains_key(&self.id);
             return if is_complete { self.render_done(&file, new) } else { self.render_dry_run(&file) };
         }
+
         let replacement = NodeReplacement::prepare(&file, self.id, self.keys.as_deref()).map_err(failed)?;
         let role = file.nodes[&self.id].role;
         let (client, status) = self.connect(target, &file, replacement.cluster_id()).await?;
         if role.holds_keys() {
             check_keys(&client, &replacement).await?;
         }
+
         // A node of an earlier release refuses the dry run. It would not check that a majority remains.
         self.remove(&client, &status, true).await?;
         if !self.yes {
             return self.render_dry_run(&file);
         }
+
         self.remove(&client, &status, false).await?;
+
         let cluster_id = replacement.cluster_id().to_owned();
         let allocate =
             AllocateNode { role: api_role(role), cluster_id, at_least: replacement.highest_node_id() };
         let mut new = client.call(&allocate).await.map_err(|error| self.unfinished(error))?;
         new.contacts.remove(&self.id);
+
         replacement
             .complete(new.id, new.contacts)
             .map_err(|e| CliError::Failed(self.with_resume_hint(&e.to_string())))?;
@@ -99,6 +104,7 @@ impl ReplaceNodeArgs {
                  If it is lost, use `cluster recover` or `backup restore`"
             )));
         }
+
         let clients = target.clients_except(file, old)?;
         let until = Instant::now() + ELECTION_TIMEOUT;
         loop {
@@ -119,6 +125,7 @@ impl ReplaceNodeArgs {
                     Err(error) => problem = error.into(),
                 }
             }
+
             match leaderless {
                 None => return Err(problem),
                 Some(_) if Instant::now() < until => sleep(RETRY_DELAY).await,
@@ -141,6 +148,7 @@ impl ReplaceNodeArgs {
         let remove = RemoveNode { id: self.id, accept: true, dry_run };
         let others = status.members.iter().filter(|m| m.id != self.id && m.role == "voter" && m.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
+
         let until = Instant::now() + ELECTION_TIMEOUT;
         let mut rechecks = 2;
         loop {
@@ -149,6 +157,7 @@ impl ReplaceNodeArgs {
                 Err(CallError::Failed(failure)) => failure,
                 Err(error) => return Err(error.into()),
             };
+
             let retries = Instant::now() < until;
             match failure.reason.as_str() {
                 // It is removed already.
@@ -166,6 +175,7 @@ impl ReplaceNodeArgs {
                 }
                 _ => return Err(CallError::Failed(failure).into()),
             }
+
             sleep(RETRY_DELAY).await;
         }
     }

@@ -29,6 +29,7 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
         (false, false) => ("failed", "failed"),
     };
     let began = report.began.map(|at| at.to_string()).unwrap_or_default();
+
     write!(
         page,
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
@@ -37,12 +38,15 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
         kind = report.kind,
         node = report.watched_by,
     )?;
+
     timeline(page, report)?;
+
     page.push_str("<table><tr><th>After<th>What\n");
     for Milestone { what, at_ms } in &report.moments {
         let at = at_ms.map_or_else(|| "never".to_owned(), seconds);
         writeln!(page, "<tr><td>{at}<td>{}", escape(what))?;
     }
+
     write!(
         page,
         "</table><p>Longest time without a write: <strong>{} ms</strong>. Writes: {}, failed: {}.</p>",
@@ -52,6 +56,7 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
         .problems
         .iter()
         .try_for_each(|problem| write!(page, "<p class=\"failed\">{}</p>", escape(problem)))?;
+
     page.push_str("</html>\n");
     Ok(())
 }
@@ -63,11 +68,13 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
     let max = f64::from(report.pace.iter().copied().max().unwrap_or(0).max(1));
     let labels = LINE * report.moments.len() as f64;
     let bar = WIDTH / tenths;
+
     write!(
         page,
         "<svg viewBox=\"0 0 {WIDTH} {}\" role=\"img\" aria-label=\"Writes over time, with the moments of the drill\">",
         HEIGHT + labels
     )?;
+
     for (tenth, writes) in report.pace.iter().enumerate().filter(|(_, writes)| **writes > 0) {
         let height = HEIGHT * f64::from(*writes) / max;
         let x = bar * tenth as f64;
@@ -77,6 +84,7 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
             "<rect class=\"pace\" x=\"{x:.1}\" y=\"{y:.1}\" width=\"{bar:.2}\" height=\"{height:.1}\"/>"
         )?;
     }
+
     for (line, milestone) in report.moments.iter().enumerate() {
         let Some(at) = milestone.at_ms else { continue };
         let x = bar * at as f64 / 100.0;
@@ -93,6 +101,7 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
             seconds(at)
         )?;
     }
+
     page.push_str("</svg>");
     Ok(())
 }

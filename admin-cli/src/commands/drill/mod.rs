@@ -60,10 +60,12 @@ impl DrillArgs {
             }
             report
         };
+
         if let Some(file) = &self.html {
             let written = fs::write(file, html_report::drill_report_html(&report));
             written.map_err(|e| CliError::Failed(format!("{}: {e}", file.display())))?;
         }
+
         let passed = report.passed;
         let text = render(&report);
         // the write rate is only for the chart; programs use the milestones
@@ -79,6 +81,7 @@ fn render(report: &DrillReport) -> String {
         (false, false) => "FAILED",
     };
     let mut text = format!("drill {}, watched by node {}: {verdict}\n\n", report.kind, report.watched_by);
+
     let rows: Vec<[String; 2]> = report
         .moments
         .iter()
@@ -88,6 +91,7 @@ fn render(report: &DrillReport) -> String {
         })
         .collect();
     text.push_str(&columns(["AFTER", "WHAT"], &rows));
+
     let _ = writeln!(
         text,
         "\nlongest time without a write: {} ms; writes: {}, failed: {}",

@@ -109,11 +109,13 @@ impl EppArgs {
     fn run_interactive(&self, session: &mut Session, json: bool) -> Result<CommandOutput, CliError> {
         let is_interactive = io::stdin().is_terminal();
         let mut complete = true;
+
         loop {
             if is_interactive {
                 output::prompt(&format!("{}> ", self.registrar));
             }
             let Some(line) = input::read_line()? else { break };
+
             let words: Vec<&str> = line.split_whitespace().collect();
             if words.is_empty() || words[0].starts_with('#') {
                 continue;
@@ -121,6 +123,7 @@ impl EppArgs {
             if ["quit", "exit", "logout"].contains(&words[0]) {
                 break;
             }
+
             let result = match InputLine::try_parse_from(&words) {
                 Ok(line) => self.execute(session, &line.command)?,
                 Err(error) => {
@@ -129,9 +132,11 @@ impl EppArgs {
                     continue;
                 }
             };
+
             complete &= result.status == 0 || is_interactive;
             result.print(json).map_err(|e| CliError::Failed(e.to_string()))?;
         }
+
         Ok(CommandOutput::empty().with_success(complete))
     }
 }

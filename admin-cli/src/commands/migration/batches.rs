@@ -102,21 +102,25 @@ fn split_into_batches(
     if is_absent || needs_parents && input.index.parents.is_empty() {
         return Ok(());
     }
+
     let mut batch = Vec::new();
     let mut size = 0;
     input.read(phase.kinds(), |item| {
         if !phase.contains(input, &item) {
             return Ok(());
         }
+
         let bytes =
             serde_json::to_vec(&item.object).map_err(|cause| CliError::Failed(cause.to_string()))?.len();
         if batch.len() == BATCH_OBJECTS || size + bytes > BATCH_BYTES && !batch.is_empty() {
             send(std::mem::take(&mut batch))?;
             size = 0;
         }
+
         size += bytes;
         batch.push(item);
         Ok(())
     })?;
+
     if batch.is_empty() { Ok(()) } else { send(batch) }
 }

@@ -64,6 +64,7 @@ pub async fn check_external_references(
             }
         }
     }
+
     let mut refusals = vec![None; items.len()];
     for ((kind, registrar), references) in lookups {
         let names: BTreeSet<String> = references.iter().map(|(name, _)| name.clone()).collect();
@@ -72,6 +73,7 @@ pub async fn check_external_references(
             Some(_) => find(client, FindExisting { registrar, ..lookup(kind, here.clone()) }).await?,
             None => here.clone(),
         };
+
         // the reference may mean the one that can't be read
         let is_uncertain = kind != RecordKind::Host && index.has_unreadable(kind);
         for (name, n) in references {
@@ -89,6 +91,7 @@ pub async fn check_external_references(
                     "is subordinate to a domain that is not in the files, but is here with the same registrar",
                 ),
             };
+
             let refusal = match (here.contains(&name), sponsored.contains(&name)) {
                 (false, _) => "is neither in the files nor here",
                 (true, false) => "is not in the files, and belongs to another registrar here",
@@ -103,5 +106,6 @@ pub async fn check_external_references(
             refusals[n].get_or_insert_with(|| format!("{subject} {name} {refusal}"));
         }
     }
+
     Ok(refusals)
 }

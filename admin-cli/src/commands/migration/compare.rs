@@ -89,8 +89,10 @@ impl CompareArgs {
             );
             return Err(CliError::Failed(reason.trim_end().to_owned()));
         }
+
         let imports = client.call(&ListImports {}).await?;
         let import = imports.into_iter().find(|import| import.zones.iter().any(|zone| zones.contains(zone)));
+
         let mut comparison = Comparison {
             rewrite: Rewrite::build(client, &input).await?,
             stored: Spool::new()?,
@@ -100,6 +102,7 @@ impl CompareArgs {
             undecided: Vec::new(),
             input: input.clone(),
         };
+
         let export = ExportRegistry {
             zones,
             contacts: !self.files.without_contacts,
@@ -108,9 +111,11 @@ impl CompareArgs {
         };
         let now = comparison.load(client, export).await?;
         comparison.find_purged(client).await?;
+
         let started = import.as_ref().map(|import| RecordTime(import.begun.0.0));
         let expected =
             ExpectedState { index: &input.index, now, watermark: input.source.watermark(), started };
+
         let total: u64 = input.index.counts.values().sum();
         let mut progress = Progress::default();
         let mut compared = 0_u64;
@@ -122,6 +127,7 @@ impl CompareArgs {
             comparison.compare(&expected, item)
         })?;
         drop(progress);
+
         let import = import.map(|import| import.import);
         comparison.resolve_undecided(client, import).await?;
         comparison.find_only_in_registry(client, import).await?;
@@ -141,6 +147,7 @@ impl Comparison {
             ExportItem::Object(object) => self.stored.add(&object),
         })
         .await?;
+
         // The export of some TLDs lacks the contacts and hosts that only other TLDs use.
         let mut elsewhere = HashSet::new();
         for kind in [RecordKind::Contact, RecordKind::Host] {
@@ -157,6 +164,7 @@ impl Comparison {
             })
             .await?;
         }
+
         Ok(now)
     }
 
@@ -175,8 +183,10 @@ impl Comparison {
         if absent.names.is_empty() {
             return Ok(());
         }
+
         // An export already lacks the domains that the scheduler has yet to purge.
         self.rewrite.purged.extend(find(client, absent).await?);
+
         for phase in [ImportPhase::Parents, ImportPhase::OtherDomains] {
             let mut parts = Batches::spawn(&self.input, phase);
             while let Some(mut items) = parts.next().await? {
@@ -188,6 +198,7 @@ impl Comparison {
                 self.rewrite.purged.extend(purged.filter_map(|note| names.get(note.object)).cloned());
             }
         }
+
         Ok(())
     }
 
@@ -195,6 +206,7 @@ impl Comparison {
         let SourceItem { location, name, mut object, mut notes } = item;
         let kind = object.kind();
         self.rewrite.apply(expected.index, &mut object, &mut notes);
+
         let Some(stored) = self.stored.take(kind, &object.name())? else {
             let note = match &object {
                 ObjectRecord::Domain(_) if self.rewrite.purged.contains(&name) => {
@@ -222,14 +234,17 @@ impl Comparison {
                     return self.mismatches.add(ImportFinding::new(&location, kind, &name, "is not here"));
                 }
             };
+
             self.counts.changed += 1;
             return self.notes.add(&location, kind, &name, vec![note]);
         };
+
         self.counts.auth_info_not_compared += u64::from(match &object {
             ObjectRecord::Contact(contact) => contact.authinfo.is_some(),
             ObjectRecord::Domain(domain) => domain.authinfo.is_some(),
             _ => false,
         });
+
         expected.apply(&mut object, &stored, &mut notes);
         let differences = object.differences(&stored);
         if differences.is_empty() {
@@ -240,6 +255,8 @@ impl Comparison {
             } += 1;
             return self.notes.add(&location, kind, &name, notes);
         }
+
+        // These objects may have been here before the import, which then leaves them as they are.
         let roid = |object| provenance_of(object).and_then(|provenance| provenance.roid.as_ref());
         let may_stay = match kind {
             RecordKind::Registrar => true,
@@ -323,6 +340,7 @@ impl Comparison {
     fn finish(mut self) -> Result<CommandOutput, CliError> {
         self.mismatches.finish()?;
         self.notes.finish()?;
+
         let counts = &self.counts;
         let reading = &self.input.index.reading;
         let mut text = reading.census_text();
@@ -340,11 +358,13 @@ impl Comparison {
                 let _ = writeln!(text, "{count} {what}");
             }
         }
+
         let has_notes = self.notes.has_at_least(Kept);
         if has_notes {
             text += "\nIntended differences\n";
         }
         text += &[self.notes.text(), reading.text(), self.mismatches.text("Mismatches")].concat();
+
         let passes = self.mismatches.count == 0 && reading.unread.is_empty();
         text += match (passes, has_notes) {
             (false, _) if self.mismatches.count == 0 => {
@@ -354,6 +374,7 @@ impl Comparison {
             (true, true) => "\nBoth sides are equal, apart from the intended differences.\n",
             (true, false) => "\nBoth sides are equal.\n",
         };
+
         let report =
             CompareReport { counts, first: &self.mismatches.first, notes: self.notes.groups(), reading };
         CommandOutput::new(&report, text).map(|output| output.with_success(passes))

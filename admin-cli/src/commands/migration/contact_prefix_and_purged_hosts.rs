@@ -28,6 +28,7 @@ impl Rewrite {
     pub async fn build(client: &Client, input: &Arc<ImportSource>) -> Result<Rewrite, CliError> {
         let Some(prefix) = input.files.contact_prefix.clone() else { return Ok(Rewrite::default()) };
         let prefixed = |handle: &str| format!("{prefix}{handle}").to_ascii_lowercase();
+
         let mut renamed = HashSet::new();
         let mut batches = Batches::spawn(input, ImportPhase::Independent);
         while let Some(mut items) = batches.next().await? {
@@ -36,9 +37,11 @@ impl Rewrite {
                 it.object.kind() == RecordKind::Contact
                     && !input.index.has(RecordKind::Contact, &prefixed(&it.name))
             });
+
             let names = items.iter().flat_map(|item| [item.name.clone(), prefixed(&item.name)]);
             let here = find(client, lookup(RecordKind::Contact, names)).await?;
             items.retain(|item| here.contains(&item.name) || here.contains(&prefixed(&item.name)));
+
             let mut objects: Vec<ObjectRecord> = items.iter().map(|item| item.object.clone()).collect();
             let old = input.dry_run(client, None, objects.clone()).await?;
             for object in &mut objects {
@@ -47,9 +50,11 @@ impl Rewrite {
                 }
             }
             let new = input.dry_run(client, None, objects).await?;
+
             let places = old.taken.iter().chain(new.existing.iter().filter(|n| !old.existing.contains(n)));
             renamed.extend(places.filter_map(|n| items.get(*n)).map(|item| item.name.clone()));
         }
+
         Ok(Rewrite { prefix, renamed, purged: HashSet::new() })
     }
 
@@ -73,6 +78,7 @@ impl Rewrite {
             }
             is_renamed
         };
+
         match object {
             ObjectRecord::Contact(contact) => {
                 let is_renamed = rename(&mut contact.id);
@@ -89,6 +95,7 @@ impl Rewrite {
                 if handles.map(rename).filter(|is_renamed| *is_renamed).count() > 0 {
                     notes.push(note(Changed, "names a contact by its new handle"));
                 }
+
                 let before = domain.hosts.len();
                 domain.hosts.retain(|host| !self.is_purged(index, host));
                 if domain.hosts.len() < before {

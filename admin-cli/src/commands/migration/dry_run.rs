@@ -39,6 +39,7 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
     let resumed = input.find_interrupted(client, &[false, true]).await?.map(|import| import.import);
     let mut plan = ImportPlan::build(client, input.clone(), notes, resumed).await?;
     plan.refused.finish()?;
+
     let index = &input.index;
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
     let conclusion = if !index.reading.unread.is_empty() {
@@ -54,6 +55,7 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
     } else {
         " Everything can be imported."
     };
+
     let text = format!(
         "{}{}{}{}\nNothing was changed.{conclusion}\n",
         render_contents(&plan),
@@ -61,6 +63,7 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
         plan.refused.text("Refused"),
         plan.notes_text(),
     );
+
     let report = DryRunReport {
         form: input.source.format().to_string(),
         zones: &index.domains_by_tld,
@@ -92,6 +95,7 @@ fn render_contents(plan: &ImportPlan) -> String {
         let _ = write!(out, " of {watermark}");
     }
     out.push_str("\n\n");
+
     let count = |list: &BTreeMap<RecordKind, u64>, kind| list.get(&kind).copied().unwrap_or_default();
     let row = |kind: RecordKind| {
         let promised = index.announced.iter().find(|(known, _)| *known == kind);
@@ -103,6 +107,7 @@ fn render_contents(plan: &ImportPlan) -> String {
         ]
     };
     out += &columns(["", "FOUND", "ANNOUNCED", "REFUSED"], &RecordKind::ALL.map(row));
+
     out += "\nDomains by TLD:\n";
     for (zone, domains) in &index.domains_by_tld {
         let _ = write!(out, "  {zone}  {domains}");
@@ -111,11 +116,13 @@ fn render_contents(plan: &ImportPlan) -> String {
         }
         out.push('\n');
     }
+
     let domains: u64 = index.domains_by_tld.values().sum();
     let _ = writeln!(out, "\nSigned with DNSSEC: {} of {domains} domains", index.signed);
     if index.signed == 0 && domains > 0 {
         out += "The files have no DS records and no keys. If the old zone has some, they are missing from the export.\n";
     }
+
     out
 }
 

@@ -49,12 +49,14 @@ impl ExpectedState<'_> {
             *text = text.chars().take(NOTE_MAX).collect();
             notes.push(note(Changed, "had a note that was too long: its end is cut off"));
         }
+
         if source.created > stored.created
             && self.started.is_some_and(|started| stored.created >= Some(started))
         {
             source.created = None;
             notes.push(note(Changed, "had a date in the future: it holds since the import"));
         }
+
         if source.created != stored.created && stored.created <= self.started {
             // It was listed before the import, which only adds what it lacked.
             let before = source.clone();
@@ -85,10 +87,12 @@ impl ExpectedState<'_> {
     /// Returns whether a pending transfer was approved at its deadline.
     fn transfer(&self, source: &mut RecordMeta, stored: &RecordMeta, notes: &mut Vec<Note>) -> bool {
         let (Some(transfer), Some(other)) = (&mut source.transfer, &stored.transfer) else { return false };
+
         // registries differ in whom they name here, and this one derives it
         if transfer.status == "clientCancelled" || transfer.acting.eq_ignore_ascii_case(&transfer.gaining) {
             transfer.acting.clone_from(&other.acting);
         }
+
         if transfer.status != "pending" {
             return false;
         }
@@ -98,9 +102,11 @@ impl ExpectedState<'_> {
             }
             return false;
         }
+
         notes.push(note(Changed, "had a pending transfer, which ended at its deadline"));
         transfer.status.clone_from(&other.status);
         transfer.expiry = None;
+
         let is_approved = other.status == "serverApproved";
         if is_approved {
             source.registrar.clone_from(&transfer.gaining);
@@ -111,6 +117,7 @@ impl ExpectedState<'_> {
 
     fn domain(&self, source: &mut DomainRecord, stored: &DomainRecord, notes: &mut Vec<Note>) {
         let Some(tld) = self.index.tld_policy(&source.name) else { return };
+
         let is_stage = |period: &RgpRecord| STAGES.contains(&period.status.as_str());
         let (stages, mut graces): (Vec<RgpRecord>, Vec<RgpRecord>) = source.rgp.drain(..).partition(is_stage);
         let before = graces.len();
@@ -121,6 +128,7 @@ impl ExpectedState<'_> {
         if graces.len() < before {
             notes.push(note(Ignored, "had a grace period that is over"));
         }
+
         let mut stage = stages.into_iter().next();
         if stage.is_none() && source.past.computed.iter().any(|status| status == "pendingDelete") {
             let status = if tld.has_redemption { "redemptionPeriod" } else { "pendingDelete" };
@@ -130,6 +138,7 @@ impl ExpectedState<'_> {
                 "was pendingDelete without a stage: it got the TLD's first stage of deletion",
             ));
         }
+
         let stored_stage = stored.rgp.iter().find(|period| is_stage(period));
         if let Some(stage) = &mut stage {
             stage.years = None;
@@ -144,6 +153,7 @@ impl ExpectedState<'_> {
                 notes.push(note(Deleted, "has reached its next stage of deletion"));
             }
         }
+
         if self.transfer(&mut source.past, &stored.past, notes) {
             // the transfer may add years, and give the new registrar copies of the contacts
             source.expiry = source.expiry.max(stored.expiry);
@@ -151,6 +161,7 @@ impl ExpectedState<'_> {
             source.contacts.clone_from(&stored.contacts);
             graces = stored.rgp.iter().filter(|period| !is_stage(period)).cloned().collect();
         }
+
         if let Some(expiry) = source.expiry.filter(|expiry| *expiry <= self.now && stage.is_none()) {
             let hold_ms = i64::from(tld.expired_hold_days) * 86_400_000;
             if tld.renews_at_expiry && stored.expiry == self.renewed(expiry) {
@@ -164,6 +175,7 @@ impl ExpectedState<'_> {
                 notes.push(note(Deleted, "had expired: the TLD's policy has deleted it"));
             }
         }
+
         source.rgp = graces.into_iter().chain(stage).collect();
     }
 

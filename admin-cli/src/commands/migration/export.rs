@@ -59,9 +59,11 @@ impl ExportArgs {
         if form != DataFormat::PlainCsv && self.zone.len() != 1 {
             return Err(CliError::Usage("a deposit has one TLD: name it with --tld".into()));
         }
+
         let deposit = form != DataFormat::PlainCsv;
         let request =
             Wire { zones: self.zone, contacts: !self.without_contacts, reason: self.reason, deposit };
+
         let mut out = None;
         receive(&client, &request, |piece| {
             match piece {
@@ -78,6 +80,7 @@ impl ExportArgs {
             Ok(())
         })
         .await?;
+
         let counts = out.ok_or_else(|| CliError::Failed("the node sent nothing".into()))?.finish()?;
         let rows: Vec<_> =
             counts.iter().map(|(kind, count)| [kind.plural().to_owned(), count.to_string()]).collect();
@@ -101,6 +104,7 @@ pub async fn receive(
     let mut rest = Vec::new();
     let mut is_first = true;
     let mut stopped = None;
+
     let mut line = |line: &[u8]| {
         let garbled = |cause: serde_json::Error| {
             CliError::Failed(format!("the node's response can't be read: {cause}"))
@@ -111,6 +115,7 @@ pub async fn receive(
         };
         each(piece)
     };
+
     let streamed = client.stream(request, |piece| {
         rest.extend_from_slice(piece);
         let Some(end) = rest.iter().rposition(|byte| *byte == b'\n') else { return Ok(()) };
@@ -124,6 +129,8 @@ pub async fn receive(
         }
         Ok(())
     });
+
+    // The stream's callback can only fail with an I/O error, so the original error takes precedence.
     let ended = streamed.await;
     match stopped {
         Some(error) => Err(error),

@@ -73,6 +73,7 @@ impl ImportPlan {
             iana_ids: HashSet::new(),
             input: input.clone(),
         };
+
         let mut undecided = Vec::new();
         let mut progress = Progress::default();
         let mut checked = 0;
@@ -93,10 +94,13 @@ impl ImportPlan {
                 }
                 progress.show(&format!("{checked} of {total} objects checked"));
             }
+
+            // Superordinate domains and their hosts can depend on each other, so both phases are decided together.
             if phase == ImportPhase::Subordinates {
                 plan.resolve_dependencies(std::mem::take(&mut undecided))?;
             }
         }
+
         plan.note_waiting_hosts()?;
         plan.notes.finish()?;
         Ok(plan)
@@ -122,6 +126,8 @@ impl ImportPlan {
     ) -> Result<Vec<SourceItem>, CliError> {
         let input = self.input.clone();
         let outside = check_external_references(client, &input.index, &mut items).await?;
+
+        // The premium entries go first, so the node's positions are offset by `first`.
         let mut objects: Vec<ObjectRecord> =
             items.iter().filter_map(|item| self.premium_entry(item)).collect();
         let first = objects.len();
@@ -130,12 +136,14 @@ impl ImportPlan {
             self.rewrite.apply(&input.index, &mut object, &mut item.notes);
             objects.push(object);
         }
+
         let dry_run = input.dry_run(client, self.resumed, objects).await?;
         for found in dry_run.notes {
             if let Some(item) = found.object.checked_sub(first).and_then(|n| items.get_mut(n)) {
                 item.notes.push((found.effect, found.what.into()));
             }
         }
+
         let mut refused: HashMap<usize, String> = dry_run.refused.into_iter().collect();
         let mut accepted = Vec::new();
         for ((mut item, outside), n) in items.into_iter().zip(outside).zip(first..) {
@@ -147,6 +155,7 @@ impl ImportPlan {
             {
                 *reason += " and is another contact: choose a --contact-prefix that gives it a free handle";
             }
+
             // a host that is here has its domain
             let outside = outside.filter(|_| !exists || kind != RecordKind::Host);
             let refusal = refusal
@@ -156,12 +165,14 @@ impl ImportPlan {
                 self.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;
             }
+
             if exists {
                 item.notes = vec![note(Ignored, "is here already, and keeps the values that it has here")];
                 self.existing.insert((kind, item.name.clone()));
             }
             accepted.push(item);
         }
+
         Ok(accepted)
     }
 
@@ -195,11 +206,13 @@ impl ImportPlan {
                 if host.addresses.is_empty() && !exists {
                     self.without_glue.insert(item.name.clone());
                 }
+
                 let (registrar, hosts) = self.parents.get_mut(domain)?;
                 if *hosts == SUBORDINATES_MAX {
                     return Some(format!("{domain} can have {SUBORDINATES_MAX} subordinate hosts"));
                 }
                 *hosts += 1;
+
                 if !registrar.eq_ignore_ascii_case(&host.past.registrar) {
                     item.notes.push(note(
                         Changed,
@@ -218,6 +231,7 @@ impl ImportPlan {
         for object in &all {
             object.needs.iter().for_each(|key| dependents.entry(key).or_default().push(object));
         }
+
         let mut unchecked: Vec<&Undecided> = all.iter().rev().collect();
         while let Some(Undecided { location, key, needs, .. }) = unchecked.pop() {
             if let Some(reason) = self.unmet_dependency(needs).filter(|_| !self.refused.has(key.0, &key.1)) {
@@ -225,9 +239,11 @@ impl ImportPlan {
                 unchecked.extend(dependents.remove(key).unwrap_or_default());
             }
         }
+
         let accepted: Vec<_> = all.into_iter().filter(|it| !self.refused.has(it.key.0, &it.key.1)).collect();
         let purged = accepted.iter().filter(|it| it.notes.iter().any(|(effect, _)| *effect == Purged));
         self.rewrite.purged = purged.map(|it| it.key.1.clone()).collect();
+
         for Undecided { location, key: (kind, name), needs, mut notes } in accepted {
             let is_purged = |host: &str| self.rewrite.is_purged(&self.input.index, host);
             if kind == RecordKind::Host && is_purged(&name) {
@@ -240,6 +256,7 @@ impl ImportPlan {
             }
             self.notes.add(&location, kind, &name, notes)?;
         }
+
         Ok(())
     }
 
@@ -250,6 +267,7 @@ impl ImportPlan {
         let is_imported = |kind, name: &str| {
             index.has(kind, name) && !self.refused.has(kind, name) && !self.rewrite.purged.contains(name)
         };
+
         for host in index
             .served_tlds
             .values()
@@ -270,6 +288,7 @@ impl ImportPlan {
             };
             self.notes.add(&location, RecordKind::Host, host, vec![note(Changed, what)])?;
         }
+
         Ok(())
     }
 }

@@ -78,6 +78,7 @@ impl SourceArgs {
         if is_renamed {
             notes.push(note(Changed, "names another registrar than in the files (--registrar)"));
         }
+
         let has_request = provenance.transfer.as_ref().is_some_and(|transfer| transfer.status == "pending");
         for status in &provenance.computed {
             let what = match status.as_str() {

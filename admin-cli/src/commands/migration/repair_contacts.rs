@@ -27,6 +27,7 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
             changed.push(note(Changed, "has the country UK: it becomes GB"));
         }
     }
+
     let is_foreign = |postal: &escrow::PostalRecord| {
         let address = &postal.address;
         let some = [&postal.org, &address.state, &address.postal_code].into_iter().flatten();
@@ -51,11 +52,13 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
             .filter(|postal| is_foreign(postal))
             .for_each(|postal| postal.is_local = true);
     }
+
     for phone in [&mut contact.voice, &mut contact.fax] {
         let Some(old) = phone.as_ref().filter(|phone| !is_e164(&phone.number)) else { continue };
         let (text, extension) = split_extension(&old.number);
         let is_contradictory =
             extension.zip(old.extension.as_deref()).is_some_and(|(one, other)| one != other);
+
         if !text.contains('+') && !text.starts_with("00") {
             changed.push(note(Ignored, "has a telephone number without a country: it is left out"));
             *phone = None;
@@ -67,6 +70,7 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
             });
         }
     }
+
     changed
 }
 

@@ -70,6 +70,7 @@ impl ImportArgs {
         let mut plan =
             ImportPlan::build(client, input.clone(), notes, resumed.as_ref().map(|it| it.import)).await?;
         self.ensure_allowed(&plan)?;
+
         let (import, next) = match resumed {
             Some(open) => {
                 output::note(&format!("import {} resumes with batch {}", open.import, open.parts));
@@ -81,10 +82,12 @@ impl ImportArgs {
                 (client.call(&BeginImport { zones, source, reason: self.reason.clone() }).await?.import, 0)
             }
         };
+
         let started = Instant::now();
         let imported = self.send_all(client, &mut plan, import, next).await?;
         let seconds = started.elapsed().as_secs_f64();
         plan.refused.finish()?;
+
         let text = format!(
             "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}\n\
              Next: namingo-admin import compare {} --reason \"proof of the move\"\n\
@@ -94,6 +97,7 @@ impl ImportArgs {
             plan.notes_text(),
             self.files.arguments().into_iter().map(quote).collect::<Vec<_>>().join(" "),
         );
+
         let report = ImportReport {
             import,
             brought: imported,
@@ -153,19 +157,24 @@ impl ImportArgs {
         let mut progress = Progress::default();
         let mut position = 0;
         let total = input.index.counts.values().sum::<u64>();
+
         for phase in ImportPhase::OBJECTS.into_iter().chain([ImportPhase::NameServers]) {
             let mut batches = Batches::spawn(&input, phase);
             while let Some(items) = batches.next().await? {
+                // Collected even from batches that a resumed import skips, because later batches of hosts need
+                // them.
                 for item in items.iter().filter(|_| phase == ImportPhase::Parents) {
                     if let ObjectRecord::Domain(domain) = &item.object {
                         origins.insert(item.name.clone(), ImportOrigin::from(&domain.past));
                     }
                 }
+
                 part += 1;
                 position += if phase == ImportPhase::NameServers { 0 } else { items.len() };
                 if part <= next {
                     continue;
                 }
+
                 let mut request = SendImportBatch {
                     import,
                     part: part - 1,
@@ -179,6 +188,7 @@ impl ImportArgs {
                     Some((name.clone(), origins.get(input.index.superordinate(name)?)?.clone()))
                 };
                 request.origins = sent.iter().filter_map(|(_, _, name)| origin(name)).collect();
+
                 let reply = send_with_retries(client, &request).await?;
                 imported += request.objects.len().saturating_sub(reply.refused.len()) as u64;
                 // only what has changed here since the plan was made
@@ -189,6 +199,7 @@ impl ImportArgs {
                 progress.show(&format!("{position} of {total} objects; {imported} imported in this run"));
             }
         }
+
         Ok(imported)
     }
 
@@ -212,14 +223,17 @@ impl ImportArgs {
             if is_skipped || plan.refused.has(kind, &item.name) {
                 continue;
             }
+
             // an earlier batch may have met an object that was created after the plan was made
             if let Some(reason) = plan.unmet_dependency(&dependencies(&input.index, &item.object)) {
                 plan.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;
             }
+
             plan.rewrite.apply(&input.index, &mut item.object, &mut item.notes);
             accepted.push(item);
         }
+
         Ok(accepted)
     }
 }

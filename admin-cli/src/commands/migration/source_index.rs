@@ -63,6 +63,7 @@ impl SourceIndex {
     ) -> Result<SourceIndex, CliError> {
         let served = zones.into_iter().map(|zone| (zone.name.clone(), zone)).collect();
         let mut index = SourceIndex { served_tlds: served, ..SourceIndex::default() };
+
         let mut present = BTreeMap::<RecordKind, u64>::new();
         let audit = source.audit::<CliError>(|ParsedRecord { location, kind, object }| {
             *present.entry(kind).or_default() += 1;
@@ -72,6 +73,7 @@ impl SourceIndex {
             }
             Ok(())
         })?;
+
         let header = FileLocation { file: files.path.display().to_string().into(), line: 0 };
         for (kind, announced) in &audit.summary.counts {
             let count = present.get(kind).copied().unwrap_or_default();
@@ -80,16 +82,19 @@ impl SourceIndex {
                 index.lost.push(ImportFinding::new(&header, *kind, "", what));
             }
         }
+
         index.lost.retain(|line| line.kind != RecordKind::Contact || !files.without_contacts);
         index.unreadable =
             index.lost.iter().filter(|line| line.name.is_empty()).map(|line| line.kind).collect();
         index.reading = ReadSummary::from_audit(&audit);
         index.announced = audit.summary.counts;
+
         if index.domains_by_tld.is_empty() && index.reserved_tlds.is_empty() && index.lost.is_empty() {
             let chosen = if files.zone.is_empty() { "" } else { " in the TLDs that --tld names" };
             let reason = format!("the files have no domains{chosen}\n{}", index.reading.text());
             return Err(CliError::Failed(reason.trim_end().to_owned()));
         }
+
         Ok(index)
     }
 
@@ -109,6 +114,7 @@ impl SourceIndex {
         if !self.is_selected(files, &object) {
             return notes.add(location, kind, &name, vec![note(Ignored, "is in another TLD (--tld)")]);
         }
+
         *self.counts.entry(kind).or_default() += 1;
         let json = serde_json::to_vec(&object).map_err(|cause| CliError::Failed(cause.to_string()))?;
         let mut hasher = DefaultHasher::new();
@@ -132,6 +138,7 @@ impl SourceIndex {
                 format!("has {} bytes, and an object can have {BATCH_BYTES}", json.len())
             }
         };
+
         self.lost.push(ImportFinding::new(location, kind, &name, error));
         self.unusable.insert((kind, name));
         Ok(())

@@ -197,7 +197,9 @@ impl CreateTldArgs {
             name: self.tld,
             adopt_hosts: self.adopt_hosts,
         };
+
         let receipt = client.call(&create).await?;
+
         if self.adopt_hosts {
             let text = format!(
                 "the TLD {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
@@ -265,9 +267,11 @@ async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandO
         .with("reserved", &tld.reserved)
         .with("blocked", &tld.blocked)
         .text();
+
     if !names {
         return CommandOutput::new(&tld, text);
     }
+
     let entries = list_all_labels(client, request.name).await?;
     let rows: Vec<_> = entries
         .iter()
@@ -278,6 +282,7 @@ async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandO
             [name, is.join(", "), m.since.to_string(), m.note.clone()]
         })
         .collect();
+
     text.push('\n');
     text.push_str(&columns(["NAME", "IS", "SINCE", "NOTE"], &rows));
     CommandOutput::new(&TldWithLabels { tld: &tld, names: &entries }, text)
@@ -330,10 +335,12 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     let mut progress = Progress::default();
     let mut sum = LabelsChanged::default();
     let mut waiting = None::<ApiError>;
+
     for (n, some) in labels.chunks(BATCH_SIZE).enumerate() {
         if n > 0 {
             progress.show(&format!("{} of {} labels", n * BATCH_SIZE, labels.len()));
         }
+
         match client.call(&part(some.to_vec())).await {
             Ok(changed) => {
                 sum.done += changed.done;
@@ -353,6 +360,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
             Err(error) => return Err(error.into()),
         }
     }
+
     waiting.map_or(Ok(sum), |failure| Err(CallError::Failed(failure).into()))
 }
 

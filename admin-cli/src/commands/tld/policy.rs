@@ -109,6 +109,7 @@ impl ExportPolicyArgs {
 fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, CliError> {
     let policy = read_policy(policy);
     let mut texts = BTreeMap::new();
+
     for (name, layout) in [
         (policy.premium, operations::label_list_columns::premium()),
         (policy.reserved, operations::label_list_columns::reserved()),
@@ -119,6 +120,7 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
         let (text, notices) = spreadsheet::to_text(&bytes, &layout)
             .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);
+
         if texts.get(&name).is_some_and(|premium| *premium != text) {
             let reason =
                 "one file can't be both the premium and the reserved list: save each sheet as a file";
@@ -126,12 +128,14 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
         }
         texts.insert(name, text);
     }
+
     for table in policy.policy.idn.iter().filter(|_| policy.policy.has_valid_table_files()) {
         let path = file.with_file_name(&*table.file);
         if path.exists() {
             texts.insert(table.file.to_string(), read_idn_table(&path)?);
         }
     }
+
     Ok(texts)
 }
 
@@ -169,11 +173,13 @@ impl ApplyArgs {
         let file = read_policy_file(&self.file)?;
         let apply =
             ApplyPolicy { lists: read_lists(&self.file, &file)?, file, plan: self.plan, reason: self.reason };
+
         let mut watcher = ListProgressWatcher::new(client, &apply.file);
         let applied = watcher.during(client.call(&apply)).await.map_err(interrupted)?;
         if matches!(applied, PolicyApplied::Done { .. }) {
             watcher.until_written().await;
         }
+
         match &applied {
             PolicyApplied::Mistakes(errors) => render_errors(&applied, &self.file, errors),
             PolicyApplied::Moved(plan) if self.if_changed && plan.changes.is_empty() && !plan.is_new => {
