@@ -53,6 +53,7 @@ impl Query for ShowApproval {
         let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;
         let command = stored.planned.clone().filter(|_| stored.is_pending(at));
+
         let mut reply = ApprovalDetails {
             approval: to_view(&view, number, stored, at)?,
             objects: Vec::new(),
@@ -62,6 +63,7 @@ impl Query for ShowApproval {
             obstacle: None,
         };
         let Some(command) = command else { return Ok(reply) };
+
         let grant = Command::ApprovalGrant(approval::ApprovalGrant { number });
         let preview =
             scan(view.clone(), move |view| Ok(preview_command(view, &Actor::System, &grant, at)?)).await?;
@@ -72,11 +74,13 @@ impl Query for ShowApproval {
             object: object.name,
             changes: object.changes.into_iter().map(Into::into).collect(),
         }));
+
         let CommandDetails { effects, policy, warnings } =
             CommandDetails::new(context, view, *command, preview.entries).await?;
         for effect in effects {
             reply.effects.extend(effect.to_string().lines().map(str::to_owned));
         }
+
         Ok(ApprovalDetails { policy, thoughts: warnings, ..reply })
     }
 }

@@ -155,6 +155,7 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
     if !billing.is_empty() {
         return Ok(billing.into_iter().map(Effect::Billing).collect());
     }
+
     let effect = match command.clone() {
         Command::CommandWithTerms(order) if order.terms.waives_fee => Effect::WaiveFee,
         Command::SellerSet(set) => Effect::SetSeller(Box::new(set.seller)),
@@ -221,6 +222,7 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
         _ => return Ok(Vec::new()),
     };
+
     Ok(vec![effect])
 }
 
@@ -343,10 +345,12 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
         currency,
         bank_accounts,
     } = seller;
+
     writeln!(f, "let one user post up to {} alone", format_amounts(&approval_threshold.0))?;
     writeln!(f, "issue invoices as {name}, {}", format_address(address))?;
     let [vat_id, company_id] = [vat_id, company_id].map(|id| id.as_deref().unwrap_or("none"));
     writeln!(f, "state the VAT number {vat_id} and the company number {company_id}")?;
+
     let rates =
         join(rates.iter().map(|(from, rate)| format!("{} since {}", format_rate(*rate), from.date())));
     let due = match vat_at {
@@ -357,6 +361,7 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
     if let Some(currency) = currency {
         writeln!(f, "state VAT in {currency}")?;
     }
+
     for account in bank_accounts {
         writeln!(f, "ask for payments to {account}")?;
     }

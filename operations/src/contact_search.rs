@@ -122,6 +122,7 @@ impl Filters {
                         }
                     }
                 }
+
                 for handle in changed {
                     if let Some((id, contact)) = contact::by_handle(view, &handle)? {
                         self.insert(id, &contact, opener);
@@ -135,6 +136,7 @@ impl Filters {
                 }
             }
         }
+
         self.log_index = Some(newest);
         Ok(())
     }
@@ -167,18 +169,22 @@ impl Filters {
         let candidates = self.contacts.iter().filter(|(_, (sponsor, filter))| {
             filter[0] & low == low && filter[1] & high == high && is_own(*sponsor)
         });
+
         let mut contacts = Vec::new();
         let mut is_partial = false;
         for (opened, (id, _)) in candidates.enumerate() {
             if opened == OPENED_MAX {
                 return Ok(ContactMatches { contacts, is_partial: true });
             }
+
             let found = view::contact_by_id(view, *id)?;
             let Some(contact) = found.filter(|contact| is_own(contact.sponsor)) else { continue };
             let Ok((data, own)) = opener.open(&contact) else {
                 is_partial = true;
                 continue;
             };
+
+            // The filter has false positives, so the decrypted words decide.
             if terms.iter().all(|term| own.iter().any(|word| is_match(word, term))) {
                 if contacts.len() == max {
                     return Ok(ContactMatches { contacts, is_partial: true });
@@ -186,6 +192,7 @@ impl Filters {
                 contacts.push((*id, contact, data));
             }
         }
+
         Ok(ContactMatches { contacts, is_partial })
     }
 }

@@ -18,6 +18,7 @@ impl Query for ShowMailQueue {
     async fn run(self, context: &Context) -> Result<MailQueueView, ApiError> {
         let now = context.services().backend.now();
         let queue = scan(context.view().await?, move |view| Ok(outbox::queue(view, now)?)).await?;
+
         let refused = |((row, step, event), mail): (outbox::MailKey, outbox::DeferredMail)| RefusedMail {
             mail: format!("{row}.{step}.{event}"),
             since: DateTime(mail.since),
@@ -27,6 +28,7 @@ impl Query for ShowMailQueue {
         };
         let (closed_since, error) =
             queue.server_error.map(|(since, error)| (DateTime(since), error.into())).unzip();
+
         Ok(MailQueueView {
             server: context.services().control.mail_server(),
             new: queue.new,

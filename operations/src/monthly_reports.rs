@@ -53,11 +53,13 @@ impl Query for ShowFigures {
                 Some(name) => vec![load_tld(view, name)?],
                 None => tld::all(view)?,
             };
+
             let mut columns = Figure::columns();
             let mut rows = Vec::new();
             if !reports::is_closed(view, month)? {
                 columns.retain(|(_, figure)| !matches!(figure, Figure::Domains | Figure::NameServers));
             }
+
             for (name, tld) in tlds {
                 for (id, own) in reports::month_figures(view, tld.id, month)? {
                     let figures =
@@ -69,6 +71,7 @@ impl Query for ShowFigures {
                     });
                 }
             }
+
             Ok(rows)
         })
         .await
@@ -144,10 +147,12 @@ impl Query for ShowMonthlyReports {
             let (name, tld) = load_tld(view, &self.tld)?;
             let transactions = reports::transactions_report(view, &tld, month)?;
             let activity = reports::activity_report(view, &tld, month)?;
+
             let dns = reports::staff_figures(view, tld.id, month)?.dns.into_iter();
             let dns = dns.map(|(provider, it)| {
                 (provider, [it.udp_received, it.udp_responded, it.tcp_received, it.tcp_responded])
             });
+
             let exemption = |it: reports::AgpExemption| {
                 Ok::<_, ApiError>(ExemptionView {
                     registrar: registrar::handle_of(view, it.registrar)?,
@@ -159,6 +164,7 @@ impl Query for ShowMonthlyReports {
                 })
             };
             let exemptions = reports::agp_exemptions(view, tld.id, month)?.into_iter().map(exemption);
+
             Ok(MonthlyReportsView {
                 transactions: report_view(
                     view,

@@ -46,12 +46,14 @@ fn document() -> Value {
     settings.definitions_path = "/components/schemas".into();
     let mut paths = Paths { generator: settings.into_generator(), items: Map::new() };
     each_operation(&mut paths);
+
     let error = json_content(&paths.generator.subschema_for::<ApiError>());
     let response = |(_, name, description): (_, &str, _)| {
         (name.to_owned(), json!({ "description": description, "content": error }))
     };
     let certificate = "A user's client certificate, from `user certificate issue`. On the Unix socket, \
         the caller's Unix account takes its place.";
+
     let mut document = json!({
         "openapi": "3.1.0",
         "info": { "title": "Namingo admin API", "version": "1", "description": INTRODUCTION },
@@ -63,6 +65,7 @@ fn document() -> Value {
             "securitySchemes": { "certificate": { "type": "mutualTLS", "description": certificate } },
         },
     });
+
     // The order would otherwise depend on whether any crate turns on serde_json's `preserve_order`.
     document.sort_all_objects();
     document
@@ -93,11 +96,13 @@ impl Paths {
         let doc =
             self.generator.definitions().get(request_type).and_then(|schema| schema["description"].as_str());
         let doc = plain(doc.unwrap_or_default());
+
         let permissions: Vec<String> = permissions.iter().map(ToString::to_string).collect();
         let access = match permissions.as_slice() {
             [] => "Open to every user; the registry's rules decide what each may do.".to_owned(),
             any => format!("Needs the permission `{}`.", any.join("` or `")),
         };
+
         let content = match kind {
             OperationKind::Stream => json!({ "text/plain": { "schema": reply } }),
             _ => json_content(reply),
@@ -108,6 +113,7 @@ impl Paths {
                 responses[status] = json!({ "$ref": format!("#/components/responses/{name}") });
             }
         }
+
         let operation = json!({
             "operationId": request_type,
             "tags": [route.split('/').next()],

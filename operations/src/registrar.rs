@@ -90,6 +90,7 @@ impl Mutation for CreateRegistrar {
         let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
         let allow_from = parse_networks(&self.allow_from)?;
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
+
         let create = registrar::RegistrarCreate {
             handle: self.handle,
             profile: RegistrarProfile {
@@ -198,6 +199,7 @@ impl Mutation for UpdateRegistrar {
         if access != AccessChange::default() {
             context.ensure_permission(&context.view().await?, Permission::RegistrarAccess)?;
         }
+
         let update = registrar::RegistrarUpdate {
             handle: self.handle,
             name: self.name,

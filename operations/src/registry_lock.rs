@@ -262,6 +262,7 @@ fn lock_view(
             .filter_map(|id| open_document::<Person>(context, view, Some(*id)).transpose());
         opened.map(|person| person.map(|it| format!("{} <{}>", it.name, it.email))).collect()
     };
+
     let request = match &lock.request {
         None => None,
         Some(request) => Some(LockRequestView {
@@ -273,6 +274,7 @@ fn lock_view(
             missing: if lock.since.is_none() { lock.contacts.len() - request.confirmed.len() } else { 1 },
         }),
     };
+
     let sponsor =
         domain::by_name(view, name)?.map(|found| registrar::handle_of(view, found.sponsor)).transpose()?;
     let state = match (lock.since, lock.unlocked_until) {
@@ -280,6 +282,7 @@ fn lock_view(
         (Some(_), None) => "locked",
         (Some(_), Some(_)) => "unlocked",
     };
+
     Ok(RegistryLockView {
         name: name.to_string(),
         registrar: sponsor.unwrap_or_default(),

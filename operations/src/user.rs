@@ -273,6 +273,7 @@ fn to_view(context: &Context, view: &View, user: User, at: Timestamp) -> Result<
     for (token, _) in auth::sessions(view, &user.name)? {
         sessions += usize::from(auth::session(view, &token, at)?.is_some());
     }
+
     let found = auth::sign_in::load(view, &user.name)?;
     Ok(UserView {
         email: context.services().user_email(&user.name, found.email.as_ref()),

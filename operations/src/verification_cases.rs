@@ -77,6 +77,7 @@ impl Query for ShowVerification {
         let missing = || Refusal::NotFound { about: CommandField::Object, object: self.holder.clone() };
         let (id, found) = contact::find_effective(&view, &self.holder)?.ok_or_else(missing)?;
         let state = verification::state(&view, id, &found)?;
+
         let claims = state.claims.iter().map(|(claim, status)| {
             let proof = found
                 .verification
@@ -86,10 +87,12 @@ impl Query for ShowVerification {
             Ok(ClaimView { claim: claim.to_string(), stands: status.as_str().into(), proof })
         });
         let claims = claims.collect::<Result<_, StorageError>>()?;
+
         let all = verification::cases_of(&view, id)?.into_iter().zip(&state.cases);
         let cases = all.map(|((tld, open), state)| {
             case_view(CaseItem { registrant: found.handle.clone(), tld, case: open, names: state.names })
         });
+
         Ok(RegistrantView {
             registrar: registrar::handle_of(&view, found.sponsor)?,
             kind: found.verification.kind.to_string(),

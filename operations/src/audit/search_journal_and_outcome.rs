@@ -41,9 +41,11 @@ impl Workflow for FindOutcome {
             .svtrid
             .parse::<SvTrid>()
             .map_err(|form| ApiError::bad_request("svtrid", form.to_string()))?;
+
         context.write(Command::Heartbeat).await?;
         let view = context.view().await?;
         let state_time = Timestamp(view.header().state_time);
+
         let since = match self.since {
             SearchStart::Days(days) => state_time.plus_ms(-DAY_MS * i64::from(days)),
             SearchStart::At(instant) => instant.0,
@@ -56,10 +58,12 @@ impl Workflow for FindOutcome {
                 state_time: DateTime(state_time),
             })
         };
+
         // a remembered outcome needs no search
         if let Some(key) = view.get(&tables::OUTCOME, &svtrid)? {
             return scan(view, move |view| respond(view, view.get(&tables::JOURNAL, &key)?)).await;
         }
+
         let searches = &context.services().searches;
         let work = move |view: &View, wanted: &dyn Fn() -> bool| match search(view, &svtrid, since, wanted)? {
             JournalSearch::Found(row) => respond(view, Some(*row)),
@@ -152,6 +156,7 @@ impl Query for SearchJournal {
             let max = SearchJournal::ROWS_MAX;
             return Err(ApiError::bad_request("too_many_rows", format!("at most {max} rows at a time")));
         }
+
         let before = match &self.before {
             None => None,
             Some(JournalCursor::Index(index)) => Some((*index, 0)),
@@ -164,6 +169,7 @@ impl Query for SearchJournal {
             object: self.object,
             command: self.verb,
         };
+
         scan(context.view().await?, move |view| {
             let page = journal_search::page(view, &wanted, before, self.rows.into())?;
             let rows = page.rows.into_iter().map(|((index, step), row)| {
@@ -301,6 +307,7 @@ fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
     let (by, reason) = field_text::actor(view, &row.by)?;
     let approver =
         row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?.map(|(name, _)| name);
+
     let (outcome, message) = match &row.outcome {
         Outcome::Done(_) => ("done", None),
         Outcome::Refused(refusal) => (refusal.reason(), Some(refusal.to_string())),
@@ -308,6 +315,7 @@ fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
         Outcome::Expired => ("expired", None),
         Outcome::Superseded => ("superseded", None),
     };
+
     Ok(JournalRowView {
         at: DateTime(row.at),
         due: row.due.map(DateTime),

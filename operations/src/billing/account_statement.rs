@@ -95,6 +95,7 @@ fn entry_view(
     let (_, reason) = field_text::actor(view, &booked.row.by)?;
     let at = DateTime(booked.at());
     let invoice = invoices.find(view, &booked)?;
+
     let billing::PostedEntry { key, entry, row } = booked;
     let currency = entry.money.currency;
     Ok(EntryView {

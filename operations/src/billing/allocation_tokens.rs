@@ -68,6 +68,7 @@ impl Workflow for CreateToken {
     async fn execute(self, context: &Context) -> Result<TokenCreated, ApiError> {
         let entropy: [u8; 26] = random()?;
         let token: String = entropy.iter().map(|byte| char::from(ALPHABET[usize::from(byte % 32)])).collect();
+
         let classes = if self.classes.is_empty() { vec![STANDARD.into()] } else { self.classes };
         let prices =
             self.prices.iter().map(|text| parse_amount(text).map(|price| (price.currency, price.units)));
@@ -82,6 +83,7 @@ impl Workflow for CreateToken {
                 ));
             }
         };
+
         let terms = TokenTerms {
             labels: self.labels.iter().map(|label| label.to_ascii_lowercase()).collect(),
             classes: classes.into_iter().map(Into::into).collect(),
@@ -94,6 +96,7 @@ impl Workflow for CreateToken {
         let registrars = self.registrars;
         let uses = self.uses;
         let create = billing::TokenCreate { hash: TokenHash::new(&token), tld, terms, registrars, uses };
+
         let submitted =
             context.submit_or_store(Prepared::new(Command::TokenCreate(Box::new(create)))).await?;
         let id = if let Reply::TokenCreated { id } = submitted.reply { Some(id) } else { None };

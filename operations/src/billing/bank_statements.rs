@@ -70,6 +70,7 @@ impl ImportStatement {
             let mut statement = finance::parse_statement(&self.statement, currency.or(only_currency(view)?))
                 .map_err(|error| ApiError::bad_request("statement", error.to_string()))?;
             mark_other_accounts(view, &mut statement)?;
+
             let mut result = StatementImported { notices: statement.notices, ..StatementImported::default() };
             let mut transactions = Vec::new();
             let mut lines = Vec::new();
@@ -82,10 +83,12 @@ impl ImportStatement {
                     None => result.debits += 1,
                 }
             }
+
             let total = transactions.len();
             let days = days_with_changes(view, &transactions)?;
             transactions.retain(|new| days.contains(&new.booking.day));
             lines.retain(|line| days.contains(&line.day));
+
             let import = BankImport { transactions };
             for ((new, line), state) in import.transactions.iter().zip(lines).zip(import.plan(view)?) {
                 let Some(state) = state else { continue };
@@ -96,6 +99,7 @@ impl ImportStatement {
                     ..shown
                 });
             }
+
             result.known = total - result.transactions.len();
             Ok((result, (!days.is_empty()).then(|| Prepared::new(Command::BankImport(Box::new(import))))))
         })

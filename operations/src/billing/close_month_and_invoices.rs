@@ -37,10 +37,12 @@ impl Workflow for CloseMonth {
     async fn execute(self, context: &Context) -> Result<MonthClosed, ApiError> {
         let month = parse_month(&self.month)?;
         let rates = parse_rates(&self.rates)?;
+
         let known = rates.clone();
         let all =
             scan(context.view().await?, move |view| Ok(billing::prepare_month_end(view, month, &known)?))
                 .await?;
+
         let is_draft = self.dry_run;
         let invoices = if is_draft {
             let now = context.services().backend.now();
@@ -48,12 +50,14 @@ impl Workflow for CloseMonth {
         } else {
             issue(context, all).await?
         };
+
         scan(context.latest_view().await?, move |view| {
             let blocked = billing::blocked_invoices(view, month, &rates)?.into_iter();
             let blocked = blocked.map(|account| {
                 let handle = registrar::handle_of(view, account.registrar)?;
                 Ok::<_, ApiError>(format!("{handle}: {}", account.missing))
             });
+
             Ok(MonthClosed {
                 invoices: invoices
                     .iter()

@@ -30,6 +30,7 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         Command::AccountSet(set) => {
             let id = registrar::by_handle(view, &set.registrar)?.map(|(id, _)| id).unwrap_or_default();
             let old = billing::account(view, id, set.currency)?;
+
             let text =
                 |units: Option<i64>| units.map(|units| Money { units, currency: set.currency }.to_string());
             let change = |label, was: Option<Option<i64>>, new: Option<i64>| BillingEffect {
@@ -37,6 +38,7 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
                 old: was.filter(|was| *was != new).map(|was| text(was).unwrap_or_default()),
                 value: text(new).unwrap_or_default(),
             };
+
             let (limit, warn) = old.map(|old| (old.limit, old.warn)).unzip();
             vec![
                 change("credit limit", limit.map(Some), set.limit.or(limit).or(Some(0))),

@@ -99,6 +99,8 @@ fn promotions(
     for item in booked {
         let booked = item?;
         let money = booked.entry.money;
+
+        // A refund counts for the promotion that priced the original charge.
         let is_refund = money.units > 0 || booked.entry.reverses().is_some();
         let charge = if is_refund {
             booked.entry.charge.map(|charge| charge_of(view, charge)).transpose()?
@@ -107,6 +109,7 @@ fn promotions(
         };
         let by = charge.flatten().map_or(booked.entry.priced_by.clone(), |charge| charge.entry.priced_by);
         let PricedBy::Promotion(name) = by else { continue };
+
         let handle = registrar::handle_of(view, booked.entry.registrar)?;
         let sum = sums.entry((name.into(), handle, booked.at().date(), money.currency)).or_default();
         if is_refund {
@@ -117,6 +120,7 @@ fn promotions(
             sum.charged -= money.units;
         }
     }
+
     let mut totals = BTreeMap::<Currency, Sum>::new();
     let line = |texts: [String; 3], currency: Currency, sum: &Sum| {
         let amounts =
@@ -124,6 +128,7 @@ fn promotions(
         let rest = [vec![currency.to_string(), sum.count.to_string()], amounts.to_vec()].concat();
         [texts.to_vec(), rest].concat()
     };
+
     let mut rows = Vec::new();
     for ((name, handle, day, currency), sum) in sums {
         let total = totals.entry(currency).or_default();
@@ -133,10 +138,12 @@ fn promotions(
         total.refunded += sum.refunded;
         rows.push(line([name, handle, day], currency, &sum));
     }
+
     let total = |(currency, sum): (Currency, Sum)| {
         line(["total".into(), String::new(), String::new()], currency, &sum)
     };
     rows.extend(totals.into_iter().map(total));
+
     let heading = ["promotion", "registrar", "day", "currency", "uses", "discount", "charged", "refunded"];
     Ok(report(&heading, rows))
 }
@@ -175,11 +182,13 @@ fn by_domain(
         if !filter(&booked) {
             continue;
         }
+
         let at = DateTime(booked.at()).to_string();
         let entry = &booked.entry;
         let currency = entry.money.currency;
         let units = -entry.money.units;
         *totals.entry(currency).or_default() += units;
+
         rows.push(vec![
             at,
             booked.row.object.to_string(),
@@ -190,6 +199,7 @@ fn by_domain(
             currency.format_amount(units),
         ]);
     }
+
     let empty = String::new;
     rows.extend(totals.into_iter().map(|(currency, units)| {
         vec![
@@ -202,6 +212,7 @@ fn by_domain(
             currency.format_amount(units),
         ]
     }));
+
     Ok(report(&["at", "name", "registrar", "kind", "class", "currency", "charged"], rows))
 }
 
@@ -219,10 +230,12 @@ fn special_prices(
     let mut tlds = BTreeMap::new();
     let mut rows = Vec::new();
     let mut totals = BTreeMap::<Currency, [i64; 2]>::new();
+
     for item in booked {
         let booked = item?;
         let entry = &booked.entry;
         let PricedBy::List(nth) = entry.priced_by else { continue };
+
         if let std::collections::btree_map::Entry::Vacant(slot) = tlds.entry(entry.tld) {
             slot.insert(policies(view, entry.tld)?);
         }
@@ -230,11 +243,13 @@ fn special_prices(
         let Some((_, policy)) = tlds[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
         let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != PriceScope::Everybody);
         let Some(column) = priced_command(entry.kind).filter(|_| is_own) else { continue };
+
         let currency = entry.money.currency;
         let buyer = Buyer::default();
         let class = entry.class.as_deref().unwrap_or(STANDARD);
         let general = policy.pricing(currency, &buyer, at).total(class, column, entry.years);
         let general = general.map_or(entry.list_price, |money| money.units);
+
         let total = totals.entry(currency).or_default();
         total[0] -= entry.money.units;
         total[1] += general;
@@ -248,11 +263,13 @@ fn special_prices(
             currency.format_amount(general),
         ]);
     }
+
     let empty = String::new;
     rows.extend(totals.into_iter().map(|(currency, [own, general])| {
         let amounts = [own, general].map(|units| currency.format_amount(units));
         [vec!["total".into(), empty(), empty(), empty(), currency.to_string()], amounts.to_vec()].concat()
     }));
+
     Ok(report(&["at", "name", "registrar", "kind", "currency", "charged", "general price"], rows))
 }
 

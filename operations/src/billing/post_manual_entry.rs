@@ -63,9 +63,11 @@ impl Workflow for PostEntries {
         let numbered =
             (1..).zip(self.entries).map(|(n, entry)| read(entry).map_err(|refusal| in_entry(n, refusal)));
         let entries: Vec<_> = numbered.collect::<Result<_, _>>()?;
+
         let batch = Command::ManualEntryBatch(billing::ManualEntryBatch { entries: entries.clone() });
         let prepared = Prepared::with_optional_reason(batch, self.reason);
         let by = prepared.issuer(context.actor())?;
+
         match context.submit_or_store(prepared).await {
             Ok(submitted) => EntryPosted::build(submitted, context).await,
             Err(refusal) if refusal.kind == ApiErrorKind::Refused => {

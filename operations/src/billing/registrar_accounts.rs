@@ -25,6 +25,7 @@ impl Query for ListAccounts {
     async fn run(self, context: &Context) -> Result<Vec<AccountView>, ApiError> {
         scan(context.view().await?, move |view| {
             let selected = self.registrar.as_deref().map(|handle| registrar_id(view, handle)).transpose()?;
+
             let mut all = Vec::new();
             for one in billing::receivables(view)? {
                 let id = one.registrar;
@@ -33,6 +34,7 @@ impl Query for ListAccounts {
                 if selected.is_some_and(|selected| selected != id) {
                     continue;
                 }
+
                 let format_units = |units| Money { units, currency }.to_string();
                 all.push(AccountView {
                     registrar: registrar::handle_of(view, id)?,
@@ -47,6 +49,7 @@ impl Query for ListAccounts {
                     reference: Some(billing::PaymentReference::Account(id).electronic()),
                 });
             }
+
             Ok(all)
         })
         .await

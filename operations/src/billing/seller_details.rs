@@ -147,7 +147,9 @@ impl Mutation for SetSeller {
             Some(accounts) => accounts.into_iter().map(BankAccountView::parse).collect::<Result<_, _>>()?,
             None => context.view().await?.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default(),
         };
+
         let rate = |(from, percent): (DateTime, String)| {
+            // A rate has two decimals, so it is parsed like an amount in euros.
             let hundredths = Decimal::parse(&percent).and_then(|n| n.units_of(Currency::parse("EUR")?));
             let rate = hundredths.and_then(|n| u16::try_from(n).ok());
             let form = || {
@@ -157,6 +159,7 @@ impl Mutation for SetSeller {
         };
         let alone =
             self.alone.iter().map(|text| parse_amount(text).map(|money| (money.currency, money.units)));
+
         let seller = billing::Seller {
             name: self.name,
             address: PostalAddress {

@@ -56,6 +56,7 @@ pub(crate) fn case_effects(view: &View, command: &Command) -> Result<Vec<CaseEff
         }
         _ => {}
     }
+
     if let Some((order, names)) = measure_of(view, command)? {
         let names = if all.is_empty() { names.iter().map(ToString::to_string).collect() } else { Vec::new() };
         let is_approved = order.approves_shrink;
@@ -63,6 +64,7 @@ pub(crate) fn case_effects(view: &View, command: &Command) -> Result<Vec<CaseEff
         let stops = shrink_stops(view, command, Timestamp(view.header().state_time))?;
         all.extend(stops.into_iter().map(|stop| CaseEffect::Shrink { stop, is_approved }));
     }
+
     Ok(all)
 }
 

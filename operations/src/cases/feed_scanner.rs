@@ -83,12 +83,14 @@ impl FeedScanner {
         if is_comment(line) || self.error.is_some() {
             return Ok(());
         }
+
         self.matches.lines += 1;
         if self.matches.lines == 1 && line.starts_with(['<', '{', '[']) && !line.starts_with("[Adblock") {
             self.error = Some(FeedContentError::Markup);
         } else if self.matches.lines == 1 && line.contains('\0') {
             self.error = Some(FeedContentError::Binary);
         }
+
         // only the first: later columns name the feed's own pages, or the victim
         for word in words(line) {
             if let Some(host) = host_of(word) {
@@ -100,6 +102,7 @@ impl FeedScanner {
                 return Ok(());
             }
         }
+
         self.usable += u64::from(words(line).any(|word| word.parse::<std::net::IpAddr>().is_ok()));
         Ok(())
     }

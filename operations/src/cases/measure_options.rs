@@ -55,6 +55,7 @@ impl MeasureOptions {
         if let Some((field, _, of)) = given.into_iter().find(|(_, is_given, of)| *is_given && *of != kind) {
             return Err(ApiError::bad_request(field, format!("{field} is only for the measure {of}")));
         }
+
         let measure = match kind {
             MeasureKind::Refer => Measure::Refer { hours: self.hours.unwrap_or(REFERRAL_HOURS) },
             MeasureKind::Hold => Measure::Hold,
@@ -67,6 +68,7 @@ impl MeasureOptions {
             }
             MeasureKind::Delete => Measure::Delete,
         };
+
         let choice = self
             .shrink
             .as_deref()
@@ -84,6 +86,7 @@ impl MeasureOptions {
         at: Timestamp,
     ) -> Result<(), ApiError> {
         let stops = shrink_stops(view, command, at)?;
+
         let order = match command {
             Command::DomainCaseOpen(open) => open.measure.as_mut(),
             Command::DomainCaseAct(act) => match &mut act.action {
@@ -95,6 +98,7 @@ impl MeasureOptions {
         if let Some(order) = order {
             order.approves_shrink &= !stops.is_empty();
         }
+
         let Some(ShrinkStop { zone, removed, allowed }) = stops.first().filter(|_| self.shrink.is_none())
         else {
             return Ok(());

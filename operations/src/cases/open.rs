@@ -40,6 +40,7 @@ impl ReportedDomains {
                 format!("a list has at most {LINES_MAX} lines: split it"),
             ));
         }
+
         let mut found = ReportedDomains::default();
         let mut seen = BTreeSet::new();
         let mut bytes = 0;
@@ -51,15 +52,18 @@ impl ReportedDomains {
                 found.unknown.push(word.clone());
                 continue;
             };
+
             let fits = |url: &String| bytes + url.len() < CASE_URL_BYTES_MAX / 2 && !found.urls.contains(url);
             if let Some(url) = as_evidence(word, &name).filter(fits) {
                 bytes += url.len() + 1;
                 found.urls.push(url);
             }
+
             if seen.insert(name.clone()) {
                 found.names.push(name.to_string());
             }
         }
+
         Ok(found)
     }
 
@@ -138,12 +142,14 @@ impl Mutation for OpenDomainCase {
         let services = context.services();
         let found = ReportedDomains::resolve(&view, &self.names)?.ensure_known(self.skip_unknown)?;
         let person = |email| services.seal_reporter(&Person { email, ..Person::default() });
+
         if self.measure.is_none()
             && self.options
                 != (MeasureOptions { shrink: self.options.shrink.clone(), ..MeasureOptions::default() })
         {
             return Err(ApiError::bad_request("measure", "name the measure that these options are for"));
         }
+
         let open = DomainCaseOpen {
             category: parse_word("category", &self.category, Category::ALL)?,
             names: found.names,
@@ -155,6 +161,7 @@ impl Mutation for OpenDomainCase {
             reporter: self.reporter.map(person).transpose()?,
             measure: self.measure.map(|word| self.options.order(&word, Vec::new())).transpose()?,
         };
+
         let mut command = Command::DomainCaseOpen(Box::new(open));
         self.options.check_shrink(&view, &mut command, services.backend.now())?;
         Ok(Prepared::new(command))

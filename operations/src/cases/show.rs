@@ -77,6 +77,7 @@ impl ListDomainCases {
         let not_a_name = || ApiError::bad_request("domain", "this is not a domain name");
         let host = self.domain.as_deref().map(|text| host_of(text).ok_or_else(not_a_name)).transpose()?;
         let name = host.map(|host| domain_above(view, &host).map(|name| name.unwrap_or(host))).transpose()?;
+
         let usual = if name.is_some() || own.is_some() { "all" } else { "staff" };
         let word = parse_word("queue", self.queue.as_deref().unwrap_or(usual), &CASE_QUEUES)?;
         let queues = [
@@ -85,6 +86,8 @@ impl ListDomainCases {
             ("actioned", CaseQueue::Actioned),
         ];
         let queue = queues.into_iter().find(|(known, _)| *known == word).map(|(_, queue)| queue);
+
+        // An index only narrows the scan. Each case is still checked against all filters below.
         let numbers: Box<dyn Iterator<Item = Result<u64, StorageError>> + '_> = match (&name, own, queue) {
             (Some(name), ..) => Box::new(cases::of_domain(view, name)),
             (None, Some(id), None) => Box::new(cases::of_registrar(view, id)),
@@ -93,6 +96,7 @@ impl ListDomainCases {
             }
             (None, None, None) => Box::new((1..=cases::newest(view)?).rev().map(Ok)),
         };
+
         let mut found = Vec::new();
         let mut skip = self.skip.unwrap_or_default();
         for number in numbers.take(SCANNED_MAX) {
@@ -100,6 +104,7 @@ impl ListDomainCases {
             let Some(case) = cases::by_number(view, number)?.and_then(|case| visible(case, own)) else {
                 continue;
             };
+
             let matches = category.is_none_or(|category| category == case.category)
                 && (word == "all" || case.queue() == queue)
                 && name.as_ref().is_none_or(|name| case.domains.iter().any(|it| it.name == *name));
@@ -112,6 +117,7 @@ impl ListDomainCases {
                 break;
             }
         }
+
         Ok(found)
     }
 }
@@ -208,6 +214,7 @@ impl Query for ShowDomainCase {
         let own = context.actor().registrar();
         let case = cases::by_number(&view, self.number)?.and_then(|case| visible(case, own));
         let case = case.ok_or_else(|| cases::not_found(self.number))?;
+
         let mut urls = Vec::new();
         let mut history = Vec::new();
         for entry in &case.history {
@@ -218,16 +225,19 @@ impl Query for ShowDomainCase {
                     urls.push(defang(&url));
                 }
             }
+
             if own.is_none_or(|own| entry.shared_with.contains(&own)) {
                 history.push(entry_view(&view, entry, &evidence.text, own.is_none())?);
             }
         }
         urls.sort_unstable();
         urls.dedup();
+
         let sees_reporter =
             own.is_none() && context.ensure_permission(&view, Permission::ContactReveal).is_ok();
         let reporter: Option<Person> =
             open_document(context, &view, case.reporter.filter(|_| sees_reporter))?;
+
         Ok(DomainCaseDetails {
             case: summary(self.number, &case),
             reporter: reporter.map(|it| format!("{} <{}>", it.name, it.email).trim_start().to_owned()),

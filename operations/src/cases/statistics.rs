@@ -68,6 +68,7 @@ impl Query for CountDomainCases {
             let invalid = || ApiError::bad_request(field, format!("{field} is a month such as 2027-03"));
             text.map(|text| Month::parse(text).ok_or_else(invalid)).transpose()
         };
+
         let to = parse("to", self.to.as_deref())?.unwrap_or(Month::of(context.services().backend.now()));
         let year_before: Timestamp = to.next().start().minus_years(1);
         let from = parse("from", self.from.as_deref())?.unwrap_or(Month::of(year_before));
@@ -77,6 +78,7 @@ impl Query for CountDomainCases {
                 format!("the first month, {from}, is after the last, {to}"),
             ));
         }
+
         let only = self.tld.as_deref().map(|text| CommandField::Object.parse_name(text)).transpose()?;
         scan(context.view().await?, move |view| {
             if let Some(name) = &only
@@ -84,6 +86,7 @@ impl Query for CountDomainCases {
             {
                 return Err(ApiError::bad_request("tld", format!("there is no TLD {name}")));
             }
+
             let mut all: Vec<(Group, CaseCounts)> = Vec::new();
             for ((month, category, id), counts) in statistics::by_month(view, &(from..=to), only.as_ref())? {
                 all.push((
@@ -91,6 +94,7 @@ impl Query for CountDomainCases {
                     counts,
                 ));
             }
+
             let rows = sums(&all, &[0, 1, 2]);
             let months = sums(&all, &[0]);
             let categories = sums(&all, &[1]);

@@ -78,6 +78,7 @@ impl Workflow for RemoveNode {
             true => no_leader(id, known.voters.len()),
             false => error,
         };
+
         // A member that is marked: an earlier removal was not completed, or a second user has just approved it.
         let is_marked = node::is_removed(&view.map_err(explain)?, id)?;
         ensure_removable(&known, id, self.accept)?;
@@ -86,11 +87,13 @@ impl Workflow for RemoveNode {
         if is_marked && !is_member {
             return Err(Refusal::NodeInvalid { id, reason: "is removed already".into() }.into());
         }
+
         let removed =
             NodeRemoved { id, voters: known.voters.iter().copied().filter(|voter| *voter != id).collect() };
         if self.dry_run {
             return Ok(removed);
         }
+
         if !is_marked {
             context.write(Command::NodeRemove(node::NodeRemove { id, role })).await.map_err(explain)?;
         }
@@ -102,6 +105,7 @@ impl Workflow for RemoveNode {
                 ApiError::new(ApiErrorKind::Unavailable, "not_removed_yet", message)
             })?;
         }
+
         Ok(removed)
     }
 }
@@ -210,10 +214,12 @@ fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<
     if !known.voters.contains(&id) {
         return Ok(());
     }
+
     let left = known.voters.len() - 1;
     if left == 0 {
         return refused("last_voter", format!("node {id} is the last voter; a cluster can't do without one"));
     }
+
     let down = known.voters.intersection(&known.unreachable).filter(|voter| **voter != id);
     let down: Vec<String> = down.map(|voter| format!("node {voter}")).collect();
     if left - down.len() <= left / 2 {
@@ -223,12 +229,15 @@ fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<
         );
         return refused("no_majority_left", message);
     }
+
     if known.leader == Some(id) {
         return refused("node_leads", leader_hint(id));
     }
+
     if accept || (left > 1 && left % 2 == 1) {
         return Ok(());
     }
+
     let consequence = match left {
         1 => "one voter: its disk is then the only one that counts".to_owned(),
         even => format!("{even} voters, of which {} must run for anything to be written", even / 2 + 1),

@@ -122,6 +122,7 @@ impl Mutation for ProposeDisclosure {
                 format!("say why, in {} characters at most: the requester reads it", disclosure::REASON_MAX);
             return Err(ApiError::bad_request("reason", why));
         }
+
         let command = {
             let view = context.view().await?;
             let request = find_request(&view, number)?;
@@ -130,6 +131,7 @@ impl Mutation for ProposeDisclosure {
             } else {
                 context.seal_disclosed_data(&view, &request, fields)?
             };
+
             let sealing = (&*context.services().keys, context.services().repository.as_str());
             let reason = disclosure::seal(sealing, (&request.code, DocumentKind::Reason), random()?, reason);
             let reason = reason.map_err(seal_error)?;
@@ -140,6 +142,7 @@ impl Mutation for ProposeDisclosure {
                 copy,
             }))
         };
+
         Ok(Prepared::new(command))
     }
 }
@@ -289,6 +292,7 @@ fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Tim
     let received = request.received.unwrap_or(request.submitted);
     let proposer = proposal.map(|proposal| proposal.by.to_string());
     let users = decision.map(|decision| decision.deciders.iter().map(ToString::to_string).collect());
+
     DisclosureView {
         number: number.0,
         name: request.name.to_string(),
@@ -339,6 +343,7 @@ impl Context {
         let application: DisclosureApplication = self
             .open_document(request, DocumentKind::Application, documents.application.as_ref())?
             .unwrap_or_default();
+
         let data =
             match disclosure::find_registrant(view, &request.name)?.filter(|_| request.decision.is_none()) {
                 Some((_, registrant)) => {
@@ -353,6 +358,7 @@ impl Context {
                 }
                 None => Vec::new(),
             };
+
         Ok(DisclosureDocumentsView {
             person: application.name,
             email: application.email,

@@ -90,11 +90,13 @@ pub(crate) fn lifecycle_view(
         status: status.name.to_owned(),
         until: DateTime(status.until),
     };
+
     let case = verification::case_affecting(view, name, domain, policy)?;
     let scheduled = domain
         .next_task()
         .map(|next| NextDeadline { at: DateTime(next.at), what: describe_next(next, domain, policy) });
     let of_case = case.as_ref().and_then(|case| case_deadline(case, domain));
+
     Ok(LifecycleView {
         periods: domain.rgp_statuses(at).into_iter().map(period).collect(),
         transfer: transfer.transpose()?,

@@ -39,6 +39,7 @@ impl Query for ListPendingCreates {
         let own = context.actor().registrar();
         scan(context.view().await?, move |view| {
             let tld = self.tld.map(|tld| crate::tld::create_show_delete::find_tld(view, &tld)).transpose()?;
+
             let mut listed = Vec::new();
             for item in domain::pending_creates(view) {
                 let (_, name) = item?;
@@ -59,6 +60,7 @@ impl Query for ListPendingCreates {
                     });
                 }
             }
+
             Ok(listed)
         })
         .await

@@ -83,6 +83,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     let tld::NameLocation::Registrable { tld, .. } = tld::locate(view, &info.name)? else {
         return Err(Refusal::NotServed { name: info.name.to_string() }.into());
     };
+
     let label_entry = tld::label_entry(view, &tld, &info.name)?;
     let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
     let causes =
@@ -92,12 +93,14 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         cause: cause.as_str().into(),
         case: if let restriction::Cause::Case(number) = cause { Some(number) } else { None },
     });
+
     let domain = info.domain;
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
     let attribute = |host: &HostAttribute| {
         let addresses = host.addresses.iter().map(ToString::to_string);
         [host.name.to_string()].into_iter().chain(addresses).collect::<Vec<_>>().join(",")
     };
+
     Ok(DomainView {
         name: info.name.to_string(),
         unicode_name: registry::view::to_unicode(&info.name),

@@ -184,12 +184,14 @@ impl Mutation for SetSftpDestination {
                 ..SftpEndpoint::default()
             },
         };
+
         if self.weekday.is_some() && !self.brda {
             return Err(ApiError::bad_request(
                 "weekday",
                 "escrow deposits are daily: only a thin deposit has a weekday",
             ));
         }
+
         let credentials = &mut draft.credentials;
         if let Some(key) = &self.ssh_key {
             credentials.ssh_key = ssh_keys::parse_identity(key)?;
@@ -197,6 +199,7 @@ impl Mutation for SetSftpDestination {
         if let Some(key) = self.signing_key {
             credentials.signing_key = key;
         }
+
         let mut new = SftpEndpoint {
             host: self.host.unwrap_or(old.host),
             port: self.port.unwrap_or(old.port),
@@ -211,6 +214,8 @@ impl Mutation for SetSftpDestination {
             weekday: self.weekday.map_or(old.weekday, |day| day as u8),
             ..SftpEndpoint::default()
         };
+
+        // Checked after the merge, because an update may leave out whatever is stored already.
         ensure_given(&[
             ("the host", new.host.is_empty()),
             ("the user", new.user.is_empty()),
@@ -219,11 +224,13 @@ impl Mutation for SetSftpDestination {
             ("the recipient's key", new.recipient_key.is_empty()),
             ("the signing key", credentials.signing_key.expose().is_empty()),
         ])?;
+
         let invalid = |field: &'static str| {
             move |error: OpenPgpError| ApiError::bad_request(field, format!("{field}: {error}"))
         };
         new.recipient_fingerprint = try_recipient(&new.recipient_key).map_err(invalid("recipient_key"))?;
         new.signer_fingerprint = try_signer(&credentials.signing_key).map_err(invalid("signing_key"))?;
+
         draft.prepare(context, Endpoint::Sftp(Box::new(new)))
     }
 }

@@ -136,6 +136,7 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
         bytes: file.bytes,
         sha256: file.sha256.iter().map(|byte| format!("{byte:02x}")).collect(),
     };
+
     DutyView {
         tld: duty.id.tld.to_string(),
         kind: DutyKind::value_variants()[kind as usize],

@@ -108,6 +108,7 @@ impl<'v> Exporter<'v> {
                 {
                     continue;
                 }
+
                 let state = match entry.kind {
                     None => "",
                     Some(ReservationType::Reserved) => "reserved",
@@ -124,6 +125,7 @@ impl<'v> Exporter<'v> {
                 }))?;
             }
         }
+
         Ok(())
     }
 
@@ -152,6 +154,7 @@ impl<'v> Exporter<'v> {
             if !is_exported {
                 continue;
             }
+
             // the registry's responses already show the effect of an overdue task
             let found = match found.next_task().is_some_and(|next| next.at <= self.at) {
                 true => {
@@ -159,6 +162,7 @@ impl<'v> Exporter<'v> {
                 }
                 false => found,
             };
+
             let data = contact::open(keys, repository, &found.handle, &found.sealed)?;
             let words = found.status_names(is_linked);
             let transfer = found.transfer.is_some().then(|| found.transfer_info(self.view)).transpose();
@@ -173,8 +177,10 @@ impl<'v> Exporter<'v> {
                 transfer: transfer?.map(export_transfer),
                 ..statuses(found.statuses, &words)
             };
+
             emit(ObjectRecord::Contact(Box::new(export_contact(found.handle, meta, data))))?;
         }
+
         Ok(())
     }
 
@@ -191,6 +197,7 @@ impl<'v> Exporter<'v> {
             if !is_subordinate && !is_needed {
                 continue;
             }
+
             // a subordinate host belongs to its domain's sponsor, and is transferred with it
             let Some((_, found)) = host::info::find_effective(self.view, &found.name)? else { continue };
             let words = found.statuses.words(false, is_linked);
@@ -203,6 +210,7 @@ impl<'v> Exporter<'v> {
                 updated: found.updated.map(time),
                 ..statuses(found.statuses, &words)
             };
+
             let addresses = found.addresses.iter().map(ToString::to_string).collect();
             emit(ObjectRecord::Host(Box::new(HostRecord {
                 name: found.name.to_string(),
@@ -210,6 +218,7 @@ impl<'v> Exporter<'v> {
                 addresses,
             })))?;
         }
+
         Ok(())
     }
 
@@ -245,10 +254,12 @@ impl<'v> Exporter<'v> {
             transfer: transfer.transpose()?.map(export_transfer),
             ..statuses(found.statuses, &words)
         };
+
         let has_contacts = self.keys.is_some();
         let handle = |id: ContactId| contact::handle_of(self.view, id).map_err(ApiError::from);
         let contacts = found.contacts.iter().filter(|_| has_contacts);
         let is_keyed = tld.policy.dnssec == DnssecInterface::Key;
+
         Ok(DomainRecord {
             name: name.to_string(),
             past: meta,

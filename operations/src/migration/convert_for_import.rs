@@ -202,12 +202,14 @@ impl Importer {
                 country: country.to_ascii_uppercase(),
             }
         });
+
         let phone = |phone: PhoneRecord| contact::Phone { number: phone.number, extension: phone.extension };
         let kind = contact.kind.as_deref().map_or(Ok(RegistrantKind::Unstated), str::parse::<RegistrantKind>);
         let identity = contact.identity_number.map(|number| {
             let kind = contact.identity_type.as_deref().and_then(contact::IdentityKind::parse);
             kind.map(|kind| contact::IdentityNumber { kind, number }).ok_or(ConvertError::IdentityType)
         });
+
         let data = ContactData {
             postal: postal.collect(),
             voice: contact.voice.map(phone),
@@ -217,6 +219,7 @@ impl Importer {
             kind: kind.map_err(|error| ConvertError::RegistrantKind(error.to_string()))?,
             identity: identity.transpose()?,
         };
+
         let prepared = PreparedContact::new(&self.keys, &self.repository, &contact.id, self.nonce()?, &data);
         Ok(ImportedContact {
             data: prepared?,
@@ -236,6 +239,7 @@ impl Importer {
             };
             Ok((role, handle))
         };
+
         let name_servers = if domain.attributes.is_empty() {
             NameServers::Objects(domain.hosts)
         } else {
@@ -244,11 +248,13 @@ impl Importer {
             let all = domain.attributes.into_iter().map(server).chain(bare);
             NameServers::Attributes(all.collect::<Result<_, ConvertError>>()?)
         };
+
         let secdns = SecDns {
             ds: domain.ds.iter().map(ds).collect::<Result<_, _>>()?,
             keys: domain.keys.iter().map(key).collect::<Result<_, _>>()?,
             ..SecDns::default()
         };
+
         Ok(ImportedDomain {
             is_deleted: domain.past.computed.iter().any(|status| status == "pendingDelete"),
             provenance: provenance(domain.past)?,

@@ -62,6 +62,7 @@ pub fn deposit_header(
     let has_hosts = is_full && tld.policy.hosts == HostModel::Objects;
     let has_contacts = scope == DepositScope::Full
         && (tld.policy.data != DataModel::Minimum || has_former_contacts(view, name)?);
+
     let kinds = [
         (RecordKind::Registrar, true),
         (RecordKind::Reserved, is_full),
@@ -70,6 +71,7 @@ pub fn deposit_header(
         (RecordKind::Domain, true),
     ];
     let objects = [("domain", is_full), ("host", has_hosts), ("contact", has_contacts)];
+
     let base = services.rdap_url.as_deref().unwrap_or_default().trim_end_matches('/');
     let reference = |table: &idn::IdnTableRef| {
         let url = format!("{base}{}", table.path(name));
@@ -77,6 +79,7 @@ pub fn deposit_header(
         IdnTableRecord { id: table.tag().to_owned(), url, policy_url }
     };
     let idn_tables = idn::published_tables(view, &tld)?.iter().filter(|_| is_full).map(reference).collect();
+
     Ok(DepositHeader {
         id,
         resend,

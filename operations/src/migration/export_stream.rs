@@ -42,13 +42,17 @@ impl Stream for ExportRegistry {
             context.ensure_permission(&context.view().await?, Permission::ContactReveal)?;
             services.keys.current().map_err(|_| no_keys())?;
         }
+
         let names = find_tlds(&context.view().await?, &self.zones)?;
         if self.deposit && names.len() != 1 {
             return Err(ApiError::bad_request("zones", "a deposit has one TLD"));
         }
+
+        // The journal records the export before any data is sent.
         let texts: Vec<String> = names.iter().map(ToString::to_string).collect();
         let begin = import::ExportBegin { tlds: texts.clone(), personal: self.contacts };
         context.submit(Prepared::with_reason(Command::ExportBegin(begin), self.reason)).await?;
+
         let view = context.view().await?;
         let deposit_services = self.deposit.then(|| services.control.deposit_services(&view)).transpose()?;
         let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
@@ -56,6 +60,7 @@ impl Stream for ExportRegistry {
         let repository = services.repository.clone();
         let state_time = view.header().state_time;
         let random = u64::from_be_bytes(random()?);
+
         tokio::task::spawn_blocking(move || {
             let mut out = JsonLines { chunks: &chunks, buffer: Vec::new() };
             let send = || {
@@ -69,21 +74,25 @@ impl Stream for ExportRegistry {
                     deposit =
                         Some(deposit_header(&view, &names[0], (unique_id(random, at), 0), scope, &services)?);
                 }
+
                 let keys = self.contacts.then_some((&*keys, repository));
                 let mut exporter = convert_for_export::Exporter::new(&view, names, keys)?;
                 if let Some(header) = &deposit {
                     exporter = exporter.for_deposit(&header.kinds);
                 }
+
                 out.line(&ExportHeader { at: DateTime(at), zones: texts, deposit })?;
                 exporter.all(&mut |object| out.line(&object))?;
                 out.flush()
             };
+
             let sent: Result<(), ApiError> = send();
             if let Err(reason) = sent {
                 // break the connection, so that half an export doesn't look complete
                 let _ = chunks.blocking_send(Err(io::Error::other(reason.to_string())));
             }
         });
+
         Ok(text)
     }
 }

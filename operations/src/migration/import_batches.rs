@@ -81,10 +81,12 @@ impl Workflow for SendImportBatch {
             Importer::new(&services.keys, &services.backend.view(Freshness::Local).await?, self.watermark)?;
         let sealed = tokio::task::spawn_blocking(move || importer.convert_batch(self)).await;
         let (items, positions, mut refused) = sealed.map_err(|_| internal_error())?;
+
         let epoch = items.iter().find_map(import::ImportItem::epoch);
         let command =
             Command::ImportBatch(Box::new(import::ImportBatch { import, batch: part, items, epoch }));
         let svtrid = services.svtrids.next();
+
         match services.backend.submit(command, context.actor().clone(), svtrid).await? {
             Outcome::Done(Reply::ImportBatch { refused: list, next }) => {
                 let position = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();

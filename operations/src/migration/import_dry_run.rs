@@ -38,6 +38,7 @@ impl Query for DryRunImport {
         let tlds = find_tlds(&view, &self.zones)?;
         let at = services.backend.now();
         let importer = Importer::new(&services.keys, &view, self.watermark)?;
+
         scan(view, move |view| {
             let mut report = ImportDryRun::default();
             let mut items = Vec::new();
@@ -51,6 +52,9 @@ impl Query for DryRunImport {
                     Err(error) => report.refused.push((n, error.to_string())),
                 }
             }
+
+            // Objects that can't be converted are not in `items`, so `positions` maps each result back to the
+            // request.
             let results = import::dry_run(view, tlds, self.import, &items, at)?;
             for ((object, item), result) in positions.into_iter().zip(&items).zip(results) {
                 match result {
@@ -67,6 +71,7 @@ impl Query for DryRunImport {
                     }
                 }
             }
+
             report.refused.sort();
             Ok(report)
         })

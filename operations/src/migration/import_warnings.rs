@@ -113,6 +113,7 @@ fn for_domain(
     let Ok(name) = DomainName::parse(&domain.name) else { return Ok(Vec::new()) };
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
     let policy = &tld.policy;
+
     let lacks_contacts = policy.required_contacts(view, stored.sponsor)?.is_some_and(|roles| {
         domain.registrant.is_none()
             || !roles.iter().all(|role| domain.contacts.iter().any(|(is, _)| is == role))
@@ -120,6 +121,7 @@ fn for_domain(
     let has_name_servers = domain.name_servers != registry::domain::NameServers::default();
     let unicode = idn::u_label(name.label());
     let tables = idn::table_set(view, &policy.idn)?;
+
     let mut notes = applicable([
         (lacks_contacts, Kept, "has fewer contacts than the TLD requires: its next update must add them"),
         (
@@ -159,6 +161,7 @@ fn for_domain(
             "has an authInfo: it expires after the policy's authinfo_days, counted from the import",
         ),
     ]);
+
     notes.extend(for_periods(domain, stored, at));
     notes.extend(for_passed_deadlines(stored, policy, at));
     Ok(notes)
@@ -175,8 +178,10 @@ fn for_periods(domain: &ImportedDomain, stored: &Domain, at: Timestamp) -> Vec<N
             | ImportedRgpStatus::PendingDelete { until } => stages.push(until),
         }
     }
+
     let is_unknown = domain.is_deleted && stages.is_empty();
     let is_redeemable = matches!(stored.stage, DomainStage::Redemption { .. });
+
     applicable([
         (
             is_unknown && is_redeemable,
@@ -210,6 +215,7 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
         |deleted: Timestamp| deleted.plus_days(policy.redemption_days).plus_days(policy.pending_delete_days);
     let is_protected = stored.statuses.has(Status::ServerDeleteProhibited);
     let held = (Changed, "has expired: it is held and then deleted, as the TLD's policy says");
+
     let (ended, purge, what) = match stored.stage {
         DomainStage::PendingCreate(_) => return None,
         DomainStage::Active if stored.expiry > at => return None,
@@ -238,6 +244,7 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
         ),
         DomainStage::PendingDelete { until, .. } => (until, until, ""),
     };
+
     if purge <= at {
         return Some((Purged, "has passed its last deadline: it is purged at once, and the name is free"));
     }

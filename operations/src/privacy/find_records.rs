@@ -131,6 +131,7 @@ impl Subject {
             let data = open(&contact.sealed)?;
             let pending = contact.pending_email.as_ref().map(|new| open(&new.data.sealed)).transpose()?;
             let pending = pending.map(|data| data.email);
+
             if !self.has_address(&data.email) && !self.handles.contains(&fold_handle(&contact.handle)) {
                 // a registrar can enter any address, so an unconfirmed one gives no right to the rest
                 if let Some(email) = pending.filter(|email| self.has_address(email)) {
@@ -139,18 +140,22 @@ impl Subject {
                 }
                 continue;
             }
+
             let mut fields = contact_fields(&data);
             fields.extend(pending.map(|email| field("unconfirmed_email", email)));
             fields.extend(self.contact_details(view, id, &contact)?);
+
             let in_use = contact_use(view, id, &contact)?;
             found.add(("contact", &contact.handle), (in_use.map(InUse::as_str), None), fields)?;
             if in_use.is_none() {
                 found.erase.contacts.push((id, contact.row));
                 found.erase.handles.push(contact.handle.clone());
             }
+
             found.names.insert(id, person_name(&data));
             found.handles.insert(id, contact.handle.clone());
         }
+
         Ok(())
     }
 
@@ -169,6 +174,7 @@ impl Subject {
         for name in view::domains_of_contact(view, id).take(DOMAINS_MAX) {
             fields.push(field("domain", name?));
         }
+
         for claim in Claim::ALL {
             let Some(verified) = contact.verification.verified_claim(claim) else { continue };
             let reference = verified.reference.as_ref();
@@ -181,6 +187,7 @@ impl Subject {
         for (tld, case) in verification::cases_of(view, id)? {
             fields.push(field("verification_case", format!("{tld}: {}", case.wanted)));
         }
+
         // disclosures that an authority asked to keep secret are left out until that period ends
         for (_, request) in disclosure::list_disclosed(view, id, view::state_time(view))? {
             let Some(decision) = &request.decision else { continue };
@@ -188,6 +195,7 @@ impl Subject {
             let recipient = recipient.unwrap_or_else(|| request.requester_kind.to_string());
             fields.push(field("disclosed_to", format!("{recipient}, {}: {}", decision.at, decision.fields)));
         }
+
         let changes = history::history(view, ObjectKind::Contact, &contact.handle, None, history::PAGE_MAX)?;
         let own = changes.entries.iter().filter(|entry| entry.at > contact.created);
         fields.extend(own.map(|entry| field("changed", format!("{}, {}", entry.at, entry.command))));
@@ -242,6 +250,7 @@ impl Subject {
                 ];
                 found.add(("disclosure_request", &id), kept, fields)?;
             }
+
             let is_registrant = request.registrant().is_some_and(|id| found.names.contains_key(&id));
             if let Some(sealed) = request.documents.objection.as_ref().filter(|_| is_registrant) {
                 let text: String =
@@ -253,6 +262,7 @@ impl Subject {
                 )?;
             }
         }
+
         for (name, account) in disclosure::list_accounts(view)? {
             let owner = disclosure::open_account(self.keys(), &name, &account.owner)?;
             if self.has_address(&owner.email) {
@@ -260,6 +270,7 @@ impl Subject {
                 found.add(("requester_account", &name), (Some("accountability"), None), fields)?;
             }
         }
+
         Ok(())
     }
 
@@ -280,6 +291,7 @@ impl Subject {
                 found.add(("abuse_report", &number.to_string()), (Some("accountability"), None), fields)?;
             }
         }
+
         for row in view.range(&REGISTRY_LOCK, ..) {
             let (name, lock) = row?;
             for id in lock.contacts {
@@ -288,6 +300,7 @@ impl Subject {
                 }
             }
         }
+
         for number in view.row_keys(&REGISTRANT_MESSAGE, ..) {
             let number = number?;
             let message = registrant_message::open(view, self.keys(), number)?;
@@ -297,6 +310,7 @@ impl Subject {
                 found.add(("message", &number.to_string()), (Some("delivery"), None), fields)?;
             }
         }
+
         Ok(())
     }
 
@@ -334,15 +348,18 @@ fn former_domains(view: &View, found: &mut Findings) -> Result<(), ApiError> {
             }
         }
     }
+
     for (id, mut names) in named {
         for name in view::domains_of_contact(view, id) {
             names.remove(&name?);
         }
+
         let handle = found.handles.get(&id).cloned().unwrap_or_default();
         let fields: Vec<_> = names.iter().take(DOMAINS_MAX).map(|name| field("domain", name)).collect();
         if !fields.is_empty() {
             found.add(("former_domains", &handle), (Some("journal"), None), fields)?;
         }
     }
+
     Ok(())
 }

@@ -49,6 +49,7 @@ impl Workflow for ShowRegistrantHistory {
         if start > now {
             return Err(ApiError::bad_request("on", format!("{} is in the future", start.date())));
         }
+
         let lookup = Command::RegistrantLookup(RegistrantLookup { name: name.to_string() });
         let own = context.clone();
         let found = scan(context.view().await?, move |view| {
@@ -70,6 +71,7 @@ impl Workflow for ShowRegistrantHistory {
             Ok(all)
         })
         .await?;
+
         context.submit(Prepared::with_reason(lookup, self.reason)).await?;
         Ok(found)
     }

@@ -143,6 +143,7 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
     if batch.labels.len() > max {
         return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
     }
+
     let work: Vec<_> = std::mem::take(&mut batch.labels)
         .into_iter()
         .map(|label| {
@@ -152,6 +153,7 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
         })
         .collect();
     let mut results = stream::iter(work).buffered(CONCURRENCY);
+
     let mut changed = LabelsChanged::default();
     let mut unapproved = BTreeSet::new();
     while let Some((label, result)) = results.next().await {
@@ -175,6 +177,7 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
             }
         }
     }
+
     if !unapproved.is_empty() {
         let count = unapproved.len() as u64;
         batch.labels = unapproved.into_iter().collect();
@@ -185,6 +188,7 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
         // the approver has left meanwhile
         changed.done += count;
     }
+
     Ok(changed)
 }
 

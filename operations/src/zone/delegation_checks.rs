@@ -55,6 +55,7 @@ impl Workflow for CheckDelegation {
                     "a restored registry asks no name servers until `namingo-admin restore-hold resume`";
                 return Err(ApiError::new(ApiErrorKind::Refused, "check_failed", message));
             }
+
             match domain::by_name(&view, &name)? {
                 None => return Err(Refusal::NotFound { about, object }.into()),
                 Some(found) if by.is_some_and(|id| id != found.sponsor) => {
@@ -63,9 +64,11 @@ impl Workflow for CheckDelegation {
                 Some(_) => zone::scan_target(&view, &name)?,
             }
         };
+
         let absent =
             format!("{name} is not in the zone: it has no name servers, is on hold, or is being deleted");
         let target = target.ok_or_else(|| ApiError::new(ApiErrorKind::Refused, "not_delegated", absent))?;
+
         let (findings, ds_changed) =
             context.services().control.check_delegation(by, target).await.map_err(|error| {
                 let (kind, reason) = match error {
@@ -75,6 +78,7 @@ impl Workflow for CheckDelegation {
                 };
                 ApiError::new(kind, reason, error.to_string())
             })?;
+
         Ok(DelegationChecked { name: name.to_string(), findings: finding_views(&findings), ds_changed })
     }
 }
@@ -147,6 +151,7 @@ impl Query for ListDelegationFindings {
             (None, Some(handle)) => Some(registrar::acting_for(&view, context.actor(), Some(handle))?),
             _ => own,
         };
+
         let after = self.after.as_deref().map(parse_zone).transpose()?;
         let found = zone::faulty_domains(&view, sponsor, after, PAGE_ROWS + 1)?;
         let mut domains = Vec::new();
@@ -158,6 +163,7 @@ impl Query for ListDelegationFindings {
                 findings: finding_views(&row.findings),
             });
         }
+
         Ok(DelegationFindingsPage {
             next: domains.last().filter(|_| found.len() > PAGE_ROWS).map(|last| last.name.clone()),
             domains,

@@ -77,12 +77,14 @@ impl Workflow for AddProvider {
     async fn execute(self, context: &Context) -> Result<ProviderAdded, ApiError> {
         let services = context.services();
         let secondaries = parse_secondaries(&self.servers)?;
+
         let generated: [u8; TSIG_SECRET_LEN] = random()?;
         let (own_key, secret) = self.key.as_ref().map(ProviderKey::parse).transpose()?.unzip();
         let secret = secret.unwrap_or_else(|| generated.to_vec());
         let (key, algorithm) = own_key
             .as_ref()
             .map_or((self.name.clone(), TsigAlgorithm::Sha256), |key| (key.name.clone(), key.algorithm));
+
         let sealed = zone::seal_secret(&services.keys, &services.repository, &self.name, random()?, &secret);
         let set = ProviderSet {
             name: self.name.clone(),
@@ -92,6 +94,7 @@ impl Workflow for AddProvider {
             zones: Some(parse_zones(&self.zones)?).filter(|zones| !zones.is_empty()),
         };
         let svtrid = context.write(Command::ProviderSet(set)).await?.svtrid;
+
         Ok(ProviderAdded {
             svtrid: svtrid.to_string(),
             key,

@@ -177,6 +177,7 @@ fn to_view(
 ) -> Result<ZoneView, StorageError> {
     let text = name.to_string();
     let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
+
     let stopped_by = zone
         .as_ref()
         .and_then(|zone| zone.held.as_ref())
@@ -187,6 +188,7 @@ fn to_view(
     } else {
         zone::missing_prerequisite(view, name)?
     };
+
     Ok(ZoneView {
         state: match &zone {
             Some(zone) if zone.held.is_some() => ZoneState::Held,

@@ -48,11 +48,13 @@ pub(crate) fn hidden_price_increases(
     if before.is_empty() {
         return Ok(warnings);
     }
+
     let was = old.notice_days;
     let is = new.notice_days;
     if is.create < was.create || is.renew < was.renew {
         warnings.push("Later price increases will need less notice than registrars can count on now.".into());
     }
+
     if let Some(early) = new.early_access.as_ref().filter(|_| new.early_access != old.early_access)
         && now < early.until()
         && early.from < now.plus_days(was.create)
@@ -61,6 +63,7 @@ pub(crate) fn hidden_price_increases(
         warnings
             .push(format!("Early access changes what a create costs with less than {days} days of notice."));
     }
+
     for running in old.promotion.iter().filter(|one| one.from <= now && now < one.until) {
         let is_kept = |one: &Promotion| {
             Promotion { until: running.until, ..one.clone() } == *running && one.until >= running.until
@@ -72,6 +75,7 @@ pub(crate) fn hidden_price_increases(
                 .push(format!("The promotion {name} is running, and registrars count on it until {last}."));
         }
     }
+
     let has_moved =
         |(id, is): &&(RegistrarId, Currency)| before.iter().any(|(known, was)| known == id && was != is);
     let moved = tld::payers(view, new)?.iter().filter(has_moved).count();
@@ -81,6 +85,7 @@ pub(crate) fn hidden_price_increases(
             "At once, {whom} will pay in another currency, at its prices and from its account."
         ));
     }
+
     Ok(warnings)
 }
 
@@ -127,6 +132,7 @@ pub(crate) fn publication(
     if servers.is_empty() || old.is_some_and(|old| old.dns.servers == *servers) {
         return Ok(warnings);
     }
+
     for server in servers.iter().filter(|server| server.addresses.is_empty()) {
         let name = &server.name;
         if name.is_subdomain_of(zone)
@@ -138,10 +144,12 @@ pub(crate) fn publication(
             ));
         }
     }
+
     if tld::domains(view, zone).next().transpose()?.is_none() {
         let warning = "The zone has no names and would be published empty. If you will import names, add dns afterwards.";
         warnings.push(warning.to_owned());
     }
+
     Ok(warnings)
 }
 

@@ -52,7 +52,9 @@ pub(crate) fn with_affected_domains(
     let default = Policy::for_new_tld(registry::engine::feature_level::current(view)?);
     let old = before.unwrap_or(&default);
     let mut changed = changed_keys(old, new);
+
     if changed.iter().any(|(key, _)| !matches!(key.affects, ChangeScope::None | ChangeScope::Later)) {
+        // Each key is applied on its own, so that a domain counts only for the keys that affect it.
         let isolated: Vec<_> = changed.iter().map(|(key, _)| old.with(key.name, new)).collect();
         for item in tld::domains(view, tld) {
             let (_, domain) = item?;
@@ -61,6 +63,7 @@ pub(crate) fn with_affected_domains(
             }
         }
     }
+
     let keys = changed
         .into_iter()
         .map(|(key, change)| PolicyChange { effect: describe_scope(key.affects, change.names), ..change });
@@ -170,10 +173,12 @@ fn price_change(kind: &BuyerSegment, change: &PriceChange, old: &Policy, now: Ti
     let price = |price: Option<Money>| {
         price.map_or_else(|| "none".to_owned(), |money| money.currency.format_amount(money.units))
     };
+
     let who = kind.registrar.as_deref().or(kind.group.as_deref());
     let what = change.describe();
     let who = who.map(|who| format!(", {who}")).unwrap_or_default();
     let (column, rest) = what.split_at(change.column.as_str().len());
+
     let days = (change.from.0 - now.0) / 86_400_000;
     let from = change.from.to_string().replace(".000Z", "Z");
     let when = match (change.from == now, change.notice_days(old)) {
@@ -182,10 +187,12 @@ fn price_change(kind: &BuyerSegment, change: &PriceChange, old: &Policy, now: Ti
         (false, Some(needed)) => format!("from {from}, in {days} days ({needed} needed)"),
         (false, None) => format!("from {from}, in {days} days"),
     };
+
     let percent = change.tenths_of_percent().map(|tenths| {
         let sign = if tenths < 0 { "-" } else { "+" };
         format!("{sign}{}.{} %, ", tenths.abs() / 10, tenths.abs() % 10)
     });
+
     PolicyChange {
         key: format!("{column} {}{rest}{who}", kind.currency),
         old: price(change.was),

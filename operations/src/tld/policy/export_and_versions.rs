@@ -76,8 +76,11 @@ impl Query for ListPolicyVersions {
         scan(context.view().await?, move |view| {
             let (name, now) = find_tld(view, &self.name)?;
             let zone = now.id;
+
+            // One extra version is read, to compare the oldest listed one with.
             let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX + 1)?;
             let policy = |n: usize| all.get(n).and_then(|version| version.values.as_ref()?.policy.as_ref());
+
             let mut views = Vec::new();
             for (n, version) in all.iter().enumerate().take(VERSIONS_MAX) {
                 let keys = match (policy(n + 1), policy(n)) {
@@ -90,6 +93,7 @@ impl Query for ListPolicyVersions {
                     }
                     _ => Vec::new(),
                 };
+
                 let (by, reason) = field_text::actor(view, &version.row.by)?;
                 let approver =
                     version.row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?;
@@ -102,6 +106,7 @@ impl Query for ListPolicyVersions {
                     keys,
                 });
             }
+
             Ok(views)
         })
         .await

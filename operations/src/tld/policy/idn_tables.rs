@@ -35,10 +35,13 @@ impl PolicyTables {
         if !file.policy.has_valid_table_files() {
             return Ok(read);
         }
+
         for (n, named) in file.policy.idn.clone().into_iter().enumerate() {
             let text = texts.get(&*named.file).filter(|_| file.has("idn"));
             let table = text.map_or(named, |text| IdnTableRef::new(&file.policy.idn[n].file, text));
             let name = table.file.to_string();
+
+            // A table that is stored already is not compiled or uploaded again.
             match (idn::compiled(view, &table)?, text) {
                 (Some(stored), _) => tables.push((table.clone(), stored)),
                 (None, Some(text)) => match lgr::compile(&name, text) {
@@ -63,6 +66,7 @@ impl PolicyTables {
             }
             file.policy.idn[n] = table;
         }
+
         match TableSet::new(tables) {
             Ok(set) => read.set = set,
             Err(error) => {
@@ -70,6 +74,7 @@ impl PolicyTables {
                 read.diagnostics.push(FileDiagnostic::at(file.line("idn"), message));
             }
         }
+
         read.notices.extend(read.set.tables.iter().filter_map(|(name, table)| {
             let lacks_ascii = !name.is_xml() && !table.repertoire.keys().any(|entry| entry.is_ascii());
             let is_latin =
@@ -81,6 +86,7 @@ impl PolicyTables {
                 )
             })
         }));
+
         Ok(read)
     }
 

@@ -61,10 +61,12 @@ impl LabelFile<'_> {
                 ..FileDiagnostic::at(line, error.message)
             });
         };
+
         let Ok(mut reader) = TableReader::new(TableSource::text(self.text), layout).map_err(&mut refuse)
         else {
             return found;
         };
+
         let mut add = |row: &TableRow| {
             let label = label_list_columns::normalize_label(row.get("label"), self.tld);
             let tld = self.tld;
@@ -78,10 +80,12 @@ impl LabelFile<'_> {
             };
             Ok(())
         };
+
         for row in reader.by_ref() {
             row.and_then(|row| add(&row).map_err(|error| Error::in_row(row.line, error.to_string())))
                 .unwrap_or_else(&mut refuse);
         }
+
         notices.extend(reader.notices().iter().map(|notice| format!("{}, {notice}.", self.name)));
         found
     }

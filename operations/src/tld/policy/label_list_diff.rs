@@ -71,10 +71,12 @@ impl ChangedRows {
                 sums.push(format!("{sign}{names} {what}").trim_end().to_owned());
             }
         }
+
         let omitted = [("-", &removed), ("~", &changed), ("+", &added)].into_iter();
         let omitted = omitted.filter(|(_, rows)| rows.omitted() > 0);
         let omitted: BTreeMap<_, _> =
             omitted.map(|(sign, rows)| (sign.to_owned(), rows.omitted() as u64)).collect();
+
         (!sums.is_empty()).then(|| PolicyChange {
             key: key.to_owned(),
             rows: [removed.first, changed.first, added.first].concat(),
@@ -159,10 +161,12 @@ fn each_change(
 ) -> Result<(), StorageError> {
     let (name, _) = apply.policy.parts();
     let tld = DomainName::parse(name).map_or(Ok(None), |name| tld::by_name(view, &name))?.map(|tld| tld.id);
+
     for (label, is) in &apply.labels {
         let old = tld.map_or(Ok(None), |tld| tld::label_entry_by_id(view, tld, label))?;
         each(label, &old.map(ListEntry::from).unwrap_or_default(), is)?;
     }
+
     let Some(number) = apply.staged else { return Ok(()) };
     // both are sorted by label
     let stored = tld.map(|tld| tld::label_entries(view, tld, String::new())).transpose()?;
@@ -178,6 +182,7 @@ fn each_change(
         }
         each(&label, &was, &is)?;
     }
+
     Ok(())
 }
 

@@ -27,6 +27,7 @@ pub(super) fn find(
     {
         return Ok(Vec::new());
     }
+
     let before = idn::table_set(view, &old.idn)?;
     let mut invalid = Rows::default();
     let mut by_index = BTreeMap::<String, Vec<DomainName>>::new();
@@ -43,6 +44,7 @@ pub(super) fn find(
             by_index.entry(tables.variants.index_label(&label)).or_default().push(name);
         }
     }
+
     let mut colliding = Rows::default();
     for (index, mut names) in by_index {
         if let Some(ascii) = tld.child(&index).filter(|name| !idn::is_a_label(name.label()))
@@ -50,12 +52,15 @@ pub(super) fn find(
         {
             names.insert(0, ascii);
         }
+
+        // Names that were already variants of each other are not a new collision.
         let old_sets: BTreeSet<_> =
             names.iter().map(|name| before.variants.index_label(&unicode_label(name))).collect();
         if old_sets.len() > 1 {
             colliding.push(&Vec::from_iter(names.iter().map(|name| both_forms(name.as_str()))).join(", "));
         }
     }
+
     Ok([invalid.change("names no longer allowed", "name"), colliding.change("names that collide", "set")]
         .into_iter()
         .flatten()

@@ -16,11 +16,13 @@ pub(crate) fn check(old: Option<&Policy>, new: &Policy, now: Timestamp) -> Vec<P
     let mut add = |key, nth, found: Option<(&'static str, String)>| {
         errors.extend(found.map(|(beside, must)| PolicyError { key, conflicts_with: beside, nth, must }));
     };
+
     for (n, row) in new.price.iter().enumerate() {
         if old.is_none_or(|old| !old.price.contains(row)) {
             add("price", Some(n), check_name("price", &row.class).or_else(|| check_price(new, n, row)));
         }
     }
+
     for (n, promotion) in new.promotion.iter().enumerate() {
         if old.is_none_or(|old| !old.promotion.contains(promotion)) {
             add(
@@ -30,14 +32,17 @@ pub(crate) fn check(old: Option<&Policy>, new: &Policy, now: Timestamp) -> Vec<P
             );
         }
     }
+
     for (n, phase) in new.phases.iter().enumerate() {
         if old.is_none_or(|old| !old.phases.contains(phase)) {
             add("phases", Some(n), check_name("phases", &phase.phase));
         }
     }
+
     if old.is_none_or(|old| (&old.early_access, &old.currencies) != (&new.early_access, &new.currencies)) {
         add("early_access", None, check_early_access(new, now));
     }
+
     errors
 }
 

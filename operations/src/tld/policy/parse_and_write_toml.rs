@@ -88,6 +88,7 @@ impl PolicyFile {
             }
             return;
         }
+
         let known = KEYS.iter().find(|known| known.name == key);
         let (is_valid, form) = match (key, known) {
             ("zone", _) => (string(&mut self.tld, &value), TEXT),
@@ -100,6 +101,7 @@ impl PolicyFile {
                 return self.diagnostics.push(FileDiagnostic::at(self.line(key), message));
             }
         };
+
         if !is_valid {
             self.unparsed.push(key.to_owned());
             self.diagnostics.push(self.diagnostic(key, form));
@@ -235,6 +237,7 @@ pub(crate) fn write<'l>(
          zone = \"{zone}\"\n",
         Policy::LEVEL_3_KEYS.join(", ")
     );
+
     let suffix = ("roid_suffix", format!("\"{}\"", tld.roid_suffix), ROID_SUFFIX);
     let remarks = KEYS.iter().map(|key| key.remark.trim());
     let keys = tld.policy.pairs().into_iter().zip(remarks).map(|((key, value), remark)| (key, value, remark));
@@ -246,9 +249,11 @@ pub(crate) fn write<'l>(
             writeln!(out, "{:<COMMENT_COLUMN$} # {remark}", format!("{key} = {value}"))
         };
     }
+
     for name in lists {
         let key = if name.ends_with("-premium.csv") { "premium" } else { "reserved" };
         let _ = writeln!(out, "{key} = \"{name}\"");
     }
+
     out
 }

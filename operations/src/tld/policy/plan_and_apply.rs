@@ -68,6 +68,7 @@ impl Workflow for ApplyPolicy {
             Ok(draft) => draft,
             Err(diagnostics) => return Ok(PolicyApplied::Mistakes(diagnostics)),
         };
+
         if draft.plan.number != self.plan {
             return Ok(PolicyApplied::Moved(draft.plan));
         }
@@ -75,6 +76,7 @@ impl Workflow for ApplyPolicy {
             let message = "the file says what holds already; there is nothing to apply";
             return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
         }
+
         for table in draft.tables {
             context.write(Command::IdnTableAdd(Box::new(table))).await?;
         }
@@ -89,6 +91,7 @@ impl Workflow for ApplyPolicy {
             }
             None => apply_command(draft.policy, draft.entries),
         };
+
         let svtrid = context.write(command).await?.svtrid;
         Ok(PolicyApplied::Done { svtrid: svtrid.to_string(), plan: draft.plan })
     }
@@ -202,6 +205,7 @@ fn compare(
             return Ok(Err(diagnostics));
         }
     };
+
     let old = tld::by_name(view, &name)?;
     let defaults = Policy::for_new_tld(feature_level::current(view)?);
     file.fill_in(old.as_ref().map_or(&defaults, |old| &old.policy));
@@ -209,18 +213,21 @@ fn compare(
     diagnostics.append(&mut tables.diagnostics);
     let file = &file;
     diagnostics.extend(check_roid_suffix(&name, file, old.as_ref()));
+
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
     let entries = lists.differences(&listed);
     diagnostics.extend(lists.unpriced(file, &listed));
     let notices = std::mem::take(&mut lists.notices);
     drop(lists);
     diagnostics.extend(stage_long_lists::needs_level(file, &entries, feature_level::current(view)?));
+
     let before = old.as_ref().map(|old| &old.policy);
     let at = Timestamp(view.header().state_time);
     diagnostics.extend(state_conflicts::find(view, by, &name, before, file)?);
     if !diagnostics.is_empty() {
         return Ok(Err(diagnostics));
     }
+
     let number = plan_number(&name, old.as_ref().map(|old| old.row), file, &entries);
     let policy = new_policy(view.header().index, &name, old.as_ref(), file, file.policy.clone());
     let upload = stage_long_lists::needs_staging(&entries)
@@ -230,6 +237,7 @@ fn compare(
         new_policy(view.header().index, &name, old.as_ref(), file, tables.stored_part(&file.policy)),
         if upload.is_some() { stage_long_lists::first_batch(&entries) } else { &entries }.to_vec(),
     );
+
     // the rule may find further reasons to refuse, for example in other TLDs
     let mut needs = Vec::new();
     match apply::dry_run(view, by, &command, at)?.0 {
@@ -237,9 +245,11 @@ fn compare(
         Outcome::Refused(refusal) => return Ok(Err(vec![explain_refusal(view, &name, file, &refusal)?])),
         _ => {}
     }
+
     let (notified, early) =
         before.map_or(Ok((0, None)), |old| change_warnings::price_notices(view, old, &file.policy))?;
     needs.extend(early.map(|early| format!("--reason, because {early}")));
+
     let mut labels = ListDiff::default();
     let unlisted = ListEntry::default();
     for (label, is) in &entries {
@@ -248,6 +258,7 @@ fn compare(
     let PolicyDescription { changes, warnings } =
         describe_policy(view, policy.parts(), labels, &tables.set, at)?;
     let warnings = [notices, tables.notices, warnings].concat();
+
     let data = file.policy.data;
     let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
     let plan = PolicyPlan {
@@ -321,6 +332,7 @@ fn describe_policy(
     let Ok(zone) = DomainName::parse(zone) else { return Ok(PolicyDescription::default()) };
     let before = tld::by_name(view, &zone)?.map(|old| old.policy);
     let old = before.as_ref();
+
     let warnings = [
         labels.warnings(),
         old.map(|old| change_warnings::general(old, new)).unwrap_or_default(),
@@ -331,12 +343,14 @@ fn describe_policy(
         change_warnings::unknown_phases(new, at),
         change_warnings::publication(view, &zone, old, new)?,
     ];
+
     let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, (old, new), tables)).transpose()?;
     let changes = [
         diff::with_affected_domains(view, &zone, old, new, at)?,
         labels.changes(),
         conflicts.unwrap_or_default(),
     ];
+
     Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat() })
 }
 

@@ -32,6 +32,7 @@ impl PolicyLists {
         };
         let premium = source("premium", &file.premium);
         let reserved = source("reserved", &file.reserved);
+
         let tld = file.tld.as_deref().unwrap_or_default();
         let diagnostics = &mut lists.diagnostics;
         let notices = &mut lists.notices;
@@ -45,6 +46,7 @@ impl PolicyLists {
             lists.reserved =
                 Some(list.read(&label_list_columns::reserved(), diagnostics, notices, parse_reservation));
         }
+
         lists
     }
 

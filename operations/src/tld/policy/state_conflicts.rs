@@ -23,6 +23,7 @@ pub(crate) fn find(
         &[new.conflicts(view, old, now)?, new.dns.record_errors(view, tld)?, lints::check(old, new, now)]
             .concat(),
     );
+
     let Some(old) = old else { return Ok(diagnostics) };
     if (old.icann || new.icann || by.ensure_reason().is_err())
         && file.is_parsed("price")
@@ -30,10 +31,12 @@ pub(crate) fn find(
     {
         diagnostics.extend(early_increases(view, old, file, now)?);
     }
+
     if tld::KEYS.iter().all(|key| file.is_parsed(key.name)) {
         diagnostics
             .extend(tld::first_obstacle(view, tld, old, new)?.map(|refusal| locate_refusal(file, &refusal)));
     }
+
     Ok(diagnostics)
 }
 
@@ -48,9 +51,11 @@ fn early_increases(
         Err(RuleError::Refused(refusal)) => return Ok(vec![locate_refusal(file, &refusal)]),
         all => all?,
     };
+
     let mut changes: Vec<_> =
         all.iter().flat_map(|(kind, changes)| changes.iter().map(move |change| (kind, change))).collect();
     changes.sort_by_key(|(_, change)| (Reverse(change.notice_days(old)), change.years));
+
     let sooner = if old.icann || file.policy.icann { "" } else { "; sooner only with --reason" };
     let mut diagnostics: Vec<FileDiagnostic> = Vec::new();
     for (kind, change) in changes {
@@ -60,11 +65,13 @@ fn early_increases(
         let parts = market.parts(&change.class, change.column, change.years).unwrap_or_default();
         let line = parts.last().and_then(|part| file.row_line("price", part.row.into()));
         let line = line.unwrap_or_else(|| file.line("price"));
+
         // a row with another error may only seem to raise a price
         if file.diagnostics.iter().chain(&diagnostics).all(|known| known.line != line) {
             diagnostics.push(FileDiagnostic::at(line, format!("{refusal}{sooner}")));
         }
     }
+
     Ok(diagnostics)
 }
 

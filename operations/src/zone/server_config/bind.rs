@@ -21,6 +21,7 @@ impl fmt::Display for BindConfig<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let server = self.0;
         let own = self.0.directory();
+
         writeln!(
             f,
             "{}\noptions {{\n    directory \"{}\";",
@@ -30,6 +31,7 @@ impl fmt::Display for BindConfig<'_> {
         if let Some(own) = &own {
             writeln!(f, "    pid-file \"{own}/named.pid\";")?;
         }
+
         let (used, unused) = if server.at.is_ipv4() { ("", "-v6") } else { ("-v6", "") };
         writeln!(f, "    listen-on{used} port {} {{ {}; }};", server.at.port(), server.at.ip())?;
         writeln!(f, "    listen-on{unused} {{ none; }};\n    session-keyfile none;")?;
@@ -38,9 +40,11 @@ impl fmt::Display for BindConfig<'_> {
             f,
             "    notify explicit;\n    notify-delay 0;\n    notify-rate 1000;\n    serial-query-rate 1000;\n}};"
         )?;
+
         if own.is_some() {
             writeln!(f, "\ncontrols {{ }};")?;
         }
+
         for key in server.keys() {
             writeln!(
                 f,
@@ -48,6 +52,7 @@ impl fmt::Display for BindConfig<'_> {
                 key.name, key.algorithm, key.secret
             )?;
         }
+
         server.zones.iter().try_for_each(|zone| self.write_zone(f, zone))
     }
 }
@@ -57,6 +62,7 @@ impl BindConfig<'_> {
         let server = self.0;
         let name = &served.zone.name;
         let algorithm = served.zone.algorithm.name;
+
         if server.signs() {
             writeln!(f, "\ndnssec-policy \"zone-{name}\" {{\n    keys {{")?;
             writeln!(f, "        ksk lifetime unlimited algorithm {algorithm};")?;
@@ -72,6 +78,7 @@ impl BindConfig<'_> {
                 "    signatures-validity 21d;\n    signatures-validity-dnskey 21d;\n    signatures-refresh 14d;\n}};"
             )?;
         }
+
         writeln!(f, "\nzone \"{name}\" {{\n    type secondary;\n    file \"{name}.db\";\n    primaries {{")?;
         servers(f, &server.primaries, Some(&server.key.name))?;
         writeln!(f, "    }};\n    allow-notify {{ key \"{}\"; }};", server.key.name)?;
@@ -80,11 +87,13 @@ impl BindConfig<'_> {
             served.secondaries.iter().try_for_each(|(key, all)| servers(f, all, Some(&key.name)))?;
             writeln!(f, "    }};\n    inline-signing yes;\n    dnssec-policy \"zone-{name}\";")?;
         }
+
         if !served.parents.is_empty() {
             writeln!(f, "    parental-agents {{")?;
             servers(f, &served.parents, None)?;
             writeln!(f, "    }};")?;
         }
+
         writeln!(f, "}};")
     }
 }

@@ -121,19 +121,23 @@ impl Chain {
             short_timings,
             base_directory,
         };
+
         let Some((validator, public)) = self.own.behind_signer.split_first() else {
             return self.signers.iter().map(|at| server(Role::Public, *at, &self.own, &self.nodes)).collect();
         };
+
         let mut servers: Vec<_> =
             self.signers.iter().map(|at| server(Role::Signer, *at, &self.own, &self.nodes)).collect();
         servers.extend(self.standby.map(|at| server(Role::Standby, at, &self.own, &self.nodes)));
         let signers: Vec<_> = servers.iter().map(|signer| signer.at).collect();
+
         servers.push(server(Role::Validator, *validator, &self.own, &signers));
         servers.extend(public.iter().map(|at| server(Role::Public, *at, &self.own, &[*validator])));
         for guest in &self.guests {
             servers
                 .extend(guest.behind_signer.iter().map(|at| server(Role::Public, *at, guest, &[*validator])));
         }
+
         servers.retain(|server| !server.zones.is_empty());
         servers
     }
@@ -142,6 +146,7 @@ impl Chain {
         let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
         let guests =
             |name: &DomainName| Vec::from_iter(self.guests.iter().filter(|guest| guest.serves(name)));
+
         let mut secondaries = Vec::new();
         let mut parents = Vec::new();
         match role {
@@ -163,6 +168,7 @@ impl Chain {
             }
             Role::Public => {}
         }
+
         ServedZone { zone, secondaries, parents }
     }
 }

@@ -36,6 +36,7 @@ impl fmt::Display for KnotConfig<'_> {
         let own = self.0.directory();
         let run = own.as_deref().unwrap_or("/run/knot");
         let storage = own.as_deref().unwrap_or("/var/lib/knot");
+
         writeln!(
             f,
             "{}\nserver:\n    listen: {}\n    rundir: \"{run}\"",
@@ -45,6 +46,7 @@ impl fmt::Display for KnotConfig<'_> {
         if own.is_none() {
             writeln!(f, "\nlog:\n  - target: syslog\n    any: info")?;
         }
+
         writeln!(f, "\ndatabase:\n    storage: \"{storage}\"\n\nkey:")?;
         for key in server.keys() {
             writeln!(
@@ -53,14 +55,17 @@ impl fmt::Display for KnotConfig<'_> {
                 key.name, key.algorithm, key.secret
             )?;
         }
+
         self.write_remotes(f)?;
         writeln!(f, "\nacl:\n  - id: notify\n    key: {}\n    action: notify", server.key.name)?;
         for key in server.keys().iter().filter(|_| server.role != Role::Public) {
             writeln!(f, "  - id: \"transfer {0}\"\n    key: {0}\n    action: transfer", key.name)?;
         }
+
         if server.signs() {
             server.zones.iter().try_for_each(|zone| self.write_policy(f, zone))?;
         }
+
         writeln!(f, "\ntemplate:\n  - id: default\n    storage: \"{storage}\"")?;
         writeln!(f, "    master: {}", remotes("primary", &server.primaries))?;
         writeln!(
@@ -74,6 +79,7 @@ impl fmt::Display for KnotConfig<'_> {
             Role::Validator => writeln!(f, "    dnssec-validation: on")?,
             Role::Public => {}
         }
+
         writeln!(f, "\nzone:")?;
         for served in &server.zones {
             let transfers = served.secondaries.iter().map(|(key, _)| format!(", \"transfer {}\"", key.name));
@@ -92,6 +98,7 @@ impl fmt::Display for KnotConfig<'_> {
                 writeln!(f, "    dnssec-policy: \"{}\"", served.zone.name)?;
             }
         }
+
         Ok(())
     }
 }

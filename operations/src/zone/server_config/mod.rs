@@ -92,11 +92,13 @@ impl Workflow for GenerateServerConfig {
     async fn execute(self, context: &Context) -> Result<ServerConfigs, ApiError> {
         let signer = self.signer.unwrap_or(NameServerSoftware::Knot);
         self.validate(signer)?;
+
         let control = &context.services().control;
         let cluster = control.cluster_status().await;
         let statuses = control.check_signed_zones().await;
         let view = context.view().await?;
         let mut warnings = Vec::new();
+
         let providers = zone::providers(&view)?;
         let (name, provider) = self.choose(&providers)?;
         let is_guest =
@@ -115,6 +117,7 @@ impl Workflow for GenerateServerConfig {
             own: party(context, name, provider)?,
             guests: guests.collect::<Result<_, _>>()?,
         };
+
         if chain.is_signed() && chain.signers.len() > 1 {
             return Err(invalid(format!(
                 "{name} has more than one --server, and two signers would make different keys; keep one, and name the other with --standby"
@@ -133,10 +136,12 @@ impl Workflow for GenerateServerConfig {
                 "{name} has no servers behind a signer, so these files serve the zones unsigned"
             ));
         }
+
         drop(view);
         let guest_names = providers.iter().filter(is_guest).map(|(guest, _)| guest.as_str());
         let filter = [name].into_iter().chain(guest_names).collect::<Vec<_>>().join(" ");
         context.write(Command::ListExport(ListExport { list: "tsig-secrets".into(), filter })).await?;
+
         let files = chain.servers(self.directory.as_deref(), self.short_timings);
         Ok(ServerConfigs { files: files.iter().map(|server| self.file(server, signer)).collect(), warnings })
     }
@@ -192,6 +197,7 @@ impl GenerateServerConfig {
         if !self.primaries.is_empty() {
             return self.primaries.iter().map(|text| super::parse_address(text)).collect();
         }
+
         let mut nodes = Vec::new();
         for member in &cluster.members {
             let address = |service: &str| member.addresses.get(service)?.parse::<SocketAddr>().ok();
@@ -209,6 +215,7 @@ impl GenerateServerConfig {
                 )),
             }
         }
+
         if nodes.is_empty() {
             Err(invalid("no node has a known dns address; name one with --primary"))
         } else {
@@ -225,11 +232,13 @@ impl GenerateServerConfig {
     ) -> Result<Vec<Zone>, ApiError> {
         let mut zones = Vec::new();
         let requested = self.requested_algorithms()?;
+
         for (name, published) in zone::all(view)?.into_iter().filter(|(name, _)| provider.serves(name)) {
             let Some(published) = published.filter(|zone| zone.serial.is_some()) else {
                 warnings.push(format!("{name} is left out, because it is not published"));
                 continue;
             };
+
             let ttl = published.dns.ttl_s;
             let own = published.dns.own_records(&name);
             let ttls =
@@ -240,10 +249,13 @@ impl GenerateServerConfig {
                     "short timings need TTLs of at most {SHORT_TIMINGS_TTL_MAX} s, and {name} has {max_ttl_s} s"
                 )));
             }
+
             let status = statuses.iter().find(|status| status.zone == name);
             if status.is_some_and(|status| status.parent_ds.as_ref().is_some_and(|ds| !ds.is_empty())) {
                 warnings.push(format!("the parent has DS records for {name}: a signer that starts without the present keys breaks the zone"));
             }
+
+            // If several `--algorithm` options match the zone, the last one wins.
             let wanted =
                 requested.iter().rev().find(|(zone, _)| zone.as_ref().is_none_or(|zone| *zone == name));
             let algorithm =
@@ -251,12 +263,14 @@ impl GenerateServerConfig {
             let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();
             zones.push(Zone { name, algorithm, parents, max_ttl_s });
         }
+
         let is_unknown = |name: &&DomainName| !zones.iter().any(|zone| zone.name == **name);
         if let Some(name) = requested.iter().filter_map(|(zone, _)| zone.as_ref()).find(is_unknown) {
             return Err(invalid(format!(
                 "--algorithm names {name}, which is not a published zone of this provider"
             )));
         }
+
         if zones.is_empty() {
             Err(invalid("no zone is published; `namingo-admin zone status` says why"))
         } else {

@@ -10,6 +10,7 @@ impl fmt::Display for NsdConfig<'_> {
         let server = self.0;
         let key = self.0.key;
         let own = self.0.directory();
+
         writeln!(
             f,
             "{}\nserver:\n    ip-address: {}@{}",
@@ -24,11 +25,13 @@ impl fmt::Display for NsdConfig<'_> {
             writeln!(f, "    zonelistfile: \"{own}/zone.list\"\n    pidfile: \"{own}/nsd.pid\"")?;
             writeln!(f, "\nremote-control:\n    control-enable: no")?;
         }
+
         writeln!(
             f,
             "\nkey:\n    name: \"{}\"\n    algorithm: {}\n    secret: \"{}\"",
             key.name, key.algorithm, key.secret
         )?;
+
         for served in &server.zones {
             writeln!(f, "\nzone:\n    name: \"{0}\"\n    zonefile: \"{0}.zone\"", served.zone.name)?;
             for at in &server.primaries {
@@ -36,6 +39,7 @@ impl fmt::Display for NsdConfig<'_> {
             }
             writeln!(f, "    allow-notify: 0.0.0.0/0 {0}\n    allow-notify: ::0/0 {0}", key.name)?;
         }
+
         Ok(())
     }
 }
