@@ -116,7 +116,7 @@ impl Settings {
             }
             let name = format!("{}.{}", String::from_utf8_lossy(&label), epp.tld());
             for (endpoints, server) in servers.iter().enumerate() {
-                waiting.spawn(wait(endpoints, (server.name, server.at), name.clone(), answered));
+                waiting.spawn(wait(endpoints, server.name, server.at, name.clone(), answered));
             }
             if number == 0 {
                 while let Some(found) = waiting.join_next().await {
@@ -145,7 +145,8 @@ fn start(kinds: &[NameServerKind], dev: &DevCluster) -> Result<Vec<NameServer>, 
 
 async fn wait(
     endpoints: usize,
-    (server, at): (&'static str, SocketAddr),
+    server: &'static str,
+    at: SocketAddr,
     name: String,
     answered: Instant,
 ) -> Result<(usize, Duration), String> {

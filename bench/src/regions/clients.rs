@@ -73,8 +73,10 @@ pub fn times(
 /// A connection fails, or a create is refused.
 pub fn measure_edge_lag(
     wan: &SimulatedWan,
-    (from, epp): (usize, SocketAddr),
-    (to, das): (usize, SocketAddr),
+    from: usize,
+    epp: SocketAddr,
+    to: usize,
+    das: SocketAddr,
     count: u32,
 ) -> io::Result<Percentiles> {
     let (answered, names) = mpsc::channel::<(String, Instant)>();

@@ -113,8 +113,10 @@ impl Settings {
         for edge in EDGES {
             let behind = clients::measure_edge_lag(
                 &wan,
-                (0, cluster.epp(&wan, 0)),
-                (PLACEMENTS[edge].region, cluster.das(&wan, edge)),
+                0,
+                cluster.epp(&wan, 0),
+                PLACEMENTS[edge].region,
+                cluster.das(&wan, edge),
                 self.commands,
             )?;
             report.behind.push((REGIONS[PLACEMENTS[edge].region], behind));
