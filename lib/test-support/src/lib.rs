@@ -1,0 +1,11 @@
+//! What the tests of all crates share. Neither program depends on this crate.
+
+#[cfg(feature = "tls")]
+mod accept_any_certificate;
+mod outside_data;
+mod seed;
+
+#[cfg(feature = "tls")]
+pub use accept_any_certificate::AcceptAnyCertificate;
+pub use outside_data::{epp_schema, shared};
+pub use seed::{seed, seeds};

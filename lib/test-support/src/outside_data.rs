@@ -1,0 +1,41 @@
+//! Finds schemas and samples that others wrote. They are not part of the project, but in a folder `shared` beside it.
+//!
+//! What is missing is reported in a line that begins with `SKIPPED:`. `tests/run` lists these lines at its end.
+
+use std::{
+    env,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+/// The file or folder at `path` in `../shared`. `None`: it is missing, and the skip has been reported.
+pub fn shared(path: &str) -> Option<PathBuf> {
+    let found = workspace().join("../shared").join(path);
+    if !found.exists() {
+        println!("SKIPPED: ../shared/{path} is missing");
+        return None;
+    }
+    Some(found)
+}
+
+/// The schema that imports all of EPP's, for `xmllint`. `NAMINGO_XSD` names another folder than `../shared/xsd`.
+/// `None`: the schema or the program is missing, and the skip has been reported.
+pub fn epp_schema() -> Option<PathBuf> {
+    if Command::new("xmllint").arg("--version").output().is_err() {
+        println!("SKIPPED: xmllint is not installed, so no frame was validated; run tests/run");
+        return None;
+    }
+
+    let Some(folder) = env::var_os("NAMINGO_XSD") else { return shared("xsd/driver.xsd") };
+    let schema = Path::new(&folder).join("driver.xsd");
+    assert!(schema.is_file(), "NAMINGO_XSD is set, but {} is missing", schema.display());
+    Some(schema)
+}
+
+/// Searches upwards, because a count of `..` would be wrong after a move, and tests would skip themselves.
+fn workspace() -> PathBuf {
+    // Test runners set the variable at run time too, which is right even if another checkout built the test.
+    let package = env::var_os("CARGO_MANIFEST_DIR").unwrap_or(env!("CARGO_MANIFEST_DIR").into());
+    let root = Path::new(&package).ancestors().find(|folder| folder.join("Cargo.lock").is_file());
+    root.expect("a folder above this package has Cargo.lock").to_owned()
+}
