@@ -64,8 +64,9 @@ struct PendingRequest {
     request: Request,
     /// The right records for a probe.
     expected: Vec<DnsRecord>,
-    /// When it was sent, and the zone's serial then.
-    sent: (Instant, u32),
+    sent: Instant,
+    /// The zone's serial when the request was sent.
+    serial: u32,
 }
 
 impl SecondaryMonitor {
@@ -82,7 +83,7 @@ impl SecondaryMonitor {
 
     fn receive(&self, pending: &PendingRequest, response: Response) {
         if let Some(state) = self.states().get_mut(&pending.target) {
-            state.receive(&pending.request, pending.sent, response, Instant::now());
+            state.receive(&pending.request, pending.sent, pending.serial, response, Instant::now());
         }
     }
 
@@ -212,8 +213,10 @@ impl Notifier {
             let id = random_id();
             if let Some(message) = notify_and_query_messages::build(id, &served.soa(), &request, key) {
                 messages.push((message, target.at));
-                self.pending
-                    .insert(id, PendingRequest { target, request, expected, sent: (now, served.serial()) });
+                self.pending.insert(
+                    id,
+                    PendingRequest { target, request, expected, sent: now, serial: served.serial() },
+                );
             }
         }
         Ok(messages)
@@ -238,8 +241,7 @@ impl Notifier {
                 );
             }
         }
-        for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.0.elapsed() >= RESPONSE_TIMEOUT)
-        {
+        for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.elapsed() >= RESPONSE_TIMEOUT) {
             self.monitor.receive(&pending, Response::Timeout);
         }
     }

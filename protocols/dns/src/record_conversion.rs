@@ -57,14 +57,16 @@ pub(crate) fn soa(name: &DomainName, dns: &DnsPolicy, serial: u32) -> DnsRecord 
     let primary = dns.servers.first().map_or_else(|| zone.clone(), |server| wire_name(&server.name));
     let (local, domain) = dns.mailbox(name);
     let mailbox = from_labels([local].into_iter().chain(domain.split('.'))).unwrap_or_else(|| zone.clone());
-    new_soa(&zone, (primary, mailbox), serial, (dns.ttl_s.ns, dns.ttl_s.negative))
+    new_soa(&zone, primary, mailbox, serial, dns.ttl_s.ns, dns.ttl_s.negative)
 }
 
 pub(crate) fn new_soa(
     zone: &WireName,
-    (primary, mailbox): (WireName, WireName),
+    primary: WireName,
+    mailbox: WireName,
     serial: u32,
-    (ttl, negative): (u32, u32),
+    ttl: u32,
+    negative: u32,
 ) -> DnsRecord {
     let [refresh, retry, expire, negative] = [REFRESH, RETRY, EXPIRE, negative].map(Ttl::from_secs);
     new_record(zone, ttl, Soa::new(primary, mailbox, Serial(serial), refresh, retry, expire, negative))

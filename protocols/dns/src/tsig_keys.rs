@@ -52,10 +52,8 @@ impl TsigKeys {
         let mut ring = KeyRing::default();
         for (provider, found) in zone::providers(view)? {
             let secret = zone::open_secret(&self.sealing, &self.repository, &provider, &found.secret);
-            match secret
-                .map_err(TsigKeyError::Seal)
-                .and_then(|secret| tsig_key(found.key(&provider), &secret))
-            {
+            let (name, algorithm) = found.key(&provider);
+            match secret.map_err(TsigKeyError::Seal).and_then(|secret| tsig_key(name, algorithm, &secret)) {
                 Ok(key) => {
                     let key = Arc::new(key);
                     ring.keys.insert((key.name().clone(), key.algorithm()), key.clone());
@@ -77,7 +75,7 @@ impl TsigKeys {
     }
 }
 
-fn tsig_key((name, algorithm): (&str, TsigAlgorithm), secret: &[u8]) -> Result<Key, TsigKeyError> {
+fn tsig_key(name: &str, algorithm: TsigAlgorithm, secret: &[u8]) -> Result<Key, TsigKeyError> {
     let name = KeyName::from_str(name).map_err(|_| TsigKeyError::Name)?;
     let algorithm = match algorithm {
         TsigAlgorithm::Sha256 => Algorithm::Sha256,

@@ -74,9 +74,11 @@ impl ServedZone {
                 let placeholder = from_labels(["invalid"].into_iter()).unwrap_or_else(Name::root_vec);
                 record_conversion::new_soa(
                     name,
-                    (placeholder.clone(), placeholder),
+                    placeholder.clone(),
+                    placeholder,
                     serial,
-                    (CATALOG_TTL, CATALOG_TTL),
+                    CATALOG_TTL,
+                    CATALOG_TTL,
                 )
             }
         }

@@ -162,7 +162,7 @@ impl<B: Backend> Session<B> {
         let is_logged = self.service.command_log.is_some() && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
         let reservation = frames.release();
-        let (xml, ends) = self.respond(read, (svtrid, &span), started, &sent).await;
+        let (xml, ends) = self.respond(read, svtrid, &span, started, &sent).await;
         drop(reservation);
         frames.send(xml).await?;
         Ok(ends)
@@ -172,7 +172,8 @@ impl<B: Backend> Session<B> {
     async fn respond(
         &mut self,
         read: request_parser::ParsedFrame,
-        (svtrid, span): (SvTrid, &TraceSpan),
+        svtrid: SvTrid,
+        span: &TraceSpan,
         started: Instant,
         sent: &[u8],
     ) -> (Vec<u8>, bool) {

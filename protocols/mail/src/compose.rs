@@ -135,7 +135,7 @@ fn registrant_mail(
     if let [MailNotice { to: MailRecipient::User { name }, kind: MailNoticeKind::User(about), .. }] =
         &*mail.notices
     {
-        let draft = crate::user_mail::draft(view, (keys, &settings.pages), name, *about)?;
+        let draft = crate::user_mail::draft(view, keys, &settings.pages, name, *about)?;
         return Ok(draft.map(|draft| draft.map(|(to, text)| (to, text, None))));
     }
     let (reader, addressed) = match outbox::open(view, keys, mail)? {

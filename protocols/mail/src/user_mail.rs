@@ -16,7 +16,8 @@ use storage::View;
 /// The address and the content. `None`: the link is no longer valid, or the user has no address any more.
 pub(crate) fn draft(
     view: &View,
-    (keys, pages): (&Keys, &str),
+    keys: &Keys,
+    pages: &str,
     name: &str,
     about: UserMail,
 ) -> Result<Result<Option<(String, MailContent)>, SealError>, RuleError> {

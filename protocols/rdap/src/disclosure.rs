@@ -109,17 +109,24 @@ pub(crate) async fn respond<B: Backend>(
     name: &DomainName,
 ) -> Result<Option<RdapResponse>, RdapError> {
     let parameters = Parameters::parse(request.uri.query())?;
+    let (account_name, account) = account;
     let svtrids = &keys_of(service)?.svtrids;
     for _ in 0..ATTEMPTS {
-        let prepared =
-            prepare(&backend.view(Freshness::Linearizable).await?, service, account, (name, &parameters))?;
+        let prepared = prepare(
+            &backend.view(Freshness::Linearizable).await?,
+            service,
+            account_name,
+            account,
+            name,
+            &parameters,
+        )?;
         // HEAD shows nothing, so it discloses nothing.
         let Some(Prepared { command, code, mut domain, data, fields }) =
             prepared.filter(|_| request.method == Method::GET)
         else {
             return Ok(None);
         };
-        service.disclosure_counts.take(&account.0, backend.now())?;
+        service.disclosure_counts.take(account_name, backend.now())?;
         let hash = command.code;
         let command = Command::DisclosureSubmit(Box::new(command));
         let number = match registry::execute(backend, command, Actor::System, svtrids.next()).await? {
@@ -153,8 +160,10 @@ pub(crate) async fn respond<B: Backend>(
 fn prepare(
     db: &View,
     service: &RdapService,
-    (account_name, account): &Account,
-    (name, parameters): (&DomainName, &Parameters),
+    account_name: &str,
+    account: &RequesterAccount,
+    name: &DomainName,
+    parameters: &Parameters,
 ) -> Result<Option<Prepared>, RdapError> {
     let Some(domain) = view::domain(db, &service.cache, name)? else { return Ok(None) };
     let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(name) else { return Ok(None) };
@@ -187,7 +196,7 @@ fn prepare(
     let code = CollectionCode::format(random()?);
     let keys = (&*keys_of(service)?.keys, repository.name.as_str());
     let request = AccountRequest {
-        account: (account_name.as_str(), account),
+        account: (account_name, account),
         name: name.as_str(),
         legal_basis: ground,
         fields,

@@ -60,7 +60,7 @@ async fn respond_rdap<B: Backend>(
     let token = bearer_token(request);
     let answer = match (client.rate_limit.take(1), query) {
         (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
-        (Ok(()), Ok(query)) => answer(request, (repositories, selection), client, (&query, token)).await,
+        (Ok(()), Ok(query)) => answer(request, repositories, selection, client, &query, token).await,
         (Ok(()), Err(error)) => Err(error),
     };
     let wait_s = answer.as_ref().err().and_then(RdapError::retry_after_s);
@@ -112,9 +112,11 @@ fn bearer_token(request: &Parts) -> Option<&str> {
 
 async fn answer<B: Backend>(
     request: &Parts,
-    (repositories, selection): (&Repositories<B>, Selection),
+    repositories: &Repositories<B>,
+    selection: Selection,
     client: &Client,
-    (query, token): (&Query, Option<&str>),
+    query: &Query,
+    token: Option<&str>,
 ) -> Result<RdapResponse, RdapError> {
     for (index, _) in repositories.partitions.backends(selection) {
         if let (Some(observer), Some(kind)) = (&repositories.services[index].observer, query.kind()) {
@@ -129,8 +131,7 @@ async fn answer<B: Backend>(
     };
     match query {
         Query::Search(class) => {
-            return Box::pin(search::respond(request, repositories, client, (*class, account.is_some())))
-                .await;
+            return Box::pin(search::respond(request, repositories, client, *class, account.is_some())).await;
         }
         Query::Help => return Box::pin(help(request, repositories, selection)).await,
         Query::Domain(name) if disclosure::states_ground(request) => {

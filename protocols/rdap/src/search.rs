@@ -122,7 +122,8 @@ pub(crate) async fn respond<B: Backend>(
     request: &Parts,
     repositories: &Repositories<B>,
     client: &Client,
-    (class, has_token): (SearchClass, bool),
+    class: SearchClass,
+    has_token: bool,
 ) -> Result<RdapResponse, RdapError> {
     let searchable = searchable(repositories, has_token).await?;
     let parameters = Parameters::parse(request.uri.query())?;
@@ -167,7 +168,8 @@ pub(crate) async fn respond<B: Backend>(
         let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
             class,
             &page.results,
-            (page_number, next),
+            page_number,
+            next,
         );
         let pause = started.elapsed();
         tokio::spawn(async move {

@@ -157,7 +157,8 @@ impl SecondaryState {
     pub fn receive(
         &mut self,
         request: &Request,
-        (sent, serial): (Instant, u32),
+        sent: Instant,
+        serial: u32,
         response: Response,
         now: Instant,
     ) {
@@ -314,7 +315,7 @@ mod tests {
                             is_current: probe.name.labels().next().unwrap().parse::<u32>().unwrap() <= has,
                         },
                     };
-                    self.state.receive(&request, (self.now, self.version), response, self.now);
+                    self.state.receive(&request, self.now, self.version, response, self.now);
                 }
             }
             notifies

@@ -211,19 +211,24 @@ fn write_name(
             w.leaf("fee:class", class);
         }
         if let Some(currency) = currency {
-            queries
-                .iter()
-                .zip(&prices.fees)
-                .for_each(|(query, price)| write_price(w, currency, query, price));
+            for ((query, custom_name), price) in queries.iter().zip(&prices.fees) {
+                write_price(w, currency, query, custom_name.as_deref(), price);
+            }
         }
     });
 }
 
-fn write_price(w: &mut XmlWriter, currency: Currency, (query, custom_name): &NamedQuery, price: &Price) {
+fn write_price(
+    w: &mut XmlWriter,
+    currency: Currency,
+    query: &FeeQuery,
+    custom_name: Option<&str>,
+    price: &Price,
+) {
     let name =
         COMMANDS.iter().find(|(_, command)| *command == query.command).map_or("custom", |(name, _)| name);
     let mut attributes = vec![("name", name)];
-    attributes.extend(custom_name.as_deref().map(|name| ("customName", name)));
+    attributes.extend(custom_name.map(|name| ("customName", name)));
     if let Some(phase) = &price.phase {
         attributes.push(("phase", phase));
     }

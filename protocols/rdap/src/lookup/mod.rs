@@ -91,7 +91,7 @@ pub(crate) async fn respond<B: Backend>(
         return logo(&brand);
     }
     let texts = Texts::for_request(request, &parameters);
-    let mut page = Page::new(service, texts, &brand, (resource, typed));
+    let mut page = Page::new(service, texts, &brand, resource, typed);
     let filled = client.rate_limit.take(1).map_err(|seconds| RdapError::TooMany { seconds }).and_then(|()| {
         if sources.is_empty() {
             return Err(RdapError::Unavailable);

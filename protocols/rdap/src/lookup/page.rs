@@ -220,7 +220,8 @@ impl Page {
         service: &RdapService,
         texts: Texts,
         brand: &Brand,
-        (resource, typed): (Resource, &str),
+        resource: Resource,
+        typed: &str,
     ) -> Page {
         let is_lookup = resource == Resource::Lookup;
         let (path, id) = if is_lookup { ("./", "lookup") } else { ("registrars", "registrars") };

@@ -46,7 +46,8 @@ impl ResponseContext<'_> {
         &self,
         class: SearchClass,
         results: &[SearchResult],
-        (page_number, next): (u32, Option<String>),
+        page_number: u32,
+        next: Option<String>,
     ) -> RdapResponse {
         let preambles = self.service.preambles(false);
         let mut body = self.begin(if next.is_some() { &preambles.partial_search } else { &preambles.search });

@@ -20,7 +20,8 @@ pub fn statuses(
     harness: &mut Harness<'_>,
     test_table: &TestDataTable,
     client: TestRegistrar,
-    (kind, name): (&str, &str),
+    kind: &str,
+    name: &str,
     error: &str,
 ) {
     let key = elements(if kind == "contact" { "id" } else { "name" }, [name]);

@@ -192,7 +192,7 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     }
     let test_table = TestDataTable::parse(include_str!("../../data/epp-09-status-data.csv"));
     let error = "EPP_CONTACT_UPDATE_INFO_RESPONSE_MISSING_OR_INCORRECT_STATUS";
-    statuses(harness, &test_table, client, ("contact", &contact), error);
+    statuses(harness, &test_table, client, "contact", &contact, error);
     Ok(())
 }
 

@@ -18,7 +18,7 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     let domain = harness.register(client)?;
     let test_table = TestDataTable::parse(include_str!("../../data/epp-16-status-data.csv"));
     let error = "EPP_DOMAIN_UPDATE_INFO_RESPONSE_UNEXPECTED_STATUS_CODE";
-    statuses(harness, &test_table, client, ("domain", &domain), error);
+    statuses(harness, &test_table, client, "domain", &domain, error);
     name_servers(harness, client, &domain);
     other_form(harness, client, &domain);
     data(harness, client, &domain);

@@ -125,7 +125,7 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     let host = harness.internal_host(TestRegistrar::One)?;
     let error = "EPP_HOST_UPDATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
     let test_table = TestDataTable::parse(include_str!("../../data/epp-13-status-data.csv"));
-    statuses(harness, &test_table, TestRegistrar::One, ("host", &host), error);
+    statuses(harness, &test_table, TestRegistrar::One, "host", &host, error);
     let test_table = TestDataTable::parse(include_str!("../../data/epp-13-addr-data.csv"));
     harness.rows(
         &test_table,

@@ -40,7 +40,8 @@ impl Response {
 pub fn expect(
     server: &Server,
     method: &str,
-    (base_url, path): (&str, &str),
+    base_url: &str,
+    path: &str,
     status: u16,
     error: &str,
 ) -> Result<Response, Failure> {

@@ -146,7 +146,7 @@ impl Run<'_> {
         for server in &inputs.servers {
             self.row(case, format!("GET {path} at {}", server.address), || {
                 let status = if class == Class::Error { 404 } else { 200 };
-                let response = http::expect(server, "GET", (&inputs.base_url, path), status, error)?;
+                let response = http::expect(server, "GET", &inputs.base_url, path, status, error)?;
                 if class == Class::Error && response.body.is_empty() {
                     return Ok(());
                 }
@@ -170,7 +170,7 @@ impl Run<'_> {
         let inputs = self.inputs;
         for server in &inputs.servers {
             self.row(case, format!("HEAD {path} at {}", server.address), || {
-                match http::expect(server, "HEAD", (&inputs.base_url, path), 200, error)?.body.len() {
+                match http::expect(server, "HEAD", &inputs.base_url, path, 200, error)?.body.len() {
                     0 => Ok(()),
                     bytes => Err(Failure::new(error, "no body", format!("{bytes} bytes"))),
                 }
@@ -243,7 +243,7 @@ impl Run<'_> {
                 let mut first = None;
                 for server in &inputs.servers {
                     let response =
-                        http::expect(server, "GET", (&inputs.base_url, path), 200, "RDAP_QUERY_FAILED")?;
+                        http::expect(server, "GET", &inputs.base_url, path, 200, "RDAP_QUERY_FAILED")?;
                     let own = response.json().map(canonical);
                     if *first.get_or_insert_with(|| own.clone()) != own {
                         let received = format!("another one at {}", server.address);

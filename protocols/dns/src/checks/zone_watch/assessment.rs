@@ -97,10 +97,11 @@ fn keys(zone: &WatchedZone, apex: &Apex, parent_ds: &[Ds]) -> Vec<ZoneKey> {
 
 fn server_problems(
     zone: &WatchedZone,
-    (role, at, check): &Observation,
+    server: &Observation,
     parent: &[ParentAnswer],
     expiry_warning_s: u32,
 ) -> Vec<SigningProblem> {
+    let (role, at, check) = server;
     let Some(ServerCheck { apex, is_valid, expiration }) = check else {
         let kind = if *role == Role::Signer { ProblemKind::SignerDown } else { ProblemKind::ServerDown };
         return vec![kind.about(at)];
