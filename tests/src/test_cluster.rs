@@ -581,12 +581,3 @@ pub fn connect_from(source: Ipv4Addr, at: SocketAddr) -> std::io::Result<TcpStre
     Ok(TcpStream::from(socket))
 }
 
-/// Returns the path of shared test data. If it is missing, prints that the test is skipped.
-pub fn shared(path: &str) -> Option<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared").join(path);
-    if root.exists() {
-        return Some(root);
-    }
-    eprintln!("SKIPPED: {} is absent; this test checked nothing of it", root.display());
-    None
-}

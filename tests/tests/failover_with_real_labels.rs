@@ -16,7 +16,7 @@ use std::{
 };
 use tests::{
     epp_session::Session,
-    test_cluster::{TestCluster, das, shared},
+    test_cluster::{TestCluster, das},
 };
 
 const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
@@ -34,7 +34,8 @@ struct Results {
 }
 
 fn labels() -> Option<Vec<String>> {
-    let text = std::fs::read_to_string(shared("data/real-labels.txt")?).expect("real-labels.txt");
+    let text =
+        std::fs::read_to_string(test_support::shared("data/real-labels.txt")?).expect("real-labels.txt");
     let all: Vec<&str> = text.lines().collect();
     let step = if std::env::var("NAMINGO_NAMES").is_ok_and(|v| v == "all") { 1 } else { 12 };
     let mut chosen: Vec<String> = all

@@ -13,7 +13,7 @@ use std::{
 };
 use tests::{
     mail_server::{MailServer, header},
-    test_cluster::{TestCluster, program, shared},
+    test_cluster::{TestCluster, program},
 };
 
 const ID: &str = "7.0.1.abc@registry.example";
@@ -143,7 +143,7 @@ fn what_is_no_bounce_or_names_no_mail_is_an_error() {
 
 #[test]
 fn parses_shared_examples() {
-    let Some(dir) = shared("data/inputs/mail") else { return };
+    let Some(dir) = test_support::shared("data/inputs/mail") else { return };
     for (file, status) in [("no-such-domain.eml", "5.4.4"), ("failed-without-status.eml", "5.1.1")] {
         let message_id = format!("1.0.1.{}@registry.example", "0".repeat(32));
         let expected = BounceReport::NoMailbox { message_id, status: status.into() };

@@ -5,7 +5,7 @@ use crate::{
     support::Node,
 };
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
-use std::{fs, os::unix::fs::PermissionsExt, path::Path};
+use std::{fs, os::unix::fs::PermissionsExt};
 
 #[tokio::test]
 async fn a_huge_file_is_refused_with_its_name_and_the_limit() {
@@ -102,10 +102,8 @@ async fn the_clients_certificate_is_found_in_any_form() {
         assert!(output.status == 2 && output.err.contains(reason), "{}", output.err);
     }
 
-    let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/inputs/certificates");
-    let Ok(der) = fs::read(samples.join("client.cer")) else {
-        return println!("SKIPPED: no {}", samples.display());
-    };
+    let Some(samples) = test_support::shared("data/inputs/certificates") else { return };
+    let der = fs::read(samples.join("client.cer")).unwrap();
     let expected = net::Fingerprint::of(&der).to_string();
     assert_eq!(pinned(&node, &der).await, expected);
     assert_eq!(pinned(&node, &fs::read(samples.join("authority-first.pem")).unwrap()).await, expected);

@@ -4,11 +4,7 @@ use registry::idn::{CharSet, IdnTable, VariantIndex, u_label};
 use std::{collections::BTreeMap, fs, path::PathBuf, process::Command};
 
 fn folder() -> Option<PathBuf> {
-    let folder = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/idn"));
-    if !folder.is_dir() {
-        println!("SKIPPED: {} is missing", folder.display());
-    }
-    folder.is_dir().then_some(folder)
+    test_support::shared("data/idn")
 }
 
 pub fn source(tag: &str) -> Option<String> {

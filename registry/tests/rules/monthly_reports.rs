@@ -281,11 +281,9 @@ fn the_columns_are_those_of_icann() {
     let reports =
         [("transactions", transactions(&fixture, "2026-01")), ("activity", activity(&fixture, "2026-01"))];
     for (kind, report) in reports {
-        let path = format!("{}/../../shared/data/icann/{kind}-header.csv", env!("CARGO_MANIFEST_DIR"));
-        match std::fs::read_to_string(&path) {
-            Ok(header) => assert_eq!(report.csv().split_inclusive('\n').next(), Some(&*header)),
-            Err(_) => eprintln!("SKIPPED: {path} is absent, so the columns were not compared"),
-        }
+        let Some(path) = test_support::shared(&format!("data/icann/{kind}-header.csv")) else { continue };
+        let header = std::fs::read_to_string(path).unwrap();
+        assert_eq!(report.csv().split_inclusive('\n').next(), Some(&*header));
     }
 }
 

@@ -168,12 +168,7 @@ fn parent_tld_does_not_claim_names_of_inner_tlds() {
 
 /// The shared test data, which is next to the checkout.
 fn real_labels() -> Option<String> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/real-labels.txt");
-    let text = std::fs::read_to_string(path).ok();
-    if text.is_none() {
-        eprintln!("SKIPPED: {path} is absent, so no real label was tried");
-    }
-    text
+    Some(std::fs::read_to_string(test_support::shared("data/real-labels.txt")?).unwrap())
 }
 
 #[test]

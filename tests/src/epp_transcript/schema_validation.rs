@@ -26,17 +26,6 @@ const OWN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/epp/schema"
 /// Most files for one run of xmllint.
 const BATCH: usize = 1_000;
 
-/// Finds the schemas. If they are missing, prints that nothing is validated.
-fn driver() -> Option<PathBuf> {
-    let beside = || PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/xsd"));
-    let driver = env::var_os("NAMINGO_XSD").map_or_else(beside, PathBuf::from).join("driver.xsd");
-    let usable = driver.is_file() && Command::new("xmllint").arg("--version").output().is_ok();
-    if !usable {
-        println!("SKIPPED: no frame was validated; this needs xmllint and {}", driver.display());
-    }
-    usable.then_some(driver)
-}
-
 /// Adds the schemas of private extensions to those of the RFCs.
 fn with_own(driver: &Path, dir: &TempDir) -> PathBuf {
     let text = fs::read_to_string(driver).expect("the driver can be read");
@@ -56,7 +45,7 @@ fn with_own(driver: &Path, dir: &TempDir) -> PathBuf {
 /// missing.
 pub fn mismatches(documents: &[Document]) -> Option<Vec<String>> {
     let dir = TempDir::new().expect("a temporary folder");
-    let driver = with_own(&driver()?, &dir);
+    let driver = with_own(&test_support::epp_schema()?, &dir);
     let names: Vec<String> = (0..documents.len()).map(|nth| format!("{nth}.xml")).collect();
     for (name, document) in names.iter().zip(documents) {
         fs::write(dir.path().join(name), &document.bytes).expect("a temporary file");

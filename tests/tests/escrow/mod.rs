@@ -7,11 +7,7 @@ mod ryde_files;
 
 use serde_json::Value;
 use std::{fs, path::Path, process::Command};
-use tests::{
-    escrow_agent::EscrowAgent,
-    icann_api_mock::IcannApiMock,
-    test_cluster::{TestCluster, shared},
-};
+use tests::{escrow_agent::EscrowAgent, icann_api_mock::IcannApiMock, test_cluster::TestCluster};
 
 /// Runs a command whose words have no spaces, with further arguments.
 pub fn run(registry: &TestCluster, node: u64, command: &str, more: &[&str]) -> String {
@@ -48,7 +44,7 @@ pub fn wait_for(registry: &TestCluster, node: u64, duty: &str, status: &str) -> 
 
 /// Validates a file with the RFCs' schemas, and returns its text.
 pub fn valid_xml(path: &Path) -> String {
-    if let Some(schema) = shared("xsd/driver-rde.xsd") {
+    if let Some(schema) = test_support::shared("xsd/driver-rde.xsd") {
         let output = Command::new("xmllint")
             .args(["--noout", "--nonet", "--schema"])
             .arg(schema)

@@ -13,7 +13,7 @@ use std::{
 use tests::{
     epp_session::{Session, TestEppResponse},
     epp_transcript::{Document, schema_validation},
-    test_cluster::{TestCluster, shared},
+    test_cluster::TestCluster,
 };
 
 /// The output of a command that must succeed.
@@ -26,7 +26,7 @@ fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
 
 /// Copies ICANN's tables to where the policy files are; `None` if they are missing.
 fn copy_tables(registry: &TestCluster) -> Option<PathBuf> {
-    let data = shared("data/idn")?;
+    let data = test_support::shared("data/idn")?;
     for file in fs::read_dir(data.join("lgr")).unwrap().map(|entry| entry.unwrap().path()) {
         let to = registry.data_dir.join(file.file_name().unwrap());
         fs::write(&to, fs::read(&file).unwrap()).unwrap();

@@ -1,6 +1,6 @@
 //! Deposits in the CSV model.
 
-use crate::{ReadResult, assert_refused, folder, read, shared_sample, time};
+use crate::{ReadResult, assert_refused, folder, read, time};
 use escrow::{ObjectRecord, RecordKind, RecordSource};
 use std::{collections::BTreeMap, fs};
 use tempfile::TempDir;
@@ -175,7 +175,7 @@ fn a_damaged_or_missing_file_is_noticed() {
 
 #[test]
 fn the_examples_of_the_rfc_are_read() {
-    let Some(examples) = shared_sample("data/rde/rfc9022-csv") else { return };
+    let Some(examples) = test_support::shared("data/rde/rfc9022-csv") else { return };
     let read = ReadResult::from_source(&RecordSource::open(&examples).unwrap()).unwrap();
     assert!(read.errors.len() == 1 && read.errors[0].contains("nameState mirrored"), "{:?}", read.errors);
     let count = |kind| read.objects.iter().filter(|object| object.kind() == kind).count();

@@ -13,10 +13,7 @@ use escrow::{
     ContactRecord, DomainRecord, ObjectRecord, RecordKind, RecordSource, RecordTime, SourceError,
     SourceReport,
 };
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{fs, path::Path};
 use tempfile::TempDir;
 
 /// All that a source gives.
@@ -107,13 +104,4 @@ fn time(text: &str) -> Option<RecordTime> {
 
 fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(unit).collect()
-}
-
-/// Samples and schemas of others are not part of the project.
-fn shared_sample(path: &str) -> Option<PathBuf> {
-    let full = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared").join(path);
-    if !full.exists() {
-        println!("SKIPPED: {path} is not in ../shared");
-    }
-    full.exists().then_some(full)
 }

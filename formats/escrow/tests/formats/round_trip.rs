@@ -1,6 +1,6 @@
 //! Whatever is written in a format can be read again, and is the same.
 
-use crate::{read, shared_sample};
+use crate::read;
 use escrow::{
     AddressRecord, ContactRecord, DataFormat, DepositHeader, DiscloseRecord, DomainRecord, DsDataRecord,
     HostAttrRecord, HostRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind,
@@ -290,7 +290,7 @@ fn samples() -> Vec<ObjectRecord> {
 
 #[test]
 fn the_schemas_accept_what_is_written() {
-    let Some(schema) = shared_sample("xsd/driver-csv.xsd") else { return };
+    let Some(schema) = test_support::shared("xsd/driver-csv.xsd") else { return };
     for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit] {
         let folder = tempfile::tempdir().unwrap();
         write(folder.path(), format, &samples());

@@ -1,6 +1,5 @@
 //! The verifier of deposits, on other registries' deposits and on damaged ones.
 
-use crate::shared_sample;
 use escrow::{
     DepositArchive, DepositDataModel, DepositExpectations, DepositInput, DepositName, DepositVerdict,
     RecordSource, RecordTime, verify_deposit,
@@ -89,7 +88,7 @@ fn each_damage_is_found_and_no_message_has_personal_data() {
 
 #[test]
 fn a_missing_host_and_a_wrong_count_are_named() {
-    let Some(path) = shared_sample("data/rde/deposit-full-badref.xml") else { return };
+    let Some(path) = test_support::shared("data/rde/deposit-full-badref.xml") else { return };
     let verdict = verify_deposit(DepositInput::File(&path), &expectations());
     let fatal: Vec<String> =
         verdict.findings.iter().filter(|it| it.is_fatal).map(ToString::to_string).collect();
@@ -101,7 +100,7 @@ fn a_missing_host_and_a_wrong_count_are_named() {
 /// Each line of the sample is removed, repeated, swapped with the next, and given other values.
 #[test]
 fn the_schema_check_agrees_with_libxml2() {
-    let Some(schema) = shared_sample("xsd/driver-rde.xsd") else { return };
+    let Some(schema) = test_support::shared("xsd/driver-rde.xsd") else { return };
     let folder = tempfile::tempdir().unwrap();
     let lines = VALID.lines().collect::<Vec<_>>();
     let mut variants = Vec::new();

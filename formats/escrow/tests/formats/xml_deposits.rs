@@ -1,6 +1,6 @@
 //! Deposits in the XML model, and files that are no deposits.
 
-use crate::{assert_refused, folder, read, shared_sample, time, utf16};
+use crate::{assert_refused, folder, read, time, utf16};
 use escrow::{ObjectRecord, RecordKind, RecordSource};
 
 fn deposit(contents: &str) -> String {
@@ -130,7 +130,7 @@ fn names_file_type_of_non_deposits() {
 
 #[test]
 fn reads_third_party_deposits() {
-    let Some(samples) = shared_sample("data/rde") else { return };
+    let Some(samples) = test_support::shared("data/rde") else { return };
     let full = read(samples.join("deposit-full.xml"));
     let kinds: Vec<RecordKind> = full.objects.iter().map(ObjectRecord::kind).collect();
     let expected = [

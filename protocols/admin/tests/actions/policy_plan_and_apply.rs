@@ -272,10 +272,8 @@ async fn requiring_contacts_needs_every_domain_to_have_them() {
 /// Applies the three policy files of the reference, without their tables for other programs.
 #[tokio::test]
 async fn example_files_create_tlds_with_prices_and_lists() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/reference/money.md");
-    let Ok(text) = std::fs::read_to_string(path) else {
-        return println!("SKIPPED: {path} is absent, so its policy files were not applied");
-    };
+    let Some(path) = test_support::shared("reference/money.md") else { return };
+    let text = std::fs::read_to_string(path).unwrap();
     let node = Node::start().await;
     node.create_registrars(&["oskelund", "alpha", "beta"]).await;
     let reserved = "label,kind,note\nnic,operator,for the registry\nhate,blocked,\nbank,token,\n";

@@ -1,30 +1,18 @@
 //! Validates documents against the schemas. Each run of xmllint checks many documents, because it starts slowly.
 
-use std::{collections::BTreeSet, fs, path::PathBuf, process::Command};
+use std::{collections::BTreeSet, fs, process::Command};
 
 use tempfile::TempDir;
 
-/// Finds the schemas of the RFCs. They are not part of the project, but lie next to it or in the directory
-/// `NAMINGO_XSD`.
-fn driver() -> Option<PathBuf> {
-    let beside = || PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/xsd"));
-    let dir = std::env::var_os("NAMINGO_XSD").map_or_else(beside, PathBuf::from);
-    let driver = dir.join("driver.xsd");
-    let usable = driver.is_file() && Command::new("xmllint").arg("--version").output().is_ok();
-    if !usable {
-        println!("SKIPPED: nothing was validated; this needs xmllint and {}", driver.display());
-    }
-    usable.then_some(driver)
-}
-
 /// Returns for each document whether it is valid. `None` if xmllint or the schemas are missing.
 pub fn valid(documents: &[Vec<u8>]) -> Option<Vec<bool>> {
-    run_xmllint(documents, &["--schema".into(), driver()?.into()]).map(|(verdicts, _)| verdicts)
+    run_xmllint(documents, &["--schema".into(), test_support::epp_schema()?.into()])
+        .map(|(verdicts, _)| verdicts)
 }
 
 /// Panics with the message of xmllint if a document is not valid.
 pub fn assert_valid(documents: &[Vec<u8>]) {
-    let Some(driver) = driver() else { return };
+    let Some(driver) = test_support::epp_schema() else { return };
     let Some((verdicts, output)) = run_xmllint(documents, &["--schema".into(), driver.into()]) else {
         return;
     };
