@@ -188,7 +188,7 @@ async fn start_provider_check(ctx: &RequestContext, one: &OpenedLink) -> PageRes
     let data = contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed);
     let data = data.map_err(|error| PageError::Internal(error.to_string()))?;
     let language = MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country)).tag();
-    let Some(question) = provider.build_request(&ctx.view, (one.number, &data), language)? else {
+    let Some(question) = provider.build_request(&ctx.view, one.number, &data, language)? else {
         return Ok(confirm_page(ctx, from_ref(one))?.into());
     };
     drop(data);

@@ -177,7 +177,7 @@ async fn several_registrants_and_tlds_reach_the_provider() {
     }
     let view = harness.backend.store().view();
     assert!(verification::cases_of(&view, id).unwrap().len() > 1);
-    assert_eq!(provider().build_request(&view, (id, &data), "en").unwrap().unwrap().claims, ["name"]);
+    assert_eq!(provider().build_request(&view, id, &data, "en").unwrap().unwrap().claims, ["name"]);
     let link = link(&harness, LinkPurpose::Address, &both, "person@alpha.test");
     let page = harness.post("", &link, &[("answer", "confirm")]).await;
     assert_eq!(page.text.matches("value=\"prove-").count(), 2, "{}", page.text);

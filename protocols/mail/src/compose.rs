@@ -168,7 +168,7 @@ fn registrant_mail(
     };
     let provider_request = match (&settings.provider, notices.as_slice(), &reader) {
         (Some(service), [notice], Addressee::Registrant(data)) if notice.kind.asks_for_verification() => {
-            service.build_request(view, (notice.contact, data), language.tag())?
+            service.build_request(view, notice.contact, data, language.tag())?
         }
         _ => None,
     };

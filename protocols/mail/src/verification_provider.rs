@@ -206,7 +206,8 @@ impl VerificationProvider {
     pub fn build_request(
         &self,
         view: &View,
-        (contact, data): (ContactId, &ContactData),
+        contact: ContactId,
+        data: &ContactData,
         language: &'static str,
     ) -> Result<Option<ProviderRequest>, StorageError> {
         let cases = verification::cases_of(view, contact)?;
