@@ -1,5 +1,6 @@
 //! Controls a browser. After each click it waits for the next page, never for a fixed time.
 
+use super::chromedriver::Chromedriver;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use fantoccini::{Client, ClientBuilder, Locator, elements::Element};
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -10,7 +11,6 @@ use std::{
     env, fs,
     io::{BufRead, BufReader, Read, Write},
     path::Path,
-    process::{Child, Command, Stdio},
     time::{Duration, Instant, SystemTime},
 };
 use tests::test_cluster::{TestCluster, connect};
@@ -20,8 +20,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const TABS_MAX: usize = 60;
 
 pub struct Browser {
-    driver: Child,
-    port: u16,
+    driver: Chromedriver,
     client: Client,
     session: String,
     /// What paths are opened at: the control panel of node 1.
@@ -39,18 +38,9 @@ impl Browser {
             println!("SKIPPED: the control panel in a browser is left out of a quick run");
             return None;
         }
-        let started =
-            Command::new("chromedriver").arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
-        let Ok(mut driver) = started else {
-            println!("SKIPPED: chromium-driver is not installed, so no page was looked at; run tests/run");
-            return None;
-        };
-        // The pipe stays open: the driver may say more.
-        let lines = BufReader::new(driver.stdout.as_mut().expect("its output")).lines();
-        let port = lines.map_while(Result::ok).find_map(|line| {
-            line.strip_suffix('.')?.rsplit_once("successfully on port ")?.1.parse::<u16>().ok()
-        });
-        let port = port.expect("chromedriver says its port");
+        let driver = Chromedriver::start()?;
+        let port = driver.port;
+
         let mut chrome = json!({ "args": [
             "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
             "--window-size=1440,1000",
@@ -69,10 +59,10 @@ impl Browser {
             .capabilities(capabilities)
             .connect(&format!("http://127.0.0.1:{port}"))
             .await
-            .expect("chromium starts");
+            .unwrap_or_else(|error| panic!("Chromium did not start: {error}\n{}", driver.output()));
         let base = format!("https://{}", registry.at(1, 7070));
         let session = client.session_id().await.expect("a session").expect("a session");
-        Some(Browser { driver, port, client, session, base, steps: Cell::new(0), code: Cell::new(0) })
+        Some(Browser { driver, client, session, base, steps: Cell::new(0), code: Cell::new(0) })
     }
 
     /// Passkeys need a host name.
@@ -333,7 +323,7 @@ impl Browser {
 
     async fn driver_request(&self, path: &str, body: &Value) -> Value {
         let session = &self.session;
-        let at = ([127, 0, 0, 1], self.port).into();
+        let at = ([127, 0, 0, 1], self.driver.port).into();
         let body = body.to_string();
         let mut stream = connect(at).expect("chromedriver listens");
         let head = format!("POST /session/{session}/{path} HTTP/1.1\r\nHost: {at}");
@@ -363,11 +353,9 @@ impl Browser {
 impl Drop for Browser {
     fn drop(&mut self) {
         // the end of its session ends the browser
-        if let Ok(mut stream) = connect(([127, 0, 0, 1], self.port).into()) {
+        if let Ok(mut stream) = connect(([127, 0, 0, 1], self.driver.port).into()) {
             let _ = write!(stream, "DELETE /session/{} HTTP/1.1\r\nHost: localhost\r\n\r\n", self.session);
             let _ = BufReader::new(stream).read_line(&mut String::new());
         }
-        drop(self.driver.kill());
-        drop(self.driver.wait());
     }
 }

@@ -7,6 +7,7 @@ mod accessibility;
 mod billing;
 mod browser_driver;
 mod cases;
+mod chromedriver;
 mod click_counts;
 mod common_tasks_in_browser;
 mod crawler;
