@@ -44,7 +44,8 @@ impl PortRange {
     pub fn take() -> PortRange {
         let dir = env::temp_dir().join("namingo-test-ports");
         fs::create_dir_all(&dir).expect("a folder for port locks");
-        for block in 1..40_u16 {
+        // Later blocks would reach 32768, from where Linux gives ports to outgoing connections.
+        for block in 1..25_u16 {
             let offset = block * 1000;
             let Ok(lock) = fs::File::create(dir.join(offset.to_string())) else { continue };
             if lock.try_lock().is_ok() {
@@ -81,19 +82,19 @@ impl TestCluster {
 
     /// Starts the full demonstration, with a year of history. Waits until `dev` has printed its first screen.
     pub fn demo(voters: u64) -> TestCluster {
-        let registry = TestCluster::launch((voters, 0), "", &[]);
+        let registry = TestCluster::launch(voters, 0, "", &[]);
         registry.wait_logged("Ctrl-C");
         registry
     }
 
     /// Starts the demonstration with `--signed`.
     pub fn signed_demo() -> TestCluster {
-        TestCluster::launch((1, 0), "", &["--signed"])
+        TestCluster::launch(1, 0, "", &["--signed"])
     }
 
     /// Starts two clusters of one voter, and an edge for both. The methods address the first cluster.
     pub fn start_with_partitions() -> TestCluster {
-        let mut registry = TestCluster::new((1, 1), "");
+        let mut registry = TestCluster::new(1, 1, "");
         registry.restart_with_partitions();
         registry
     }
@@ -106,7 +107,7 @@ impl TestCluster {
 
     /// Like [`TestCluster::start`], with a value for `RUST_LOG`. If it is empty, the default applies.
     pub fn start_logging(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
-        TestCluster::launch((voters, edges), logging, &["--minimal"])
+        TestCluster::launch(voters, edges, logging, &["--minimal"])
     }
 
     /// Starts a registry whose clock stands still at `instant` until `clock advance` moves it.
@@ -115,26 +116,26 @@ impl TestCluster {
     }
 
     pub fn start_with_fixed_clock_and_edges(voters: u64, edges: u64, instant: &str) -> TestCluster {
-        TestCluster::launch((voters, edges), "", &["--clock", instant])
+        TestCluster::launch(voters, edges, "", &["--clock", instant])
     }
 
     /// Starts a registry with data that `fill` puts into its directory.
     pub fn start_with_data(voters: u64, edges: u64, fill: impl FnOnce(&Path)) -> TestCluster {
-        let mut registry = TestCluster::new((voters, edges), "");
+        let mut registry = TestCluster::new(voters, edges, "");
         fs::create_dir(&registry.data_dir).expect("a folder");
         fill(&registry.data_dir);
         registry.restart(voters, edges);
         registry
     }
 
-    fn launch((voters, edges): (u64, u64), logging: &'static str, more: &[&str]) -> TestCluster {
-        let mut registry = TestCluster::new((voters, edges), logging);
+    fn launch(voters: u64, edges: u64, logging: &'static str, more: &[&str]) -> TestCluster {
+        let mut registry = TestCluster::new(voters, edges, logging);
         registry.dev(voters, edges, more);
         registry.wait_ready();
         registry
     }
 
-    fn new((voters, edges): (u64, u64), logging: &'static str) -> TestCluster {
+    fn new(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
         let dir = TempDir::new().expect("a temporary folder");
         let data_dir = dir.path().join("dev");
         TestCluster {
@@ -322,8 +323,10 @@ impl TestCluster {
 
     /// Stops a node as an operator would, and starts it with the next release, or with this one again.
     pub fn change_release(&mut self, node: u64, program: &'static str) {
+        // After the signal, the process may be gone before it is found.
+        let pid = self.pid(node);
         self.signal(node, rustix::process::Signal::TERM);
-        wait_gone(self.pid(node));
+        wait_gone(pid);
         if let Some(at) = self.manual_nodes.iter().position(|(id, _)| *id == node) {
             drop(self.manual_nodes.remove(at).1.wait());
         }
