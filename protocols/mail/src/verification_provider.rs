@@ -6,6 +6,7 @@
 
 use crate::{PasswordFileError, smtp::read_password};
 use bytes::Bytes;
+use data_encoding::HEXLOWER;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::{
     Method, Request, Uri,
@@ -193,11 +194,8 @@ fn values(data: &ContactData, claims: Claims) -> Value {
 /// The signature of a message.
 pub fn sign(secret: &str, time: &str, body: &[u8]) -> String {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
-    hmac::sign(&key, &[time.as_bytes(), b".", body].concat())
-        .as_ref()
-        .iter()
-        .map(|b| format!("{b:02x}"))
-        .collect()
+    let tag = hmac::sign(&key, &[time.as_bytes(), b".", body].concat());
+    HEXLOWER.encode(tag.as_ref())
 }
 
 impl VerificationProvider {

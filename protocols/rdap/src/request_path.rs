@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use percent_encoding::percent_decode_str;
 use registry::{DomainName, types::domain_name::NameError, view};
 
 /// Longest path in bytes. The longest name takes 253, or three times as many if percent-encoded.
@@ -144,22 +145,13 @@ fn handle(object: &str) -> Result<String, RequestError> {
 
 /// RFC 3986 section 2.1.
 pub(crate) fn percent_decode(text: &str) -> Result<String, RequestError> {
-    let mut decoded = Vec::with_capacity(text.len());
-    let mut bytes = text.bytes();
-    while let Some(byte) = bytes.next() {
-        decoded.push(match byte {
-            b'%' => match (bytes.next().and_then(hex), bytes.next().and_then(hex)) {
-                (Some(high), Some(low)) => high << 4 | low,
-                _ => return Err(RequestError::PercentEncoding),
-            },
-            byte => byte,
-        });
+    // `percent_decode_str` passes malformed escapes through, so they are rejected first.
+    let is_escape = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    if !text.split('%').skip(1).all(is_escape) {
+        return Err(RequestError::PercentEncoding);
     }
-    String::from_utf8(decoded).map_err(|_| RequestError::PercentEncoding)
-}
 
-fn hex(digit: u8) -> Option<u8> {
-    char::from(digit).to_digit(16).and_then(|value| u8::try_from(value).ok())
+    percent_decode_str(text).decode_utf8().map(String::from).map_err(|_| RequestError::PercentEncoding)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 use std::{borrow::Cow, ops::RangeInclusive};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
+use data_encoding::HEXLOWER_PERMISSIVE;
 
 use super::{
     Element,
@@ -186,13 +187,9 @@ pub fn e164(element: &Element<'_>, text: &str) -> Result<String, SyntaxError> {
 /// Parses `hexBinary`: pairs of hexadecimal digits, or nothing.
 pub fn hex(element: &Element<'_>, text: &str) -> Result<Vec<u8>, SyntaxError> {
     let text = collapse(text);
-    let byte = |pair: &[u8]| {
-        let nibble = |digit: u8| char::from(digit).to_digit(16);
-        u8::try_from(nibble(pair[0])? * 16 + nibble(pair[1])?).ok()
-    };
-    let even = text.len().is_multiple_of(2);
-    let bytes = if even { text.as_bytes().chunks_exact(2).map(byte).collect() } else { None };
-    bytes.ok_or_else(|| SyntaxError::schema(element, format!("'{}' is not hexadecimal", element.local)))
+    HEXLOWER_PERMISSIVE
+        .decode(text.as_bytes())
+        .map_err(|_| SyntaxError::schema(element, format!("'{}' is not hexadecimal", element.local)))
 }
 
 /// Parses `base64Binary` with at least one byte. White space is allowed between any two characters.

@@ -1,7 +1,8 @@
 //! Contact data as a jCard (RFC 7095): `["vcard", [[name, parameters, type, value], …]]`.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::ser::{Serialize, SerializeMap, Serializer};
-use std::fmt::{self, Write};
+use std::fmt;
 
 /// A jCard that is being built. It starts with its version.
 pub(crate) struct JCard<'a> {
@@ -91,13 +92,17 @@ struct Extension<'a>(&'a str);
 
 impl fmt::Display for Extension<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.bytes().try_for_each(|byte| {
-            if byte.is_ascii_alphanumeric() || b"-_.!~*'()".contains(&byte) {
-                f.write_char(byte.into())
-            } else {
-                write!(f, "%{byte:02X}")
-            }
-        })
+        const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC
+            .remove(b'-')
+            .remove(b'_')
+            .remove(b'.')
+            .remove(b'!')
+            .remove(b'~')
+            .remove(b'*')
+            .remove(b'\'')
+            .remove(b'(')
+            .remove(b')');
+        write!(f, "{}", utf8_percent_encode(self.0, ESCAPED))
     }
 }
 
