@@ -28,6 +28,7 @@ impl Collector for CaseCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
         let view = self.0.view();
         let now = Timestamp(view.header().state_time);
+
         let gauges = [
             (
                 "namingo_cases_waiting",
@@ -49,6 +50,7 @@ impl Collector for CaseCollector {
                 now.plus_ms(12 * HOUR_MS),
             ),
         ];
+
         for (name, help, queue, until) in gauges {
             let due = cases::queued(&view, queue).map_while(Result::ok).take_while(|(due, _)| *due <= until);
             let gauge = ConstGauge::new(i64::try_from(due.take(COUNTED_MAX).count()).unwrap_or(i64::MAX));

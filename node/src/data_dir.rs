@@ -58,12 +58,14 @@ impl NodeData {
     ) -> Result<NodeData, FatalError> {
         let dir = bundle.dir.join(&bundle.manifest.repository.name);
         run_migration(bundle.node, check(bundle)?)?;
+
         let disk = Arc::new(DirDisk::open(&dir)?);
         ensure_file(&dir, OWNER_FILE, &owner_line(bundle))?;
         // It only improves an error message, so a full disk must not end the node here.
         if let Err(error) = ensure_file(&dir, upgrade::VERSION_FILE, &format!("{}\n", upgrade::VERSION)) {
             tracing::warn!(%error, "the version could not be recorded");
         }
+
         // Log and state are on the same disk, so they share this.
         let space = DiskSpace::default();
         let synced = metrics.clone();
@@ -75,6 +77,7 @@ impl NodeData {
         let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
         let spawn_error = |e: std::io::Error| FatalError::with_context("a thread could not be started", e);
         let writer = log.spawn_writer().map_err(spawn_error)?;
+
         let error_sender = errors.clone();
         let on_fault: ErrorCallback = Arc::new(move |fault| drop(error_sender.send(fault.to_string())));
         let fingerprints = FingerprintOptions { tables: tables::FINGERPRINTED, bytes_max: memory.das_bytes };
@@ -88,6 +91,7 @@ impl NodeData {
             ..StoreOptions::default()
         };
         let store = Arc::new(Store::open(disk, tables::ALL, options)?);
+
         let flush_metrics = metrics.clone();
         let flusher = Flusher::spawn(
             store.clone(),
@@ -96,6 +100,7 @@ impl NodeData {
             Arc::new(move |rows, took| flush_metrics.observe_flush(rows, took)),
         )
         .map_err(spawn_error)?;
+
         Ok(NodeData { log, store, writer, flusher })
     }
 

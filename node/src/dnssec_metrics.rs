@@ -48,6 +48,7 @@ impl Collector for DnssecCollector {
             expiry.extend(status.expires.map(|at| sample(status, None, (at.0 / 1000) as f64)));
             actions.push(sample(status, None, flag(matches!(status.next, NextStep::SetDs(_)))));
         }
+
         let help = "Whether a signed zone has this problem (1) or not (0), as this node sees it: namingo-admin zone status";
         encode_family(&mut encoder, ("namingo_dnssec_problem", help, None), problems)?;
         let help = "Whether a zone is unsigned, stable or in this kind of rollover (1) or not (0)";
@@ -57,6 +58,7 @@ impl Collector for DnssecCollector {
         encode_family(&mut encoder, ("namingo_dnssec_signature_expiry", help, Some(&Unit::Seconds)), expiry)?;
         let help = "Whether the parent must change a zone's DS records (1) or not (0)";
         encode_family(&mut encoder, ("namingo_dnssec_ds_change_needed", help, None), actions)?;
+
         let scan = zone::scan_progress(&self.store.view()).map_err(|_| fmt::Error)?.unwrap_or_default();
         let counts = [("ok", scan.checked.saturating_sub(scan.faulty)), ("faulty", scan.faulty)];
         let counts = counts.map(|(result, count)| (vec![("result", result.to_owned())], count as f64));

@@ -155,6 +155,7 @@ impl StatusServer {
             log_lines_lost: logging::dropped_lines(),
         };
         self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
+
         let readiness = self.readiness;
         let pages = Box::new(move |path: &str| match (path, readiness.check()) {
             ("/readyz", Ok(())) => plain(StatusCode::OK, "ready\n"),
@@ -163,6 +164,7 @@ impl StatusServer {
             }
             _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
         });
+
         open(address, self.registry, self.metrics, pages).await
     }
 }

@@ -190,10 +190,12 @@ pub fn main() -> ExitCode {
         Command::Dev(args) => (None, !args.is_minimal()),
         Command::Translations(_) => (None, true),
     };
+
     logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
     tls_provider::install_default();
     self_restart::wait_for_downtime();
+
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {
             is_minimal: args.is_minimal(),
@@ -211,6 +213,7 @@ pub fn main() -> ExitCode {
         Command::Run(args) => args.run(),
         Command::Translations(args) => args.run(),
     };
+
     logging::flush();
     match result {
         Ok(()) => ExitCode::SUCCESS,

@@ -40,6 +40,7 @@ impl Collector for MailCollector {
         let Ok(queue) = backlog.catch_up(&view).and_then(|_| backlog.queue(&view, now)) else {
             return Ok(());
         };
+
         let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         let seconds = Some(&Unit::Seconds);
@@ -70,6 +71,7 @@ impl Collector for MailCollector {
                 since(queue.server_error.map(|(at, _)| at)),
             ),
         ];
+
         for (name, help, unit, value) in gauges {
             let gauge = ConstGauge::new(value);
             gauge.encode(encoder.encode_descriptor(name, help, unit, MetricType::Gauge)?)?;

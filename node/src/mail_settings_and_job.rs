@@ -24,10 +24,12 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
     let config_error = |reason: &dyn fmt::Display| {
         FatalError::with_context(format!("{}: mail", file.path.display()), reason)
     };
+
     let login = config.login.as_ref().map(|(user, secret)| (user.clone(), file.resolve(secret)));
     if let Some((_, secret)) = &login {
         read_password(secret).map_err(|error| config_error(&error))?;
     }
+
     let server = SmtpServer {
         host: config.server.clone(),
         port: config.port,
@@ -43,6 +45,7 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
     let from = (config.from.as_str(), config.returns.as_deref());
     let mut settings = MailSettings::new(server, from, config.staff.clone(), config.pages.clone())
         .map_err(|error| config_error(&error))?;
+
     if let Some(config) = &file.service {
         let callback = format!("{}service/answer", settings.pages);
         let service = VerificationProvider {
@@ -55,6 +58,7 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
         })?;
         settings.provider = Some(service);
     }
+
     Ok(Some(settings))
 }
 

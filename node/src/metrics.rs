@@ -74,6 +74,7 @@ impl NodeMetrics {
         timed("namingo_log_fsync", "Time of one durable write of the log", &self.fsync);
         timed("namingo_apply", "Time to apply one batch of entries", &self.apply);
         timed("namingo_drain", "Time to make one generation of the state durable", &self.flush);
+
         registry.register("namingo_applied_entries", "Log entries applied", self.entries.clone());
         registry.register("namingo_drained_rows", "Rows made durable", self.rows.clone());
         registry.register(
@@ -86,6 +87,7 @@ impl NodeMetrics {
             "Nodes whose state differed from the majority's, or without one from each other's, when this leader compared them last; 0 where this node does not lead",
             self.differing.clone(),
         );
+
         registry.register_with_unit(
             "namingo_certificate_expiry",
             "When a certificate that this node uses ends, as Unix time",
@@ -97,6 +99,7 @@ impl NodeMetrics {
             "Registered domains of a TLD, counted now and then",
             self.domains.clone(),
         );
+
         registry.register_with_unit(
             "namingo_backup_time",
             "Up to when the registry is backed up, as Unix time, by its last whole state or by the log behind it; known to who leads",
@@ -114,6 +117,7 @@ impl NodeMetrics {
             Unit::Seconds,
             self.backup_interval.clone(),
         );
+
         registry.register(
             "namingo_invoices_waiting",
             "Accounts whose invoice day has come, but whose invoice needs attention; only the leader reports it",
@@ -225,6 +229,7 @@ impl Collector for RaftCollector {
         let das_index = memory.fingerprints.unwrap_or_default();
         let is_leader = u64::from(has_quorum && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
+
         let gauges = [
             ("namingo_ready", "Whether this node is ready, as /readyz says (1) or not (0)", u64::from(ready)),
             ("namingo_raft_is_leader", "Whether this node leads (1) or not (0)", is_leader),
@@ -285,6 +290,7 @@ impl Collector for RaftCollector {
         for (name, help, value) in gauges {
             encode_gauge(&mut encoder, name, help, value)?;
         }
+
         encode_build_info(&mut encoder)?;
         encode_node_info(&mut encoder, &s)?;
         encode_clock_offsets(&mut encoder, &s.offsets)?;
@@ -292,6 +298,7 @@ impl Collector for RaftCollector {
         encode_fast_failovers(&mut encoder, fast_failovers)?;
         let help = "Lines of the log that were lost: whoever reads it stood still";
         encode_dropped_lines(&mut encoder, help, log_lines_lost)?;
+
         let help = "State time: how fresh this node's answers are, as Unix time";
         encode_seconds(&mut encoder, "namingo_state_time", help, s.state_time.0 as f64 / 1000.0)?;
         let oldest = memory.oldest_snapshot.map_or(0.0, |age| age.as_secs_f64());

@@ -166,6 +166,7 @@ impl PartitionTable {
         let entries = self.lock();
         let current = self.partitions.current();
         let routes = routes(&entries);
+
         let status = |(index, entry): (usize, &Entry)| {
             let state = match self.partitions.get(index) {
                 _ if entry.error.is_some() => PartitionState::Failed,
@@ -173,6 +174,7 @@ impl PartitionTable {
                 Some(_) if current.contains(index) => PartitionState::Ready,
                 Some(_) => PartitionState::Stale,
             };
+
             let own = routes.iter().filter(|(_, route)| **route == Route::Partition(index));
             PartitionStatus {
                 name: entry.name.clone(),
@@ -187,6 +189,7 @@ impl PartitionTable {
                 },
             }
         };
+
         entries.iter().enumerate().map(status).collect()
     }
 }

@@ -32,11 +32,13 @@ pub fn register_handler(
     let counters = jobs.cluster.counters().cloned().unwrap_or_default();
     let svtrids = jobs.svtrids.clone();
     let store = jobs.cluster.store().clone();
+
     let handler: RequestHandler = Arc::new(move |from, role, request| {
         if request.first() == Some(&COUNTERS_REQUEST) {
             let page = counters_page(&counters, &store.view(), &svtrids, &request);
             return Box::pin(std::future::ready(Ok(page)));
         }
+
         let key_ring = key_ring.clone();
         let drills = drills.clone();
         let command_log = command_log.clone();
@@ -58,5 +60,6 @@ pub fn register_handler(
             }
         })
     });
+
     jobs.cluster.set_request_handler(handler);
 }

@@ -109,6 +109,7 @@ impl Servers {
     ) -> Result<Servers, FatalError> {
         let section = &file.nodes[&node];
         offer_counters(cluster, section);
+
         let queries = QueryDependencies {
             partitions: Partitions::single(cluster.clone()),
             files: std::slice::from_ref(file),
@@ -122,6 +123,7 @@ impl Servers {
             services: section.role.holds_keys().then_some(&*deps.services),
         };
         let (Servers(mut open), certificates) = Servers::open_queries(queries, shutdown).await?;
+
         let addresses = &section.addresses;
         let bind = |service, address| listen(file, service, address, deps.metrics.clone());
         if let Some((address, certificate)) = addresses.epp.zip(certificates.get(TlsService::Epp)) {
@@ -135,6 +137,7 @@ impl Servers {
                 context,
             ));
         }
+
         if let Some(address) = addresses.dns {
             let listener = bind(Service::Dns, address).await?;
             let datagrams =
@@ -149,6 +152,7 @@ impl Servers {
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
             open.spawn(dns::serve((listener, datagrams), cluster.clone(), context, shutdown.clone()));
         }
+
         if let Some((address, certificate)) = addresses.panel.zip(certificates.get(TlsService::Panel)) {
             let listener = bind(Service::Panel, address).await?;
             let metrics = deps.metrics.clone();
@@ -165,6 +169,7 @@ impl Servers {
             };
             open.spawn(panel::serve(listener, certificate.panel.clone(), shutdown.clone(), context, metrics));
         }
+
         Ok(Servers(open))
     }
 
@@ -182,12 +187,14 @@ impl Servers {
         let mut open = JoinSet::new();
         let addresses = &file.nodes[&node].addresses;
         let bind = |service, address| listen(file, service, address, deps.metrics.clone());
+
         if let Some(address) = addresses.whois {
             let context =
                 Arc::new(whois::WhoisContext::new(deps.files.iter().map(whois_terms), deps.metrics.clone()));
             let listener = bind(Service::Whois, address).await?;
             open.spawn(whois::serve(listener, partitions.clone(), context, shutdown.clone()));
         }
+
         if let Some(address) = addresses.das {
             let listener = bind(Service::Das, address).await?;
             let metrics = deps.metrics.clone();
@@ -195,6 +202,7 @@ impl Servers {
                 if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
             open.spawn(das::serve(listener, partitions.clone(), format, metrics, shutdown.clone()));
         }
+
         let certificates = Certificates::load(file, node, &deps.node_metrics)?;
         open_rdap(&mut open, &certificates, &deps, shutdown).await?;
         let renewer = (node, partitions, &deps.job_registry);
@@ -203,6 +211,7 @@ impl Servers {
             let reload = Reloader { file: file.clone(), node, certificates: certificates.clone() };
             open.spawn(reload.run(hangups, shutdown.clone()));
         }
+
         Ok((Servers(open), certificates))
     }
 
@@ -262,6 +271,7 @@ async fn open_rdap(
     let section = &file.nodes[&deps.node];
     let bind = |address| listen(file, Service::Rdap, address, deps.metrics.clone());
     let secure = section.https.rdap_https.iter().map(|at| (*at, certificates.get(TlsService::Rdap)));
+
     let mut rate_limiter = None;
     let mut services = std::collections::BTreeMap::new();
     for (address, certificate) in secure.chain(section.addresses.rdap.map(|at| (at, None))) {
@@ -273,6 +283,7 @@ async fn open_rdap(
             let each = (0..deps.files.len()).map(|index| rdap_service(index, &base, deps).map(Arc::new));
             services.insert(base.clone(), each.collect::<Result<Vec<_>, _>>()?);
         }
+
         let listener = bind(address).await?;
         let shared = Arc::clone(rate_limiter.get_or_insert_with(|| listener.rate_limiter()));
         let listener = listener.with_rate_limiter(shared);
@@ -285,6 +296,7 @@ async fn open_rdap(
             None => open.spawn(rdap::serve(listener, PlainTcp, partitions, services, shutdown.clone())),
         };
     }
+
     for address in &section.https.acme_http {
         let answers = deps.challenges.answers.clone();
         let names = certificates::web_authorities(file, deps.node);
@@ -304,10 +316,12 @@ fn rdap_service(
     let partitions = deps.partitions.clone();
     let service = rdap::RdapService::new(base, terms_url(file, base), terms(file), deps.metrics.clone());
     let service = service.map_err(|e| FatalError::with_context(file.path.display(), e))?;
+
     let disclosure = deps.services.map(|services| rdap::DisclosureKeys {
         keys: services.keys.clone(),
         svtrids: services.svtrids.clone(),
     });
+
     let count = move |kind, name: Option<&registry::DomainName>| {
         let Some(cluster) = partitions.get(index) else { return };
         let counter = if kind == rdap::QueryKind::Page { Counter::WebWhois } else { Counter::Rdap };
@@ -315,6 +329,7 @@ fn rdap_service(
         let name = name.filter(|_| kind != rdap::QueryKind::NameServer).map(registry::DomainName::as_str);
         cluster.count(&cluster.store().view(), counter, registry::RegistrarId::NONE, name.as_slice());
     };
+
     Ok(service
         .with_panel_url(file.panel_url())
         .observe_queries(Arc::new(count))

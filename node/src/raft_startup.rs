@@ -50,6 +50,7 @@ pub async fn start(
     if demo.has_history() && !data.is_initialized()? {
         registry_clock::start_in_past();
     }
+
     let wall: Clock = Arc::new({
         let faults = faults.clone();
         move || faults.wall()
@@ -77,6 +78,7 @@ pub async fn start(
             proposals: file.limits.proposals as usize,
         },
     };
+
     let bundle_copy = bundle.clone();
     let peer_tls = Arc::new(move |to| {
         let peer_tls = config::pki::tls::client_config(&bundle_copy, to).map_err(io::Error::other)?;
@@ -86,6 +88,7 @@ pub async fn start(
         peers: TlsNetwork::new(peer_tls, certificate_check(&data.store)),
         faults: faults.clone(),
     };
+
     let store = data.store.clone();
     let log = data.log.clone();
     let started = threads.spawn(async move { Cluster::start(config, store, log, net).await });
@@ -125,11 +128,14 @@ pub fn serve_peers(
             _ => None,
         }
     });
+
+    // A socket belongs to the runtime that registered it, so register it again with that of consensus.
     let listener = listener.into_std().and_then(|l| {
         let _inside = threads.enter();
         TcpListener::from_std(l)
     });
     let listener = listener.map_err(|e| FatalError::with_context("peers", e))?;
+
     let metrics = metrics.clone();
     let on_unknown_peer =
         Arc::new(move || metrics.record_close(net::Service::Peers, net::CloseReason::Handshake));
@@ -145,6 +151,7 @@ pub fn serve_peers(
         on_rejected: on_unknown_peer,
         handshake_permit: admit,
     };
+
     let responder = FaultyService { service: cluster.clone(), faults: faults.clone() };
     tasks.spawn_on(raft::transport::serve(listener, acceptor, responder), threads);
     Ok(())

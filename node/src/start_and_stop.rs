@@ -310,6 +310,7 @@ fn build_services(
     let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
     let keys = key_ring.keys().clone();
     let repository = bundle.manifest.repository.name.clone();
+
     let control = Arc::new(NodeController {
         cluster: cluster.clone(),
         bootstrap: Arc::new(bundle.manifest.clone()),
@@ -328,6 +329,7 @@ fn build_services(
         epp_sessions: jobs.epp_sessions.clone(),
         file: Arc::new(file.clone()),
     });
+
     Arc::new(Services::new(cluster, control, keys, repository, svtrids))
 }
 

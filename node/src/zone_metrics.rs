@@ -34,6 +34,7 @@ impl Collector for ZoneCollector {
         let each = |value: fn(&zone::PublishedZone) -> f64| {
             zones.iter().map(|(name, zone)| (vec![("zone", name.clone())], value(zone))).collect()
         };
+
         let help = "The serial under which a zone is published";
         encode_family(
             &mut encoder,
@@ -53,10 +54,12 @@ impl Collector for ZoneCollector {
             ("namingo_zone_frozen", help, None),
             each(|z| f64::from(u8::from(z.frozen))),
         )?;
+
         let is_on_hold = restore_hold::since(&self.store.view()).map_err(|_| fmt::Error)?.is_some();
         let help = "Whether zones, mail and backups are on hold since a restore (1) or not (0): namingo-admin restore-hold status";
         let samples = vec![(Labels::new(), f64::from(u8::from(is_on_hold)))];
         encode_family(&mut encoder, ("namingo_jobs_held", help, None), samples)?;
+
         let secondaries = self.watch.statuses();
         let each = |value: fn(&SecondaryStatus) -> f64| {
             secondaries.iter().map(|secondary| (labels(secondary), value(secondary))).collect()

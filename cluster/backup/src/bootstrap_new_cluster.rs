@@ -74,6 +74,7 @@ impl RestoreTarget {
             return Err(StorageError::Newer { level }.into());
         }
         ensure_keys_open_state(&view, keys)?;
+
         let mut removed = Vec::new();
         for (id, _) in staging.nodes() {
             removed.extend(node::is_removed(&view, id)?.then_some(id));
@@ -81,8 +82,10 @@ impl RestoreTarget {
         staging.skip_removed(&removed)?;
         let header = view.header().clone();
         drop(view);
+
         let mut commands = BootstrapCommands::new(&store, reason)?;
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
+
         let mut numbers = BTreeMap::new();
         for (old, role) in staging.nodes() {
             let allocate = NodeAllocate { role: role_of(role), at_least: highest };
@@ -91,10 +94,12 @@ impl RestoreTarget {
                 other => return Err(BackupError::state(format!("a node's number came to {other:?}"))),
             }
         }
+
         let (first, address) = staging.first_voter();
         let first = numbers[&first];
         raft::bootstrap_from_state(&store, &log, (first, address.to_string()), random()?)?;
         drop((store, log));
+
         Ok(RestoredCluster {
             cluster: staging.complete(&numbers, keys)?,
             first,

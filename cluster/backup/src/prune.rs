@@ -22,14 +22,17 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     let BackupCatalog { location, backups, unfinished, .. } = catalog;
     let (old, kept) = backups.split_at(backups.iter().rposition(|backup| backup.at() <= start).unwrap_or(0));
     let (Some(oldest), Some(newest)) = (kept.first(), kept.last()) else { return Ok(PruneReport::default()) };
+
     for backup in old {
         // delete the manifest first, so that a partly deleted backup doesn't look complete
         location.remove(&[backup.file()]).await?;
         let parts: Vec<String> = (1..=backup.parts.len()).map(|number| backup.part_file(number)).collect();
         location.remove(&parts).await?;
     }
+
     let log_files = log_archive::files_before(location, oldest.index + 1).await?;
     location.remove(&log_files).await?;
+
     // a backup that is being written now has a higher index than every complete one
     let newest = newest.file();
     for folder in unfinished {
@@ -39,6 +42,7 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
             location.remove(&parts).await?;
         }
     }
+
     Ok(PruneReport {
         backups: old.to_vec(),
         log_files: log_files.len(),

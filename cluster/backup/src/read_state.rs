@@ -41,6 +41,7 @@ pub(crate) async fn into_store(
     let building = tokio::task::spawn_blocking(move || {
         into.import(&mut PartReader { queue, current: Bytes::new() }, &header)
     });
+
     let read = async {
         for number in 1..=manifest.parts.len() {
             if parts.send(read_part(location, manifest, number).await?).await.is_err() {
@@ -53,6 +54,8 @@ pub(crate) async fn into_store(
     let read = read.await;
     drop(parts);
     let built = building.await?;
+
+    // A failed read also cuts the import short, so its error is the cause and comes first.
     read?;
     Ok(built?)
 }

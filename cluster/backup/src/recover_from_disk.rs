@@ -76,10 +76,12 @@ impl StoppedNode {
         if !dir.try_exists().unwrap_or(true) {
             return Err(BackupError::Refused(format!("{} does not exist; check --from", dir.display())));
         }
+
         let bundle = NodeBundle::load(dir, id)?;
         if let Ok(reason) = config::bounded_read::read_text(&dir.join(paths::QUARANTINE_MARKER)) {
             return Err(BackupError::Refused(format!("{} is no basis: {}", dir.display(), reason.trim())));
         }
+
         let data = dir.join(&bundle.manifest.repository.name);
         if !data.is_dir() {
             return Err(BackupError::Refused(format!("{} is missing: this node never ran", data.display())));
@@ -91,6 +93,7 @@ impl StoppedNode {
                 data.display()
             )));
         }
+
         // Opening repairs the files and adds this version's tables. The overlay keeps that in memory.
         let disk = Arc::new(OverlayDisk::open_dir(&data).map_err(BackupError::state)?);
         let log = Log::open(disk.clone())?;
@@ -147,14 +150,18 @@ pub fn recover(
         }
         None => old.bundle.keys.clone(),
     };
+
+    // The marker is written last, so check that it can be before a new cluster exists.
     let marker = dir.join(paths::QUARANTINE_MARKER);
     let unwritable =
         |e| BackupError::state(format!("{}: {e}; the old node must be marked as replaced", marker.display()));
     let probe = marker.with_extension("new");
     fs::write(&probe, "").and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
+
     let target = RestoreTarget::prepare(config, is_dry_run)?;
     copy(&old.store, &target.store)?;
     raft::rebuild_outcomes(&target.store)?;
+
     let recovered = RecoveredLog::open(&old.log, &old.store)?;
     loop {
         let entries = recovered.read(target.store.applied() + 1).map_err(BackupError::state)?;
@@ -163,13 +170,16 @@ pub fn recover(
         }
         replay(&target.store, entries, None)?;
     }
+
     let highest = raft::highest_member(old.store.view().header())?;
     let highest = highest.max(old.bundle.manifest.node.keys().copied().max().unwrap_or(0));
     let bootstrapped = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
+
     if !is_dry_run {
         let reason = format!("its data went on in cluster {}\n", bootstrapped.cluster.cluster_id);
         fs::write(&marker, reason).map_err(unwritable)?;
     }
+
     Ok((loss, bootstrapped))
 }
 

@@ -56,6 +56,7 @@ pub async fn select(
     let mut ids = location.folders("").await?;
     // A disk also has folders such as lost+found.
     ids.retain(|id| id.bytes().all(|byte| byte.is_ascii_hexdigit()) || selector.cluster == Some(id.as_str()));
+
     let only = ids.first().filter(|_| ids.len() == 1).map(String::as_str);
     if let Some(id) = selector.cluster.or(only).filter(|id| ids.iter().any(|known| known == id)) {
         return Ok(SelectedCluster {
@@ -63,11 +64,13 @@ pub async fn select(
             notice: String::new(),
         });
     }
+
     let mut all = Vec::new();
     for id in ids {
         all.extend(Candidate::read(location, id).await?);
     }
     all.sort_by_key(|candidate| candidate.since);
+
     let refusal = match (selector.cluster, all.is_empty()) {
         (None, true) => format!("{location} holds no backup"),
         (Some(id), true) => format!("{location} holds no backup of cluster {id}"),

@@ -30,6 +30,7 @@ pub async fn verify(catalog: &BackupCatalog) -> Result<BackupVerification, Backu
             found.intact.push(backup.clone());
         }
     }
+
     let Some(oldest) = catalog.backups.first() else { return Ok(found) };
     let mut reader = ArchiveReader::open(&catalog.location, oldest.index + 1).await?;
     loop {
@@ -46,6 +47,7 @@ pub async fn verify(catalog: &BackupCatalog) -> Result<BackupVerification, Backu
             },
         }
     }
+
     Ok(found)
 }
 

@@ -74,6 +74,7 @@ impl ConnectionOptions {
         if !rest.starts_with(|c: char| c.is_ascii_lowercase()) {
             return rest.to_owned();
         }
+
         let with_config = WITH_CONFIG.iter().find_map(|name| Some((name, rest.strip_prefix(name)?)));
         if let Some(((name, arguments), config)) = with_config.zip(self.config.as_ref()) {
             let end = arguments.find(|c: char| !c.is_ascii_digit()).unwrap_or(arguments.len());
@@ -85,6 +86,7 @@ impl ConnectionOptions {
             };
             return format!("{name}{node}{flag}{more}");
         }
+
         let flags = [
             ("--data-dir", self.data_dir.as_ref().map(quote)),
             ("--socket-dir", self.socket_dir.as_ref().map(quote)),

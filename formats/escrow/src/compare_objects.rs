@@ -30,6 +30,7 @@ impl ObjectRecord {
                 expected.entry(column).or_default();
             }
         }
+
         let mut found = Vec::new();
         for (column, value) in expected {
             let other = theirs.get(column).map_or("", String::as_str);
@@ -45,6 +46,7 @@ impl ObjectRecord {
             if is_same || IGNORED.contains(&column) {
                 continue;
             }
+
             found.push(match self.kind() {
                 RecordKind::Contact => format!("{column} differs"),
                 _ => format!("{column} is {value:?} in the files, and {other:?} here"),

@@ -110,6 +110,7 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
         /// In a comment, a CDATA section or a processing instruction, which ends like this.
         Until(&'static [u8]),
     }
+
     let mut state = State::Text;
     let mut name = String::new();
     let mut last = [0; 3];
@@ -141,6 +142,7 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
             (State::Tag, _) => {}
         }
     })?;
+
     if counts.len() > NAMES_MAX {
         let message =
             format!("the file has more than {NAMES_MAX} different element names, so it is no deposit");

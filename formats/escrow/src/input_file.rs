@@ -63,12 +63,14 @@ fn list_members(open: &ArchiveOpener) -> io::Result<BTreeMap<String, (u64, u64)>
         io::ErrorKind::Other => io::Error::other("the content is not a complete tar archive"),
         _ => error,
     };
+
     // raw: the library would read the long names of a damaged archive into memory, whatever their size
     for entry in archive.entries()?.raw(true) {
         let entry = entry.map_err(no_archive)?;
         if !entry.header().entry_type().is_file() {
             continue;
         }
+
         let name = crate::list_input_files::file_name(&entry.path()?);
         let is_repeated = members.insert(name, (entry.raw_file_position(), entry.size())).is_some();
         if is_repeated || members.len() > MEMBERS_MAX {
@@ -77,6 +79,7 @@ fn list_members(open: &ArchiveOpener) -> io::Result<BTreeMap<String, (u64, u64)>
             )));
         }
     }
+
     io::copy(&mut archive.into_inner(), &mut io::sink())?;
     Ok(members)
 }

@@ -154,6 +154,7 @@ impl Diagnostics {
                 .iter()
                 .position(|old| old.message == message && old.kind == kind && old.is_loss == is_loss)
         };
+
         let is_full = notices.len() >= NOTICES_MAX && find(notices, message).is_none();
         let message = if is_full { "more things than can be listed" } else { message };
         let index = find(notices, message).unwrap_or_else(|| {
@@ -166,6 +167,7 @@ impl Diagnostics {
             });
             notices.len() - 1
         });
+
         let notice = &mut notices[index];
         notice.count += 1;
         if notice.locations.len() < LOCATIONS_MAX && !notice.locations.contains(location) {

@@ -42,6 +42,7 @@ impl RecordWriter {
             return Err(SourceError::in_file(folder, "the folder is not empty: name a new one"));
         }
         fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(SourceError::io(folder))?;
+
         let out = match format {
             DataFormat::XmlDeposit => {
                 let path = folder.join("deposit.xml");
@@ -55,6 +56,7 @@ impl RecordWriter {
                 return Err(SourceError::in_file(folder, "the exports of CoCCA can only be read"));
             }
         };
+
         let kinds =
             if format == DataFormat::PlainCsv { RecordKind::ALL.into() } else { header.kinds.clone() };
         Ok(RecordWriter { out, counts: BTreeMap::new(), kinds, folder: Some(folder.to_owned()) })

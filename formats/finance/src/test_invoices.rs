@@ -28,6 +28,7 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
     };
     let back = if is_credit { 500 } else { -500 };
     let number = InvoiceNumber { is_credit, year: 2027, nth: 7 };
+
     Invoice {
         number,
         corrects: is_credit.then_some(InvoiceNumber { is_credit: false, ..number }),
@@ -78,6 +79,7 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
         price,
         rate: 2100,
     };
+
     let advance = Invoice { items: InvoiceItems::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
     let mut deducts = standard.clone();
     deducts.items.insert(paid("2027-000003", -3000), 1);
@@ -88,6 +90,7 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
     let mut begins = standard.clone();
     begins.seller.rates = vec![(Timestamp(0), 0), (Timestamp::parse("2027-03-15").unwrap(), 2100)];
     begins.items.insert(InvoiceItem { kind: LedgerEntryKind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
+
     vec![
         ("tax-begins", begins),
         ("registered", registered),

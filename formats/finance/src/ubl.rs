@@ -93,6 +93,7 @@ impl Document<'_> {
             (false, true) => "386",
             (false, false) => "380",
         };
+
         let last = invoice.month.next().start().plus_ms(-1);
         let period =
             [leaf("StartDate", &invoice.month.start().date()), leaf("EndDate", &last.date())].concat();
@@ -103,6 +104,7 @@ impl Document<'_> {
         };
         let own_currency =
             invoice.tax_in_seller_currency().map(|tax| leaf("TaxCurrencyCode", tax.currency.as_str()));
+
         let mut out = format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<{root} xmlns=\"urn:oasis:names:specification:ubl:schema:xsd:{root}-2\" \
              {COMMON}>"
@@ -125,6 +127,7 @@ impl Document<'_> {
             self.totals(),
         ];
         out.push_str(&head.concat());
+
         for (n, (item, count)) in (1..).zip(&invoice.items) {
             self.line(&mut out, n, item, i64::from(*count));
         }

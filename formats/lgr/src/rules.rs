@@ -80,6 +80,7 @@ impl<'d> RuleReader<'d> {
             "rule" => {
                 let name = element.require("name")?;
                 let matcher = self.matcher(element)?;
+
                 let cost = Cost::of(&matcher);
                 if cost.steps > STEPS_MAX || cost.depth > DEPTH_MAX {
                     return Err(element.error(Fault::TooComplex));
@@ -87,6 +88,7 @@ impl<'d> RuleReader<'d> {
                 if self.rules.len() == RULES_MAX {
                     return Err(element.error(Fault::Limit { what: "rules", max: RULES_MAX }));
                 }
+
                 if self.positions.insert(name, self.rules.len() as u16).is_some() {
                     return duplicate(name);
                 }
@@ -157,6 +159,7 @@ impl<'d> RuleReader<'d> {
         let leaf = |matcher, attributes: &[&str]| {
             element.allow(attributes).and_then(|()| element.ensure_leaf()).map(|()| matcher)
         };
+
         let matcher = match (element.name(), element.get("by-ref")) {
             ("start", _) => leaf(Matcher::Start, &[])?,
             ("end", _) => leaf(Matcher::End, &[])?,
@@ -181,6 +184,7 @@ impl<'d> RuleReader<'d> {
             _ => Matcher::Class(self.class(element)?),
         };
         self.spend(element, 1)?;
+
         let Some(text) = element.get("count") else { return Ok(matcher) };
         let (min, max) = count(text).ok_or_else(|| element.error(Fault::Count(excerpt(text))))?;
         Ok(Matcher::Repeat { inner: Box::new(matcher), min, max })

@@ -22,6 +22,7 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
     if root.name() != "lgr" {
         return Err(root.error(Fault::NotLgr));
     }
+
     let mut data = None;
     let mut rules = None;
     for child in root.children() {
@@ -35,6 +36,7 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
             return Err(child.error(Fault::Duplicate(format!("<{}>", child.name()))));
         }
     }
+
     let data = data.ok_or_else(|| root.error(Fault::Empty))?;
     let mut reader = RuleReader::new(repertoire::tags(data)?);
     rules.into_iter().flat_map(Element::children).try_for_each(|element| reader.read(element))?;
@@ -69,6 +71,7 @@ fn ensure_bounded(text: &str) -> Result<(), ReadError> {
             Ok(_) => continue,
             Err(syntax) => return error(Fault::Xml(excerpt(&syntax.to_string()))),
         }
+
         let tag = text.get(start..reader.buffer_position() as usize).unwrap_or_default();
         let limits = [
             ("nested elements", depth, DEPTH_MAX),

@@ -74,6 +74,7 @@ impl PublicKey {
         let primary = &self.0.primary_key;
         let details = &self.0.details;
         let unusable = || OpenPgpError::Unusable { fingerprint: self.fingerprint(), purpose };
+
         let certifications = details.users.iter().flat_map(|user| {
             let is_own =
                 move |it: &&Signature| it.verify_certification(primary, Tag::UserId, &user.id).is_ok();
@@ -89,6 +90,7 @@ impl PublicKey {
         {
             return Err(unusable());
         }
+
         let usable =
             self.subkeys().filter(|(subkey, it)| has_flags(&it.key_flags()) && !has_expired(*subkey, it));
         match usable.max_by_key(|(subkey, _)| subkey.created_at().as_secs()) {

@@ -37,11 +37,13 @@ pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, ParseAmountError> 
     let error = |cause| ParseAmountError { text: text.to_owned(), cause };
     let plain: String = trim(text).chars().map(ascii).collect();
     let (is_negative, number) = signed(&plain);
+
     if let Some((mantissa, exponent)) = number.split_once(['E', 'e']) {
         let plain =
             without_exponent(mantissa, exponent, places).ok_or_else(|| error(Cause::Rounded { places }))?;
         return parse_amount(&plain, decimals).map(|units| if is_negative { -units } else { units });
     }
+
     let (whole, point, fraction) = match number.rfind(['.', ',']).map(|at| number.split_at(at)) {
         // a mark that comes twice stands between thousands
         Some((whole, rest)) if !whole.contains(&rest[..1]) => (whole, &rest[..1], &rest[1..]),
@@ -49,11 +51,13 @@ pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, ParseAmountError> 
     };
     let digits = ungrouped(whole).filter(|_| is_digits(fraction) || point.is_empty() && !whole.is_empty());
     let digits = digits.ok_or_else(|| error(Cause::Invalid { places }))?;
+
     let can_be_thousands = fraction.len() == 3 && (1..=3).contains(&whole.len()) && !whole.starts_with('0');
     let is_usual_form = places == 3 && point == ".";
     if can_be_thousands && !is_usual_form {
         return Err(error(Cause::Ambiguous { point: point.to_owned(), places }));
     }
+
     let fraction = fraction.trim_end_matches('0');
     if fraction.len() > places {
         return Err(error(Cause::TooManyDecimals { places }));

@@ -99,6 +99,7 @@ impl<W: Write> CsvWriter<W> {
         if cells.len() != self.columns.len() {
             return Err(io::Error::other("a row has another number of cells than the header"));
         }
+
         let is_empty = cells.iter().all(|cell| cell.text().is_empty());
         let mut line = String::new();
         let mut escaped = Vec::new();
@@ -108,6 +109,7 @@ impl<W: Write> CsvWriter<W> {
             if is_escaped {
                 escaped.push(name.as_str());
             }
+
             // the reader removes one apostrophe from an escaped cell, and skips a line that begins with #
             let is_comment = line.is_empty() && text.starts_with('#');
             if is_escaped && (cell.is_formula() || text.starts_with('\'') || is_comment) {
@@ -117,6 +119,7 @@ impl<W: Write> CsvWriter<W> {
             }
             line.push(',');
         }
+
         writeln!(self.out, "{line}{}", quote(&escaped.join("/")))
     }
 

@@ -42,10 +42,12 @@ pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Opt
             break;
         }
     }
+
     let Some((line, byte)) = seen.first_invalid else { return Ok((UTF_8, None)) };
     if seen.is_refused() {
         return Err(Error::fatal(line, format!("this line is not in UTF-8: {REMEDY}")));
     }
+
     let byte = [byte];
     let (example, _) = WINDOWS_1252.decode_without_bom_handling(&byte);
     let message = format!(

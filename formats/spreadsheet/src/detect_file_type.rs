@@ -46,6 +46,7 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
     let start = &start[..start.len().min(detect_encoding::START_BYTES)];
     let has = |part: &[u8]| start.windows(part.len()).any(|window| window == part);
     let has_at = |at: usize, part: &[u8]| start.get(at..).is_some_and(|rest| rest.starts_with(part));
+
     if let Some((_, kind)) = SIGNATURES.iter().find(|(signature, _)| start.starts_with(signature)) {
         return Some(*kind);
     }
@@ -64,6 +65,7 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
     if has_at(257, b"ustar\0") || has_at(257, b"ustar  \0") {
         return Some(FileKind::Tar);
     }
+
     let (text, _, _) = detect_encoding::from_prefix(start).unwrap_or(encoding_rs::UTF_8).decode(start);
     let text = text.trim_start();
     let first_line = text.split(['\n', '\r']).next().unwrap_or_default();
@@ -72,6 +74,7 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
         let is_pgp = matches!(start.first(), Some(0x84 | 0x85 | 0x8c | 0xc1 | 0xc3));
         return Some(if is_pgp { FileKind::Pgp } else { FileKind::Binary });
     }
+
     markup(&text.to_ascii_lowercase())
 }
 

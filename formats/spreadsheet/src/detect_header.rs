@@ -58,10 +58,12 @@ pub(crate) fn find(
             && !(layout.has_comments && is_comment(text.trim_start_matches('"')))
     };
     let mut sample = lines.peek(SAMPLE_LINES, has_content)?;
+
     let mut consumed = 0;
     if let Some(separator) = sample.first().and_then(|line| declared(&line.text)) {
         (separators, consumed) = (vec![separator], sample.remove(0).number);
     }
+
     let format = match best(&sample, &separators, layout) {
         Some(header) => {
             consumed = sample[header.index].number;
@@ -79,6 +81,7 @@ pub(crate) fn find(
             return Err(Error::fatal(sample[0].number, message));
         }
     };
+
     lines.skip_through(consumed);
     Ok(format)
 }
@@ -156,6 +159,7 @@ fn skip_titles(
     notices: &mut Vec<TableNotice>,
 ) -> Result<(), Error> {
     let (Some(first), Some(last)) = (titles.first(), titles.last()) else { return Ok(()) };
+
     // details of an export come as a key and a value, with an empty line below them
     let min = match (layout.is_header_optional, last.number + 1 == header_line) {
         (true, true) => layout.required().max(2),
@@ -168,6 +172,7 @@ fn skip_titles(
             format!("this row stands above the header in line {header_line}: move it below, or remove it");
         return Err(Error::fatal(line.number, message));
     }
+
     let count = if titles.len() == 1 { "1 line".to_owned() } else { format!("{} lines", titles.len()) };
     let text = quoted(first.text.trim_matches(|c| c == header.separator || c == '"'));
     notices.push(TableNotice::at(
@@ -204,11 +209,13 @@ fn with_header(
         unknown.extend((slot == ColumnSlot::Ignored).then_some(cell.as_str()));
         slots.push(slot);
     }
+
     for (names, reason) in &layout.refused {
         if let Some(cell) = unknown.iter().find(|cell| names.iter().any(|name| same_word(name, cell))) {
             return Err(Error::fatal(line, format!("the column {} {reason}", quoted(cell))));
         }
     }
+
     while slots.pop_if(|slot| *slot == ColumnSlot::Unnamed).is_some() {}
     let missing = header.missing(layout);
     let names = listed(unknown.iter().copied());
@@ -225,6 +232,7 @@ fn with_header(
         let missing = listed(missing.into_iter());
         return Err(Error::fatal(line, format!("the header lacks the {noun} {missing}: add it{remedy}")));
     }
+
     if !unknown.is_empty() {
         notices.push(TableNotice::at(
             line,
@@ -232,6 +240,7 @@ fn with_header(
             format!("the {} {names}", columns(unknown.len())),
         ));
     }
+
     Ok(RowFormat { separator: header.separator, slots, header: Some(header.cells), line })
 }
 

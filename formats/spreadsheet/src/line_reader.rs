@@ -88,6 +88,7 @@ impl<'a> Lines<'a> {
                 let message = format!("the line is longer than {limit} MiB: check that this file is a table");
                 return Err(Error::fatal(number, message));
             }
+
             match (&rest[searched..], &self.state) {
                 ([b'\n', ..], _) => break (searched, "\n"),
                 ([b'\r', b'\n', ..], _) => break (searched, "\r\n"),
@@ -101,6 +102,7 @@ impl<'a> Lines<'a> {
                 }
             }
         };
+
         let text = self.text[self.at..self.at + length].to_owned();
         self.at += length + ending.len();
         self.count = number;

@@ -79,9 +79,11 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
     } else if let Some(bare) = ["utc", "gmt", "z"].iter().find_map(|zone| text.strip_suffix(zone)) {
         day = bare.to_owned();
     }
+
     let (year, month, day) = date(&day)?;
     let end = rest.find(|c: char| !c.is_ascii_digit() && !matches!(c, ':' | '.' | ',')).unwrap_or(rest.len());
     let (mut hour, minute, second, nanosecond) = clock(&rest[..end]).ok_or(Cause::Invalid)?;
+
     let mut zone = rest[end..].trim();
     for (word, added) in [("am", 0), ("a.m.", 0), ("pm", 12), ("p.m.", 12)] {
         if let Some(after) = zone.strip_prefix(word) {
@@ -91,6 +93,7 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
             (hour, zone) = (hour % 12 + added, after.trim());
         }
     }
+
     let civil =
         DateTime::new(year, month, day, hour, minute, second, nanosecond).map_err(|_| Cause::Impossible)?;
     offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::Impossible)
@@ -113,6 +116,7 @@ fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
     let is_filler = |word: &str| matches!(word, "" | "at" | "of") || name_index(&WEEKDAYS, word).is_some();
     let words: Vec<&str> = text.split(['-', '/', '.', ' ', ',']).filter(|word| !is_filler(word)).collect();
     let is_name = |word: &str| name_index(&MONTHS, word).is_some();
+
     let (year, month, day) = match words[..] {
         [all] if all.len() == 8 && is_digits(all) => (&all[..4], &all[4..6], &all[6..]),
         [_] | [_, _] if words.iter().all(|word| is_digits(word)) && !text.contains(['-', '/']) => {
@@ -132,6 +136,7 @@ fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
         }
         _ => return Err(Cause::Invalid),
     };
+
     let month = name_index(&MONTHS, month).map(|index| index as i8 + 1).or_else(|| number(month));
     let day = ["st", "nd", "rd", "th"].iter().find_map(|ending| day.strip_suffix(ending)).unwrap_or(day);
     let year = number(year).filter(|_| year.len() == 4);
@@ -168,6 +173,7 @@ fn offset(text: &str) -> Option<Offset> {
         }
         _ => text,
     };
+
     let rest = ["(utc)", "utc", "gmt", "ut", "z"]
         .iter()
         .find_map(|name| text.strip_prefix(name))
@@ -176,12 +182,14 @@ fn offset(text: &str) -> Option<Offset> {
     if rest.is_empty() {
         return Some(Offset::UTC);
     }
+
     let digits = rest.strip_prefix(['+', '-'])?;
     let (hours, minutes) = match digits.split_once(':') {
         Some(parts) => parts,
         None if digits.len() == 4 => digits.split_at_checked(2)?,
         None => (digits, "0"),
     };
+
     let hours = number::<u8>(hours).filter(|n| *n < 24)?;
     let minutes = number::<u8>(minutes).filter(|n| *n < 60)?;
     let seconds = (i32::from(hours) * 60 + i32::from(minutes)) * 60;

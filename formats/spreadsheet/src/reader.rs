@@ -163,12 +163,14 @@ impl<'a> TableReader<'a> {
         if self.is_skipped(&record, &escaped) {
             return Ok(None);
         }
+
         let may_be_comment = self.layout.has_comments && !self.is_sheet && escaped.is_empty();
         if may_be_comment && !record.quoted[0] && is_comment(&record.cells[0]) {
             let message =
                 "the # can begin a comment or a value here: remove the line, or put quotes around the value";
             return Err(Error::in_row(line, message));
         }
+
         let is_literal = |at: usize, header: &[String]| {
             header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
         };
@@ -180,6 +182,7 @@ impl<'a> TableReader<'a> {
             self.note(line, Recurring::MultilineValue);
         }
         self.check_width(&mut record)?;
+
         let mut values = vec![Value::default(); self.names.len()];
         let mut ignored = Vec::new();
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
@@ -205,6 +208,7 @@ impl<'a> TableReader<'a> {
                 ColumnSlot::Escaped => {}
             }
         }
+
         Ok(Some(TableRow { line, names: self.names.clone(), values, ignored }))
     }
 
@@ -245,6 +249,7 @@ impl<'a> TableReader<'a> {
         let separator = self.format.separator;
         let named = self.header().len();
         let takes_rest = self.layout.last_takes_rest && last.is_some_and(|last| last + 1 == self.names.len());
+
         let mismatch = |expected: String, has_more: bool| {
             let remedy = match has_more {
                 true => format!(
@@ -255,6 +260,7 @@ impl<'a> TableReader<'a> {
             let count = if count == 1 { "1 cell".to_owned() } else { format!("{count} cells") };
             Err(Error::in_row(line, format!("the row has {count}, and {expected}: {remedy}")))
         };
+
         if used > width && takes_rest && !self.is_sheet && !record.quoted[width - 1..used].contains(&true) {
             record.cells[width - 1] = record.cells[width - 1..used].join(&separator.to_string());
         } else if used > width && named == 0 {
@@ -262,6 +268,7 @@ impl<'a> TableReader<'a> {
         } else if used > width || count < width && !self.allows_short_rows() {
             return mismatch(format!("the header has {width}"), used > width);
         }
+
         // Empty cells beyond the header are harmless if all rows have them, or if the last column can't be empty.
         let ends_required = last.is_some_and(|last| self.layout.columns[last].is_required);
         if named > 0 && !self.is_sheet && !takes_rest && !ends_required {
@@ -277,6 +284,7 @@ impl<'a> TableReader<'a> {
                 self.note(line, Recurring::ExtraCells);
             }
         }
+
         Ok(())
     }
 

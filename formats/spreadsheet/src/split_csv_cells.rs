@@ -102,6 +102,7 @@ fn split(
     let padding = |text: &str| {
         text.len() - text.trim_start_matches(|c| is_lenient && c != separator && is_padding(c)).len()
     };
+
     let mut at = 0;
     let mut bytes = line.text.len();
     loop {
@@ -123,6 +124,7 @@ fn split(
                     return Err(unclosed());
                 }
             }
+
             at += padding(&line.text[at..]);
             if at < line.text.len() && !line.text[at..].starts_with(separator) {
                 let mismatch = Error::in_row(opened, format!("the quotes don't match: {QUOTING}"));
@@ -133,6 +135,7 @@ fn split(
             cell += &line.text[at..end];
             at = end;
         }
+
         record.cells.push(cell);
         record.quoted.push(is_quoted);
         if at == line.text.len() {

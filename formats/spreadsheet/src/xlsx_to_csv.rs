@@ -99,6 +99,7 @@ fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -
         if value.is_empty() {
             continue;
         }
+
         if row >= ROWS_MAX || last.is_some_and(|last| last >= (row, column)) {
             return Err(damaged("its cells are out of order"));
         }
@@ -107,6 +108,7 @@ fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -
                 format!("the sheet {} has more than {COLUMNS_MAX} columns: remove some", quoted(name));
             return Err(Error::fatal(u64::from(row) + 1, message));
         }
+
         let (last_row, last_column) = last.unwrap_or((0, 0));
         text += &"\n".repeat((row - last_row) as usize);
         let skipped = if row == last_row { column - last_column } else { column };
@@ -152,6 +154,7 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
     if sheets.len() <= 1 {
         return Ok((sheets.pop().map(|sheet| sheet.text).unwrap_or_default(), Vec::new()));
     }
+
     let is_named = |sheet: &Sheet| layout.sheet.as_ref().is_some_and(|name| same_word(name, &sheet.name));
     let has_header = |sheet: &Sheet| {
         let shape = detect_header::find(&mut Lines::from_sheet(sheet.text.clone()), layout, &mut Vec::new());
@@ -161,6 +164,7 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
     let passing =
         |test: &dyn Fn(&Sheet) -> bool| Vec::from_iter((0..sheets.len()).filter(|at| test(&sheets[*at])));
     let found = tests.into_iter().map(passing).find(|found| !found.is_empty()).unwrap_or_default();
+
     let names = |sheets: &[Sheet]| listed(sheets.iter().map(|sheet| sheet.name.as_str()));
     let [at] = found[..] else {
         let remedy = match &layout.sheet {
@@ -169,6 +173,7 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
         };
         return Err(Error::in_file(format!("the workbook has the sheets {}: {remedy}", names(&sheets))));
     };
+
     let sheet = sheets.remove(at);
     let message = format!("read the sheet {}, and ignored {}", quoted(&sheet.name), names(&sheets));
     Ok((sheet.text, vec![TableNotice { line: None, effect: NoticeEffect::Assumed, subject: message }]))

@@ -39,6 +39,7 @@ impl BackupService {
         if self.state().running {
             return Ok(());
         }
+
         let location = self.location_with_progress(progress).await?;
         *newest = BackupCatalog::load(location.clone()).await?.backups.last().map(BackupManifest::at);
         if let Some(at) = *newest {
@@ -48,7 +49,10 @@ impl BackupService {
             // The backups may be those of a version without markers.
             return Ok(self.write_marker(&location).await.inspect_err(|_| *newest = None)?);
         }
+
         let Some(running) = self.try_start() else { return Ok(()) };
+
+        // Read the count first: this backup may not cover a gap that appears while it runs.
         let gaps = self.state().gaps;
         let at = running.create(&location).await?.at();
         self.state().gaps_covered = gaps;

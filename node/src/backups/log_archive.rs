@@ -53,11 +53,13 @@ impl BackupService {
                     ArchiveCursor { location, archive, term: status.term, lagging: BTreeSet::new() }
                 }
             };
+
         let is_behind =
             |id: &u64| *id != status.id && status.matched.get(id).copied().unwrap_or(0) < status.purged;
         let lagging: BTreeSet<u64> = status.members.keys().copied().filter(is_behind).collect();
         // A peer that got a snapshot lacks the entries before it. If it became the leader, it could not archive them.
         let may_wait = were_lagging.is_subset(&lagging);
+
         let StateHeader { index: end, state_time, .. } = *self.cluster.store().view().header();
         while archive.next() <= end {
             let cluster = self.cluster.clone();
@@ -68,6 +70,7 @@ impl BackupService {
             let Some((first, _)) = entries.first() else {
                 return Err(BackupServiceError::Purged(next));
             };
+
             if *first != next {
                 tracing::error!(
                     from = next,
@@ -77,12 +80,14 @@ impl BackupService {
                 self.state().gaps += 1;
                 archive = LogArchiver::begin(&location, status.id, *first);
             }
+
             let is_all = entries.last().is_some_and(|(last, _)| *last >= end);
             if may_wait && is_all && archive.can_wait(&entries) {
                 break;
             }
             archive.append(&entries).await?;
         }
+
         self.metrics.set_backup_time("log", Timestamp(state_time));
         Ok(ArchiveCursor { location, archive, term, lagging })
     }
@@ -112,6 +117,7 @@ impl BackupService {
                     store.applied().saturating_sub(LOOKBACK_ENTRIES).min(needed.unwrap_or(u64::MAX)),
                 );
                 let first = self.cluster.read_entries(start, 0)?.first().map_or(start, |(first, _)| *first);
+
                 self.state().gaps += u64::from(needed.is_some_and(|needed| needed < first));
                 Ok(LogArchiver::begin(location, node, first))
             }

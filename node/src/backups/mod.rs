@@ -120,6 +120,7 @@ impl BackupService {
             metrics: jobs.metrics.clone(),
             state: Mutex::default(),
         });
+
         if let Some(config) = &file.backup {
             jobs.metrics.set_backup_interval(config.every_h);
             let every = Duration::from_secs(config.log_every_s.into());
@@ -136,6 +137,7 @@ impl BackupService {
             );
             tasks.spawn(backups.clone().prune(register_job(jobs, "backup-prune", slow), config.keep_days));
         }
+
         backups
     }
 

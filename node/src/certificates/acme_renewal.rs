@@ -54,6 +54,7 @@ impl Certificates {
         let Some((client, config)) = client(file, node)?.map(Arc::new).zip(file.acme.as_ref()) else {
             return Ok(());
         };
+
         for (service, certificate) in &self.0 {
             let CertificateSource::Acme(names) = &certificate.source else { continue };
             let path = acme_file(file, node, *service);
@@ -65,6 +66,7 @@ impl Certificates {
                 node,
                 partitions: partitions.clone(),
             };
+
             let job = jobs.register(&format!("acme-{service}"), SPEC);
             let mut shutdown = shutdown.clone();
             tasks.spawn(async move {

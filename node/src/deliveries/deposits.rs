@@ -136,18 +136,21 @@ impl Depositor {
             DeliveryId { period: id.kind.period_at(&destination, id.period.plus_ms(-1)), ..id.clone() };
         let Destination { endpoint: Endpoint::Sftp(sftp), .. } = destination else { return Ok(()) };
         let server = Server { sftp: *sftp, credentials };
+
         // a failover just before midnight may have left it half renamed
         if let Some(record) = self.load(&previous)?.filter(|record| record.state == DeliveryState::Staged)
             && let Err(error) = self.publish(&previous, &record, &server).await
         {
             tracing::warn!(id = %previous, %error, "an earlier deposit could not be completed");
         }
+
         for _ in 0..STEPS_MAX {
             self.progress.report();
             let record = self.load(id)?.unwrap_or_default();
             let is_current =
                 |it: &Spooled| it.attempt == record.attempt && it.packed_for == server.packed_for();
             self.spooled.retain(|spooled| spooled.id != *id || is_current(spooled));
+
             let revision = match (record.state, self.spooled.iter().find(|spooled| spooled.id == *id)) {
                 (DeliveryState::Delivered | DeliveryState::Rejected, _) => return Ok(()),
                 (DeliveryState::Staged, _) => {
@@ -157,12 +160,14 @@ impl Depositor {
                 (_, Some(spooled)) => self.upload(spooled, &server).await?,
                 (_, None) => Some(record.revision),
             };
+
             if let Some(revision) = revision
                 && !self.start(id, record.attempt, revision, &server).await?
             {
                 return Ok(());
             }
         }
+
         Err(DeliveryError::Unsettled)
     }
 
@@ -183,12 +188,14 @@ impl Depositor {
         if !open_deposits(&current)?.contains(id) {
             return Ok(false);
         }
+
         let now = Timestamp(current.header().state_time);
         let kept = cluster.midnight().get().filter(|(at, view)| {
             let has_tld = matches!(registry::tld::by_name(view, &id.tld), Ok(Some(_)));
             *at == id.period && has_tld && !self.invalid.contains(id)
         });
         let (watermark, view) = kept.unwrap_or((now, current));
+
         let packing = Packing {
             recipient: PublicKey::parse(server.sftp.recipient_key.as_bytes())?,
             signer: SecretKey::parse(server.credentials.signing_key.expose().as_bytes(), "")?,
@@ -196,9 +203,13 @@ impl Depositor {
             parts_max: PARTS_MAX,
             armors_signatures: server.sftp.armors_signatures,
         };
+
         self.jobs.record(id, attempt, DeliveryStep::Start { revision, watermark }).await?;
         tracing::info!(%id, revision, %watermark, "writing a deposit");
+
         let folder = WorkFolder::create(&self.folder)?;
+
+        // The thread has only a weak reference, which tells it to stop once this function has returned.
         let is_wanted = Arc::new(());
         let order = DepositOrder {
             id: id.clone(),
@@ -213,6 +224,8 @@ impl Depositor {
             progress: self.progress.clone(),
             is_wanted: Arc::downgrade(&is_wanted),
         };
+
+        // Packing lowers the priority of its thread for good, so it can't use the shared pool.
         let (done, packed) = tokio::sync::oneshot::channel();
         std::thread::Builder::new().name("deposit".into()).spawn(move || drop(done.send(order.pack())))?;
         let packed = async { packed.await.map_err(|_| io::Error::other("its thread panicked"))? };
@@ -220,6 +233,7 @@ impl Depositor {
         if matches!(deposit, Err(DeliveryError::Invalid(_))) && !self.invalid.contains(id) {
             self.invalid.push(id.clone());
         }
+
         let attempt = attempt.saturating_add(1);
         let packed_for = server.packed_for();
         self.spooled.push(Spooled { id: id.clone(), attempt, packed_for, folder, deposit: deposit? });

@@ -64,6 +64,7 @@ impl DepositOrder {
     pub fn pack(mut self) -> Result<PackedDeposit, DeliveryError> {
         // on Linux this affects only the calling thread and those that it starts
         let _ = rustix::process::nice(NICENESS);
+
         self.view = delivery::settled(&self.view, self.watermark)?;
         let id = &self.id;
         let is_thin = self.id.kind == DeliveryKind::Brda;
@@ -77,6 +78,7 @@ impl DepositOrder {
             scope,
             &services,
         )?;
+
         let name = DepositName {
             tld: id.tld.to_string(),
             date: self.watermark.date(),
@@ -84,6 +86,9 @@ impl DepositOrder {
             part: 1,
             revision: self.revision.into(),
         };
+
+        // The XML is streamed twice and never stored. The first pass verifies it and measures its size, which the
+        // second needs before it can pack it.
         let expected = self.expectations(&tld.policy, &header);
         let (verified, verdict) = self.pass(&header, scope, |xml| {
             let input = DepositInput::Stream(Box::new(xml.try_clone()?), Path::new("deposit.xml"));
@@ -98,6 +103,7 @@ impl DepositOrder {
         if !findings(true).is_empty() {
             return Err(DeliveryError::Invalid(findings(true).join("; ")));
         }
+
         let modified_s = u64::try_from(self.watermark.0 / 1000).unwrap_or_default();
         let (encrypted, files) = self.pass(&header, scope, |xml| {
             Ok(self.packing.pack(
@@ -106,9 +112,12 @@ impl DepositOrder {
                 XmlStream { content: xml, bytes: verified.bytes, modified_s },
             )?)
         })?;
+
+        // The verdict only holds if both passes saw the same bytes.
         if encrypted != verified {
             return Err(DeliveryError::Changed);
         }
+
         let report =
             if is_thin { String::new() } else { header.report(&verified.counts, RecordTime(self.now.0)) };
         let warnings = if tld.policy.icann { findings(false) } else { Vec::new() };
@@ -148,6 +157,7 @@ impl DepositOrder {
             progress: self.progress.clone(),
             is_wanted: self.is_wanted.clone(),
         };
+
         let repository =
             tld::repository_settings::load(&self.view).map_err(crate::jobs::JobError::from)?.name;
         let view = &self.view;
@@ -159,6 +169,7 @@ impl DepositOrder {
             drop(reader);
             (writer.join(), result)
         });
+
         // if the reader failed, the writer only saw a closed pipe
         let result = result?;
         let counts = counts.map_err(|_| io::Error::other("the export panicked"))??;

@@ -53,11 +53,13 @@ impl Jobs {
             id.load(&view)?.zip(tld::by_name(&view, &id.tld)?)
         };
         let Some((record, tld)) = found else { return Ok(()) };
+
         let (kind, name) = match id.kind {
             DeliveryKind::TransactionsReport => (ReportKind::Transactions, id.kind.period_name(id.period)),
             DeliveryKind::ActivityReport => (ReportKind::Activity, id.kind.period_name(id.period)),
             _ => (ReportKind::Deposit, id.deposit_id(tld.id)),
         };
+
         let client = match client {
             Some(client) => client,
             None => {
@@ -66,12 +68,14 @@ impl Jobs {
                 client.insert(IcannApi::new()?)
             }
         };
+
         let url = api.url.as_str();
         let user = api.user.as_str();
         let password = credentials.password.expose();
         let report =
             Report { url, user, password, kind, tld: id.tld.as_str(), id: &name, body: &record.body };
         let result = client.send(&report).await?;
+
         let code = Some(result.code);
         let message = DeliveryStep::kept_text(&result.message);
         let step = match result.is_accepted() {

@@ -52,6 +52,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
             }),
         };
         let reply = seeder.execute(Command::DomainCaseOpen(Box::new(open)), by).await?;
+
         if let (Reply::CaseOpened { number }, Category::Spam) = (reply, category) {
             let close = DomainCaseAct {
                 number,
@@ -61,6 +62,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
             seeder.execute(Command::DomainCaseAct(Box::new(close)), colleague.clone()).await?;
         }
     }
+
     lock(seeder, colleague).await
 }
 

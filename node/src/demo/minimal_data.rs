@@ -138,6 +138,7 @@ pub fn registrar(
     let fresh = (random(), random());
     let secret = format!("{handle}-secret");
     let password = password_hash::seal(seeder.keys(), &seeder.repository.name, handle, fresh, &secret)?;
+
     let profile = RegistrarProfile {
         name,
         iana_id,
@@ -157,6 +158,7 @@ pub fn registrar(
         fax: None,
         email: Some(format!("info@{handle}.example")),
     };
+
     Ok(Command::RegistrarCreate(Box::new(RegistrarCreate {
         handle: handle.into(),
         profile,

@@ -94,11 +94,13 @@ async fn fill(
     let repository = repository_settings::load(&view).map_err(|_| JobError::NoRepository)?;
     let has_history = registry_clock::is_in_past() && registry::tld::all(&view)?.is_empty();
     drop(view);
+
     let seeder = Seeder { jobs, repository };
     let result =
         if has_history { year_of_history::play(&seeder, command_log, progress).await } else { Ok(()) };
     registry_clock::return_to_present();
     result?;
+
     minimal_data::create_base(&seeder).await?;
     if has_history {
         pending_work::fill(&seeder).await?;
@@ -107,6 +109,7 @@ async fn fill(
         jobs.count_journal(Some(progress)).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
+
     minimal_data::create_domain(&seeder).await
 }
 

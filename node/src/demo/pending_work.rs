@@ -32,12 +32,14 @@ const REQUESTS: [(&str, &str, &str, usize); 2] = [
 pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let colleague =
         |reason: &str| Actor::Operator { who: Staff::User("colleague".into()), reason: reason.into() };
+
     let credit =
         ManualEntry { registrar: "tulip".into(), money: tlds_and_registrars::euros(15_000), corrects: None };
     let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
     seeder
         .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))
         .await?;
+
     let draft = DraftSave {
         based_on: None,
         tld: "demo".into(),
@@ -45,6 +47,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         keys: vec![DraftKey { key: "redemption_days".into(), was: "30".into(), value: "40".into() }],
     };
     seeder.execute(Command::DraftSave(Box::new(draft)), colleague("")).await?;
+
     let owner = UserAdd {
         name: "tulip-owner".into(),
         role: Role::Owner,
@@ -58,12 +61,15 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let invite = UserInvite { name: owner.name.clone(), add: Some(owner), email: None };
     let staff = Actor::Operator { who: Staff::User("staff".into()), reason: "Their first user".into() };
     seeder.execute(Command::UserInvite(Box::new(invite)), staff).await?;
+
     let retention =
         RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };
     let settings = RepositorySettings { retention, ..repository_settings::load(&seeder.view())?.settings };
     seeder.execute(Command::SettingsSet(Box::new(SettingsSet { settings })), Actor::System).await?;
+
     report_delegations(seeder).await?;
     add_icann_account(seeder).await?;
+
     for (name, email, reason, domain) in REQUESTS {
         let name = name.into();
         let email = email.into();

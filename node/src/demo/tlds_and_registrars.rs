@@ -67,12 +67,14 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
             })
         }));
     }
+
     commands.extend(PREMIUM.map(|label| {
         let tld = "demo".into();
         let label = label.into();
         let class = Some("gold".into());
         Command::SetPremiumClass(SetPremiumClass { tld, label, class })
     }));
+
     let (name, secret) = ZONE_TRANSFER_KEY;
     let secret = Some(zone::seal_secret(seeder.keys(), &seeder.repository.name, name, random(), secret)?);
     commands.push(Command::ProviderSet(ProviderSet {
@@ -82,11 +84,13 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
         ..ProviderSet::default()
     }));
     seeder.execute_all(commands).await?;
+
     let mut actors = Vec::new();
     for (number, (handle, name)) in (1..).zip(REGISTRARS) {
         seeder.execute_all(accredit(seeder, number, handle, name)?).await?;
         actors.extend(registrar::by_handle(&seeder.view(), handle)?.map(|(id, _)| Actor::Registrar(id)));
     }
+
     let owner = minimal_data::user(seeder, MAIN_USER, Some(MAIN_REGISTRAR))?;
     seeder.execute(owner, Actor::System).await?;
     Ok(actors)

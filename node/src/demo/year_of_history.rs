@@ -79,6 +79,7 @@ pub async fn play(
         usage: BTreeMap::new(),
         records: Vec::new(),
     };
+
     let present = history.present;
     let mut days_ago = registry_clock::HISTORY_DAYS;
     while days_ago > 0 {
@@ -88,6 +89,7 @@ pub async fn play(
         history.step(days_ago, days).await?;
         progress.report();
     }
+
     registry_clock::return_to_present();
     history.finish(log).await
 }
@@ -97,10 +99,12 @@ impl History<'_> {
         let seeder = self.seeder;
         let known = self.domains.len();
         let now = seeder.jobs.cluster.now();
+
         // The first tick also brings state time, which the billing goes by, to this day.
         let tick = Command::Tick { limit: scheduler::TICK_MAX };
         while let Reply::Ticked { more: true, .. } = seeder.execute(tick.clone(), Actor::System).await? {}
         self.bill(now).await?;
+
         let mut orders = std::mem::take(&mut self.next_step);
         self.busy = self.transfers.iter().map(|(name, ..)| name.clone()).collect();
         self.request_transfers(&mut orders);
@@ -108,10 +112,13 @@ impl History<'_> {
             self.register(now.plus_ms((days_ago - day) * DAY_MS), day, &mut orders)?;
             self.manage(known, day, &mut orders)?;
         }
+
+        // Only the deliberately invalid command that is added after this may be refused.
         let must_succeed = orders.len();
         if days_ago < DAILY_DAYS {
             orders.push(self.mistake(known, days_ago));
         }
+
         let results = join_all(orders.iter().map(|(registrar, command)| {
             let actor = self.actors[*registrar].clone();
             let svtrid = seeder.jobs.svtrids.next();
@@ -122,6 +129,7 @@ impl History<'_> {
             }
         }))
         .await;
+
         for (index, (order, result)) in orders.iter().zip(results).enumerate() {
             match result? {
                 (Outcome::Refused(refusal), ..) if index < must_succeed => {
@@ -145,6 +153,7 @@ impl History<'_> {
         // 1 January 1970 was a Thursday
         let is_weekend = (daily_usage_counts::day_of(at) + 3) % 7 > 4;
         let growth = ((registry_clock::HISTORY_DAYS - days_ago) / 100) as usize;
+
         for _ in 0..if is_weekend { 1 + self.below(3) } else { 5 + growth + self.below(5) } {
             self.labels += 1;
             let label = fake_names::label(self.labels);
@@ -158,6 +167,7 @@ impl History<'_> {
             orders.push((registrar, minimal_data::domain(name.clone(), hosts, None, None)));
             self.domains.push(name);
         }
+
         if (1..RISKY_DAYS).contains(&days_ago) && days_ago % 4 == 1 {
             self.labels += 1;
             self.register_in_town(
@@ -263,6 +273,7 @@ impl History<'_> {
         let arrived: Vec<_> = self.payments.extract_if(.., |(at, _)| *at <= now).collect();
         bank_statements::import(seeder, now, arrived.into_iter().map(|(_, payment)| payment).collect())
             .await?;
+
         let Some(month) = billing::next_to_close(&seeder.view())? else { return Ok(()) };
         let closings = billing::prepare_month_end(&seeder.view(), month, &ExchangeRates::new())?;
         for closing in closings {
@@ -271,6 +282,7 @@ impl History<'_> {
             for number in numbers {
                 let invoice = billing::invoice(&seeder.view(), number)?;
                 let Some(invoice) = invoice.filter(|invoice| invoice.payable > 0) else { continue };
+
                 // the smallest registrar is late, and the next one forgets the reference of its last invoice
                 let is_last = now.plus_ms(31 * DAY_MS) > self.present;
                 let days =
@@ -300,10 +312,12 @@ impl History<'_> {
             Outcome::Refused(refusal) => (refusal.code(), refusal.reason().into(), refusal.to_string()),
             other => return Err(JobError::from(other).context(command.object())),
         };
+
         let Some(registrar) = self.actors[*registrar].registrar() else { return Ok(()) };
         let day = self.usage.entry((registrar.0, daily_usage_counts::day_of(now))).or_default();
         day.commands += 1;
         day.refused += u64::from(!refusal.is_empty());
+
         if days_ago < LOGGED_DAYS {
             self.records.push(CommandRecord {
                 at: now.0,

@@ -67,6 +67,7 @@ pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSe
             });
         }
     }
+
     nodes.extend(edges.iter().map(|edge| Node {
         name: format!("node {}", edge.partitions[0].node),
         arguments: vec!["--partitions".into(), edge.path.clone().into()],

@@ -49,6 +49,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
     let (file, is_new) = prepare_data_dir::prepare(options, 1)?;
     let clusters = [vec![file.clone()], partitions::prepare_clusters(options)?].concat();
     let edges = if clusters.len() > 1 { partitions::write_files(options, &clusters)? } else { Vec::new() };
+
     let history = is_new && !options.is_minimal;
     let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
     let mode = DevMode::InProcess(settings);
@@ -63,6 +64,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
                 + &signed.unwrap_or_default()
         }
     };
+
     if history {
         say!("Creating a registry with a year of history. This takes a few seconds.");
     }
@@ -72,6 +74,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
     } else {
         say!("{}", screen());
     }
+
     if options.voters == 1 && options.edges == 0 {
         return start_and_stop::run(&file.path, 1, None, mode);
     }

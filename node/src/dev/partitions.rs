@@ -45,12 +45,14 @@ pub fn write_files(
                 tlds: existing.get(index).map_or_else(|| tlds.collect(), |section| section.tlds.clone()),
             }
         };
+
         let metrics = edge
             .addresses
             .metrics
             .map(|at| SocketAddr::new(at.ip(), at.port().saturating_add(STATUS_PORT_STEP)));
         let file =
             PartitionsFile { path, metrics, partitions: clusters.iter().enumerate().map(section).collect() };
+
         fs::write(&file.path, file.to_string())
             .map_err(|e| FatalError::with_context(file.path.display(), e))?;
         files.push(file);

@@ -36,6 +36,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         requested.repository.roid_suffix += &partition.to_string();
     }
     ensure_ports_free(&requested)?;
+
     let exists =
         requested.path.try_exists().map_err(|e| FatalError::with_context(requested.path.display(), e))?;
     if !exists {
@@ -52,12 +53,14 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         requested.write().map_err(|e| FatalError::with_context(requested.path.display(), e))?;
         return Ok((requested, true));
     }
+
     if options.clock.is_some() {
         return Err(FatalError::with_context(
             options.data_dir.display(),
             "holds a registry, which keeps its own time; start it without --clock, or name another --data-dir",
         ));
     }
+
     let mut found = ClusterFile::load(&requested.path)?;
     let roles = |file: &ClusterFile| file.nodes.values().map(|n| n.role).collect::<Vec<_>>();
     if roles(&found) != roles(&requested) {
@@ -76,6 +79,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
             ),
         ));
     }
+
     migrate_all(&found, &options.data_dir)?;
     if found
         .nodes
@@ -90,6 +94,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         found.panel_url.clone_from(&requested.panel_url);
         found.write().map_err(|e| FatalError::with_context(found.path.display(), e))?;
     }
+
     Ok((found, false))
 }
 
@@ -164,6 +169,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         let https = https(role, &addresses);
         nodes.insert(id, NodeSection { role, addresses, epp_certificate: None, epp_key: None, https });
     }
+
     Ok(ClusterFile {
         path: options.data_dir.join("cluster.toml"),
         name: CLUSTER_NAME.into(),

@@ -51,6 +51,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     let client = Client::socket(&paths::admin_socket(&options.data_dir, 1));
     let dir = std::path::absolute(options.data_dir.join("dns")).map_err(failed)?;
     let [signer, validator] = PORTS.map(|port| port.saturating_add(options.port_offset));
+
     let server =
         |port: u16, behind_signer| ProviderServer { address: format!("127.0.0.1:{port}"), behind_signer };
     let name = PROVIDER.to_owned();
@@ -61,6 +62,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     } else {
         client.call(&AddProvider { name, servers, key: None, zones: Vec::new() }).await.map_err(failed)?;
     }
+
     for _ in 0..ATTEMPTS {
         // a zone that lacks nothing is about to be published
         let zones = client.call(&ListZones {}).await.map_err(failed)?;
@@ -69,6 +71,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
         }
         tokio::time::sleep(PAUSE).await;
     }
+
     let provider = Some(PROVIDER.to_owned());
     let directory = Some(dir.display().to_string());
     let request = GenerateServerConfig { provider, directory, ..GenerateServerConfig::default() };
@@ -76,6 +79,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     for file in configs.files.iter().filter(|file| file.role != "public") {
         spawn(knot, &dir, file).map_err(failed)?;
     }
+
     for _ in 0..ATTEMPTS {
         tokio::time::sleep(PAUSE).await;
         // this makes the node check its zones now
@@ -85,6 +89,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
         let Some(anchors) = published.iter().copied().map(trust_anchor).collect::<Option<Vec<_>>>() else {
             continue;
         };
+
         let path = options.data_dir.join("dns/trust-anchors.conf");
         let zone = published.first().map_or("", |first| first.zone.as_str());
         fs::write(&path, format!("trust-anchors {{\n{}}};\n", anchors.concat())).map_err(failed)?;
@@ -96,6 +101,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
             quote(&options.data_dir)
         ));
     }
+
     Err(failed(format!("Knot has not signed them in time; its logs are in {}", dir.display())))
 }
 

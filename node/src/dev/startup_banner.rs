@@ -22,6 +22,7 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
         let dir = quote(&options.data_dir);
         lines.push(format!("Its history is incomplete. To get all of it, delete {dir} and start again."));
     }
+
     let admin = find_admin_program::admin_command().unwrap_or_else(|| {
         lines.push(format!(
             "The commands below need {}: install it beside this program",
@@ -33,6 +34,7 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     if let Some(clock) = options.clock {
         lines.push(format!("The clock is frozen at {clock}; it is moved by: {admin} clock advance 45d"));
     }
+
     let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
     if let Some(panel) = at.panel {
         let registrar = if has_history { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
@@ -43,6 +45,7 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     }
     let https = file.nodes.values().next().and_then(|node| node.https.rdap_https.first());
     lines.extend(https.map(|address| format!("The public looks up domains at https://{address}/")));
+
     lines.push("\nTry in another terminal:".into());
     let (domain, create) = match has_history {
         true => {
@@ -60,6 +63,7 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
         }
         None => lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{domain}"))),
     }
+
     lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
     lines.join("\n")
 }

@@ -110,6 +110,7 @@ impl DrillRunner {
             return Err(DrillError::Forbidden);
         }
         self.ensure_cluster_healthy().await?;
+
         let report = DrillReport {
             kind,
             began: Some(DateTime(self.cluster.now())),
@@ -125,6 +126,7 @@ impl DrillRunner {
             }
             *last = Some(report.clone());
         }
+
         tracing::warn!(%kind, "a drill begins, and is watched from here");
         self.replicate_report().await;
         tokio::spawn(self.clone().run(kind));

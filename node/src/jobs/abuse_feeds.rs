@@ -103,10 +103,12 @@ impl Jobs {
         if cases::queued(&self.cluster.store().view(), CaseQueue::Staff).nth(WAITING_MAX).is_some() {
             return Err(FeedError::QueueFull);
         }
+
         let mut response = request(config)?.send().await?;
         if response.status() != reqwest::StatusCode::OK {
             return Err(FeedError::Status(response.status().as_u16()));
         }
+
         let mut scanner = FeedScanner::new(name);
         let mut bytes = 0;
         while let Some(chunk) = response.chunk().await? {
@@ -119,6 +121,7 @@ impl Jobs {
             scanner = scan.await.map_err(JobError::from)??;
             progress.report();
         }
+
         let matches = scanner.finish(&self.cluster.store().view())??;
         tracing::info!(
             feed = name,
@@ -126,6 +129,7 @@ impl Jobs {
             new = matches.domains.len(),
             "an abuse feed was read"
         );
+
         let category = Category::parse(&config.category).unwrap_or(Category::Other);
         self.report_matches((name, category), &matches, progress).await?;
         Ok(matches.has_more)
@@ -149,6 +153,7 @@ impl Jobs {
                     Document::seal((self.key_ring.keys(), &repository), ids, &evidence)?,
                 ));
             }
+
             let report = FeedReport { feed: feed.to_owned(), category, listed };
             match self.submit(Command::FeedReport(Box::new(report)), Actor::System).await? {
                 Outcome::Done(_) => progress.report(),

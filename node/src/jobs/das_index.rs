@@ -32,6 +32,7 @@ impl Jobs {
         // A thread that misses the deadline goes on, so the next run waits for the same one.
         let mut loading = None;
         let mut last_logged = None;
+
         job.next_in(Duration::ZERO);
         loop {
             job.wait().await;
@@ -47,6 +48,7 @@ impl Jobs {
                     loading =
                         Some(tokio::task::spawn_blocking(move || store.load_fingerprints(&should_continue)));
                 }
+
                 let Some(thread) = &mut loading else { return Ok(()) };
                 let loaded = thread.await;
                 loading = None;

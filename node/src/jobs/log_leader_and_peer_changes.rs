@@ -44,12 +44,14 @@ impl Jobs {
         let mut job = self.job_registry.register("peers", SPEC);
         let mut known = PeerState::default();
         let started = Instant::now();
+
         loop {
             let work = async {
                 let status = self.cluster.status();
                 let own = status.id;
                 let now = PeerState::from_status(status, started.elapsed() >= STARTUP_GRACE);
                 self.metrics.set_leader(now.leader == Some(own));
+
                 for event in now.changes_since(&known) {
                     event.log(own);
                     if let PeerEvent::LeaderElected { leader, term } = event {
@@ -61,6 +63,7 @@ impl Jobs {
                 known = now;
                 Ok::<(), Infallible>(())
             };
+
             job.run(work).await;
             job.wait().await;
         }

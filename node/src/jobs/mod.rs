@@ -84,6 +84,7 @@ impl Jobs {
     ) {
         let operator = reseal_migrated_contacts::operator_certificate(bundle);
         tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo.clock().is_some()));
+
         // These also work on an edge, where the span names the partition in the log.
         tasks.spawn(self.clone().announce_address(file.clone()).in_current_span());
         tasks.spawn(self.clone().check_readiness().in_current_span());
@@ -92,14 +93,17 @@ impl Jobs {
         tasks.spawn(self.clone().count_domains().in_current_span());
         tasks.spawn(self.clone().maintain_das_index().in_current_span());
         tasks.spawn(self.clone().purge_log(u64::from(file.log_keep_mib) << 20).in_current_span());
+
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());
         tasks.spawn(self.clone().reencrypt());
+
         tasks.spawn(self.clone().publish_zones());
         if file.nodes[&bundle.node].role.holds_keys() {
             tasks.spawn(self.clone().watch_signed_zones());
         }
         tasks.spawn(self.clone().scan_delegations());
+
         tasks.spawn(self.clone().close_months());
         self.start_deliveries(tasks, bundle.dir.join(config::paths::DEPOSITS));
         tasks.spawn(self.clone().count_figures());
@@ -149,6 +153,7 @@ impl Jobs {
         let progress = job.progress();
         let mut bootstrapped = false;
         let mut last_progress = (self.cluster.store().applied(), Instant::now());
+
         job.next_in(Duration::ZERO);
         loop {
             job.wait().await;
@@ -156,6 +161,7 @@ impl Jobs {
             if applied != last_progress.0 {
                 last_progress = (applied, Instant::now());
             }
+
             let work = async {
                 bootstrapped = bootstrapped
                     || self.bootstrap_repository(&bootstrap.repository, frozen_clock).await
@@ -179,6 +185,7 @@ impl Jobs {
             return true;
         }
         drop(view);
+
         // the level comes first, so that a leader that dies in between leaves both steps to the next one
         let raised =
             self.submit(Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }), Actor::System).await;
@@ -186,6 +193,7 @@ impl Jobs {
             tracing::warn!(?raised, "the feature level could not be set yet");
             return false;
         }
+
         let found = RepositoryCreate {
             name: policy.name.clone(),
             roid_suffix: policy.roid_suffix.clone(),
@@ -218,6 +226,7 @@ impl Jobs {
             password: None,
             totp_secret: None,
         };
+
         // A refused command leaves no entry in the log.
         let run = |command| registry::execute(&self.cluster, command, Actor::System, self.svtrids.next());
         let mut outcome = run(Command::UserAdd(Box::new(add))).await;
@@ -226,6 +235,7 @@ impl Jobs {
             let update = UserUpdate { name, add_certificate: certificate, ..UserUpdate::default() };
             outcome = run(Command::UserUpdate(Box::new(update))).await;
         }
+
         match outcome {
             Ok(Outcome::Done(_) | Outcome::Refused(_)) => true,
             other => {

@@ -41,9 +41,11 @@ impl Jobs {
         });
         let found = found.await?;
         let (closings, waiting) = found?;
+
         if self.metrics.set_invoices_waiting(waiting) < waiting {
             tracing::warn!(waiting, "invoices need attention; `billing reconcile` with their month says why");
         }
+
         for closing in closings {
             let month = closing.month;
             match self.submit(Command::MonthClose(Box::new(closing)), Actor::System).await {

@@ -89,6 +89,7 @@ impl Jobs {
     async fn collect_counters(&self) -> Result<(), JobError> {
         let members = self.cluster.status().members;
         let pages = join_all(members.keys().map(|node| self.counters_of(*node))).await;
+
         let count = {
             let view = self.cluster.store().view();
             let now = self.cluster.now();
@@ -108,6 +109,7 @@ impl Jobs {
             }
             count
         };
+
         if count.rows.is_empty() {
             return Ok(());
         }

@@ -19,6 +19,7 @@ impl Jobs {
         let mut job = job_registry.register("readiness", SPEC);
         let mut last_progress = (cluster.store().applied(), None);
         let mut is_bootstrapped = false;
+
         loop {
             let work = async {
                 let applied = cluster.store().applied();
@@ -28,11 +29,13 @@ impl Jobs {
                 if is_bootstrapped && applied != last_progress.0 {
                     last_progress = (applied, Some(Instant::now()));
                 }
+
                 readiness.set_quorum(last_progress.1.is_some_and(|at: Instant| at.elapsed() < STALL_TIMEOUT));
                 readiness.set_disk_full(cluster.disk_is_full());
                 readiness.set_clock(cluster.clock_state());
                 Ok::<(), Infallible>(())
             };
+
             if job.run(work).await.is_none() {
                 readiness.set_quorum(false);
             }

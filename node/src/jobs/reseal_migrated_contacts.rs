@@ -20,6 +20,7 @@ impl Jobs {
         if self.key_ring.keys().epoch_count() == 0 {
             return Ok(());
         }
+
         let mut newest = ContactId::MAX;
         loop {
             let store = self.cluster.store().clone();
@@ -33,6 +34,7 @@ impl Jobs {
                     .transpose()
                     .map(Some)
             });
+
             match next.await.map_err(|e| FatalError::with_context("sealing the migrated contacts", e))? {
                 Ok(None) => return Ok(()),
                 Ok(Some(Some(reseal))) => {
@@ -46,6 +48,7 @@ impl Jobs {
                 Err(RuleError::Storage(error)) => return Err(error.into()),
                 Ok(Some(None)) | Err(_) => {}
             }
+
             tokio::time::sleep(PAUSE).await;
         }
     }

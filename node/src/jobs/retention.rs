@@ -37,11 +37,13 @@ impl Jobs {
             let view = self.cluster.store().view();
             (day_of(view::state_time(&view)), RetentionSettings::load(&view)?)
         };
+
         let mut cursor = (last != Some(pass)).then(SweepCursor::default);
         while let Some(at) = cursor {
             if !self.cluster.is_leader() {
                 return Err(JobError::LostLeadership);
             }
+
             let store = self.cluster.store().clone();
             let (sweep, next) =
                 tokio::task::spawn_blocking(move || retention::next_sweep(&store.view(), at)).await??;
@@ -51,6 +53,7 @@ impl Jobs {
                     other => return Err(other.into()),
                 }
             }
+
             cursor = next;
             progress.report();
             sleep(STEP_PAUSE).await;

@@ -128,6 +128,7 @@ impl KeyRing {
         if !self.holds_keys {
             return Ok(());
         }
+
         let view = self.store.view();
         let local = self.lock().clone();
         for (epoch, KeyEpoch { fingerprint, .. }) in
@@ -141,6 +142,7 @@ impl KeyRing {
                 Some(_) => {}
             }
         }
+
         // Before the leader has registered the first epoch, a newer key on disk is from a rotation that was not
         // completed.
         let current = keys::current(&view).map_err(KeyMismatch::Storage)?.unwrap_or(FIRST_EPOCH);
@@ -162,6 +164,7 @@ impl KeyRing {
                 ..JobSpec::DEFAULT
             },
         );
+
         loop {
             job.wait().await;
             let work = async {

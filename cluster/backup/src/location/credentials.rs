@@ -87,10 +87,12 @@ pub(super) fn resolve(
     let variables = environment.variables.iter().filter(|(name, _)| name.starts_with("AWS_"));
     let values: S3Config = variables.filter_map(|(name, value)| setting(name, value)).collect();
     let has = |key| values.contains_key(&key);
+
     let is_unsigned = values.get(&Key::SkipSignature).is_some_and(|value| is_true(value));
     if has(Key::AccessKeyId) || has(Key::SecretAccessKey) || is_unsigned {
         return Ok((values, CredentialSource::Environment));
     }
+
     let metadata_allowed = environment.get("AWS_EC2_METADATA_DISABLED").map(|value| !is_true(value));
     // The same conditions as in `AmazonS3Builder::build`, whose last resort is the instance.
     if has(Key::WebIdentityTokenFile) && has(Key::RoleArn)
@@ -100,6 +102,7 @@ pub(super) fn resolve(
     {
         return Ok((values, CredentialSource::Role));
     }
+
     let file = environment.get("AWS_SHARED_CREDENTIALS_FILE").map_or(environment.file.as_path(), Path::new);
     match read(file, environment.get("AWS_PROFILE").unwrap_or("default")) {
         Ok(mut from_file) => {

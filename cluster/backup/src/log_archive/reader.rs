@@ -41,6 +41,7 @@ impl<'a> ArchiveReader<'a> {
     pub(crate) async fn read(&mut self) -> Result<Vec<LoggedEntry>, BackupError> {
         let end = self.names.partition_point(|name| name.first <= self.next);
         let mut damage = None;
+
         // Usually the file that begins last has the next entry. Where two leaders overlap, an earlier one may have it.
         for at in (end.saturating_sub(OVERLAP)..end).rev() {
             let mut entries = match self.file(at).await {
@@ -52,12 +53,14 @@ impl<'a> ArchiveReader<'a> {
                 }
                 read => read?,
             };
+
             entries.retain(|(index, _)| *index >= self.next);
             if let Some((last, _)) = entries.last() {
                 self.next = last + 1;
                 return Ok(entries);
             }
         }
+
         let gap = self.names.get(end).map(|later| {
             let from = self.next;
             let to = later.first - 1;

@@ -66,6 +66,7 @@ impl LogArchiver {
             entries.iter().zip(self.next..).all(|(entry, next)| entry.0 == next),
             "the archived log has no gaps"
         );
+
         while let Some(last) = entries.last() {
             let name = LogFileName { first: self.next, node: self.node };
             let count = if self.location.create(&name.file(), file_format::encode(entries)).await? {
@@ -80,10 +81,12 @@ impl LogArchiver {
                     "it has no entries",
                 ));
             }
+
             self.next += count as u64;
             self.ends_idle = count == entries.len() && is_heartbeat(last);
             entries = entries.get(count..).unwrap_or_default();
         }
+
         Ok(())
     }
 }

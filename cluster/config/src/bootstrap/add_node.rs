@@ -64,16 +64,19 @@ impl PendingNode {
             epp_key: None,
             https: crate::HttpsConfig::default(),
         };
+
         let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
         // Check the file with a provisional number. Errors such as a used address don't depend on it.
         let provisional = file.nodes.keys().max().map_or(1, |last| last + 1);
         ClusterFile::parse(config, &with_section(&text, provisional, &section))?;
+
         let (manifest, authority) = load_authority(&file)?;
         let keys = match (role.holds_keys(), keys) {
             (false, _) => SealingKeys::default(),
             (true, Some(exported)) => read_keys(exported, &manifest)?,
             (true, None) => find_local_keys(&file, &manifest)?,
         };
+
         Ok(PendingNode { file, text, manifest, authority, keys, section })
     }
 
@@ -126,6 +129,7 @@ impl PendingNode {
     ) -> Result<(), ProvisionError> {
         let node = NodeSpec { role: self.section.role, addresses: self.section.addresses.clone() };
         let internal = |e: toml::ser::Error| InitError::Internal(e.to_string());
+
         let dir = create_private_dir(&paths::node_dir(staging, id))?;
         write_new(
             &dir.join(paths::BOOTSTRAP_MANIFEST),
@@ -134,6 +138,7 @@ impl PendingNode {
         )?;
         let joining = JoinManifest { node: node.clone(), contact };
         write_new(&dir.join(paths::JOIN_MANIFEST), joining.to_toml().map_err(internal)?.as_bytes(), PUBLIC)?;
+
         let ca = paths::ca_dir(&self.file.data_dir()).join(paths::CA_CERTIFICATE);
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         write_new(&dir.join(paths::CA_CERTIFICATE), &ca, PUBLIC)?;
@@ -144,10 +149,12 @@ impl PendingNode {
             &CertificateSubject { cluster_id, identity: PeerIdentity::Node(id) },
             &node,
         )?;
+
         for (epoch, secret) in self.keys.by_epoch() {
             SealingKeys::store(&dir, *epoch, secret)?;
         }
         sync_dir(&dir)?;
+
         // Find errors now instead of when the node starts.
         NodeBundle::load(&dir, id)?;
         Ok(())

@@ -45,6 +45,7 @@ pub struct InitializedCluster {
 /// A directory exists already, the files can't be written, or there are no random numbers. Nothing is left behind.
 pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
     file.validate_bootstrap().map_err(InitError::Config)?;
+
     let data_dir = file.data_dir();
     let mut names = vec!["ca".to_owned(), "admin".to_owned()];
     names.extend(file.nodes.keys().map(|id| format!("node-{id}")));
@@ -54,11 +55,13 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
             return Err(InitError::Exists(path));
         }
     }
+
     let manifest = new_manifest(file)?;
     let staging = StagingDir::open(&data_dir, &hex(&random_bytes::<8>()?))?;
     let mut keys = SealingKeys::default();
     keys.insert(1, random_bytes::<SECRET_LEN>()?);
     write_cluster_files(staging.dir(), &manifest, &BTreeMap::new(), &keys)?;
+
     Ok(InitializedCluster {
         cluster_id: manifest.cluster_id,
         written: staging.commit(&names)?,
@@ -189,10 +192,12 @@ impl fmt::Display for InitializedCluster {
             let name = format!("node-{id}/");
             writeln!(f, "  {name:<9} certificate, keys and bootstrap manifest for node {id}.")?;
         }
+
         writeln!(
             f,
             "Keep a copy of one node's keys/ in a safe place. If all keys are lost, nobody can read the contacts."
         )?;
+
         writeln!(
             f,
             "Copy {} and node-N/ (owned by the node's user, mode 0700) to the machine of node N,",

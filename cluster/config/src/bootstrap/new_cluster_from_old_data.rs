@@ -115,6 +115,7 @@ impl Rebootstrap {
             let reason = "each node needs a section of its own that begins with the line [node.N]";
             return Err(ConfigError::new(&file.path, None, "node", reason).into());
         }
+
         let (first, address) = self.first_voter();
         let first = numbers[&first];
         let names: Vec<String> = ["ca".to_owned(), "admin".to_owned()]
@@ -122,18 +123,21 @@ impl Rebootstrap {
             .chain(file.nodes.keys().map(|id| format!("node-{id}")))
             .collect();
         ensure_absent(&file.data_dir(), names.iter())?;
+
         let (manifest, joining) = manifests(&file, first, address)?;
         write_cluster_files(self.staging.dir(), &manifest, &joining, keys)?;
         let node = paths::node_dir(self.staging.dir(), first);
         let path = node.join(&file.repository.name);
         fs::rename(self.data(), &path).map_err(|e| InitError::io(&path, e))?;
         sync_dir(&node)?;
+
         let draft = FileDraft::write(&file.path, &text)?;
         let mut written = Vec::new();
         if !self.is_dry_run {
             draft.commit()?;
             written = self.staging.commit(&names)?;
         }
+
         Ok(InitializedCluster {
             cluster_id: manifest.cluster_id,
             written,

@@ -39,6 +39,7 @@ impl NodeBundle {
             ),
             _ => BundleError::unreadable(dir, &e),
         })?;
+
         let manifest_file = dir.join(paths::BOOTSTRAP_MANIFEST);
         let manifest = BootstrapManifest::load(&manifest_file)?;
         let joining_file = dir.join(paths::JOIN_MANIFEST);
@@ -52,6 +53,7 @@ impl NodeBundle {
                 return Err(BundleError::new(&manifest_file, format!("does not list node {id}; check --id")));
             }
         };
+
         let certificate = dir.join(paths::NODE_CERTIFICATE);
         let credentials =
             TlsCredentials::load(&certificate, &dir.join(paths::NODE_KEY), &dir.join(paths::CA_CERTIFICATE))?;
@@ -64,6 +66,7 @@ impl NodeBundle {
             let reason = format!("belongs to cluster {}, not to {}", subject.cluster_id, manifest.cluster_id);
             return Err(BundleError::new(&certificate, reason));
         }
+
         let keys = load_keys_for_role(dir, &spec)?;
         Ok(NodeBundle { dir: dir.to_owned(), node: id, manifest, spec, joining, credentials, keys })
     }

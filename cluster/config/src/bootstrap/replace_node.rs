@@ -69,12 +69,14 @@ impl NodeReplacement {
                 "is missing; run this on the machine with the certificate authority, or copy it here";
             return Err(BundleError::new(&ca, reason).into());
         }
+
         let (manifest, authority) = load_authority(file)?;
         let keys = match (section.role.holds_keys(), keys) {
             (false, _) => SealingKeys::default(),
             (true, Some(exported)) => load_keys(exported)?,
             (true, None) => find_local_keys(file, &manifest)?,
         };
+
         let pending =
             PendingNode { file: file.clone(), text: String::new(), manifest, authority, keys, section };
         let replacement = NodeReplacement { old, pending };

@@ -37,24 +37,29 @@ impl PendingUserCertificate {
             );
             return Err(BundleError::new(config, reason).into());
         }
+
         let name = format!("admin-{user}");
         let path = file.data_dir().join(&name);
         if path.symlink_metadata().is_ok() {
             return Err(InitError::Exists(path).into());
         }
+
         let (manifest, authority) = load_authority(&file)?;
         let staging = StagingDir::open(&file.data_dir(), &name)?;
         let dir = create_private_dir(&staging.dir().join(&name))?;
+
         let subject = CertificateSubject {
             cluster_id: manifest.cluster_id,
             identity: PeerIdentity::Admin(user.into()),
         };
         let pem = authority.issue(&CertificatePurpose::Admin(&subject)).map_err(InitError::from)?;
         write_pair(&dir, (paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY), &pem)?;
+
         let ca = paths::ca_dir(&file.data_dir()).join(paths::CA_CERTIFICATE);
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         write_new(&dir.join(paths::CA_CERTIFICATE), &ca, PUBLIC)?;
         sync_dir(&dir)?;
+
         // Find errors now.
         let files = [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE];
         let [certificate, key, ca] = files.map(|name| dir.join(name));

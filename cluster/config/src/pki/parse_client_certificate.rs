@@ -30,6 +30,7 @@ impl ClientCertificate {
         };
         all.sort_by(|one, other| one[..].cmp(&other[..]));
         all.dedup();
+
         let parsed = all.iter().map(|der| X509Certificate::from_der(der).map(|(_, parsed)| parsed));
         let parsed = parsed.collect::<Result<Vec<_>, _>>().map_err(|_| CertificateError::Missing)?;
         let is_issuer = |n: usize| {
@@ -40,6 +41,7 @@ impl ClientCertificate {
                     && (own.is_ca() || other.subject().as_raw() != own.subject().as_raw())
             })
         };
+
         match (0..all.len()).filter(|n| !is_issuer(*n)).collect::<Vec<_>>()[..] {
             [n] => Ok(ClientCertificate {
                 der: all[n].clone(),

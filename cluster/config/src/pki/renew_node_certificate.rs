@@ -48,9 +48,11 @@ impl CertificateRenewal {
         if path.symlink_metadata().is_ok() {
             return Err(InitError::Exists(path).into());
         }
+
         let (manifest, authority) = load_authority(&file)?;
         let staging = StagingDir::open(&file.data_dir(), &directory_name(id))?;
         let dir = create_private_dir(&staging.dir().join(directory_name(id)))?;
+
         let subject =
             CertificateSubject { cluster_id: manifest.cluster_id.clone(), identity: PeerIdentity::Node(id) };
         write_node_certificate(&dir, &authority, &subject, &section.addresses)?;
@@ -58,10 +60,12 @@ impl CertificateRenewal {
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         write_new(&dir.join(paths::CA_CERTIFICATE), &ca, PUBLIC)?;
         sync_dir(&dir)?;
+
         // Find errors now instead of when the node starts.
         let [certificate, key, ca] =
             [paths::NODE_CERTIFICATE, paths::NODE_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
         let credentials = TlsCredentials::load(&certificate, &key, &ca)?;
+
         let fingerprint = hex(digest(&SHA256, credentials.certificate()).as_ref());
         Ok(CertificateRenewal { file, id, cluster_id: manifest.cluster_id, staging, fingerprint })
     }

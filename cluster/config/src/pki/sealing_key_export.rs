@@ -79,6 +79,7 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
             "is the directory of an edge, which must not have sealing keys",
         ));
     }
+
     let from_file = read_keys(file, &manifest)?;
     let existing = SealingKeys::load_for_node(node_dir)?;
     let mut imported = ImportedKeys::default();
@@ -97,6 +98,7 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
             }
         }
     }
+
     for epoch in &imported.added {
         SealingKeys::store(node_dir, *epoch, &from_file.by_epoch()[epoch])?;
     }

@@ -49,6 +49,7 @@ impl TlsCredentials {
             key: key_der,
             authority: read_certificate(authority)?,
         };
+
         let provider = tls::provider();
         let chain = vec![credentials.certificate.clone()];
         let secret = credentials.key.clone_key();
@@ -56,12 +57,14 @@ impl TlsCredentials {
             let key = key.display();
             BundleError::new(certificate, format!("does not belong to the key in {key}: {e}"))
         })?;
+
         tls::client_verifier(&credentials, Arc::new(provider))
             .and_then(|verifier| tls::verify_own(&*verifier, &credentials.certificate))
             .map_err(|e| {
                 let ca = authority.display();
                 BundleError::new(certificate, format!("was not issued by the authority in {ca}: {e}"))
             })?;
+
         Ok(credentials)
     }
 

@@ -38,6 +38,7 @@ pub fn convert(from: &View, to: &Store) -> Result<(), StorageError> {
         let (key, old::Message { at, news: old::PollMessage::DomainAutoRenewed { name, .. } }) = item?;
         converter.messages.insert((name, at), key);
     }
+
     for_each(to, from.range(&old::JOURNAL, ..), |tx, (key, row)| {
         let is_done = matches!(row.outcome, old::Outcome::Done(_));
         let events = if is_done { converter.events(tx, key, &row)? } else { Vec::new() };
@@ -56,6 +57,7 @@ pub fn convert(from: &View, to: &Store) -> Result<(), StorageError> {
             &JournalRow { at, due, issued, svtrid, by, approver: None, command, object, outcome, events },
         )
     })?;
+
     match converter.messages.into_keys().next() {
         Some((name, at)) => {
             Err(StorageError::corrupt(format!("the journal lacks the renewal of {name} at {at}")))

@@ -50,12 +50,14 @@ pub fn objects(from: &View, to: &Store) -> Result<(), StorageError> {
     for_each(to, from.range(&old::NODE, ..), |tx, (id, old::Node { role, state })| {
         tx.insert(&NODE, &id, &Node { role, state, certificate: None })
     })?;
+
     copy_table(from, to, &REGISTRAR_HANDLE)?;
     copy_table(from, to, &REGISTRAR_IANA)?;
     copy_table(from, to, &HOST_NAME)?;
     copy_table(from, to, &CONTACT_HANDLE)?;
     copy_table(from, to, &POLL_QUEUE)?;
     copy_table(from, to, &KEY_EPOCH)?;
+
     copy_index(from, to, &REGISTRAR_NAME)?;
     copy_index(from, to, &REGISTRAR_SUSPENDED)?;
     copy_index(from, to, &DOMAIN_SPONSOR)?;
@@ -192,12 +194,14 @@ fn contact(old: old::Contact) -> Result<Contact, StorageError> {
 fn insert_host(tx: &mut Tx, id: HostId, old: old::Host) -> Result<(), StorageError> {
     let old::Host { name, origin, addresses, statuses, superordinate } = old;
     let Origin { sponsor, creator, created, updater, updated } = origin;
+
     if let Some(domain) = &superordinate {
         match tx.get(&HOST_COUNT, domain)? {
             Some(count) => tx.replace(&HOST_COUNT, domain, &count, &(count + 1))?,
             None => tx.insert(&HOST_COUNT, domain, &1)?,
         }
     }
+
     let roid = None;
     let row = NO_ROW;
     let host = Host {

@@ -44,9 +44,11 @@ impl LegacyData {
                 "the state is older than the beginning of the log: replace this node".into(),
             ));
         }
+
         let committed =
             log.get_meta(LogMetaKey::Committed).map(|id| codec::decode_record::<Option<LogId>>(&id));
         let committed = committed.transpose()?.flatten();
+
         let mut undecided = Vec::new();
         let mut batch = store.begin();
         let mut replay = Replay::new(&batch)?;
@@ -63,6 +65,7 @@ impl LegacyData {
                 undecided.push(entry);
                 continue;
             }
+
             head.applied = Some(entry.id);
             match entry.payload {
                 Payload::Blank => {}
@@ -71,11 +74,13 @@ impl LegacyData {
             }
         }
         batch.commit(head.applied.map_or(0, |id| id.index), Arc::default());
+
         // No acknowledged write depends on the log of a node that doesn't vote.
         if !votes(node, &head.membership, &undecided) {
             undecided.clear();
         }
         let undecided = undecided.into_iter().map(convert_entry).collect::<Result<_, _>>()?;
+
         let meta = [LogMetaKey::Vote, LogMetaKey::Incarnation].map(|key| Some((key, log.get_meta(key)?)));
         Ok(LegacyData { store, head, undecided, meta: meta.into_iter().flatten().collect() })
     }

@@ -57,6 +57,7 @@ pub fn next_command(
 ) -> Result<Reseal, RuleError> {
     let repository = repository_settings::load(view)?;
     let epoch = keys.current().map_err(|_| RuleError::Superseded)?;
+
     let mut contacts = Vec::new();
     for item in view.range_rev(&CONTACT, oldest..=newest.max(oldest)) {
         let (id, mut contact) = item?;
@@ -64,6 +65,7 @@ pub fn next_command(
         if contacts.len() == BATCH || id == oldest && !contacts.is_empty() {
             break;
         }
+
         let Some(data) = lacks_hashes(&contact).then(|| old_data(keys, &repository.name, &contact)).flatten()
         else {
             continue;
@@ -79,5 +81,6 @@ pub fn next_command(
             parts: parts.map_err(|_| RuleError::Superseded)?,
         });
     }
+
     Ok(Reseal { epoch, contacts, ..Reseal::default() })
 }

@@ -57,6 +57,7 @@ pub fn switch(dir: &Path, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
     let draft = dir.join(STAGING);
     let partial = dir.join(OLD_FILES_PARTIAL);
     let old = dir.join(OLD_FILES);
+
     if !has_state(&old) {
         DirBuilder::new().recursive(true).mode(0o700).create(&partial)?;
         sync(&[&draft, dir])?;
@@ -66,10 +67,12 @@ pub fn switch(dir: &Path, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
             move_file(&name, dir, &partial)?;
             progress(&format!("moved the old {name} aside"));
         }
+
         fs::rename(&partial, &old)?;
         sync(&[dir])?;
         progress(&format!("the old files are in {OLD_FILES}/"));
     }
+
     if draft.join(LOCK_FILE).exists() {
         fs::remove_file(draft.join(LOCK_FILE))?;
     }

@@ -28,6 +28,7 @@ pub(super) fn read<E: From<SourceError>>(
     let mut known = HashMap::<String, KnownContact>::new();
     let mut ambiguous = Vec::new();
     let hasher = RandomState::new();
+
     export.sponsored_rows::<E>(|location, row, registrar| {
         for role in &ROLES {
             let Some(mut contact) = contact(row, role) else { continue };
@@ -43,6 +44,7 @@ pub(super) fn read<E: From<SourceError>>(
                 }
                 continue;
             };
+
             if let Some(first) = known.get(&normalize_name(id)) {
                 if first.details != details {
                     log.lost(
@@ -58,6 +60,7 @@ pub(super) fn read<E: From<SourceError>>(
                 }
                 continue;
             }
+
             known.insert(normalize_name(id), KnownContact { details, registrar: registrar.to_owned() });
             if contact.postal.iter().any(|postal| postal.is_local) {
                 log.assumed(&location, "an address with other characters than ASCII is the local one (loc)");
@@ -71,6 +74,8 @@ pub(super) fn read<E: From<SourceError>>(
         }
         Ok(())
     })?;
+
+    // These are checked last, because a later row may define a contact with the same details.
     for (location, ids, details) in ambiguous {
         if !ids.iter().any(|id| known.get(id).is_some_and(|contact| contact.details == details)) {
             log.lost(&location, "details beside several contact IDs: leave only the ID that they belong to");

@@ -44,6 +44,7 @@ pub(super) fn read<E: From<SourceError>>(
         }
         Ok(())
     })?;
+
     let mut sponsors = HashMap::new();
     export.sponsored_rows::<E>(|location, row, registrar| {
         sponsors.entry(normalize_name(row.get("name"))).or_insert_with(|| registrar.to_owned());
@@ -56,6 +57,7 @@ pub(super) fn read<E: From<SourceError>>(
         }
         Ok(())
     })?;
+
     for (name, HostInfo { location, first_registrar, addresses }) in hosts {
         let mut suffixes = iter::successors(Some(name.as_str()), |name| Some(name.split_once('.')?.1));
         let superordinate = suffixes.find_map(|suffix| sponsors.get(suffix)).cloned();
@@ -70,6 +72,7 @@ pub(super) fn read<E: From<SourceError>>(
                 "an external host belongs to the registrar of the first domain that uses it",
             );
         }
+
         let object = match superordinate.or(first_registrar) {
             Some(registrar) => Ok(ObjectRecord::Host(Box::new(HostRecord {
                 name,

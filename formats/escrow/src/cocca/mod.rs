@@ -124,10 +124,12 @@ impl CoccaExport {
         let file = display_name(path);
         let part = list_input_files::file_name(path);
         let mut reader = open(path, &table.layout())?;
+
         let mut lines = if log.is_enabled() { LineCensus::from_file(path)? } else { LineCensus::default() };
         lines.take(reader.header_line(), 1);
         log.found(&part, lines.count());
         log.skipped(&part, lines.take(0, reader.header_line()));
+
         let columns = reader.columns();
         let header = reader.header().to_vec();
         for row in reader.by_ref() {
@@ -149,9 +151,11 @@ impl CoccaExport {
                 }
                 _ => {}
             }
+
             log.read(&part, lines.take(line, span));
             visit(location, row.map_err(RecordError::Row))?;
         }
+
         log.skipped(&part, reader.repeated_headers());
         for notice in reader.notices() {
             log.table_notice(&FileLocation { file: file.clone(), line: notice.line.unwrap_or(0) }, &notice);

@@ -38,6 +38,7 @@ pub(super) fn registrar(
     for column in IGNORED_COLUMNS.into_iter().filter(|column| row.value(column).is_some()) {
         log.ignored(location, format!("the column {column} of a registrar"));
     }
+
     // a malformed number would keep the registrar out, with all its domains
     let phone = |column: &str| {
         let number = row.value(column)?;
@@ -49,6 +50,7 @@ pub(super) fn registrar(
         log.ignored(location, format!("a registrar's {column} that is not of the form +CC.NUMBER"));
         None
     };
+
     Ok(RegistrarRecord {
         id: required(row, "Login")?,
         name: required(row, "Name")?,
@@ -95,6 +97,7 @@ pub(super) fn domain(
             .map(|time| time.map(|time| RecordTime(time.as_millisecond())))
             .map_err(|error| RecordError::from(error).context(column))
     };
+
     let mut domain = DomainRecord {
         name: required(row, "name")?,
         past: RecordMeta {
@@ -106,6 +109,7 @@ pub(super) fn domain(
         hosts: name_servers(row).collect(),
         ..DomainRecord::default()
     };
+
     for role in &ROLES {
         let mut ids = list(row, role.id).map(str::to_owned).peekable();
         if ids.peek().is_none() && contact(row, role).is_some() {
@@ -116,11 +120,13 @@ pub(super) fn domain(
             None => domain.registrant = row.value(role.id).map(str::to_owned),
         }
     }
+
     for record in row.value("ds").unwrap_or_default().split('|').filter(|record| !record.trim().is_empty()) {
         let malformed =
             || RecordError::Syntax { text: record.into(), form: DsDataRecord::FORM }.context("ds");
         domain.ds.push(DsDataRecord::parse(record).ok_or_else(malformed)?);
     }
+
     domain.past.statuses = lock_statuses(row.value("locks").unwrap_or("lock_none"))?;
     if let Some(status) = row.value("status") {
         apply_status(&mut domain, status, location, log)?;
@@ -154,6 +160,7 @@ fn apply_status(
         domain.past.computed.push("pendingDelete".into());
         domain.rgp.push(RgpRecord { status: stage.into(), until: None, years: None });
     };
+
     if is("pending_delete") {
         delete("redemptionPeriod");
         log.assumed(location, "domain_status_pending_delete is the redemption period");

@@ -107,6 +107,7 @@ pub(super) fn tables(
         let name = csv.attribute("name").unwrap_or_default().to_owned();
         let invalid =
             |error: DefinitionError| SourceError::at(location, format!("{}: {error}", sanitize(&name)));
+
         let separator = match csv.raw_attribute("sep").unwrap_or(",").chars().collect::<Vec<_>>()[..] {
             [one] if !matches!(one, '"' | '\r' | '\n') => one,
             ['\\', 't'] => '\t',
@@ -114,10 +115,12 @@ pub(super) fn tables(
                 return Err(invalid(DefinitionError::Separator));
             }
         };
+
         let described = csv.child("fields").map_or(&[][..], |all| &all.children);
         if described.is_empty() || described.len() > FIELDS_MAX {
             return Err(invalid(DefinitionError::FieldCount));
         }
+
         let files = csv.child("files").into_iter().flat_map(|all| all.all("file")).map(|one| file(one, xml));
         let files = files.collect::<Result<_, _>>().map_err(invalid)?;
         found.push(CsvDefinition {
@@ -128,6 +131,7 @@ pub(super) fn tables(
             files,
         });
     }
+
     contents.check_repeats().map_err(|error| SourceError::at(location, error))?;
     Ok(found)
 }

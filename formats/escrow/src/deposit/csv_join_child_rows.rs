@@ -103,6 +103,7 @@ impl<'t> CsvJoin<'t> {
         let log = self.log;
         let children = self.children(&family)?;
         let hosts = self.hosts(kind)?;
+
         for table in self.tables.iter().filter(|table| table.is(family.parent)) {
             rows(table, log, |row| {
                 let mut own = Vec::new();
@@ -113,6 +114,7 @@ impl<'t> CsvJoin<'t> {
                     own.extend(&found.rows);
                 }
                 row.count_as_read(log);
+
                 let location = row.location();
                 let registrars = &self.registrars;
                 let assembly = ObjectRows {
@@ -127,10 +129,13 @@ impl<'t> CsvJoin<'t> {
                 if object.is_ok() {
                     own.iter().copied().chain([&row]).for_each(|row| row.report_unread(log));
                 }
+
                 let object = object.map_err(|error| error.in_object(row.get(family.keys[0]).as_deref()));
                 visit(ParsedRecord { location, kind, object })
             })?;
         }
+
+        // Only after all parents are read is it known which rows have none.
         if log.is_enabled() {
             let orphans =
                 children.values().filter(|found| !found.has_parent.get()).flat_map(|found| &found.rows);
@@ -160,6 +165,7 @@ impl<'t> CsvJoin<'t> {
                 );
                 return Err(SourceError::at(&table.location, message));
             }
+
             rows::<SourceError>(table, self.log, |row| {
                 let given: Vec<_> = keys.iter().filter_map(|field| key(&row, field)).collect();
                 // a ROID comes last, and is the surer key

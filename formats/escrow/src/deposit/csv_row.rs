@@ -51,6 +51,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
         let mut lines =
             if log.is_enabled() { LineCensus::from_input(&file.input)? } else { LineCensus::default() };
         log.found(&file_name(&file.input.path), lines.count());
+
         let to_error = |error| SourceError::from_table(&file.name, error);
         let opened = file.input.open().map_err(SourceError::io(&file.input.path))?;
         let records = spreadsheet::CsvRecords::new(spreadsheet::TableSource::reader(opened), table.separator);
@@ -59,6 +60,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
             if cells.iter().all(|cell| cell.trim().is_empty()) {
                 continue;
             }
+
             let span = count_lines_and_elements::line_span(cells.iter().map(String::as_str));
             let end = |end: &mut u32, cell: &String| {
                 *end += cell.len() as u32;
@@ -75,6 +77,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
                 ends,
                 read: Cell::new(0),
             };
+
             if span > 1 {
                 log.assumed(&row.location(), "a value in quotes continues on the next line");
             }

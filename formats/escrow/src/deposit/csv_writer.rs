@@ -247,6 +247,8 @@ impl CsvDepositWriter {
             let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
             file.sync_all().map_err(SourceError::io(&path))?;
         }
+
+        // The XML comes last, because it contains the checksums of the finished CSV files.
         let xml = self.folder.join("deposit.xml");
         let mut writer = XmlWriter::new(Box::new(create(&xml)?), &xml, &self.header, "csv")?;
         for part in tables(&self.header).chunk_by(|one, other| one.0 == other.0) {
@@ -271,6 +273,7 @@ impl CsvDepositWriter {
             }
             writer.raw(&format!("</{space}:contents>\n"))?;
         }
+
         writer.finish(&self.header, "csv", counts)
     }
 
@@ -330,11 +333,13 @@ impl CsvDepositWriter {
                 text(idn.and_then(|idn| idn.original_name.as_ref())),
             ],
         )?;
+
         self.domain_statuses(domain)?;
         domain
             .contacts
             .iter()
             .try_for_each(|(role, handle)| self.row("domainContacts", &[name, handle, role]))?;
+
         domain.hosts.iter().try_for_each(|host| self.row("domainNameServers", &[name, host]))?;
         for server in &domain.attributes {
             if server.addresses.is_empty() {
@@ -344,6 +349,7 @@ impl CsvDepositWriter {
                 self.row("domainNameServersAddresses", &[name, &server.name, address, ip_version(address)])?;
             }
         }
+
         for key in &domain.keys {
             let [flags, protocol, algorithm] =
                 [key.flags.to_string(), key.protocol.to_string(), key.algorithm.to_string()];
@@ -354,6 +360,7 @@ impl CsvDepositWriter {
                 [ds.key_tag.to_string(), ds.algorithm.to_string(), ds.digest_type.to_string()];
             self.row("dnssec", &[name, &tag, &algorithm, &digest_type, &ds.digest])?;
         }
+
         self.transfer("domainTransfer", name, meta)
     }
 
@@ -401,6 +408,7 @@ impl CsvDepositWriter {
                 &time(meta.transferred),
             ],
         )?;
+
         self.statuses("contactStatuses", id, meta)?;
         for postal in &contact.postal {
             let kind = if postal.is_local { "loc" } else { "int" };
@@ -409,6 +417,7 @@ impl CsvDepositWriter {
             self.row("contactPostal", &cells)?;
         }
         self.transfer("contactTransfer", id, meta)?;
+
         let Some(disclose) = &contact.disclose else { return Ok(()) };
         let flag = |is: bool| if is { "1" } else { "0" };
         let named = DISCLOSED.iter().map(|(_, item)| flag(disclose.items.iter().any(|known| known == item)));

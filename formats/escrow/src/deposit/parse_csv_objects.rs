@@ -93,6 +93,7 @@ impl<'t> ObjectRows<'_, 't> {
             transferred: row.time("rdeCsv:fTrDate", at)?,
             ..RecordMeta::default()
         };
+
         self.read_children(statuses, |row| {
             let text = row.get("rdeCsv:fStatusDescription").unwrap_or_default();
             match (
@@ -141,11 +142,13 @@ impl<'t> ObjectRows<'_, 't> {
         };
         let phone =
             |number, extension| Some(PhoneRecord { number: row.get(number)?, extension: row.get(extension) });
+
         let mut preferences = self.read_children("contactDisclose", disclose)?.into_iter().flatten();
         let disclose = preferences.next();
         if preferences.next().is_some() {
             return Err(RecordError::RepeatedDisclose);
         }
+
         let meta = self.meta("contactStatuses", "csvContact:fStatus")?;
         Ok(ContactRecord {
             id: row.required("csvContact:fId")?,

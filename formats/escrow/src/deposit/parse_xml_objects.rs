@@ -92,6 +92,7 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
         let addresses = server.all("hostAddr").filter_map(Element::text).collect();
         Ok(HostAttrRecord { name: required(server, "hostName")?, addresses })
     };
+
     let mut found = DomainRecord {
         name: required(element, "name")?,
         past: meta(element, at)?,
@@ -107,6 +108,7 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
             .collect::<Result<_, RecordError>>()?,
         ..DomainRecord::default()
     };
+
     if let Some(secdns) = element.child("secDNS") {
         found.ds = secdns.all("dsData").map(|data| ds(data, at)).collect::<Result<_, _>>()?;
         found.keys = secdns.all("keyData").map(key).collect::<Result<_, _>>()?;
@@ -117,6 +119,7 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
             .ok_or(RecordError::MissingAttribute { element: "an rgpStatus", attribute: "s" })?;
         found.rgp.push(RgpRecord::from_deposit(word, &status.text().unwrap_or_default(), at)?);
     }
+
     found.unify_name_servers(at);
     Ok(found)
 }
@@ -215,6 +218,7 @@ fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRe
         other.ignore("the second address of a registrar", at);
     }
     let info = postal.first().and_then(|(_, info)| info.child("addr"));
+
     let number_of = |name| {
         let PhoneRecord { number, extension } = element.child(name).and_then(phone)?;
         if extension.is_some() {
@@ -222,6 +226,7 @@ fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRe
         }
         Some(number)
     };
+
     let whois = element.child("whoisInfo");
     Ok(RegistrarRecord {
         id: required(element, "id")?,

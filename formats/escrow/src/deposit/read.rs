@@ -74,6 +74,7 @@ impl Deposit {
                 .iter()
                 .for_each(|(part, count)| log.found(part, *count));
         }
+
         let mut elements = XmlReader::open(&self.xml)?;
         let mut summary = SourceSummary::default();
         read_prologue(&mut elements, &self.xml.path, log)?;
@@ -111,11 +112,13 @@ impl Deposit {
             }
         }
         read_epilogue(&mut elements, log)?;
+
         if let Some(tables) = &self.tables {
             let reading = CsvJoin::new(tables, &self.registrars, log)?;
             kinds.iter().try_for_each(|kind| reading.objects(*kind, visit))?;
             reading.report_other_tables()?;
         }
+
         Ok(summary)
     }
 }
@@ -135,6 +138,7 @@ fn read_prologue(
             }
         }
     };
+
     if (root.namespace.as_str(), root.name.as_str()) != ("rde", "deposit") {
         let message = "this is not an escrow deposit: its first element is not rde:deposit (RFC 8909)";
         return Err(SourceError::at(&location, message));
@@ -145,6 +149,7 @@ fn read_prologue(
             "this deposit only has changes: take the last full one (type=\"FULL\")",
         ));
     }
+
     if let Some(label) = &elements.wrong_encoding {
         log.assumed(
             &location,
@@ -156,6 +161,7 @@ fn read_prologue(
         root.attribute(name);
     }
     root.report_unread(log, log.at(&location));
+
     let mut watermark = None;
     while let Some((start, location)) = next_child(elements, log)? {
         let at = log.at(&location);
@@ -178,6 +184,7 @@ fn read_prologue(
             _ => skip(elements, &start, &location, log)?,
         }
     }
+
     Err(SourceError::in_file(path, "the deposit has no contents"))
 }
 
@@ -275,6 +282,7 @@ fn header(
             _ => return None,
         })
     };
+
     summary.tld = element.get("tld");
     for count in element.all("count") {
         let text = count.text().unwrap_or_default();
@@ -284,6 +292,7 @@ fn header(
             count.ignore("the header's counts for one registrar or subzone", at);
             continue;
         }
+
         let number = text.parse().map_err(|_| RecordError::Count { kind, text });
         summary.counts.push((kind, number?));
     }

@@ -14,6 +14,7 @@ pub(super) fn utf8(mut file: Box<dyn Read>) -> io::Result<(Box<dyn Read>, Option
         [0, b'<', ..] => Some(UTF_16BE),
         _ => Encoding::for_bom(&start).map(|(encoding, _)| encoding),
     };
+
     let label = declared(&detected.unwrap_or(UTF_8).decode(&start).0);
     let unknown = |label: &str| {
         io::Error::other(format!("the encoding {label:?} is unknown: convert the file to UTF-8"))
@@ -21,11 +22,13 @@ pub(super) fn utf8(mut file: Box<dyn Read>) -> io::Result<(Box<dyn Read>, Option
     let named =
         |label: &str| Encoding::for_label_no_replacement(label.as_bytes()).ok_or_else(|| unknown(label));
     let named = label.as_deref().map(named).transpose()?;
+
     let is_wide = |encoding: &Encoding| encoding == UTF_16LE || encoding == UTF_16BE;
     // a declaration that can be read byte by byte is not in UTF-16
     let encoding = detected.or(named.filter(|named| !is_wide(named))).unwrap_or(UTF_8);
     let is_wrong = named.is_some_and(|named| named != encoding && !(is_wide(named) && is_wide(encoding)));
     let invalid = label.filter(|_| is_wrong);
+
     let file: Box<dyn Read> = Box::new(Cursor::new(start).chain(file));
     if encoding == UTF_8 {
         return Ok((file, invalid));

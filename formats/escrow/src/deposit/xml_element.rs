@@ -120,6 +120,7 @@ impl Element {
         if !log.is_enabled() {
             return;
         }
+
         log.read(&element_key(&self.name), 1);
         let own = || sanitize(&self.name);
         for (name, ..) in self.attributes.iter().filter(|(.., is_read)| !is_read.get()) {
@@ -130,9 +131,11 @@ impl Element {
                 name => at.lost(format!("the unknown attribute {} of <{}>", sanitize(name), own())),
             }
         }
+
         if !self.flags.is_text_read.get() && !self.content.trim().is_empty() {
             at.lost(format!("text in <{}>", own()));
         }
+
         for child in &self.children {
             match (child.flags.is_reported.get(), child.flags.is_read.get()) {
                 (false, true) => {

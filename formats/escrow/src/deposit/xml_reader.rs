@@ -82,6 +82,7 @@ impl XmlReader {
             let event = self.reader.read_resolved_event_into(&mut self.buffer);
             let at = || FileLocation { file: self.file.clone(), line: self.count.line() };
             let (namespace, event) = event.map_err(|cause| SourceError::at(&at(), malformed(&cause)))?;
+
             match event {
                 Event::Start(tag) | Event::Empty(tag) => {
                     let element = parse_start_tag(&tag, &namespace)
@@ -122,6 +123,7 @@ impl XmlReader {
         let mut open = vec![start];
         let mut elements = 1;
         let mut bytes = 0;
+
         loop {
             if bytes > OBJECT_BYTES_MAX {
                 let limit = OBJECT_BYTES_MAX >> 20;
@@ -129,6 +131,7 @@ impl XmlReader {
                     "an object with more than {limit} MiB of text can't be one of RFC 9022"
                 )));
             }
+
             match self.next()? {
                 XmlEvent::Start(child, _) => {
                     let attributes = child.attributes.iter().map(|(name, value, _)| name.len() + value.len());

@@ -44,6 +44,7 @@ impl XmlWriter {
     ) -> Result<XmlWriter, SourceError> {
         let mut writer =
             XmlWriter { path: path.to_owned(), out: BufWriter::with_capacity(BUFFER_BYTES, out) };
+
         let uri = |namespace: &str| format!("{URN}{namespace}-1.0");
         let counted = header.counts(model, &BTreeMap::new());
         let menu: Vec<&str> =
@@ -53,12 +54,14 @@ impl XmlWriter {
         let declared: BTreeSet<&str> = menu.iter().copied().chain(BORROWED).chain(tables).collect();
         let declared: String =
             declared.iter().map(|name| format!("\n  xmlns:{name}=\"{}\"", uri(name))).collect();
+
         let id = escape(&header.id);
         let resend = if header.resend > 0 { format!(" resend=\"{}\"", header.resend) } else { String::new() };
         writer.raw(&format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<rde:deposit type=\"FULL\" id=\"{id}\"{resend}\n  \
              xmlns:rde=\"{URN}rde-1.0\"\n  xmlns:secDNS=\"{URN}secDNS-1.1\"{declared}>\n"
         ))?;
+
         writer.leaf("rde:watermark", &header.watermark.to_string())?;
         writer.raw("<rde:rdeMenu>")?;
         writer.leaf("rde:version", "1.0")?;
@@ -222,10 +225,12 @@ impl XmlWriter {
         for rgp in &domain.rgp {
             self.leaf(&format!("rdeDomain:rgpStatus s=\"{}\"", escape(&rgp.status)), &rgp.text())?;
         }
+
         self.optional_leaf("rdeDomain:registrant", domain.registrant.as_ref())?;
         for (role, handle) in &domain.contacts {
             self.leaf(&format!("rdeDomain:contact type=\"{}\"", escape(role)), handle)?;
         }
+
         if !domain.hosts.is_empty() || !domain.attributes.is_empty() {
             self.raw("<rdeDomain:ns>")?;
             domain.hosts.iter().try_for_each(|host| self.leaf("domain:hostObj", host))?;
@@ -240,6 +245,7 @@ impl XmlWriter {
             }
             self.raw("</rdeDomain:ns>")?;
         }
+
         self.sponsor_and_dates("rdeDomain", &domain.past, domain.expiry)?;
         self.secdns(domain)?;
         self.transferred("rdeDomain", &domain.past)?;
@@ -301,6 +307,7 @@ impl XmlWriter {
         self.leaf("rdeContact:id", &contact.id)?;
         self.optional_leaf("rdeContact:roid", contact.past.roid.as_ref())?;
         self.statuses("rdeContact", &contact.past)?;
+
         for postal in &contact.postal {
             self.raw(&format!(
                 "<rdeContact:postalInfo type=\"{}\">",
@@ -311,11 +318,13 @@ impl XmlWriter {
             self.postal_address("contact", &postal.address)?;
             self.raw("</rdeContact:postalInfo>")?;
         }
+
         self.phone("rdeContact:voice", contact.voice.as_ref())?;
         self.phone("rdeContact:fax", contact.fax.as_ref())?;
         self.leaf("rdeContact:email", &contact.email)?;
         self.sponsor_and_dates("rdeContact", &contact.past, None)?;
         self.transferred("rdeContact", &contact.past)?;
+
         if let Some(disclose) = &contact.disclose {
             self.raw(&format!("<rdeContact:disclose flag=\"{}\">", u8::from(disclose.show)))?;
             // in the order of the schema
@@ -346,6 +355,7 @@ impl XmlWriter {
         self.leaf("rdeRegistrar:name", &registrar.name)?;
         self.optional_leaf("rdeRegistrar:gurid", registrar.iana_id.map(|id| id.to_string()).as_ref())?;
         self.optional_leaf("rdeRegistrar:status", registrar.status.as_ref())?;
+
         if let Some(address) = &registrar.address {
             let parts = [Some(&address.city), address.state.as_ref(), address.postal_code.as_ref()];
             let is_ascii =
@@ -357,6 +367,7 @@ impl XmlWriter {
             self.postal_address("rdeRegistrar", address)?;
             self.raw("</rdeRegistrar:postalInfo>")?;
         }
+
         self.optional_leaf("rdeRegistrar:voice", registrar.phone.as_ref())?;
         self.optional_leaf("rdeRegistrar:fax", registrar.fax.as_ref())?;
         self.optional_leaf("rdeRegistrar:email", registrar.email.as_ref())?;
@@ -366,6 +377,7 @@ impl XmlWriter {
             self.leaf("rdeRegistrar:name", server)?;
             self.raw("</rdeRegistrar:whoisInfo>")?;
         }
+
         self.time("rdeRegistrar:crDate", registrar.created)?;
         self.time("rdeRegistrar:upDate", registrar.updated)?;
         self.raw("</rdeRegistrar:registrar>")

@@ -173,6 +173,7 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
             return Err(RecordError::Keyword { text: state, allowed }.context("state"));
         }
     }
+
     Ok(ReservedRecord {
         name: row.required("name")?,
         state,
@@ -194,6 +195,7 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
         let name = row.text(&format!("{prefix}name")).unwrap_or_default();
         Some(PostalRecord { is_local, name, org, address: address.unwrap_or_default() })
     };
+
     let items =
         |column| row.words(column).iter().map(|item| normalize_keywords::disclosed(item)).collect::<Vec<_>>();
     let show = items("show");
@@ -204,6 +206,7 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
         (true, false) => Some(DiscloseRecord { show: false, items: hide }),
         (false, false) => return Err(RecordError::ShowAndHide),
     };
+
     Ok(ContactRecord {
         id: row.required("id")?,
         past: row.meta()?,
@@ -224,11 +227,13 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
     for role in ["admin", "tech", "billing"] {
         contacts.extend(row.words(role).into_iter().map(|handle| (role.to_owned(), handle)));
     }
+
     let text = row.get("name_servers").unwrap_or_default();
     let mut attributes = HostAttrRecord::parse_list(&text).map_err(|error| error.context("name_servers"))?;
     // beside a host attribute, a bare name is one without addresses
     let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
     let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
+
     Ok(DomainRecord {
         name: row.required("name")?,
         past: row.meta()?,

@@ -44,6 +44,7 @@ pub(super) fn objects<E: From<SourceError>>(
     let file = table.name();
     let part = table.census_key();
     let mut reader = open(table, has_nulls)?;
+
     let mut lines = match &table.sheet {
         _ if !log.is_enabled() => LineCensus::default(),
         Some(sheet) => LineCensus::from_sheet(&table.path, sheet)?,
@@ -52,14 +53,18 @@ pub(super) fn objects<E: From<SourceError>>(
     lines.take(reader.header_line(), 1);
     log.found(&part, lines.count());
     log.skipped(&part, lines.take(0, reader.header_line()));
+
     let columns = reader.columns();
     let header = reader.header().to_vec();
     let key = if matches!(kind, RecordKind::Registrar | RecordKind::Contact) { "id" } else { "name" };
     if header.is_empty() {
         log.ignored(&FileLocation { file: file.clone(), line: 0 }, format!("{part}, which is empty"));
     }
+
+    // Detection reads the file again, so it runs only if a date needs it.
     let order = LazyCell::new(|| open(table, has_nulls).ok().and_then(DateOrder::detect));
     let date_order = &|| *order;
+
     for row in reader.by_ref() {
         let line = row.as_ref().map_or_else(|error| error.line.unwrap_or(0), |row| row.line);
         let location = FileLocation { file: file.clone(), line };
@@ -81,14 +86,17 @@ pub(super) fn objects<E: From<SourceError>>(
                         format!("values in the unknown column {:?} of {part}", sanitize(name)),
                     );
                 }
+
                 let object =
                     object(kind, &Cells { row: &row, columns: &columns, at: log.at(&location), date_order });
                 object.map_err(|error| error.in_object(row.value(key)))
             }
         };
+
         log.read(&part, lines.take(line, span));
         visit(ParsedRecord { location, kind, object })?;
     }
+
     log.skipped(&part, reader.repeated_headers());
     // the notice without a line is about the other sheets, which the folder reports
     for notice in reader.notices() {

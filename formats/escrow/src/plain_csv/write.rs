@@ -155,6 +155,7 @@ const LOC: [&str; 7] =
 fn contact_row(row: &mut Row, contact: &ContactRecord) {
     row.insert("id", contact.id.clone());
     put_meta(row, &contact.past);
+
     for postal in &contact.postal {
         let (names, name, org) =
             if postal.is_local { (LOC, "loc_name", "loc_org") } else { (INT, "int_name", "int_org") };
@@ -162,6 +163,7 @@ fn contact_row(row: &mut Row, contact: &ContactRecord) {
         put(row, org, postal.org.as_ref());
         address(row, names, &postal.address);
     }
+
     let mut phone = |number, extension, phone: &Option<PhoneRecord>| {
         let Some(phone) = phone else { return };
         row.insert(number, phone.number.clone());
@@ -170,6 +172,7 @@ fn contact_row(row: &mut Row, contact: &ContactRecord) {
     phone("voice", "voice_extension", &contact.voice);
     phone("fax", "fax_extension", &contact.fax);
     row.insert("email", contact.email.clone());
+
     if let Some(disclose) = &contact.disclose {
         row.insert(if disclose.show { "show" } else { "hide" }, disclose.items.join(" "));
     }

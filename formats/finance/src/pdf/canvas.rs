@@ -127,6 +127,7 @@ impl Canvas {
         let font = |bytes: &'static [u8]| Font::new(bytes.into(), 0).ok_or(PdfError::Font);
         let fonts = [font(REGULAR)?, font(BOLD)?];
         let fill = |gray: u8| Some(Fill { paint: luma::Color::new(gray).into(), ..Fill::default() });
+
         let mut document = Document::new();
         document.set_metadata(metadata);
         for marks in &self.pages {
@@ -153,9 +154,11 @@ impl Canvas {
                     }
                 }
             }
+
             surface.finish();
             page.finish();
         }
+
         document.finish().map_err(|error| PdfError::Writer(format!("{error:?}")))
     }
 

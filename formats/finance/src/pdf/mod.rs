@@ -134,6 +134,7 @@ impl Writer<'_> {
         let Invoice { seller, buyer, month, .. } = self.invoice;
         self.canvas.text(LEFT, self.y, Style { size: 18.0, ..STRONG }, title);
         self.y += 2.0 * LINE;
+
         self.property(RIGHT, "issued", &self.date(self.invoice.issued));
         if self.invoice.payable > 0 {
             self.property(RIGHT, "due", &self.date(self.invoice.due()));
@@ -147,6 +148,7 @@ impl Writer<'_> {
             self.property(RIGHT, "corrects", &of.to_string());
         }
         self.property(RIGHT, "customer", &buyer.handle);
+
         let top = self.y + 1.5 * LINE;
         let numbers = [("vat-id", &seller.vat_id), ("company-id", &seller.company_id)];
         let left =
@@ -242,6 +244,7 @@ impl Writer<'_> {
             );
             rows.push((STRONG, self.t("payable"), self.money(invoice.payable)));
         }
+
         self.y += 4.0;
         self.make_room(rows.len() as f32 * (LINE + 3.0) + 3.0 * LINE);
         for (style, label, value) in rows {
@@ -250,6 +253,7 @@ impl Writer<'_> {
             self.y += LINE + 3.0;
         }
         self.y += LINE;
+
         let note = match invoice.tax {
             TaxTreatment::Standard => return,
             TaxTreatment::ReverseCharge => "reverse-charge",
@@ -270,15 +274,18 @@ impl Writer<'_> {
             );
             return Ok(());
         }
+
         self.make_room(11.0 * LINE);
         self.canvas.rule((LEFT, RIGHT), self.y - 8.0, 0);
         self.y += LINE;
+
         let reference = PaymentReference::Invoice(*number);
         let right = RIGHT - QR_SIDE - 24.0;
         if let Some(payload) = epc_payload(seller, *currency, Some(*payable), reference) {
             self.canvas.qr_code(RIGHT - QR_SIDE, self.y - 8.0, QR_SIDE, &payload)?;
             self.canvas.text_right((RIGHT, QR_SIDE), self.y + QR_SIDE + 10.0, SMALL, &self.t("scan"));
         }
+
         let args = [("amount", self.money(*payable).into()), ("date", self.date(self.invoice.due()).into())];
         self.paragraph((LEFT, right), STRONG, &self.t_args("pay-by", &args));
         self.y += 4.0;

@@ -94,10 +94,12 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
     let day = text(entry, &["BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"]);
     let day = day.and_then(|day| Timestamp::parse(day.get(..10)?));
     let day = day.ok_or_else(|| invalid(entry, "the entry has no valid booking date"))?;
+
     let parts: Vec<_> = children(entry, "NtryDtls").flat_map(|details| children(details, "TxDtls")).collect();
     let account = entry.parent().and_then(|statement| text(statement, &["Acct/Id/IBAN"])).unwrap_or_default();
     let account =
         account.chars().filter(char::is_ascii_alphanumeric).take(34).collect::<String>().to_ascii_uppercase();
+
     let own = |node, path| text(node, &[path]).filter(|text| is_reference(text));
     let line = |units: i64, reference: String, parts: &[Node<'_, '_>]| {
         let payer = ["RltdPties/Dbtr/Nm", "RltdPties/Dbtr/Pty/Nm", "RltdPties/UltmtDbtr/Nm"];
@@ -118,6 +120,7 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
             account: account.clone(),
         }
     };
+
     let share = |part: &Node<'_, '_>| {
         let found = amount(find(*part, "Amt").or_else(|| find(*part, "AmtDtls/TxAmt/Amt"))?).ok()?;
         (found.currency == booked.currency).then(|| found.units * sign(*part).unwrap_or(direction))
@@ -126,6 +129,7 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
     let reference = own(entry, "AcctSvcrRef");
     let adds_up =
         |shares: &Vec<i64>| shares.iter().map(|units| i128::from(*units)).sum::<i128>() == total.into();
+
     match parts.iter().map(share).collect::<Option<Vec<_>>>().filter(adds_up) {
         Some(shares) if parts.len() > 1 => {
             let one = |((n, part), units): ((usize, &Node<'_, '_>), i64)| {

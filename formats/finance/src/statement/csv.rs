@@ -62,6 +62,7 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
             return Err(StatementError::Line { line: reader.header_line(), problem });
         }
     }
+
     let mut statement = BankStatement::default();
     let mut pending = 0;
     let has_amount = reader.has("amount");
@@ -77,6 +78,7 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
             .lines
             .push(line.map_err(|error| StatementError::Line { line: row.line, problem: error.to_string() })?);
     }
+
     let notices = reader.notices().into_iter().filter(|notice| notice.effect != NoticeEffect::Ignored);
     statement.notices.extend(notices.map(|notice| notice.to_string()));
     statement
@@ -96,6 +98,7 @@ fn parse_row(
 ) -> Result<StatementLine, RowError> {
     let currency = row.value("currency").map_or(default, |code| Currency::parse(&code.to_ascii_uppercase()));
     let currency = currency.ok_or(RowError::Currency)?;
+
     let amount = |text: &str| {
         let plain = text
             .replace(currency.as_str(), "")
@@ -113,10 +116,12 @@ fn parse_row(
         word if is_any(DEBITS, word) => -amount(row.get("amount"))?.abs(),
         _ => return Err(RowError::Direction),
     };
+
     let reference = row.value("transaction id").filter(|text| is_reference(text)).unwrap_or_default();
     if reference.split_once("E+").is_some_and(|(_, exponent)| exponent.parse::<u8>().is_ok()) {
         return Err(RowError::LostDigits);
     }
+
     Ok(StatementLine {
         day: parse_day(row.get("date"))?,
         money: Money { units, currency },

@@ -85,9 +85,11 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
     if start.is_empty() {
         return Err(StatementError::Empty);
     }
+
     let mut statement =
         if start.starts_with('<') { camt::parse(start)? } else { csv::parse(text, currency)? };
     statement.lines.retain(|line| line.money.units != 0);
+
     let mut seen = BTreeMap::new();
     for line in &mut statement.lines {
         (line.payer, line.text) = (one_line(&line.payer, NAME_MAX), one_line(&line.text, TEXT_MAX));
@@ -98,6 +100,7 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
             let sum = hex(&digest(&SHA256, fields.as_bytes()).as_ref()[..6]);
             line.reference = format!("{}-{sum}", line.day.date());
         }
+
         let count: &mut u32 =
             seen.entry((line.day, line.money.currency, line.reference.clone())).or_default();
         *count += 1;
@@ -107,6 +110,7 @@ pub fn parse_statement(text: &str, currency: Option<Currency>) -> Result<BankSta
             line.is_doubtful |= has_reference;
         }
     }
+
     Ok(statement)
 }
 

@@ -73,11 +73,13 @@ impl Jobs {
         progress: &JobProgress,
     ) -> Result<bool, JobError> {
         self.register_first_epoch().await?;
+
         let view = self.cluster.store().view();
         let started = view.header().state_time;
         let goal = ReencryptGoal::from_view(&view)?;
         drop(view);
         let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
+
         let stats = self.run_pass(&goal, progress).await?;
         if stats.changed > 0 {
             tracing::info!(epoch = goal.current, objects = stats.changed, "sealed anew or unset");
@@ -86,10 +88,13 @@ impl Jobs {
         if stats.failures > 0 {
             return Err(JobError::Undecryptable(stats.failures));
         }
+
+        // This pass changed nothing and had no failures, so nothing uses the expired epochs any more.
         for epoch in &goal.expired {
             self.execute(Command::KeyRetired(KeyRetired { epoch: *epoch })).await?;
             tracing::info!(epoch, "nothing is left of this key epoch: it is retired, its key may be removed");
         }
+
         if started >= goal.stable_from {
             *reached = Some(goal);
             return Ok(false);

@@ -120,6 +120,7 @@ impl Batch {
     pub(super) fn into_commands(self, epoch: u32) -> (Option<Reseal>, AuthInfoRemovals) {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let is_needed = self.object_count() > unset;
+
         let Batch {
             former_contacts,
             sign_ins,
@@ -146,6 +147,7 @@ impl Batch {
             requesters,
             values,
         };
+
         (is_needed.then_some(reseal), self.unset)
     }
 
@@ -177,11 +179,13 @@ pub(super) fn scan(
                 if let Some(epoch) = goal.expired_epoch(contact.authinfo.as_ref()) {
                     batch.unset.entry(epoch).or_default().1.push(id);
                 }
+
                 if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
                     batch.next = Some(ScanCursor::Contacts { after: Some(id) });
                     return Ok(batch);
                 }
             }
+
             batch.next = Some(ScanCursor::FormerContacts { after: None });
         }
         ScanCursor::FormerContacts { after } => {
@@ -194,6 +198,7 @@ pub(super) fn scan(
         ScanCursor::Requests { after } => scan_requests(view, (keys, repository), goal, after, &mut batch)?,
         ScanCursor::Domains { after } => scan_domains(view, goal, after, &mut batch)?,
     }
+
     Ok(batch)
 }
 
@@ -267,6 +272,7 @@ fn scan_users(
             Err(error) => batch.record_failure(&format!("what lets {name} log in"), error),
         }
     }
+
     for item in view.range(&USER_SIGN_IN, ..) {
         let (name, old) = item?;
         match old.reseal((keys, repository), (&name, goal.current), random) {
@@ -275,6 +281,7 @@ fn scan_users(
             Err(error) => batch.record_failure(&format!("the e-mail address of {name}"), error),
         }
     }
+
     for (provider, found) in zone::providers(view)? {
         if found.secret.epoch == goal.current {
             continue;
@@ -284,6 +291,7 @@ fn scan_users(
             Err(error) => batch.record_failure(&format!("the key of provider {provider}"), error),
         }
     }
+
     batch.next = Some(ScanCursor::Reports { after: None });
     Ok(())
 }
@@ -330,11 +338,13 @@ fn scan_values(
                 Err(error) => batch.record_failure(&format!("{} {}", key.0, key.1), error),
             }
         }
+
         if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Values { after: Some(key) });
             return Ok(());
         }
     }
+
     batch.next = Some(ScanCursor::Requests { after: None });
     Ok(())
 }
@@ -355,6 +365,7 @@ fn scan_requests(
             Err(error) => batch.record_failure(&format!("the owner of the account {name}"), error),
         }
     }
+
     let start = after.map_or(Bound::Unbounded, Bound::Excluded);
     for (scanned, item) in view.range(&DISCLOSURE, (start, Bound::Unbounded)).enumerate() {
         let (number, request) = item?;
@@ -366,11 +377,13 @@ fn scan_requests(
                 Err(error) => batch.record_failure(&format!("the papers of request {number}"), error),
             }
         }
+
         if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Requests { after: Some(number) });
             return Ok(());
         }
     }
+
     batch.next = (!goal.expired.is_empty()).then_some(ScanCursor::Domains { after: None });
     Ok(())
 }

@@ -154,12 +154,14 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
             lines.error("cluster.panel_url", "must be a base URL such as \"https://registry.example/\"")
         );
     }
+
     let has_responder = file.nodes.values().any(|node| !node.https.acme_http.is_empty());
     for (id, NodeSection { addresses, https, .. }) in &file.nodes {
         let error = |key: &str, reason: &str| Err(lines.error(&format!("node.{id}.{key}"), reason));
         if !https.rdap_https.is_empty() && https.rdap.is_none() && addresses.epp.is_none() {
             return error("rdap_https", "needs rdap_certificate and rdap_key, or rdap_acme");
         }
+
         let epp = https.epp_acme.clone().map(CertificateSource::Acme);
         for (service, source, address, is_on) in [
             (TlsService::Epp, &epp, "epp", addresses.epp.is_some()),
@@ -184,6 +186,7 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
             }
         }
     }
+
     Ok(())
 }
 

@@ -93,6 +93,7 @@ pub(super) fn write(f: &mut Formatter<'_>, limits: &LimitsConfig) -> fmt::Result
         ),
     ];
     table(f, "limits", &keys)?;
+
     let of_epp = |e: EppLimits| [e.login_s, e.frames_mib];
     let [[login_s, frames_mib], [old_login_s, old_frames_mib]] = [of_epp(limits.epp), of_epp(default.epp)];
     let more = [
@@ -101,6 +102,7 @@ pub(super) fn write(f: &mut Formatter<'_>, limits: &LimitsConfig) -> fmt::Result
     ];
     let epp = service_keys(limits.epp.service, default.epp.service);
     table(f, "limits.epp", &[epp.as_slice(), &more].concat())?;
+
     for (name, configured, default) in [
         ("limits.whois", limits.whois, default.whois),
         ("limits.das", limits.das, default.das),

@@ -53,6 +53,7 @@ fn validate(section: &Section<'_>, config: &MailConfig) -> Result<(), ConfigErro
         let reason = "without TLS the password could be read on its way; use tls or starttls";
         return Err(section.error("tls", reason));
     }
+
     let from = config.from.strip_suffix('>').and_then(|from| from.rsplit_once('<'));
     let (name, address) = from.unwrap_or(("", &config.from));
     if name.chars().any(|c| c.is_control() || c == '<') || !is_address(address) {
@@ -64,11 +65,13 @@ fn validate(section: &Section<'_>, config: &MailConfig) -> Result<(), ConfigErro
             return Err(section.error(key, "must be an address such as \"returns@registry.example\""));
         }
     }
+
     if !config.pages.starts_with("https://") || !is_url(&config.pages) || !config.pages.ends_with('/') {
         let reason = "must be the URL at which registrants reach the control panel, such as \"https://registry.example/\", \
                    with a slash at its end";
         return Err(section.error("pages", reason));
     }
+
     Ok(())
 }
 

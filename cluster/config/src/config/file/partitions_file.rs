@@ -74,11 +74,13 @@ impl PartitionsFile {
             let error = |key: &str, reason: String| {
                 ConfigError::new(&self.path, None, &format!("partition.{name}.{key}"), reason)
             };
+
             let path = self.path.parent().unwrap_or(Path::new("")).join(config);
             let shown = path.display();
             if !path.exists() {
                 return Err(error("config", format!("there is no file {shown}; copy it from the cluster")));
             }
+
             let file = ClusterFile::load(&path)?;
             if file.nodes.get(node).is_none_or(|section| section.role != ConfiguredRole::Edge) {
                 let advice = "`cluster add-node --role edge` adds one";
@@ -90,6 +92,7 @@ impl PartitionsFile {
                     format!("[node.{node}] of {shown} has no whois, das, rdap or rdap_https; {advice}");
                 return Err(error("config", reason));
             }
+
             let mut earlier = self.partitions.iter().zip(&files);
             if let Some((other, _)) =
                 earlier.find(|(other, its)| its.node_dir(other.node) == file.node_dir(*node))
@@ -102,6 +105,7 @@ impl PartitionsFile {
                     format!("{} is also the directory of {other}; {advice}", dir.display()),
                 ));
             }
+
             files.push(file);
         }
         Ok(files)
@@ -130,6 +134,7 @@ fn read_partitions(root: &Section<'_>) -> Result<Vec<PartitionSection>, ConfigEr
             root.error("partition", format!("an edge needs 1 to {PARTITIONS_MAX} sections [partition.NAME]"))
         );
     }
+
     let all = root.section("partition", &names)?;
     let mut partitions = Vec::new();
     for name in names {
@@ -139,6 +144,7 @@ fn read_partitions(root: &Section<'_>) -> Result<Vec<PartitionSection>, ConfigEr
                 all.error(name, "a partition's name has 1 to 32 lower-case letters, digits and hyphens")
             );
         }
+
         let section = all.section(name, PARTITION)?;
         let partition = PartitionSection {
             name: name.to_owned(),

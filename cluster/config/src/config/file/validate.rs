@@ -36,6 +36,7 @@ fn validate_names(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigErro
     if file.data_dir.as_os_str().is_empty() {
         return Err(lines.error("cluster.data_dir", "the path is empty; \".\" is the file's own directory"));
     }
+
     let repository = &file.repository;
     let label = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     if !(1..=32).contains(&repository.name.len()) || !repository.name.bytes().all(label) {
@@ -47,11 +48,13 @@ fn validate_names(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigErro
         let reason = format!("{:?} is reserved for another directory of the node", repository.name);
         return Err(lines.error("repository.name", reason));
     }
+
     let word = |b: u8| b.is_ascii_alphanumeric() || b == b'_';
     if !(1..=8).contains(&repository.roid_suffix.len()) || !repository.roid_suffix.bytes().all(word) {
         let reason = "a suffix has 1 to 8 letters, digits and underscores (RFC 5730, roidType)";
         return Err(lines.error("repository.roid_suffix", reason));
     }
+
     Ok(())
 }
 
@@ -87,11 +90,13 @@ fn validate_epp(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), Con
         let reason = "an edge holds no keys and can't know who may have the zones; remove the line";
         return Err(lines.error(&key("dns"), reason));
     }
+
     if node.addresses.panel.is_some() && node.addresses.epp.is_none() {
         return Err(
             lines.error(&key("panel"), "the control panel uses the certificate of EPP; add an epp address")
         );
     }
+
     let pair = [("epp_certificate", &node.epp_certificate), ("epp_key", &node.epp_key)];
     if let [(_, Some(_)), (missing, None)] | [(missing, None), (_, Some(_))] = pair {
         let other = if missing == "epp_key" { "epp_certificate" } else { "epp_key" };
@@ -102,6 +107,7 @@ fn validate_epp(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), Con
             lines.error(&key("epp_certificate"), "this node has no epp address, so it needs no certificate")
         );
     }
+
     Ok(())
 }
 

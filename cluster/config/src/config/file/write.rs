@@ -31,6 +31,7 @@ impl Display for ClusterFile {
         }
         let cache = self.state_cache_mib.to_string();
         key(f, "state_cache_mib", &cache, "page cache of the state file, in MiB")?;
+
         if self.drills {
             key(f, "drills", "true", "`drill` may cause faults")?;
         }
@@ -48,6 +49,7 @@ impl Display for ClusterFile {
         if let Some(url) = &self.panel_url {
             key(f, "panel_url", &quoted(url), "the control panel, as the public reaches it")?;
         }
+
         f.write_str("\n[repository]\n")?;
         let repository = &self.repository;
         key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;
@@ -64,6 +66,7 @@ impl Display for ClusterFile {
         if let Some(url) = &self.terms.url {
             key(f, "terms_url", &quoted(url), "the page with the full terms")?;
         }
+
         access_section::write(f, &self.access)?;
         limits_section::write(f, &self.limits)?;
         super::dns_checks_section::write(f, &self.dns_checks)?;
@@ -80,6 +83,7 @@ impl Display for ClusterFile {
             https_keys::write_acme(f, config)?;
         }
         super::feed_sections::write(f, &self.feeds)?;
+
         self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
     }
 }

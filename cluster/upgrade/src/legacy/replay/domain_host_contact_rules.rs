@@ -52,12 +52,14 @@ impl ReplayContext<'_> {
         self.ensure_available(&name)?;
         let years =
             u8::try_from(create.period.map_or(1, |period| period.number)).map_err(|_| RuleError::Conflict)?;
+
         let contact = |handle: &String| self.get(&CONTACT_HANDLE, &fold_handle(handle));
         let registrant = create.registrant.as_ref().map(contact).transpose()?;
         let contacts = create.contacts.iter().map(|(role, handle)| contact(handle).map(|id| (*role, id)));
         let contacts = contacts.collect::<Result<_, _>>()?;
         let NameServers::Objects(hosts) = &create.name_servers;
         let hosts = hosts.iter().map(|host| self.get(&HOST_NAME, &parse(host)?)).collect::<Result<_, _>>()?;
+
         let domain = Domain {
             id: DomainId(self.tx.next_id()),
             origin: self.origin(create.sponsor.as_deref())?,
@@ -69,6 +71,7 @@ impl ReplayContext<'_> {
             ds: create.ds.clone(),
             authinfo: create.authinfo.stored,
         };
+
         for id in domain.contacts.iter().map(|(_, id)| *id).chain(registrant).collect::<BTreeSet<_>>() {
             self.tx.add(&DOMAIN_CONTACT, &(id, name.clone()))?;
         }
@@ -77,6 +80,7 @@ impl ReplayContext<'_> {
         }
         self.tx.add(&DOMAIN_SPONSOR, &(domain.origin.sponsor, name.clone()))?;
         self.tx.add(&DUE, &(domain.expiry.0, EXPIRY, name.clone()))?;
+
         self.put(&DOMAIN, &name, &domain)?;
         Ok(Reply::DomainCreated { name: name.to_string(), created: self.at, expiry: domain.expiry })
     }
@@ -91,6 +95,7 @@ impl ReplayContext<'_> {
         if self.tx.has(&HOST_NAME, &name)? {
             return Err(Refusal::Exists { object: name.to_string() }.into());
         }
+
         let origin = self.origin(create.sponsor.as_deref())?;
         let id = HostId(self.tx.next_id());
         if let Some(domain) = &superordinate {
@@ -101,6 +106,7 @@ impl ReplayContext<'_> {
             ensure(others < SUBORDINATES_MAX && self.get(&DOMAIN, domain)?.origin.sponsor == origin.sponsor)?;
             self.tx.add(&HOST_SUPERORDINATE, &(domain.clone(), id))?;
         }
+
         let addresses = create.addresses.clone();
         let statuses = Statuses::default();
         self.put(&HOST, &id, &Host { name: name.clone(), origin, addresses, statuses, superordinate })?;

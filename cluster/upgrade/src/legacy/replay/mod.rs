@@ -93,12 +93,14 @@ impl Replay {
     pub fn apply(&mut self, tx: &mut Tx, index: u64, entry: &Entry) -> Result<(), Error> {
         tx.set_state_time(entry.at.0);
         let at = Timestamp(tx.header().state_time);
+
         let subject = entry.command.subject();
         let is_repeated =
             self.issued.get(&entry.svtrid).is_some_and(|first| at <= first.plus_ms(OUTCOME_RETENTION_MS));
         if is_repeated || subject.is_some() && !is_timely(entry.issued, at) {
             return Ok(());
         }
+
         let mut context = ReplayContext { tx, entry, index, at, step: 0, changes: Changes::new() };
         let outcome = match context.execute() {
             Ok(reply) => Outcome::Done(reply),
@@ -109,6 +111,7 @@ impl Replay {
             }
             Err(RuleError::Storage(error)) => return Err(error.into()),
         };
+
         if let Some(subject) = subject {
             context.write_journal(subject, None, outcome)?;
             self.issued.insert(entry.svtrid, entry.issued);
@@ -127,6 +130,7 @@ impl ReplayContext<'_> {
             return Err(Refusal::Suspended.into());
         }
         command.epochs().into_iter().flatten().try_for_each(|epoch| self.accept_epoch(epoch))?;
+
         match command {
             Command::Heartbeat | Command::Checkpoint => Ok(Reply::Ok),
             Command::Tick { limit } => self.tick(*limit),

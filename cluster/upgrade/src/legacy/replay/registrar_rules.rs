@@ -78,6 +78,7 @@ impl ReplayContext<'_> {
                 field.clone_from(new);
             }
         }
+
         let (id, old) = self.registrar(&update.handle)?;
         let mut new = Registrar { updated: Some(self.at), ..old.clone() };
         edit(&mut new.profile.name, &update.name);
@@ -93,6 +94,7 @@ impl ReplayContext<'_> {
         edit(&mut new.profile.email, &update.email);
         edit(&mut new.certificate, &update.certificate);
         edit(&mut new.sessions_max, &update.sessions_max);
+
         for ((field, was), (_, is)) in fields(&old).into_iter().zip(fields(&new)) {
             if was != is {
                 self.changed(field, was);

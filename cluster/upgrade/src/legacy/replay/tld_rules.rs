@@ -45,11 +45,13 @@ impl ReplayContext<'_> {
                 }
             }
         }
+
         for other in self.tx.row_keys(&TLD, ..) {
             if let Some(parent) = other?.parent().filter(|parent| parent.is_subdomain_of(&name)) {
                 ensure(self.tx.has(&TLD, &parent)?)?;
             }
         }
+
         let mut contacts_required = create.contacts_required.clone();
         contacts_required.sort_unstable();
         contacts_required.dedup();

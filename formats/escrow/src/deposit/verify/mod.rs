@@ -186,6 +186,7 @@ impl Verifier<'_> {
             Some(stream) => XmlReader::new(stream, &file.path)?,
             None => XmlReader::open(&file)?,
         };
+
         let is_deposit =
             |(root, _): &(Element, FileLocation)| root.namespace == "rde" && root.name == "deposit";
         let Some((root, location)) = self.next(&mut xml, true)?.filter(is_deposit) else {
@@ -193,6 +194,7 @@ impl Verifier<'_> {
         };
         self.validate(&root, &location);
         self.verdict.is_full = root.attribute("type") == Some("FULL");
+
         let mut order = Vec::new();
         while let Some((start, location)) = self.next(&mut xml, false)? {
             let name = if start.namespace == "rde" && order.len() < 5 {
@@ -207,15 +209,18 @@ impl Verifier<'_> {
             }
             order.extend((order.len() < 5).then_some(name));
         }
+
         let rest =
             order.strip_prefix(&["watermark".to_owned(), "rdeMenu".to_owned()]).map(|rest| rest.join(" "));
         if !matches!(rest.as_deref(), Some("" | "contents" | "deletes contents" | "deletes")) {
             self.findings
                 .invalid(&location, "<deposit> needs <watermark>, <rdeMenu> and <contents>, in this order");
         }
+
         if self.next(&mut xml, true)?.is_some() {
             return Err(SourceError::at(&xml.location(), "the file goes on after the end of the deposit"));
         }
+
         if let Err(error) = self.csv_objects() {
             self.findings.fatal(4, "RDE_INVALID_CSV", || error.to_string());
         }
@@ -271,6 +276,7 @@ impl Verifier<'_> {
         let texts =
             |parent: &Element, name: &str| parent.all(name).filter_map(Element::text).collect::<Vec<_>>();
         let attribute = |name: &str| element.attribute(name).unwrap_or_default().to_owned();
+
         if let Some(kind) = kind_of(element) {
             self.count(&element.namespace);
             if is_valid {
@@ -279,6 +285,7 @@ impl Verifier<'_> {
             if let Some(table) = element.get("idnTableId").filter(|_| kind == RecordKind::Reserved) {
                 self.objects.refer_to_idn_table(&table, &element.get("aName").unwrap_or_default());
             }
+
             match object(kind, element, Diagnostics::default().at(location)) {
                 Ok(record) => {
                     self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings);
@@ -288,6 +295,7 @@ impl Verifier<'_> {
             }
             return;
         }
+
         match (element.namespace.as_str(), element.name.as_str()) {
             ("rde", "watermark") => {
                 self.verdict.watermark = element.text().and_then(|it| RecordTime::parse(&it));
@@ -383,6 +391,7 @@ impl Verifier<'_> {
         let tables = std::mem::take(&mut self.manifest.tables);
         let log = Diagnostics::default();
         let join = CsvJoin::new(&tables, &BTreeMap::new(), &log)?;
+
         for table in tables.iter().filter(|table| table.is("idnLanguage")) {
             rows::<SourceError>(table, &log, |row| {
                 let id = row.get("rdeCsv:fIdnTableId").unwrap_or_default();
@@ -390,6 +399,7 @@ impl Verifier<'_> {
                 Ok(())
             })?;
         }
+
         self.objects.set_xml_done();
         for kind in RecordKind::ALL {
             let namespace = namespace_of("csv", kind);

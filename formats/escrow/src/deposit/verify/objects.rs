@@ -181,6 +181,7 @@ impl ObjectChecks {
                 || format!("the ROID {roid:?} of the {} {name} has no registered repository ID", errors.noun);
             findings.add(errors.case, errors.invalid_roid, message);
         }
+
         let transfer = meta.transfer.as_ref();
         let registrars = [
             Some(&meta.registrar),
@@ -205,6 +206,7 @@ impl ObjectChecks {
         self.ensure_one_of_both(Space::Reserved, name, findings);
         self.common((name, &domain.past), &DOMAIN, expected, findings);
         sample(&mut self.parents, name.split_once('.').map_or("", |(_, parent)| parent), name);
+
         let statuses = || domain.past.statuses.iter().chain(&domain.past.computed);
         let is_deleted = statuses().any(|status| status == "pendingDelete");
         let is_expired = domain.expiry.zip(watermark).is_some_and(|(expiry, at)| expiry <= at) && !is_deleted;
@@ -224,6 +226,7 @@ impl ObjectChecks {
         for (_, error, text) in checks.into_iter().filter(|(is_wrong, ..)| *is_wrong) {
             findings.add(7, error, || format!("{name} {text}"));
         }
+
         match &domain.registrant {
             Some(id) => self.refer((Space::Contact, id), (7, "RDE_DOMAIN_HAS_INVALID_REGISTRANT"), name),
             None => self.without_registrant.add(name),
@@ -238,6 +241,7 @@ impl ObjectChecks {
         if let Some(idn) = &domain.idn {
             self.refer_to_idn_table(&idn.table, name);
         }
+
         if !domain.hosts.is_empty() {
             self.with_host_objects.add(name);
         }
@@ -255,6 +259,7 @@ impl ObjectChecks {
     ) {
         self.define(Space::Host, name, (8, "RDE_HOST_HAS_NON_UNIQUE_NAME"), findings);
         self.common((name, &host.past), &HOST, expected, findings);
+
         if !is_dns_name(name) {
             findings.add(8, "RDE_HOST_HAS_INVALID_NAME", || format!("{name} is no valid name"));
         }
@@ -265,6 +270,7 @@ impl ObjectChecks {
             findings
                 .add(8, "RDE_HOST_HAS_INVALID_IP_ADDRESS", || format!("{name} has the address {address}"));
         }
+
         if host.addresses.is_empty() {
             // the header may come last, so the host is noted for each suffix that can be the TLD
             for (dot, _) in name.rmatch_indices('.').take(3) {

@@ -159,6 +159,7 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
     if kind == "any" {
         return Ok(());
     }
+
     let own = || sanitize(&element.name);
     let complex = SCHEMA.get(kind);
     let declared = complex.map_or(&[][..], |complex| &complex.attributes);
@@ -169,11 +170,13 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
     if let Some(attribute) = wrong.map(|(name, ..)| name.as_str()).or(absent.map(|it| it.name)) {
         return Err(SchemaError::Attribute { element: own(), attribute: sanitize(attribute) });
     }
+
     let mut children = element.children.iter().peekable();
     let parent = complex.filter(|complex| !complex.sequence.is_empty());
     if !is_valid(&element.content, if parent.is_some() { "empty" } else { kind }) {
         return Err(SchemaError::Text(own()));
     }
+
     if let Some(ComplexType { namespace, sequence, .. }) = parent {
         for alternatives in sequence {
             let fits =
@@ -192,6 +195,7 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
             }
         }
     }
+
     children
         .next()
         .map_or(Ok(()), |child| Err(SchemaError::Unexpected { parent: own(), child: sanitize(&child.name) }))
@@ -209,6 +213,7 @@ fn is_valid(raw: &str, kind: &str) -> bool {
     };
     // XML Schema's \w: everything but punctuation, separators and control characters
     let is_word: fn(char) -> bool = |c| c.is_alphanumeric() || "$+<=>^`|~".contains(c);
+
     if raw.contains(|c: char| c < ' ' && !c.is_ascii_whitespace()) {
         return false;
     }

@@ -19,10 +19,12 @@ impl Verifier<'_> {
                 format!("the watermark {watermark} is in the future")
             });
         }
+
         self.counts();
         if self.expected.is_thin {
             return;
         }
+
         let requires_registrant =
             self.manifest.is_registrant_required == Some(true) || self.has_registrant_policy();
         let model = self.expected.data_model.unwrap_or(match self.total("Contact") {
@@ -35,6 +37,7 @@ impl Verifier<'_> {
         let has_hosts =
             self.expected.has_host_objects.unwrap_or(self.objects.with_host_attributes.count == 0);
         (self.verdict.data_model, self.verdict.has_host_objects) = (Some(model), has_hosts);
+
         self.object_types(model, has_hosts);
         self.models(model, has_hosts);
         self.idn_tables();
@@ -58,6 +61,7 @@ impl Verifier<'_> {
             self.findings
                 .fatal(6, "RDE_OBJECT_COUNT_MISMATCH", || format!("the deposit has {headers} headers"));
         }
+
         for (uri, stated) in &self.manifest.header {
             let namespace = short(uri);
             let actual = self.count_of(short(uri));
@@ -68,6 +72,7 @@ impl Verifier<'_> {
                 self.findings.fatal(6, "RDE_OBJECT_COUNT_MISMATCH", message);
             }
         }
+
         for namespace in self.verdict.counts.keys() {
             let is_counted = self.manifest.header.iter().any(|(uri, _)| short(uri) == namespace);
             if !is_counted || !self.manifest.menu.iter().any(|uri| short(uri) == namespace) {
@@ -88,6 +93,7 @@ impl Verifier<'_> {
             self.findings
                 .add(5, "RDE_MENU_AND_HEADER_URIS_DIFFER", || format!("only one of them has {namespace}"));
         }
+
         let has_idn =
             self.expected.idn_tables.as_ref().map_or(self.total("IDN") > 0, |tables| !tables.is_empty());
         let kinds = [
@@ -102,6 +108,7 @@ impl Verifier<'_> {
         let kind_of = |namespace: &String| {
             namespace.strip_prefix("rde").or(namespace.strip_prefix("csv")).map(str::to_owned)
         };
+
         for kind in required() {
             // rde-08, rde-09 and rde-11 look for objects of the other kinds
             let is_empty = matches!(kind, "Domain" | "Registrar" | "EppParams") && self.total(kind) == 0;
@@ -109,6 +116,7 @@ impl Verifier<'_> {
                 self.findings.add(5, "RDE_MISSING_OBJECT_URI", || format!("the header counts no rde{kind}"));
             }
         }
+
         for namespace in menu.union(&header) {
             if !kind_of(namespace).is_some_and(|kind| kind == "NNDN" || required().any(|it| it == kind)) {
                 self.findings.add(5, "RDE_UNEXPECTED_OBJECT_URI", || format!("this TLD has no {namespace}"));
@@ -137,9 +145,11 @@ impl Verifier<'_> {
                 None => {}
             }
         }
+
         if self.total("NNDN") == 0 {
             self.verdict.skipped.push((12, "the deposit has no NNDN"));
         }
+
         let objects = &self.objects;
         let findings = &mut self.findings;
         if model == DepositDataModel::Maximum {
@@ -189,6 +199,7 @@ impl Verifier<'_> {
                 .findings
                 .fatal(13, "RDE_MULTIPLE_EPP_PARAMS_OBJECTS", || format!("the deposit has {count}")),
         }
+
         let objects = &self.manifest.epp_objects;
         let extensions = &self.manifest.epp_extensions;
         let standard =
@@ -204,6 +215,7 @@ impl Verifier<'_> {
                 _ => continue,
             };
         }
+
         let is_known = |uri: &&String| {
             (self.expected.is_epp_extension)(uri) || standard.iter().any(|(name, _)| short(uri) == *name)
         };
@@ -214,6 +226,7 @@ impl Verifier<'_> {
                 self.findings.add(13, error, || format!("{uri} is not in IANA's registry of EPP extensions"));
             }
         }
+
         for name in
             ["secDNS-1.1", "rgp-1.0"].into_iter().filter(|name| !extensions.contains(&format!("{URN}{name}")))
         {
@@ -233,6 +246,7 @@ impl Verifier<'_> {
         if self.count_of("csvDomain") > 0 && self.count_of("rdeDomain") == 0 {
             return self.verdict.skipped.push((14, "the domains are in CSV files"));
         }
+
         for (scope, element) in &self.manifest.policies {
             let object = local_name(scope);
             let child = local_name(element);
@@ -252,6 +266,7 @@ impl Verifier<'_> {
                 self.findings.fatal(14, "RDE_POLICY_OBJECT_INVALID", message);
             }
         }
+
         let (error, message) = match (model == DepositDataModel::Maximum, self.has_registrant_policy()) {
             (true, false) if self.manifest.policies.is_empty() => {
                 ("RDE_POLICY_OBJECT_MISSING", "maximum data needs a policy")
