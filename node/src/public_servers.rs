@@ -150,7 +150,7 @@ impl Servers {
             let notifier = dns::Notifier::bind(deps.watch.clone(), context.clone(), address.ip()).await;
             let notifier = notifier.map_err(|e| FatalError::bind("dns", address, &e))?;
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
-            open.spawn(dns::serve((listener, datagrams), cluster.clone(), context, shutdown.clone()));
+            open.spawn(dns::serve(listener, datagrams, cluster.clone(), context, shutdown.clone()));
         }
 
         if let Some((address, certificate)) = addresses.panel.zip(certificates.get(TlsService::Panel)) {

@@ -54,7 +54,8 @@ impl DnsContext {
 
 /// Answers over TCP and UDP until `shutdown` is requested.
 pub async fn serve<B: Backend>(
-    (listener, datagrams): (Listener, UdpSocket),
+    listener: Listener,
+    datagrams: UdpSocket,
     backend: B,
     context: Arc<DnsContext>,
     shutdown: Shutdown,

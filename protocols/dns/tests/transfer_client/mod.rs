@@ -49,7 +49,7 @@ impl Secondary {
         let (trigger, shutdown) = net::shutdown();
         let at = listener.address();
         let context = Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics));
-        tokio::spawn(dns::serve((listener, datagrams), registrar.nodes[0].clone(), context, shutdown));
+        tokio::spawn(dns::serve(listener, datagrams, registrar.nodes[0].clone(), context, shutdown));
         Secondary { at, key: key(SECRET), _serving: Some(trigger) }
     }
 
