@@ -42,9 +42,10 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
         helo_name: String::new(),
         speedup: 1,
     };
-    let from = (config.from.as_str(), config.returns.as_deref());
-    let mut settings = MailSettings::new(server, from, config.staff.clone(), config.pages.clone())
-        .map_err(|error| config_error(&error))?;
+    let returns = config.returns.as_deref();
+    let mut settings =
+        MailSettings::new(server, &config.from, returns, config.staff.clone(), config.pages.clone())
+            .map_err(|error| config_error(&error))?;
 
     if let Some(config) = &file.service {
         let callback = format!("{}service/answer", settings.pages);

@@ -192,7 +192,7 @@ fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runti
         speedup: 1,
     };
     let settings =
-        MailSettings::new(server, ("noreply@registry.example", None), None, LINK_BASE.into()).unwrap();
+        MailSettings::new(server, "noreply@registry.example", None, None, LINK_BASE.into()).unwrap();
     let keys = Arc::new(fixture::keys());
     let svtrids = Arc::new(SvTridGenerator::new(2, 7));
     let runtime = tokio::runtime::Runtime::new().unwrap();

@@ -24,7 +24,8 @@ impl MailSettings {
     /// `from` is an address with or without a name. Undeliverable mail returns to `returns`, or else to `from`.
     pub fn new(
         mut server: SmtpServer,
-        (from, returns): (&str, Option<&str>),
+        from: &str,
+        returns: Option<&str>,
         staff: Option<String>,
         pages: String,
     ) -> Result<MailSettings, ComposeError> {
