@@ -18,6 +18,8 @@ use std::{
 pub const FIRST: u8 = 1;
 /// The newest feature level that this release can read and write.
 pub const NEWEST: u8 = 3;
+/// The feature level from which the state file stores rows in blocks.
+pub const BLOCKS_SINCE: u8 = 3;
 /// The cluster's feature level; the only key is 0. It also decides the layout of the state file.
 pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
 
@@ -251,7 +253,6 @@ mod tests {
 
     #[test]
     fn a_used_field_raises_the_level_of_its_record() {
-        set_readable(3);
         for (level, row) in [
             (2, LaterRow { note: Some("n".into()), ..later() }),
             (2, LaterRow { parts: vec![LaterPart(7, vec![1]), LaterPart(8, vec![])], ..later() }),
@@ -262,7 +263,6 @@ mod tests {
             assert_eq!(decode_record::<LaterRow>(&bytes).unwrap(), row);
             assert_eq!(decode::<LaterRow>(&encode(&row)).unwrap(), row);
         }
-        set_readable(NEWEST);
     }
 
     proptest! {

@@ -54,7 +54,7 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     let defaults = Policy::for_new_tld(feature_level::current(&seeder.view())?);
     for (name, file) in POLICIES {
         let written = operations::read_policy(file);
-        let absent = Policy::LEVEL_3_KEYS.iter().filter(|key| !written.has(key));
+        let absent = Policy::keys_kept_if_omitted().filter(|key| !written.has(key));
         let policy = absent.fold(written.policy.clone(), |policy, key| policy.with(key, &defaults));
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
         commands.push(Command::TldCreate(Box::new(create)));

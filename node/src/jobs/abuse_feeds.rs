@@ -7,10 +7,9 @@ use config::{ClusterFile, FeedConfig};
 use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
-    Actor, Command, Outcome,
+    Actor, Command, Feature, Outcome,
     cases::{self, CaseQueue, Category, Evidence, FEED_BATCH_MAX, FeedReport},
     crypto::document::Document,
-    engine::feature_level,
     tld::repository_settings,
 };
 use rustls::{ClientConfig, RootCertStore};
@@ -37,7 +36,7 @@ enum FeedError {
     HeaderFile(PathBuf),
     #[error("more than {WAITING_MAX} cases wait for staff; feeds are read again when there are fewer")]
     QueueFull,
-    #[error("feeds need feature level 3: run `cluster upgrade`")]
+    #[error("feeds need feature level {}: run `cluster upgrade`", Feature::AbuseFeeds.level())]
     Level,
     #[error(transparent)]
     Content(#[from] FeedContentError),
@@ -97,7 +96,7 @@ impl Jobs {
         config: &FeedConfig,
         progress: &JobProgress,
     ) -> Result<bool, FeedError> {
-        if feature_level::current(&self.cluster.store().view())? < 3 {
+        if !Feature::AbuseFeeds.is_on(&self.cluster.store().view())? {
             return Err(FeedError::Level);
         }
         if cases::queued(&self.cluster.store().view(), CaseQueue::Staff).nth(WAITING_MAX).is_some() {

@@ -6,8 +6,7 @@ use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
 use raft::RaftRole;
 use registry::{
-    Actor, Backend, Command, Outcome, QueryCounters, SvTridGenerator,
-    engine::feature_level,
+    Actor, Backend, Command, Feature, Outcome, QueryCounters, SvTridGenerator,
     reports::{self, QueryCount, RunningTotal},
 };
 use std::time::Duration;
@@ -54,7 +53,7 @@ impl Jobs {
         loop {
             job.wait().await;
             job.run(async {
-                if feature_level::current(&self.cluster.store().view())? < 3 {
+                if !Feature::MonthlyFigures.is_on(&self.cluster.store().view())? {
                     return Ok(());
                 }
                 // first, so that a month has its last queries before it is closed

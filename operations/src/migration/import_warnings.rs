@@ -6,9 +6,8 @@ use crate::{
     ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
 };
 use registry::{
-    DomainName, Timestamp,
+    DomainName, Feature, Timestamp,
     domain::{Domain, DomainStage},
-    engine::feature_level,
     host, idn,
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
@@ -68,7 +67,7 @@ fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<No
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
     let old = tld::label_entry_by_id(view, tld.id, name.label())?;
     let class = label.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
-    let merges = feature_level::current(view)? >= 3;
+    let merges = Feature::ImportMergesLabels.is_on(view)?;
     let conflicts = old.as_ref().is_some_and(|old| {
         let state = label.kind.is_some() && label.kind != old.kind && (old.kind.is_some() || !merges);
         state || class.is_some() && class != old.class.as_deref() && (old.class.is_some() || !merges)

@@ -15,12 +15,11 @@ use crate::{
 };
 use operations::SetUserEmail;
 use registry::{
-    Command,
+    Command, Feature,
     auth::{
         UserSecrets,
         sign_in::{self, CredentialEdit, CredentialsUpdate},
     },
-    engine::feature_level,
 };
 
 /// The response of `work`, unless the user must step up first. That leads to the page `to`.
@@ -88,7 +87,7 @@ pub async fn change_password(ctx: RequestContext) -> PageResult {
         if !login::is_own_password(&ctx, ctx.form.raw("current")).await? {
             return Ok(invalid(password_page(&ctx, Some(("current", "accounts-password-wrong")))));
         }
-        if feature_level::current(&ctx.view)? < 3 {
+        if !Feature::PasswordChangeKeepsSession.is_on(&ctx.view)? {
             let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: None };
             ctx.submit(Command::UserSecrets(Box::new(secrets)), ctx.current_user()?.user.actor("")).await??;
             return Ok(PageResponse::RedirectWithCookie {

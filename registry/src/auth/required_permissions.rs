@@ -5,11 +5,11 @@
 
 use super::{Permission, active_user, custom_roles};
 use crate::{
+    Feature,
     domain::DomainUpdate,
     engine::{
         actor::Actor,
         command::Command,
-        feature_level,
         refusal::{Refusal, RuleError},
     },
     types::time::Timestamp,
@@ -200,7 +200,9 @@ pub(super) fn required_permissions(
 ) -> Result<Vec<Permission>, StorageError> {
     let requested = if let Command::ApprovalRequest(request) = command { &*request.command } else { command };
     // nodes of older releases ask for this, and all nodes must decide alike
-    if matches!(requested, Command::RegistrarSetBilling(_)) && feature_level::current(db)? < 3 {
+    if matches!(requested, Command::RegistrarSetBilling(_))
+        && !Feature::FinanceSetsBillingProfile.is_on(db)?
+    {
         return Ok(vec![Permission::RegistrarManage]);
     }
     let is_fee_waiver = matches!(command, Command::CommandWithTerms(purchase) if purchase.terms.waives_fee)

@@ -2,9 +2,8 @@
 
 use super::Contact;
 use crate::{
-    ContactId,
+    ContactId, Feature,
     engine::{
-        feature_level,
         rule_and_context::RuleContext,
         tables::{CONTACT, CONTACT_ROID},
     },
@@ -45,7 +44,9 @@ pub(super) fn update_index(
     let Some(roid) = new.or(old).and_then(|contact| contact.roid.as_deref()) else { return Ok(()) };
     let key = roid.to_ascii_uppercase();
     match (ctx.get(&CONTACT_ROID, &key)?, new) {
-        (None, Some(_)) if feature_level::current(&*ctx)? >= 3 => ctx.insert(&CONTACT_ROID, &key, &id),
+        (None, Some(_)) if Feature::ImportedContactRoids.is_on(&*ctx)? => {
+            ctx.insert(&CONTACT_ROID, &key, &id)
+        }
         (Some(indexed), None) if indexed == id => ctx.remove(&CONTACT_ROID, &key, &id),
         _ => Ok(()),
     }

@@ -9,12 +9,11 @@ use super::{
     write,
 };
 use crate::{
-    DisclosureId,
+    DisclosureId, Feature,
     auth::{self, Permission},
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
-        feature_level,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -93,7 +92,7 @@ impl Rule for DisclosurePropose {
                 return Err(Refusal::TwoUsersRequired.into());
             }
             // the policy's two users are never waived, but a proposal that nobody can approve must not wait
-            if feature_level::current(ctx)? >= 3
+            if Feature::DisclosureNeedsApprover.is_on(ctx)?
                 && !auth::has_colleague_with(ctx, ctx.by, &[Permission::DisclosureApprove], ctx.at)?
             {
                 return Err(Refusal::TwoUsersRequired.into());

@@ -4,15 +4,19 @@
 //! runs that release and the operator raises the level. So no node meets a log entry that it can't read. The level never
 //! falls. A release reads all earlier levels. A new cluster begins at the newest one.
 //!
-//! A rule that behaves differently from a later level on compares it with [`current`].
+//! A rule that behaves differently from a later level on asks for its [`Feature`].
 
-use crate::engine::{
-    command::Command,
-    outcome::Reply,
-    refusal::{Refusal, RuleError},
-    request_envelope::Request,
-    rule_and_context::{Rule, RuleContext},
-    tables::LEVEL,
+use crate::{
+    billing::Purchase,
+    engine::{
+        command::Command,
+        feature::Feature,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        request_envelope::Request,
+        rule_and_context::{Rule, RuleContext},
+        tables::LEVEL,
+    },
 };
 use serde::{Deserialize, Serialize, Serializer};
 use std::sync::OnceLock;
@@ -20,51 +24,23 @@ use storage::{Read, StorageError, codec};
 
 pub use storage::codec::{FIRST, NEWEST, readable};
 
-/// The level of a command that came after the first release. Fields that came later say it themselves, with
-/// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they belong here too.
+/// The level that a command needs, including the command that it wraps. Later fields add theirs with
+/// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they need an arm here.
 fn required_level(command: &Command) -> u8 {
-    match command {
-        Command::DestinationSet(_)
-        | Command::DestinationRemove(_)
-        | Command::DeliveryRecord(_)
-        | Command::DeliveryResend(_) => 3,
-        Command::DomainSetClass(_) => 2,
-        Command::CdsApply(_) | Command::CdsOptOut(_) | Command::DelegationReport(_) => 3,
-        Command::UserInvite(_)
-        | Command::RegistrarAccredit(_)
-        | Command::UserEmailSet(_)
-        | Command::UserLinkUse(_)
-        | Command::PasswordResetRequest(_)
-        | Command::SessionAuthenticate(_)
-        | Command::CredentialsUpdate(_)
-        | Command::RetentionSweep(_)
-        | Command::RegistrantLookup(_)
-        | Command::SubjectAccess(_)
-        | Command::SubjectErase(_) => 3,
-        Command::ContactsCopy(_)
-        | Command::BrandingSet(_)
-        | Command::RegistrantMessage(_)
-        | Command::ContactSearch(_)
-        | Command::ListStage(_)
-        | Command::IdnTableAdd(_)
-        | Command::DomainDecide(_)
-        | Command::LabelBatch(_)
-        | Command::TldDelete(_)
-        | Command::RegistrarDelete(_) => 3,
-        Command::BankImport(_)
-        | Command::BankAssign(_)
-        | Command::FiguresCount(_)
-        | Command::QueryCount(_)
-        | Command::StaffFiguresSet(_)
-        | Command::AgpExempt(_)
-        | Command::ReportsSend(_) => 3,
-        Command::DomainCaseOpen(_)
-        | Command::DomainCaseAct(_)
-        | Command::FeedReport(_)
-        | Command::RegistryLockAct(_) => 3,
+    let of_content = match command {
         Command::ApprovalRequest(request) => required_level(&request.command),
-        other => SIMULATED.get().map_or(FIRST, |since| since(other)),
-    }
+        Command::CommandWithTerms(purchase) => match purchase.command {
+            Purchase::Create(_)
+            | Purchase::Renew(_)
+            | Purchase::Transfer(_)
+            | Purchase::Restore(_)
+            | Purchase::Update(_) => FIRST,
+        },
+        _ => FIRST,
+    };
+    let simulated = SIMULATED.get().map_or(FIRST, |since| since(command));
+
+    command.since().max(of_content).max(simulated)
 }
 
 /// See [`simulate_next_level`].
@@ -116,7 +92,7 @@ impl Rule for LevelRaise {
         if self.to <= level {
             return Err(Refusal::LevelNotHigher { level, to: self.to }.into());
         }
-        if level < 3 && self.to >= 3 {
+        if !Feature::PaymentIndex.is_on_at(level) && Feature::PaymentIndex.is_on_at(self.to) {
             crate::billing::ledger::payment::index_earlier_payments(ctx)?;
         }
         match ctx.get(&LEVEL, &0)? {

@@ -2,10 +2,9 @@
 
 use super::{Provenance, created_and_updated_by::Resolver};
 use crate::{
-    ContactId,
+    ContactId, Feature,
     contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
     engine::{
-        feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
     },
@@ -53,7 +52,8 @@ impl ImportedContact {
                 && self.provenance.created.is_none_or(|created| created == old.created)
                 && (old.sponsor, old.hashes) == (resolved.sponsor, self.data.hashes);
             let is_same = has_same_origin && resolved.roid.is_some()
-                || has_same_data && (resolver.is_dry_run || feature_level::current(ctx)? >= 3);
+                || has_same_data
+                    && (resolver.is_dry_run || Feature::ImportMatchesContactsByData.is_on(ctx)?);
             return if is_same {
                 Ok(())
             } else {

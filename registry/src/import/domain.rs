@@ -7,7 +7,7 @@ use super::{
     reserved_name::priced_class,
 };
 use crate::{
-    ContactId, DAY_MS, DomainId, RegistrarId, contact,
+    ContactId, DAY_MS, DomainId, Feature, RegistrarId, contact,
     contact::ContactRole,
     domain,
     domain::{DeletedBy, Domain, DomainStage, GracePeriod, NameServers, SecDns, write},
@@ -239,7 +239,8 @@ impl ImportedDomain {
         let deleted_by = DeletedBy::Scheduler;
         let end = |until: Option<Timestamp>, days: u16| {
             // The last update may be long before the delete, so from level 3 on the period begins again.
-            let since = resolved.updated.filter(|_| level < 3).unwrap_or(at);
+            let since =
+                resolved.updated.filter(|_| !Feature::ImportRestartsPeriods.is_on_at(level)).unwrap_or(at);
             until.unwrap_or_else(|| since.plus_ms(i64::from(days) * DAY_MS))
         };
         for rgp in &self.rgp {
@@ -256,7 +257,7 @@ impl ImportedDomain {
                 }
             };
         }
-        if self.is_deleted && level >= 3 && policy.redemption_days > 0 {
+        if self.is_deleted && Feature::ImportRestartsPeriods.is_on_at(level) && policy.redemption_days > 0 {
             return DomainStage::Redemption { until: end(None, policy.redemption_days), deleted_by };
         }
         if self.is_deleted {
@@ -266,7 +267,8 @@ impl ImportedDomain {
             // nobody needs a message that it expired: that was some time ago
             let until = self.expiry.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS);
             // The old registry has not deleted it, so its hold isn't over.
-            let until = Some(until).filter(|until| level < 3 || *until > at);
+            let until =
+                Some(until).filter(|until| !Feature::ImportRestartsPeriods.is_on_at(level) || *until > at);
             return DomainStage::OnHold { until: end(until, policy.expired_hold_days) };
         }
         DomainStage::Active

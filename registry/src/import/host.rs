@@ -2,9 +2,8 @@
 
 use super::{DomainOrigin, Provenance, created_and_updated_by::Resolver};
 use crate::{
-    HostId, domain,
+    Feature, HostId, domain,
     engine::{
-        feature_level,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::RuleContext,
     },
@@ -48,13 +47,13 @@ impl ImportedHost {
         let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         let superordinate = tld::locate(ctx, &name)?.superordinate_domain().cloned();
         let old = host::by_name(ctx, &name)?;
-        let is_level_3 = feature_level::current(ctx)? >= 3;
-        let is_adopted = |old: &Host| is_level_3 && old.superordinate.is_none() && superordinate.is_some();
+        let adopts_hosts = Feature::ImportAdoptsHosts.is_on(ctx)?;
+        let is_adopted = |old: &Host| adopts_hosts && old.superordinate.is_none() && superordinate.is_some();
         if let Some((_, old)) = old.as_ref().filter(|(_, old)| !is_adopted(old)) {
             let tld_name = superordinate.as_ref().and_then(DomainName::parent);
             let is_elsewhere = tld_name.is_some_and(|tld_name| resolver.ensure_covers(&tld_name).is_err());
             let is_same = superordinate.is_none()
-                || is_elsewhere && (is_level_3 || resolver.is_dry_run)
+                || is_elsewhere && (adopts_hosts || resolver.is_dry_run)
                 || resolved.roid.is_some() && old.roid == resolved.roid && old.created == resolved.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
         }

@@ -2,9 +2,9 @@
 
 use super::{batch::invalid, created_and_updated_by::Resolver};
 use crate::{
+    Feature,
     billing::STANDARD,
     engine::{
-        feature_level,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::RuleContext,
         tables::LABEL_ENTRY,
@@ -55,7 +55,7 @@ impl ImportedLabel {
         let Some(old) = ctx.get(&LABEL_ENTRY, &key)? else {
             return Ok(tld::put_label_entry(ctx, &key, None, &new)?);
         };
-        if feature_level::current(ctx)? < 3 {
+        if !Feature::ImportMergesLabels.is_on(ctx)? {
             return Ok(());
         }
         let merged = LabelEntry {

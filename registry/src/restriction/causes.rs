@@ -2,10 +2,9 @@
 
 use super::{Origin, Restrictions, by_name, write};
 use crate::{
-    DomainName, Timestamp,
+    DomainName, Feature, Timestamp,
     domain::{Domain, DomainStage},
     engine::{
-        feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
     },
@@ -113,7 +112,7 @@ pub(crate) fn update_staff_statuses(
     domain: &Domain,
     (add, rem): (&[String], &[String]),
 ) -> Result<Statuses, RuleError> {
-    if ctx.by.registrar().is_some() || add.len() + rem.len() == 0 || feature_level::current(ctx)? < 3 {
+    if ctx.by.registrar().is_some() || add.len() + rem.len() == 0 || !Feature::StatusCauses.is_on(ctx)? {
         return domain.statuses.apply_update(ctx, add, rem);
     }
     let all = causes(ctx, name, domain, &tld::for_domain(ctx, name)?.policy, ctx.at)?;

@@ -3,12 +3,11 @@
 
 use super::{RetentionSettings, data_subject::legal_hold};
 use crate::{
-    ContactId, Timestamp,
+    ContactId, Feature, Timestamp,
     contact::{self, Contact, ContactData},
     crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
     engine::{
         event::Event,
-        feature_level,
         record_with_history::RecordChange,
         rule_and_context::RuleContext,
         tables::{FORMER_CONTACT, FORMER_CONTACT_END},
@@ -65,7 +64,7 @@ pub(crate) fn on_contact_write(
     old: &Contact,
     new: Option<&Contact>,
 ) -> Result<(), StorageError> {
-    if feature_level::current(ctx)? < 3 {
+    if !Feature::ErasableContactHistory.is_on(ctx)? {
         return Ok(());
     }
     // a verifier's reference can identify a person, and could never be erased from the journal
@@ -88,7 +87,7 @@ pub(crate) fn former_address(
     id: ContactId,
     old: &Contact,
 ) -> Result<MailRecipient, StorageError> {
-    if feature_level::current(ctx)? < 3 {
+    if !Feature::ErasableContactHistory.is_on(ctx)? {
         return Ok(MailRecipient::Former { handle: old.handle.clone(), data: old.sealed.clone() });
     }
     Ok(MailRecipient::FormerVersion { key: keep(ctx, id, old, true)? })

@@ -1,9 +1,9 @@
 //! The repository (RFC 5730): the TLDs that share hosts, contacts and registrars, and the repository's own policy.
 
 use crate::{
+    Feature,
     engine::{
         event::Event,
-        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -111,7 +111,7 @@ impl Rule for SettingsSet {
             &old,
             &Repository { settings: self.settings.clone(), ..old.clone() },
         )?;
-        if feature_level::current(ctx)? >= 3 {
+        if Feature::SettingsHistory.is_on(ctx)? {
             // so an approval notices that somebody else has changed the settings
             ctx.emit(Event::Settings(Box::new(old.settings)));
         }

@@ -9,9 +9,8 @@ use super::{
     triggers::new_case,
 };
 use crate::{
-    DAY_MS, DomainName, contact, domain,
+    DAY_MS, DomainName, Feature, contact, domain,
     engine::{
-        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -51,7 +50,7 @@ impl CaseDecide {
             return Ok(0);
         }
         let Some((id, _)) = contact::by_handle(db, &self.handle)? else { return Ok(0) };
-        let parses_name = feature_level::current(db)? >= 3;
+        let parses_name = Feature::CaseApprovalNormalizesTld.is_on(db)?;
         let is_selected = |tld_name: &DomainName| match self.tld.as_deref() {
             None => true,
             Some(text) if parses_name => DomainName::parse(text).is_ok_and(|name| name == *tld_name),

@@ -1,11 +1,13 @@
 //! Converts a state file from plain rows to blocks, once no release that knows only the former can run any more.
 
 use super::{Layout, STATE_FILE, StateFile, TableWriter, definition, put_format, put_row_count};
-use crate::{Read, StorageError, Store, codec::LEVEL, merge_iterator::Direction};
+use crate::{
+    Read, StorageError, Store,
+    codec::{BLOCKS_SINCE, LEVEL},
+    merge_iterator::Direction,
+};
 use std::{ops::Bound, sync::atomic::Ordering};
 
-/// The feature level from which rows are stored in blocks.
-const BLOCKS_FROM: u64 = 3;
 /// Rows between two checks whether to give up.
 const ROWS_PER_STEP: u64 = 10_000;
 
@@ -14,7 +16,7 @@ impl Store {
     /// plain rows work at every level.
     pub(crate) fn convert_if_due(&self, file: &StateFile) -> Result<Option<StateFile>, StorageError> {
         let has_level = file.layout == Layout::Plain && self.catalog.slot(LEVEL.meta()).is_ok();
-        if !has_level || self.view().get(&LEVEL, &0)?.is_none_or(|level| level < BLOCKS_FROM) {
+        if !has_level || self.view().get(&LEVEL, &0)?.is_none_or(|level| level < u64::from(BLOCKS_SINCE)) {
             return Ok(None);
         }
         if !self
@@ -39,7 +41,7 @@ fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<St
             tracing::info!(
                 table = meta.name,
                 rows = table.rows,
-                "converting the state file to feature level 3"
+                "converting the state file to feature level {BLOCKS_SINCE}"
             );
         }
         w.delete_table(definition(meta))?;

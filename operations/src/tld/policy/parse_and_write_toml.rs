@@ -117,9 +117,9 @@ impl PolicyFile {
         self.diagnostics.extend(self.locate(&self.policy.errors()));
     }
 
-    /// Takes the keys of feature level 3 that the file leaves out from another policy.
+    /// Takes the later keys that the file leaves out from another policy.
     pub(crate) fn fill_in(&mut self, other: &Policy) {
-        for key in Policy::LEVEL_3_KEYS {
+        for key in Policy::keys_kept_if_omitted() {
             if !self.has(key) {
                 self.policy = self.policy.with(key, other);
             }
@@ -235,7 +235,7 @@ pub(crate) fn write<'l>(
          # A key that you leave out gets its default, not the value that holds now.\n\
          # Only these keep their value: {}, and the keys premium and reserved, which name lists in CSV files.\n\
          zone = \"{zone}\"\n",
-        Policy::LEVEL_3_KEYS.join(", ")
+        Policy::keys_kept_if_omitted().collect::<Vec<_>>().join(", ")
     );
 
     let suffix = ("roid_suffix", format!("\"{}\"", tld.roid_suffix), ROID_SUFFIX);

@@ -3,7 +3,7 @@
 use super::premium_and_reserved_lists::LabelChanges;
 use crate::{ApiError, Context, FileDiagnostic, PolicyFile, Query, api_error::superseded};
 use registry::{
-    Command, DomainName, Timestamp,
+    Command, DomainName, Feature, Timestamp,
     tld::{self, LIST_ENTRIES_MAX, ListEntry, ListStage, ListState, ListUpload, PART_LABELS_MAX},
 };
 use ring::digest::{Context as Hash, SHA256};
@@ -22,8 +22,6 @@ pub const LIST_LINES_MAX: usize = 2_000_000;
 const INLINE_BYTES_MAX: usize = 1 << 20;
 /// The size at which a batch ends, in bytes.
 const BATCH_BYTES: usize = 128 << 10;
-/// The feature level from which a change can be staged.
-const LEVEL: u8 = 3;
 /// How many errors of each file a response has.
 const DIAGNOSTICS_MAX: usize = 1000;
 /// The longest message of an error, in characters. It may quote a cell.
@@ -113,7 +111,7 @@ pub(crate) fn needs_staging(labels: &LabelChanges) -> bool {
 
 /// The error if the cluster's feature level allows no long change yet.
 pub(crate) fn needs_level(file: &PolicyFile, labels: &LabelChanges, level: u8) -> Option<FileDiagnostic> {
-    if level >= LEVEL || !needs_staging(labels) {
+    if Feature::StagedLists.is_on_at(level) || !needs_staging(labels) {
         return None;
     }
     let names = Vec::from_iter([&file.premium, &file.reserved].into_iter().flatten().map(String::as_str));

@@ -4,7 +4,7 @@
 
 use super::unapproved_daily_totals;
 use crate::{
-    Actor, Command, Refusal, RuleError, Timestamp,
+    Actor, Command, Feature, Refusal, RuleError, Timestamp,
     auth::{
         Permission, UserUpdate, permissions, required_permission,
         required_permissions::{is_hold, required_permissions},
@@ -15,7 +15,7 @@ use crate::{
         waived_fees,
     },
     cases::{CaseAction, MeasureOrder},
-    engine::{event::Event, feature_level, rule_and_context::RuleContext, tables::SELLER},
+    engine::{event::Event, rule_and_context::RuleContext, tables::SELLER},
     registry_lock::LockAction,
     verification::{CaseReason, CaseTransition},
 };
@@ -62,7 +62,7 @@ impl ApprovalCheck {
         ctx: &mut RuleContext<'_>,
         command: &Command,
     ) -> Result<bool, StorageError> {
-        if feature_level::current(ctx)? < 3 {
+        if !Feature::ApprovalByEffect.is_on(ctx)? {
             let waived = waived_fees(command, &ctx.events);
             return waived.map_or(Ok(false), |worth| exceeds_approval_threshold(ctx, worth));
         }
@@ -150,9 +150,9 @@ pub fn requires_approval(
         | Command::UnreserveLabel(_)
         | Command::LabelBatch(_)
         | Command::SetPremiumClass(_)
-        | Command::SettingsSet(_) => Ok(feature_level::current(db)? >= 3),
+        | Command::SettingsSet(_) => Ok(Feature::ApprovalForTldChanges.is_on(db)?),
         Command::ContactUpdate(_) | Command::ContactDelete(_) | Command::ContactTransfer(_) => {
-            Ok(by.is_operator() && feature_level::current(db)? >= 3)
+            Ok(by.is_operator() && Feature::ApprovalForContactChanges.is_on(db)?)
         }
         // all data goes there every night, or no longer
         Command::DestinationSet(_) | Command::DestinationRemove(_) => Ok(true),
@@ -172,9 +172,10 @@ pub fn requires_approval(
         // the registrar has asked for it, so staff are the second party already
         Command::DomainDecide(_) => Ok(false),
         // below level 3, a free create or renewal needs approval only above the approval threshold
-        Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => Ok(feature_level::current(db)?
-            >= 3
-            || !matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_))),
+        Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => {
+            Ok(Feature::ApprovalForAllFeeWaivers.is_on(db)?
+                || !matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_)))
+        }
         Command::CaseDecide(decide) => Ok(decide.domain_count(db)? > DOMAINS_PER_DAY),
         // domains with a registry lock move with the others; a bulk transfer that has begun may go on
         Command::RegistrarMoveAll(all) => all.is_first(db),

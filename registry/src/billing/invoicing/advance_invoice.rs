@@ -7,13 +7,12 @@ use super::{
     vat_number_syntax,
 };
 use crate::{
-    RegistrarId,
+    Feature, RegistrarId,
     billing::{
         AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, STANDARD, TaxTreatment,
         VatAt, ledger::account::AccountChanges,
     },
     engine::{
-        feature_level,
         refusal::RuleError,
         rule_and_context::RuleContext,
         tables::{ADVANCE, SELLER},
@@ -115,7 +114,7 @@ fn taxable_part(
     let account = accounts.get_mut(ctx, AccountOwner::Registrar(invoice.registrar), invoice.currency)?;
     let is_well_formed =
         |number: &str| vat_number_syntax::is_well_formed(number, &invoice.buyer.address.country);
-    let max = if feature_level::current(ctx)? < 2 {
+    let max = if !Feature::AdvanceInvoiceChecks.is_on(ctx)? {
         account.balance
     } else if invoice.seller.has_vat_id() && invoice.buyer.vat_id.as_deref().is_none_or(is_well_formed) {
         account.invoiced_balance()

@@ -2,8 +2,8 @@
 
 use super::{entries_to_invoice_lines::AccountMonthKey, monthly_invoice_run::tax, vat_number_syntax};
 use crate::{
+    Feature,
     billing::{Currency, ExchangeRates, Seller, TaxTreatment},
-    engine::feature_level,
     registrar,
     types::time::Timestamp,
 };
@@ -45,7 +45,11 @@ impl fmt::Display for MissingInvoiceData {
                 at.date()
             ),
             MissingInvoiceData::ExchangeRate(currency) => write!(f, "the exchange rate of {currency} is missing"),
-            MissingInvoiceData::FeatureLevel => f.write_str("an invoice without VAT needs feature level 2; run `cluster upgrade`"),
+            MissingInvoiceData::FeatureLevel => write!(
+                f,
+                "an invoice without VAT needs feature level {}; run `cluster upgrade`",
+                Feature::InvoicesWithoutVat.level()
+            ),
         }
     }
 }
@@ -64,7 +68,7 @@ pub(super) fn tax_or_missing(
     Ok(match (tax(seller, &buyer), seller.highest_rate(month)) {
         (None, _) => Err(MissingInvoiceData::VatId),
         (Some(TaxTreatment::Standard), None) => Err(MissingInvoiceData::TaxRate(month.start())),
-        (Some(TaxTreatment::Standard), Some(0)) if feature_level::current(db)? < 2 => {
+        (Some(TaxTreatment::Standard), Some(0)) if !Feature::InvoicesWithoutVat.is_on(db)? => {
             Err(MissingInvoiceData::FeatureLevel)
         }
         // these show neither VAT numbers nor tax

@@ -8,7 +8,7 @@ use super::{
     invoice::{BilledTo, InvoiceItem, InvoiceItems, InvoiceNumber, TaxTreatment, by_number, tax_of},
 };
 use crate::{
-    RegistrarId, TldId,
+    Feature, RegistrarId, TldId,
     billing::{
         AccountOwner, Currency, Invoice, LedgerEntryKind, MissingInvoiceData, Money, Seller,
         ledger::{
@@ -191,7 +191,7 @@ struct OpenAccount {
 /// The accounts with months up to `last` that are not closed.
 fn open_accounts(view: &View, last: Month) -> Result<Vec<OpenAccount>, StorageError> {
     let mut all = Vec::new();
-    let skips_empty = feature_level::current(view)? >= 3;
+    let skips_empty = Feature::SkipEmptyMonths.is_on(view)?;
     for item in view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default()))) {
         let ((_, registrar, currency), account) = item?;
         let mut open = OpenAccount::default();
@@ -239,7 +239,8 @@ impl Rule for MonthClose {
         }
         // charges that are still due in that month come first
         scheduler::ensure_none_overdue(ctx)?;
-        let is_empty = self.items.is_empty() && self.credits.is_empty() && feature_level::current(ctx)? >= 3;
+        let is_empty =
+            self.items.is_empty() && self.credits.is_empty() && Feature::SkipEmptyMonths.is_on(ctx)?;
         let seller = (!is_empty).then(|| load_seller(ctx)).transpose()?;
         let buyer = registrar::by_id(ctx, self.registrar)?.ok_or(RuleError::Superseded)?;
         let mut accounts = AccountChanges::default();
@@ -258,7 +259,7 @@ impl Rule for MonthClose {
         let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(RuleError::Superseded)? };
         let mut documents = self.own_documents(ctx, &blank)?;
         documents.extend(self.credit_notes(ctx, &blank)?);
-        if feature_level::current(ctx)? >= 2 {
+        if Feature::CreditNotesFirst.is_on(ctx)? {
             // credit notes first: the tax that they give back lowers what the invoice demands
             documents.sort_by_key(|document| !document.number.is_credit);
         }
@@ -287,7 +288,9 @@ impl MonthClose {
     fn own_documents(&self, ctx: &mut RuleContext<'_>, blank: &Invoice) -> Result<Vec<Invoice>, RuleError> {
         let level = feature_level::current(ctx)?;
         let has_credit = net(&self.items) < 0;
-        let is_credited = |item: &InvoiceItem| has_credit && (item.price < 0 || level < 2);
+        let is_credited = |item: &InvoiceItem| {
+            has_credit && (item.price < 0 || !Feature::SeparateRebateCreditNotes.is_on_at(level))
+        };
         let (credited, mut items): (InvoiceItems, InvoiceItems) =
             self.items.clone().into_iter().partition(|(item, _)| is_credited(item));
         let mut all = Vec::new();
@@ -302,7 +305,9 @@ impl MonthClose {
             all.push(Invoice { corrects: of, items: items.collect(), ..blank.as_credit_note() });
         }
         // the standard rate is never 0 (EN 16931, BR-S-05)
-        let untaxed = all.iter_mut().filter(|new| level >= 2 && new.is_untaxed_domestic());
+        let untaxed = all
+            .iter_mut()
+            .filter(|new| Feature::InvoicesWithoutVat.is_on_at(level) && new.is_untaxed_domestic());
         untaxed.for_each(|document| document.tax = TaxTreatment::Outside);
         Ok(all)
     }
@@ -398,7 +403,7 @@ pub(super) fn issue(
     let is_settled = is_credit || invoice.is_advance();
     invoice.payable = if is_settled { 0 } else { (-balance).clamp(0, (invoice.net() + tax).max(0)) };
     ctx.insert(&INVOICE, &invoice.number.key(), invoice)?;
-    if feature_level::current(ctx)? >= 3 {
+    if Feature::InvoicesByEmail.is_on(ctx)? {
         crate::mail::send_invoice(ctx, invoice.registrar, invoice.number)?;
     }
     Ok(invoice.number)

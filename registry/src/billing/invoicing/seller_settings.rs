@@ -3,10 +3,10 @@
 
 use super::vat_number_syntax;
 use crate::{
+    Feature,
     billing::{BankAccount, Currency, ledger::payment::invalid, payments::bank_account},
     engine::{
         event::Event,
-        feature_level,
         outcome::Reply,
         refusal::RuleError,
         rule_and_context::{Rule, RuleContext},
@@ -146,12 +146,14 @@ impl Rule for SellerSet {
             Some(old) => ctx.replace(&SELLER, &0, old, &self.seller)?,
             None => ctx.insert(&SELLER, &0, &self.seller)?,
         }
-        if feature_level::current(ctx)? >= 2 {
+        if Feature::SellerTextChecks.is_on(ctx)? {
             self.seller.ensure_printable()?;
+        }
+        if Feature::SellerHistory.is_on(ctx)? {
             // so an approval notices that somebody else has changed the seller
             ctx.events.extend(old.map(|old| Event::Seller(Box::new(old))));
         }
-        if feature_level::current(ctx)? >= 3 {
+        if Feature::SellerPaymentChecks.is_on(ctx)? {
             self.seller.ensure_xml_safe()?;
             bank_account::validate_all(&self.seller.bank_accounts)?;
         }

@@ -8,13 +8,12 @@ use super::{
     reconcile_with_journal::key,
 };
 use crate::{
-    RegistrarId,
+    Feature, RegistrarId,
     billing::{LedgerEntryKind, Money, PostedEntry, Seller},
     domain,
     engine::{
         actor::Actor,
         event::EventKey,
-        feature_level,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -107,7 +106,7 @@ impl Rule for ManualEntryBatch {
         if !(1..=MANUAL_ENTRIES_MAX).contains(&self.entries.len()) {
             return Err(invalid("entries", "1 to 1000 at a time"));
         }
-        if feature_level::current(ctx)? >= 2 {
+        if Feature::ManualBatchLimit.is_on(ctx)? {
             self.totals().iter().try_for_each(|total| validate_amount(total.units))?;
         }
         self.entries.iter().try_for_each(|manual| manual.apply(ctx).map(drop))?;
@@ -135,7 +134,7 @@ impl ManualEntry {
         let missing = || invalid("of", "no charge of this registrar in this currency");
         match find_entry(ctx, of)?.filter(is_own) {
             // at level 1, only the event of a purchase can be named
-            Some(_) if feature_level::current(ctx)? < 2 => Err(missing()),
+            Some(_) if !Feature::LedgerEntryCorrections.is_on(ctx)? => Err(missing()),
             Some(found) if found.entry.kind == LedgerEntryKind::Manual => Ok(Corrected::Manual(found)),
             Some(found) => {
                 let charge = found.entry.charge_at(of).filter(|_| found.entry.money.units <= 0);

@@ -5,13 +5,12 @@ use super::{
     charges_of_command::{entry, post},
 };
 use crate::{
-    RegistrarId,
+    Feature, RegistrarId,
     billing::{
         AccountOwner, BalanceAlert, Currency, LedgerEntry, LedgerEntryKind, Money, invoicing::advance_invoice,
     },
     engine::{
         event::EventKey,
-        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -80,7 +79,7 @@ impl Rule for RecordPayment {
         }
         let position = EventKey { row: ctx.row, n: u16::try_from(ctx.events.len()).unwrap_or(u16::MAX) };
         ctx.insert(&PAYMENT, &key, &position)?;
-        if feature_level::current(ctx)? >= 3 {
+        if Feature::PaymentIndex.is_on(ctx)? {
             add_to_order(ctx, position)?;
         }
         let mut accounts = AccountChanges::default();

@@ -5,7 +5,7 @@
 //! it doesn't depend on the sealing keys.
 
 use crate::{
-    RegistrarId, TldId,
+    Feature, RegistrarId, TldId,
     billing::{
         Buyer, Currency, Discount, Price, PriceRow, PricedCommand, STANDARD, account_in,
         ledger::payment::invalid,
@@ -13,7 +13,6 @@ use crate::{
     domain,
     engine::{
         event::{BillableService, Event},
-        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -135,7 +134,7 @@ impl TokenUse<'_> {
         };
         Ok(!self.is_reserved
             && prices.iter().all(|(currency, _)| *currency != account_currency)
-            && feature_level::current(db)? >= 2)
+            && Feature::TokenCurrencyCheck.is_on(db)?)
     }
 }
 
@@ -174,7 +173,7 @@ pub(crate) fn exceeds_approval_threshold(
     let buyer = Buyer::default();
     let max = i64::from(policy.token_alone.0);
     let command = if create.terms.is_for_transfer { PricedCommand::Transfer } else { PricedCommand::Create };
-    let looks_ahead = feature_level::current(db)? >= 2;
+    let looks_ahead = Feature::TokenApprovalUsesFuturePrices.is_on(db)?;
     let is_above = |class: &str, currency, price: i64| {
         let list = policy.pricing(currency, &buyer, at).total(class, command, 1);
         let highest = highest_price(policy, &create.terms, (currency, class, command), at);
@@ -305,7 +304,7 @@ impl Rule for TokenCreate {
         if self.terms.discount.as_ref().is_some_and(|discount| !discount.is_valid()) {
             return Err(invalid("discount", "100 percent at most, or prices of 0 or more"));
         }
-        if feature_level::current(ctx)? >= 2 {
+        if Feature::UnusableTokensRefused.is_on(ctx)? {
             self.terms.ensure_usable(&name, &tld.policy)?;
         }
         let number = |handle: &String| match registrar::by_handle(ctx, handle) {

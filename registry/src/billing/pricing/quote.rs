@@ -3,14 +3,13 @@
 
 use super::promotions_and_launch_phases::Promotion;
 use crate::{
-    RegistrarId, TldId,
+    Feature, RegistrarId, TldId,
     billing::{
         Buyer, Currency, Discount, LedgerAccount, Money, OPEN, PricePart, PriceScope, PricedCommand,
         PricingContext, STANDARD, TokenHash, ledger::account::account, phase_at,
     },
     engine::{
         event::BillableService,
-        feature_level,
         refusal::{Refusal, RuleError},
         tables::PROMOTION_USE,
     },
@@ -138,7 +137,7 @@ impl Order<'_> {
         if let Some(discount) = self.discount {
             // a token never raises the price
             if let Some(units) = discount.reduced(&parts, currency, 1)
-                && (units <= list || feature_level::current(db)? < 2)
+                && (units <= list || !Feature::TokensNeverRaisePrices.is_on(db)?)
             {
                 best = (units, PricedBy::Token);
             }
@@ -187,7 +186,7 @@ impl Order<'_> {
 
 /// From feature level 3 on, a command that costs nothing in total need not state its fee.
 pub(crate) fn needs_no_fee(db: &impl Read, total: i64) -> Result<bool, StorageError> {
-    Ok(total == 0 && feature_level::current(db)? >= 3)
+    Ok(total == 0 && Feature::FreeCommandsNeedNoFee.is_on(db)?)
 }
 
 /// How many years a promotion discounts. It stops before the years of a premium class that it doesn't name.
@@ -200,7 +199,7 @@ fn discounted_years(
         [first, rest]
             if rest.class != STANDARD
                 && !promotion.is_for(rest.class)
-                && feature_level::current(db)? >= 2 =>
+                && Feature::PromotionsSkipPremiumYears.is_on(db)? =>
         {
             Ok(promotion.years.min(first.years))
         }

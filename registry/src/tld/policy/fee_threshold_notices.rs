@@ -3,11 +3,10 @@
 
 use super::price_changes::payers;
 use crate::{
-    RegistrarId,
+    Feature, RegistrarId,
     billing::{Currency, Money},
     engine::{
         event::Event,
-        feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
     },
@@ -26,7 +25,7 @@ pub fn fee_over_notices(
     old: &Policy,
     new: &Policy,
 ) -> Result<Vec<(Money, Vec<RegistrarId>)>, StorageError> {
-    if feature_level::current(db)? < 2 {
+    if !Feature::FeeThresholdNotices.is_on(db)? {
         return Ok(Vec::new());
     }
     let lowered = |&currency: &Currency| {

@@ -10,7 +10,7 @@ pub(crate) mod draft;
 pub(crate) mod fee_threshold_notices;
 pub(crate) mod icann_price_rules;
 pub(crate) mod label_settings;
-pub(crate) mod level_3_defaults;
+pub(crate) mod later_keys;
 pub(crate) mod price_changes;
 pub(crate) mod price_list_gaps;
 pub(crate) mod price_validation;
@@ -68,6 +68,7 @@ macro_rules! policy {
             remark: $remark,
             form: <$type as PolicyValue>::FORM,
             affects: ChangeScope::$touches,
+            since: later_keys::declared_level(concat!("" $(, $since)?)),
         },)*];
 
         impl Policy {
@@ -275,6 +276,8 @@ pub struct PolicyKey {
     /// The form of a value, as the words after "must".
     pub form: &'static str,
     pub affects: ChangeScope,
+    /// The feature level that introduced the key.
+    pub since: u8,
 }
 
 /// Which existing names a new value affects at once. For all others it applies to periods that begin later. Periods

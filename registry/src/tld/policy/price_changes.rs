@@ -1,7 +1,7 @@
 //! Compares two price lists: which prices change, for whom and when; and whether one rises with too little notice.
 
 use crate::{
-    RegistrarId, TldId,
+    Feature, RegistrarId, TldId,
     billing::{
         AccountOwner, Buyer, Currency, Money, PriceRow, PriceScope, PricedCommand, PricingContext, STANDARD,
         account_in, phase_at,
@@ -250,7 +250,10 @@ impl<'p> PriceComparison<'p> {
 /// the shortest that is withdrawn: otherwise a price cut would hide it, and it could come back more expensive.
 fn most_important(changes: Vec<PriceChange>, level: u8) -> Vec<PriceChange> {
     let first = changes.iter().position(PriceChange::is_rise).unwrap_or_default();
-    let first_removed = changes.iter().position(|change| change.is.is_none()).filter(|_| level >= 2);
+    let first_removed = changes
+        .iter()
+        .position(|change| change.is.is_none())
+        .filter(|_| Feature::WithdrawnPriceNotices.is_on_at(level));
     let changes = changes.into_iter().enumerate();
     changes.filter(|(n, _)| *n == first || Some(*n) == first_removed).map(|(_, change)| change).collect()
 }

@@ -3,10 +3,9 @@
 
 use super::validation::refuse_first;
 use crate::{
-    RegistrarId, TldId,
+    Feature, RegistrarId, TldId,
     billing::{AccountOwner, Buyer, Currency, Price, PriceRow, PricedCommand, STANDARD, account_in},
     engine::{
-        feature_level,
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
         tables::{ACCOUNT, PROMOTION_ENDED},
@@ -24,7 +23,7 @@ type Edge<'p> = (Currency, &'p str, Timestamp);
 impl Policy {
     /// Whether every name must have a renewal price. At feature level 1, only names that renew themselves must.
     pub(crate) fn needs_renewal_prices(&self, db: &impl Read) -> Result<bool, StorageError> {
-        Ok(self.at_expiry == AtExpiry::Renew || feature_level::current(db)? >= 2)
+        Ok(self.at_expiry == AtExpiry::Renew || Feature::CompletePriceLists.is_on(db)?)
     }
 
     /// Checks that names can always be renewed, transferred and restored. Otherwise their registrants could lose them. A
@@ -54,7 +53,7 @@ impl Policy {
         let mut edges: Vec<Edge<'_>> = begins.chain(ends).collect();
         let mut commands = vec![PricedCommand::Renew];
         let mut gaps = Vec::new();
-        if feature_level::current(db)? >= 2 {
+        if Feature::CompletePriceLists.is_on(db)? {
             gaps.extend(self.circular_prices(now));
             edges.extend(self.class_begins(old, now));
             edges.extend(self.phase_ends());

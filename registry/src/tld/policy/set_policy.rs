@@ -6,6 +6,7 @@ use super::{
     validation::refuse_first,
 };
 use crate::{
+    Feature,
     billing::PriceScope,
     domain,
     domain::Domain,
@@ -65,7 +66,7 @@ impl Rule for PolicySet {
         let mut prices = PriceComparison::new(&old.policy, &self.policy, ctx.at);
         let changes: Vec<_> = prices.all(ctx)?.into_iter().flat_map(|(_, changes)| changes).collect();
         self.ensure_price_notice(ctx, &old.policy, &changes)?;
-        if feature_level::current(ctx)? >= 2 {
+        if Feature::IcannPriceRules.is_on(ctx)? {
             self.policy.ensure_contract_compliance(Some(&old.policy), ctx.at)?;
             self.policy.ensure_prices_kept(&old.policy, ctx.at, &changes)?;
         }
@@ -136,10 +137,10 @@ impl Policy {
         let mut errors = unknown_registrars(db, self)?;
         let level = feature_level::current(db)?;
         errors.extend(self.level_errors(level));
-        if old.is_some() || level >= 2 {
+        if old.is_some() || Feature::CompletePriceLists.is_on_at(level) {
             errors.extend(self.gaps(db, old, now)?);
         }
-        if level >= 2 {
+        if Feature::IcannPriceRules.is_on_at(level) {
             errors.extend(self.contract_errors(old, now));
         }
         Ok(errors)

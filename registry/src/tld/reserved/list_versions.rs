@@ -3,9 +3,8 @@
 
 use super::staged_list_upload::{pending, staged_entries};
 use crate::{
-    ObjectId, TldId,
+    Feature, ObjectId, TldId,
     engine::{
-        feature_level,
         rule_and_context::RuleContext,
         tables::{FORMER_LABEL_ENTRY, LABEL_ENTRY},
     },
@@ -29,7 +28,7 @@ pub(super) fn record_history(
     old: Option<&LabelEntry>,
 ) -> Result<(), StorageError> {
     let key = (*tld_id, at.0, index, label.clone());
-    if feature_level::current(ctx)? < 2 || ctx.has(&FORMER_LABEL_ENTRY, &key)? {
+    if !Feature::ListHistory.is_on(ctx)? || ctx.has(&FORMER_LABEL_ENTRY, &key)? {
         return Ok(());
     }
     ctx.insert(&FORMER_LABEL_ENTRY, &key, &old.cloned().map(ListEntry::from).unwrap_or_default())

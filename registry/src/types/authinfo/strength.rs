@@ -1,6 +1,7 @@
 //! The strength of a code, and the strength that a TLD requires.
 
 use super::entropy_estimate;
+use crate::Feature;
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::fmt;
 
@@ -28,7 +29,9 @@ impl AuthInfoStrength {
         let passes_legacy = entropy_estimate::passes_legacy(code);
         match level {
             _ if code.is_empty() => AuthInfoStrength::Empty,
-            3.. => AuthInfoStrength::Estimated { bits: entropy_estimate::bits(code).max(1), passes_legacy },
+            _ if Feature::AuthInfoEstimate.is_on_at(level) => {
+                AuthInfoStrength::Estimated { bits: entropy_estimate::bits(code).max(1), passes_legacy }
+            }
             _ if passes_legacy => AuthInfoStrength::Rfc9154,
             _ => AuthInfoStrength::Weak,
         }

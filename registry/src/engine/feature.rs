@@ -1,0 +1,133 @@
+//! What each feature level changes in existing behaviour. Code asks for a [`Feature`], never for a number.
+//!
+//! New commands and policy keys have their level in their own tables, and new fields in [`storage::Since`].
+
+use crate::engine::feature_level;
+use storage::{Read, StorageError};
+
+/// Name, level, and the sentence in `docs/reference/feature-levels.md`.
+macro_rules! features {
+    ($($name:ident = $level:expr, $description:literal;)*) => {
+        /// A change of behaviour that begins at a feature level. It is never stored, so names and order can change.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Feature {
+            $(#[doc = $description] $name,)*
+        }
+
+        impl Feature {
+            pub const ALL: &[Feature] = &[$(Feature::$name,)*];
+
+            /// The level that turns it on.
+            pub const fn level(self) -> u8 {
+                match self {
+                    $(Feature::$name => $level,)*
+                }
+            }
+
+            /// What changes, for operators.
+            pub const fn description(self) -> &'static str {
+                match self {
+                    $(Feature::$name => $description,)*
+                }
+            }
+        }
+    };
+}
+
+features! {
+    CompletePriceLists = 2,
+        "A price list needs a renewal, transfer and restore price wherever a domain can need one, also in a \
+         new TLD.";
+    IcannPriceRules = 2,
+        "With `icann = true`, notice periods and promotions must follow the registry agreement, and a price \
+         can't be withdrawn without notice.";
+    WithdrawnPriceNotices = 2, "A price notice also names the shortest period that is no longer offered.";
+    FeeThresholdNotices = 2, "Registrars are notified when `fee_over` is introduced or lowered.";
+    PromotionsSkipPremiumYears = 2,
+        "A promotion doesn't discount the years of a premium class that it doesn't name.";
+    TokensNeverRaisePrices = 2, "An allocation token never raises a price above the list price.";
+    TokenCurrencyCheck = 2,
+        "A token with fixed prices is refused if none is in the registrar's currency, unless the name is \
+         reserved.";
+    TokenApprovalUsesFuturePrices = 2,
+        "Future list prices also decide whether a token's discount needs four-eyes approval.";
+    UnusableTokensRefused = 2, "A token that no command could use can't be created.";
+    ListHistory = 2, "Earlier versions of the premium and reserved lists are kept.";
+    CreditNotesFirst = 2, "Credit notes are issued before the month's invoice.";
+    SeparateRebateCreditNotes = 2,
+        "If a month's rebates exceed its purchases, the purchases get an invoice and the rebates a credit \
+         note.";
+    InvoicesWithoutVat = 2, "A seller whose tax rate is 0 can issue domestic invoices.";
+    AdvanceInvoiceChecks = 2,
+        "An advance invoice needs valid VAT numbers, and is limited by the invoiced balance instead of the \
+         current one.";
+    SellerTextChecks = 2, "The seller's details that appear on invoices are validated when they are set.";
+    SellerHistory = 2,
+        "The journal keeps the seller's previous details, so an approval detects a concurrent change.";
+    LedgerEntryCorrections = 2, "A manual entry can correct a ledger entry, including another manual one.";
+    ManualBatchLimit = 2, "The limit on the amount of a manual entry also applies to the totals of a batch.";
+
+    PeriodsInMonths = 3, "EPP accepts whole years given in months.";
+    IgnoredTransferPeriod = 3, "Where transfers can't add years, a requested period of one year is ignored.";
+    UrgentDnssecUpdates = 3, "A DNSSEC update with `urgent` is accepted.";
+    FreeCommandsNeedNoFee = 3, "A command that costs nothing doesn't have to state its fee.";
+    CreateKeepsCltrid = 3,
+        "A create carries its clTRID, which the poll message about a pending create repeats.";
+    AuthInfoEstimate = 3, "The strength of an authInfo is estimated in bits. New TLDs require 50.";
+    CopyContactsByDefault = 3, "New TLDs have `transfer_contacts = \"copy\"`.";
+    StagedLists = 3, "A plan can change more premium and reserved names than fit into one command.";
+    ApprovalByEffect = 3,
+        "Four-eyes approval depends on a command's effect, such as the total of its manual ledger entries.";
+    ApprovalForTldChanges = 3,
+        "Creating a TLD, and changing reserved names, premium classes or the registry's settings, needs \
+         four-eyes approval.";
+    ApprovalForContactChanges = 3, "Staff need four-eyes approval to update, delete or transfer a contact.";
+    ApprovalForAllFeeWaivers = 3, "Every fee waiver needs four-eyes approval, whatever its amount.";
+    CaseApprovalNormalizesTld = 3,
+        "A decision on a verification case counts its domains for four-eyes approval however the TLD is \
+         spelled.";
+    SettingsHistory = 3,
+        "The journal keeps the registry's previous settings, so an approval detects a concurrent change.";
+    DisclosureNeedsApprover = 3,
+        "A disclosure that needs two users can be proposed only if another user can approve it.";
+    FinanceSetsBillingProfile = 3, "The role `finance` can set a registrar's billing profile.";
+    PasswordChangeKeepsSession = 3,
+        "Users stay signed in to the control panel when they change their password.";
+    StatusCauses = 3,
+        "Staff can't remove a server status that a case, a registry lock or another cause still holds.";
+    AbuseFeeds = 3, "The configured abuse feeds are read.";
+    ErasableContactHistory = 3,
+        "A contact's former data is stored outside the journal, where it can be erased.";
+    SkipEmptyMonths = 3, "A month with nothing to invoice is closed without invoice data.";
+    InvoicesByEmail = 3, "Invoices and credit notes are emailed to the registrar.";
+    SellerPaymentChecks = 3,
+        "The seller's bank accounts are validated, and its details must be valid in XML.";
+    PaymentIndex = 3, "Payments are indexed by time, for the import of bank statements.";
+    MonthlyFigures = 3, "The figures for the monthly reports are counted.";
+    ImportedContactRoids = 3, "Imported contacts are indexed by their original ROID.";
+    ImportMatchesContactsByData = 3,
+        "An import recognizes an existing contact by its sponsor and data if the files lack its ROID or \
+         creation date.";
+    ImportAdoptsHosts = 3,
+        "An import turns external hosts below its TLD into subordinate hosts, and accepts existing hosts of \
+         other TLDs.";
+    ImportMergesLabels = 3,
+        "An import adds a missing state, price class or note to a name that is already listed.";
+    ImportRestartsPeriods = 3,
+        "An imported domain that is deleted or expired gets a full redemption or hold period if the files \
+         don't say when it ends.";
+    StateFileBlocks = storage::codec::BLOCKS_SINCE,
+        "Each node converts its state file to a smaller and faster format.";
+}
+
+impl Feature {
+    /// Whether the cluster has reached the feature's level.
+    pub fn is_on(self, db: &impl Read) -> Result<bool, StorageError> {
+        Ok(self.is_on_at(feature_level::current(db)?))
+    }
+
+    /// Whether a cluster at `level` has the feature.
+    pub const fn is_on_at(self, level: u8) -> bool {
+        level >= self.level()
+    }
+}

@@ -1,0 +1,57 @@
+//! A released feature level is frozen: nodes of that release don't know what is added to it later.
+
+use registry::{
+    Command, Feature,
+    engine::feature_level::{FIRST, NEWEST},
+    tld::KEYS,
+};
+
+struct Released {
+    level: u8,
+    commands: usize,
+    last_command: &'static str,
+    features: usize,
+    policy_keys: usize,
+}
+
+/// Add a line with each release, and never change one.
+const RELEASED: &[Released] = &[
+    Released { level: 1, commands: 97, last_command: "list_export", features: 0, policy_keys: 53 },
+    Released { level: 2, commands: 1, last_command: "domain_class", features: 18, policy_keys: 0 },
+    Released { level: 3, commands: 39, last_command: "registry_lock", features: 31, policy_keys: 17 },
+];
+
+#[test]
+fn nothing_new_claims_a_released_level() {
+    // Commands are only appended, so with rising levels the counts pin the level of each one.
+    assert!(Command::LEVELS.is_sorted_by_key(|(_, since)| *since), "a new command needs level {NEWEST}");
+
+    for released in RELEASED {
+        let level = released.level;
+        let commands: Vec<_> =
+            Command::LEVELS.iter().filter(|(_, since)| *since == level).map(|(name, _)| *name).collect();
+        let features = Feature::ALL.iter().filter(|feature| feature.level() == level);
+        let keys = KEYS.iter().filter(|key| key.since == level);
+
+        assert_eq!(commands.last(), Some(&released.last_command), "level {level} is released");
+        assert_eq!(commands.len(), released.commands, "the commands of the released level {level}");
+        assert_eq!(features.count(), released.features, "the features of the released level {level}");
+        assert_eq!(keys.count(), released.policy_keys, "the policy keys of the released level {level}");
+    }
+}
+
+#[test]
+fn every_earlier_level_is_pinned() {
+    for level in FIRST..NEWEST {
+        assert!(RELEASED.iter().any(|released| released.level == level), "add level {level} to RELEASED");
+    }
+}
+
+#[test]
+fn every_declared_level_can_be_reached() {
+    let commands = Command::LEVELS.iter().map(|(_, since)| *since);
+    let features = Feature::ALL.iter().map(|feature| feature.level());
+    for level in commands.chain(features).chain(KEYS.iter().map(|key| key.since)) {
+        assert!((FIRST..=NEWEST).contains(&level), "there is no level {level}");
+    }
+}
