@@ -165,7 +165,7 @@ impl Writer {
             if let Err(reason) = &done
                 && !is_failing
             {
-                tracing::warn!(%reason, "commands can't be kept for the control panel");
+                tracing::warn!(%reason, "commands can't be logged for the control panel");
             }
             is_failing = done.is_err();
             if is_failing {

@@ -183,6 +183,6 @@ mod tests {
         }
         let bytes: u64 =
             list_files(dir.path()).unwrap().iter().map(|path| fs::metadata(path).unwrap().len()).sum();
-        assert!(bytes < 1400, "{bytes} octets");
+        assert!(bytes < 1400, "{bytes} bytes");
     }
 }

@@ -79,7 +79,7 @@ impl ClientCertVerifier for AnyClientCert {
         let chain = intermediates.iter().fold(end_entity.len(), |sum, certificate| sum + certificate.len());
         if end_entity.len() > CERTIFICATE_MAX || chain > CHAIN_MAX {
             let reason = format!(
-                "the client's certificate has {} octets and its chain {chain}; the limits are \
+                "the client's certificate has {} bytes and its chain {chain}; the limits are \
                  {CERTIFICATE_MAX} and {CHAIN_MAX}",
                 end_entity.len()
             );

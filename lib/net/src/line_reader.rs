@@ -33,8 +33,8 @@ pub enum LineError {
 impl fmt::Display for LineError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            LineError::TooLong(bytes) => write!(f, "a line is longer than {bytes} octets"),
-            LineError::Idle => f.write_str("no complete line came in time"),
+            LineError::TooLong(bytes) => write!(f, "a line is longer than {bytes} bytes"),
+            LineError::Idle => f.write_str("timed out waiting for a complete line"),
             LineError::Io(cause) => write!(f, "reading failed: {cause}"),
         }
     }

@@ -366,7 +366,7 @@ impl Incoming {
         let permits = admission.admit(client.ip());
         if permits.is_none() {
             metrics.record_refused(service);
-            debug!(service = name, %client, "connection refused: its network may not connect, or holds too many");
+            debug!(service = name, %client, "connection refused: its network may not connect, or has too many connections");
         }
         Some((self.tcp, client, permits?))
     }
@@ -395,7 +395,7 @@ impl Acceptor {
                 let admitted = if is_proxy { None } else { self.admission.admit(address.ip()) };
                 if admitted.is_none() && !is_proxy {
                     metrics.record_refused(service);
-                    debug!(service = service.name(), %address, "connection refused: its network may not connect, or has too many");
+                    debug!(service = service.name(), %address, "connection refused: its network may not connect, or has too many connections");
                     continue;
                 }
                 self.waiting = Some(Incoming { tcp, address, admitted });
@@ -480,7 +480,7 @@ impl AcceptBackoff {
         }
         let length = Self::FIRST.saturating_mul(1 << self.failures.min(10)).min(Self::LONGEST);
         if self.failures == 0 {
-            warn!(service = name, %cause, "accept failed; trying again with growing pauses");
+            warn!(service = name, %cause, "accept failed; retrying with backoff");
         }
         self.failures = self.failures.saturating_add(1);
         sleep(length).await;

@@ -182,7 +182,7 @@ impl Metrics {
         );
         registry.register(
             "namingo_connections_waited",
-            "Connections that had to wait because all places were taken",
+            "Connections that had to wait because the connection limit was reached",
             metrics.waited_connections.clone(),
         );
         metrics.init_connection_counters();

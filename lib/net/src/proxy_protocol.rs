@@ -24,7 +24,7 @@ pub(crate) async fn read_client_address(
     let mut head = [0; 16];
     stream.read_exact(&mut head).await?;
     if head[..12] != SIGNATURE || head[12] >> 4 != 2 {
-        return Err(invalid("it begins with no PROXY header of version 2 (in HAProxy: send-proxy-v2)"));
+        return Err(invalid("it does not begin with a PROXY v2 header (in HAProxy: send-proxy-v2)"));
     }
     let length = usize::from(u16::from_be_bytes([head[14], head[15]]));
     if length > REST_MAX {
@@ -37,7 +37,7 @@ pub(crate) async fn read_client_address(
         (true, _) | (_, 0) => Ok(proxy),
         (false, 0x11) => v4(&rest),
         (false, 0x21) => v6(&rest),
-        _ => Err(invalid("its PROXY header is about something else than TCP")),
+        _ => Err(invalid("its PROXY header is for a protocol other than TCP")),
     }
 }
 

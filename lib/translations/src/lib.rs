@@ -1,6 +1,6 @@
 //! Texts in several languages, in [Fluent](https://projectfluent.org) syntax.
 //!
-//! Each part of the product that speaks to people has a [`Catalog`] of built-in texts. The operator's files change texts
+//! Each part of the product that shows text to users has a [`Catalog`] of built-in texts. The operator's files change texts
 //! and add languages. A text that a language lacks is English.
 
 mod language;

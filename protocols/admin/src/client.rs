@@ -75,7 +75,7 @@ pub enum EndpointError {
 #[derive(Debug, thiserror::Error)]
 enum TransportError {
     #[error(
-        "a socket's path has at most {max} octets and this has {bytes}; use a relative path, or --endpoint",
+        "a socket's path has at most {max} bytes and this has {bytes}; use a relative path, or --endpoint",
         max = SOCKET_PATH_MAX
     )]
     PathTooLong { bytes: usize },

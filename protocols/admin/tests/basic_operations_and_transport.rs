@@ -430,9 +430,9 @@ async fn socket_is_open_to_all_users_and_bound_once() {
 
     let long = dir.path().join("x".repeat(108));
     let error = UnixSocket::bind(&long).unwrap_err().to_string();
-    assert!(error.contains("has at most 107 octets and this has"), "{error}");
+    assert!(error.contains("has at most 107 bytes and this has"), "{error}");
     let error = Client::socket(&long).call(&ShowClusterStatus {}).await.unwrap_err().to_string();
-    assert!(error.contains("has at most 107 octets and this has"), "{error}");
+    assert!(error.contains("has at most 107 bytes and this has"), "{error}");
 }
 
 #[tokio::test]

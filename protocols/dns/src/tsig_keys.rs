@@ -90,7 +90,7 @@ fn tsig_key(name: &str, algorithm: TsigAlgorithm, secret: &[u8]) -> Result<Key, 
 enum TsigKeyError {
     #[error(transparent)]
     Seal(SealError),
-    #[error("its name can't be that of a key")]
+    #[error("its name is not a valid TSIG key name")]
     Name,
     #[error(transparent)]
     Key(NewKeyError),

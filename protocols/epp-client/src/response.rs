@@ -19,7 +19,7 @@ impl EppResponse {
     /// The document is not a response.
     pub fn parse(frame: String) -> io::Result<EppResponse> {
         let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
-        let root = XmlElement::parse(&frame).map_err(|e| invalid(format!("the answer is no XML: {e}")))?;
+        let root = XmlElement::parse(&frame).map_err(|e| invalid(format!("the response is not XML: {e}")))?;
         let result = root.first("result").ok_or_else(|| invalid("the answer has no <result>".to_owned()))?;
         let code = result.attribute("code").and_then(|code| code.parse().ok());
         let code = code.ok_or_else(|| invalid("the <result> has no code".to_owned()))?;

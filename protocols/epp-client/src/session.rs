@@ -76,7 +76,7 @@ impl Session {
         session.greeting = session.receive()?;
         let parsed = XmlElement::parse(&session.greeting);
         session.parsed_greeting =
-            parsed.map_err(|e| io::Error::other(format!("the greeting is no XML: {e}")))?;
+            parsed.map_err(|e| io::Error::other(format!("the greeting is not XML: {e}")))?;
         Ok(session)
     }
 
@@ -184,7 +184,7 @@ impl Session {
         self.stream.read_exact(&mut length)?;
         let length = (u32::from_be_bytes(length) as usize).saturating_sub(4);
         if length > FRAME_MAX {
-            return Err(io::Error::other(format!("the server announces a frame of {length} octets")));
+            return Err(io::Error::other(format!("the server announces a frame of {length} bytes")));
         }
         let mut frame = vec![0; length];
         self.stream.read_exact(&mut frame)?;

@@ -13,7 +13,7 @@ const NODES_MAX: u32 = 1_000_000;
 pub enum XmlParseError {
     #[error(transparent)]
     Malformed(#[from] roxmltree::Error),
-    #[error("elements are too deep inside each other")]
+    #[error("elements are nested too deeply")]
     TooDeep,
 }
 

@@ -59,7 +59,7 @@ pub(crate) fn note_dropped(response: ResponseBody, needed: Option<MinStrength>) 
 }
 
 fn unsupported() -> EppError {
-    EppError::new(ResultCode::UnimplementedOption, "authInfo is taken as pw only")
+    EppError::new(ResultCode::UnimplementedOption, "only pw is supported as authInfo")
 }
 
 /// Parses `authInfoType`: `pw` or `ext`.

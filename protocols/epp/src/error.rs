@@ -100,7 +100,9 @@ pub(crate) fn from_outcome(
     match outcome {
         Ok(Outcome::Done(reply)) => Ok(reply),
         Ok(Outcome::Refused(refusal)) => Err(refused(&refusal, subject)),
-        Ok(Outcome::Internal) => retry("an internal error; nothing was changed and the operator was told"),
+        Ok(Outcome::Internal) => {
+            retry("an internal error; nothing was changed and the operator was notified")
+        }
         Ok(Outcome::Expired) => retry("not carried out in time; nothing was changed, send it again"),
         Ok(Outcome::Superseded) => retry("the object changed meanwhile; nothing was done, send it again"),
         Err(cause) => Err(unavailable(&cause)),

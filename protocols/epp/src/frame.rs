@@ -103,16 +103,16 @@ impl fmt::Display for FrameError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             FrameError::TooShort(bytes) => {
-                write!(f, "the frame's length field says {bytes}; it counts its own 4 octets (RFC 5734)")
+                write!(f, "the frame's length field says {bytes}; it counts its own 4 bytes (RFC 5734)")
             }
             FrameError::TooLong { bytes, bytes_max } => {
-                write!(f, "the frame's length field says {bytes}; at most {bytes_max} octets are accepted")
+                write!(f, "the frame's length field says {bytes}; at most {bytes_max} bytes are accepted")
             }
-            FrameError::Idle => f.write_str("no complete frame came in time"),
+            FrameError::Idle => f.write_str("timed out waiting for a complete frame"),
             FrameError::OutOfMemory => f.write_str(
-                "no memory for so long a frame became free in time; nothing was done, send it again",
+                "the server is too busy for a frame of this size; nothing was done, send it again",
             ),
-            FrameError::Stalled => f.write_str("the answer was not taken in time"),
+            FrameError::Stalled => f.write_str("the client did not read the response in time"),
             FrameError::Io(cause) => write!(f, "the connection failed: {cause}"),
         }
     }

@@ -309,7 +309,7 @@ fn info(object: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<Comm
     let asks = extras.extensions.opt(Ns::AllocationToken, "info", |e| e.empty(|_| Ok(())))?;
     let info = domain::info::parse(object)?;
     let info = match asks {
-        Some(()) => info.denied(ResultCode::Authorization, "allocation tokens are shown to nobody"),
+        Some(()) => info.denied(ResultCode::Authorization, "allocation tokens can't be retrieved"),
         None => info,
     };
     Ok(info.into())

@@ -38,9 +38,9 @@ pub enum BounceIgnored {
 /// Why a message can't be read as a bounce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BounceParseError {
-    #[error("this is no e-mail message")]
+    #[error("this is not an e-mail message")]
     NotMail,
-    #[error("this is no delivery report (RFC 3464) and no bounce")]
+    #[error("this is neither a delivery report (RFC 3464) nor a bounce")]
     NotBounce,
     #[error("the report does not contain the headers of the mail")]
     NoHeaders,

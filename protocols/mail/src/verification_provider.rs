@@ -73,7 +73,7 @@ pub struct ProviderRequest {
 pub enum SignatureError {
     #[error(transparent)]
     Secret(#[from] PasswordFileError),
-    #[error("the signature does not fit")]
+    #[error("the signature does not match")]
     Mismatch,
     #[error("{TIME_HEADER} is more than {AGE_MAX_S} s away from our time")]
     Stale,

@@ -82,7 +82,7 @@ pub fn contacts(registrant: &str, types: &[String], contact: &str) -> String {
 impl Harness<'_> {
     /// The settings of the current TLD.
     pub fn settings(&self) -> &TldSettings {
-        self.tld.settings.as_ref().expect("a zone's settings are known before its cases run")
+        self.tld.settings.as_ref().expect("a TLD's settings are known before its cases run")
     }
 
     /// Returns a registrar whose domains have contacts in this TLD.

@@ -56,11 +56,11 @@ pub(crate) async fn serve_connection<W, B>(
         Ok(None) => return,
         Err(LineError::TooLong(bytes)) => {
             unread = true;
-            WhoisResponse::invalid(format!("the query is longer than {bytes} octets"))
+            WhoisResponse::invalid(format!("the query is longer than {bytes} bytes"))
         }
         Err(LineError::Idle) => {
             context.metrics.record_close(Service::Whois, CloseReason::Idle);
-            WhoisResponse::invalid("no complete query line came in time")
+            WhoisResponse::invalid("timed out waiting for a complete query line")
         }
         Err(LineError::Io(cause)) => return debug!(%cause, "a query could not be read"),
     };

@@ -220,7 +220,7 @@ async fn a_slow_client_gets_an_error_and_is_disconnected() {
     let server = server().await;
     let mut client = TcpStream::connect(server.address).await.unwrap();
     client.write_all(b"example.te").await.unwrap();
-    assert_eq!(read_all(&mut client).await, "Error: no complete query line came in time\r\n");
+    assert_eq!(read_all(&mut client).await, "Error: timed out waiting for a complete query line\r\n");
 }
 
 #[tokio::test]

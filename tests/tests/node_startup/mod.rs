@@ -173,7 +173,7 @@ fn a_socket_path_that_is_too_long_is_named() {
     let config = deep.join("cluster.toml");
     fs::copy(example.config(), &config).unwrap();
     let output = refusal(&config, 1);
-    assert!(output.contains("admin.sock: a socket's path has at most 107 octets"), "{output}");
+    assert!(output.contains("admin.sock: a socket's path has at most 107 bytes"), "{output}");
 }
 
 #[test]

@@ -116,7 +116,7 @@ async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -
         Err(_) => Err(ApiError::new(
             ApiErrorKind::Unknown,
             "too_slow",
-            "the operation did not end in time; parts of it may have been done: look, then repeat it",
+            "the operation timed out and may be partly complete; check the result before you retry",
         )),
     };
     let (status, body) = match result {

@@ -90,7 +90,7 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
         let share = source.map(|address| sources.admit(address));
         if let Some(None) = share {
             server.inner.connections.metrics.record_refused(server.inner.connections.service);
-            debug!(service = "admin", ?source, "connection refused: its source holds too many");
+            debug!(service = "admin", ?source, "connection refused: too many connections from its source");
             continue;
         }
         let server = server.clone();
@@ -112,7 +112,11 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
                 Ok(Ok((stream, caller))) => {
                     let Ok(Ok(_slot)) = timeout(QUEUE_TIMEOUT, slots.acquire_owned()).await else {
                         connections.metrics.record_refused(connections.service);
-                        return warn!(service = "admin", ?caller, "not served: all places are taken");
+                        return warn!(
+                            service = "admin",
+                            ?caller,
+                            "not served: the connection limit is reached"
+                        );
                     };
                     drop(pending_permits);
                     return http::serve_connection(server, stream, caller, shutdown).await;
@@ -131,7 +135,7 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
         }
     });
     if drained.await.is_err() {
-        warn!(service = "admin", left = sessions.len(), "connections did not finish in time and are cut");
+        warn!(service = "admin", left = sessions.len(), "connections did not finish in time and were closed");
         sessions.shutdown().await;
     }
 }
@@ -322,7 +326,7 @@ impl fmt::Display for SocketError {
         match self {
             SocketError::PathTooLong { path, bytes } => write!(
                 f,
-                "admin cannot listen on {}: a socket's path has at most {SOCKET_PATH_MAX} octets and this has \
+                "admin cannot listen on {}: a socket's path has at most {SOCKET_PATH_MAX} bytes and this has \
                  {bytes}; choose a shorter data_dir, or a relative one",
                 path.display()
             ),

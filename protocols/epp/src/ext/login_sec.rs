@@ -108,7 +108,7 @@ impl SecurityEvent {
     /// Returns a warning if the client certificate expires soon.
     pub fn certificate(until: Timestamp, now: Timestamp) -> Option<SecurityEvent> {
         let notice = i64::try_from(EXPIRY_NOTICE.as_millis()).unwrap_or(i64::MAX);
-        let text = "this client certificate ends soon; have the registry's operator accept the next one";
+        let text = "this client certificate expires soon; have the registry's operator accept the next one";
         let event = SecurityEvent { until: Some(until), ..SecurityEvent::warning("certificate", text) };
         (now.plus_ms(notice) >= until).then_some(event)
     }

@@ -47,7 +47,7 @@ const TYPICAL_DEPTH: usize = 8;
 /// DTD, another encoding or `xsi:type`.
 pub fn parse_document<'f>(frame: &'f [u8], limits: &XmlLimits) -> Result<Element<'f>, SyntaxError> {
     let text = std::str::from_utf8(frame).map_err(|at| {
-        SyntaxError::not_well_formed(format!("not UTF-8: octet {} belongs to no character", at.valid_up_to()))
+        SyntaxError::not_well_formed(format!("not UTF-8: invalid byte at offset {}", at.valid_up_to()))
     })?;
     let text = text.strip_prefix('\u{FEFF}').unwrap_or(text);
     // The event reader would drop a second one without counting its bytes.
@@ -192,7 +192,7 @@ impl<'f> Builder<'f> {
     /// Handles text without references.
     fn text(&mut self, raw: &'f str) -> Result<(), SyntaxError> {
         if raw.as_bytes().contains(&b']') && raw.contains("]]>") {
-            return Err(SyntaxError::not_well_formed("']]>' stands in text; write ]]&gt;"));
+            return Err(SyntaxError::not_well_formed("']]>' is not allowed in text; write ]]&gt;"));
         }
         if self.open.is_empty() {
             return if raw.bytes().all(is_space_byte) { Ok(()) } else { Err(outside("text")) };
@@ -233,7 +233,7 @@ fn repeated(name: &str) -> SyntaxError {
 }
 
 fn outside(what: &str) -> SyntaxError {
-    SyntaxError::not_well_formed(format!("{what} stands outside the root element"))
+    SyntaxError::not_well_formed(format!("{what} is not allowed outside the root element"))
 }
 
 /// Checks `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>`. The order is fixed, and the last two are optional.
@@ -275,7 +275,10 @@ fn comment(raw: &str) -> Result<(), SyntaxError> {
 fn instruction(inner: &str) -> Result<(), SyntaxError> {
     let target = inner.split(is_space).next().unwrap_or(inner);
     if !is_ncname(target) || target.eq_ignore_ascii_case("xml") {
-        return Err(SyntaxError::not_well_formed(format!("'{}' is no processing instruction", clip(target))));
+        return Err(SyntaxError::not_well_formed(format!(
+            "'{}' is not a valid processing instruction",
+            clip(target)
+        )));
     }
     Ok(())
 }

@@ -83,7 +83,7 @@ pub fn check_chars(frame: &str) -> Result<(), SyntaxError> {
     match frame.char_indices().find(|(_, c)| !is_char(*c)) {
         None => Ok(()),
         Some((at, c)) => Err(SyntaxError::not_well_formed(format!(
-            "character U+{:04X} at octet {at} is not allowed in XML",
+            "character U+{:04X} at byte {at} is not allowed in XML",
             u32::from(c)
         ))),
     }
@@ -168,7 +168,7 @@ fn normalized(raw: &str) -> Result<Cow<'_, str>, SyntaxError> {
         value.push_str(&rest[..at]);
         let special = &rest[at..];
         if special.starts_with('<') {
-            return Err(SyntaxError::not_well_formed("'<' stands in an attribute value; write &lt;"));
+            return Err(SyntaxError::not_well_formed("'<' is not allowed in an attribute value; write &lt;"));
         } else if let Some(named) = special.strip_prefix('&') {
             let (name, after) = named
                 .split_once(';')

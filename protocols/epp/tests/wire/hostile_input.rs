@@ -175,8 +175,8 @@ fn a_refusal_is_short_whatever_the_frame() {
         ),
     ] {
         let bytes = answer(parse(frame.as_bytes()).request.unwrap_err().into());
-        assert!(bytes < 16 << 10, "{bytes} octets for {}", &frame[..20]);
+        assert!(bytes < 16 << 10, "{bytes} bytes for {}", &frame[..20]);
     }
     let bytes = answer(EppError::refused(&Refusal::MessageNotFound { id: much("&") }));
-    assert!(bytes < 16 << 10, "{bytes} octets for a message that is not there");
+    assert!(bytes < 16 << 10, "{bytes} bytes for a message that is not there");
 }

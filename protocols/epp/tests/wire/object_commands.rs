@@ -109,8 +109,8 @@ async fn a_check_answers_each_object_with_a_reason() {
         "<domain:name avail=\"1\">Free.example</domain:name></domain:cd>",
         "<domain:name avail=\"0\">TAKEN.example</domain:name><domain:reason>In use</domain:reason>",
         "<domain:name avail=\"0\">bad_.example</domain:name><domain:reason>Invalid name</domain:reason>",
-        "<domain:reason>Not one label below a zone</domain:reason>",
-        "<domain:reason>Not in a zone served here</domain:reason>",
+        "<domain:reason>Not directly under a TLD</domain:reason>",
+        "<domain:reason>Not in a TLD of this registry</domain:reason>",
     ] {
         assert!(response.contains(part), "{part} in {response}");
     }
@@ -124,7 +124,7 @@ async fn a_check_answers_each_object_with_a_reason() {
     }
     let mut beta = server.login("beta").await;
     let response = beta.expect(&object("check", "host", &name("ns1.taken.example")), 1000).await;
-    assert!(response.contains("<host:reason>Superordinate is another's</host:reason>"), "{response}");
+    assert!(response.contains("<host:reason>Domain has another sponsor</host:reason>"), "{response}");
     beta.assert_schema_valid();
     client.expect(&object("check", "contact", "<id>abc</id><id>a b</id>"), 1000).await;
     client.expect(&object("check", "domain", &name("a.example").repeat(6)), 2306).await;
