@@ -164,7 +164,7 @@ impl Rule for SessionStepUp {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let old = load_own_session(ctx, &self.user, &self.token)?;
         use_code(ctx, &self.user, self.code)?;
-        step_up(ctx, (&self.token, old), self.new_token)
+        step_up(ctx, &self.token, old, self.new_token)
     }
 }
 
@@ -226,13 +226,16 @@ pub(super) fn start(ctx: &mut RuleContext<'_>, user: &User, token: SessionToken)
     for (token, session) in all.iter().take((all.len() + 1).saturating_sub(SESSIONS_MAX)) {
         end(ctx, token, session)?;
     }
-    let (user, at, until) = (user.name.clone(), ctx.at, ctx.at.plus_ms(limits(user).1));
+    let at = ctx.at;
+    let until = at.plus_ms(limits(user).1);
+    let user = user.name.clone();
     begin(ctx, token, &PanelSession { user, begun: at, used: at, stepped_up: at, until })
 }
 
 pub(super) fn step_up(
     ctx: &mut RuleContext<'_>,
-    (token, old): (&SessionToken, PanelSession),
+    token: &SessionToken,
+    old: PanelSession,
     new_token: SessionToken,
 ) -> Result<Reply, RuleError> {
     end(ctx, token, &old)?;

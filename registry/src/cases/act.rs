@@ -74,7 +74,7 @@ impl Rule for DomainCaseAct {
             }
             CaseAction::Measure(order) => order.carry_out(ctx, number, &mut new, note)?,
             CaseAction::Lift { kind, names } => {
-                measures::lift(ctx, (number, &mut new), (*kind, names), note)?;
+                measures::lift(ctx, number, &mut new, *kind, names, note)?;
             }
             CaseAction::Deadline { due } => {
                 let is_referred = new.state == CaseState::Referred;

@@ -145,7 +145,7 @@ impl MeasureOrder {
             let (_, current) = domain::load_sponsored(ctx, name.as_str())?;
             // a variant has followed the transfer of an earlier one
             if current.has_owner_of(&old) {
-                self.apply_to(ctx, (number, case), &name, &current)?;
+                self.apply_to(ctx, number, case, &name, &current)?;
             }
             let entry = &mut case.domains[*place];
             entry.sponsor = old.sponsor;
@@ -161,7 +161,7 @@ impl MeasureOrder {
         }
         let sponsors: Vec<RegistrarId> = sponsors.into_iter().collect();
         self.advance(ctx, case, &sponsors);
-        notices::measure(ctx, (number, case), kind, &places)?;
+        notices::measure(ctx, number, case, kind, &places)?;
         case.log(ctx, CaseStep::Measure { kind, domains: count(&places) }, note, sponsors);
         Ok(())
     }
@@ -188,7 +188,8 @@ impl MeasureOrder {
     fn apply_to(
         &self,
         ctx: &mut RuleContext<'_>,
-        (number, case): (u64, &DomainCase),
+        number: u64,
+        case: &DomainCase,
         name: &DomainName,
         old: &Domain,
     ) -> Result<(), RuleError> {
@@ -200,11 +201,11 @@ impl MeasureOrder {
         match &self.measure {
             Measure::Refer { .. } => return Ok(()),
             Measure::Transfer { registrar, registrant } => {
-                let old = clear_way(ctx, number, (name, old), Status::ServerTransferProhibited)?;
-                return transfer(ctx, (name, &old), registrar.as_deref(), registrant.as_deref());
+                let old = clear_way(ctx, number, name, old, Status::ServerTransferProhibited)?;
+                return transfer(ctx, name, &old, registrar.as_deref(), registrant.as_deref());
             }
             Measure::Delete => {
-                let old = clear_way(ctx, number, (name, old), Status::ServerDeleteProhibited)?;
+                let old = clear_way(ctx, number, name, old, Status::ServerDeleteProhibited)?;
                 return domain::impose_delete(ctx, name, &old);
             }
             _ if is_full => {
@@ -219,11 +220,11 @@ impl MeasureOrder {
             Measure::Hold => own.hold = true,
             Measure::Lock => own.lock = true,
             Measure::Redirect { servers, ds } => {
-                own.name_servers = Some(domain::replacement(ctx, name, old, (servers, ds))?);
+                own.name_servers = Some(domain::replacement(ctx, name, old, servers, ds)?);
             }
         }
         let new = restriction::set(ctx, name, old, Origin::Case(number), Some(own))?;
-        notices::domain_changed(ctx, (number, case), (name, &new), (self.measure.kind(), true))
+        notices::domain_changed(ctx, number, case, name, &new, self.measure.kind(), true)
     }
 }
 
@@ -234,7 +235,8 @@ impl MeasureOrder {
 fn clear_way(
     ctx: &mut RuleContext<'_>,
     number: u64,
-    (name, old): (&DomainName, &Domain),
+    name: &DomainName,
+    old: &Domain,
     status: Status,
 ) -> Result<Domain, RuleError> {
     if old.pending_create().is_some() {
@@ -258,7 +260,8 @@ fn clear_way(
 
 fn transfer(
     ctx: &mut RuleContext<'_>,
-    (name, old): (&DomainName, &Domain),
+    name: &DomainName,
+    old: &Domain,
     to: Option<&str>,
     registrant: Option<&str>,
 ) -> Result<(), RuleError> {
@@ -303,8 +306,10 @@ fn count(places: &[usize]) -> u32 {
 /// Undoes one measure for some domains, or for all.
 pub(super) fn lift(
     ctx: &mut RuleContext<'_>,
-    (number, case): (u64, &mut DomainCase),
-    (kind, names): (MeasureKind, &[String]),
+    number: u64,
+    case: &mut DomainCase,
+    kind: MeasureKind,
+    names: &[String],
     note: Option<u64>,
 ) -> Result<(), RuleError> {
     let places = select(ctx, case, names, |it| kind.is_reversible() && it.measures.contains(&kind))?;
@@ -313,7 +318,7 @@ pub(super) fn lift(
     }
     let mut sponsors = BTreeSet::new();
     for place in &places {
-        sponsors.insert(undo(ctx, (number, case), *place, &[kind])?);
+        sponsors.insert(undo(ctx, number, case, *place, &[kind])?);
     }
     case.log(ctx, CaseStep::Lifted { kind, domains: count(&places) }, note, sponsors.into_iter().collect());
     Ok(())
@@ -327,7 +332,7 @@ pub(super) fn lift_all(
     for place in select(ctx, case, &[], |it| it.measures.iter().any(|kind| kind.is_reversible()))? {
         let kinds: Vec<_> =
             case.domains[place].measures.iter().copied().filter(|it| it.is_reversible()).collect();
-        undo(ctx, (number, case), place, &kinds)?;
+        undo(ctx, number, case, place, &kinds)?;
     }
     for domain in &mut case.domains {
         domain.measures.retain(|kind| kind.is_final());
@@ -338,7 +343,8 @@ pub(super) fn lift_all(
 /// Undoes measures for one domain, and returns its sponsor at the last measure. A later one gets only the poll message.
 fn undo(
     ctx: &mut RuleContext<'_>,
-    (number, case): (u64, &mut DomainCase),
+    number: u64,
+    case: &mut DomainCase,
     place: usize,
     kinds: &[MeasureKind],
 ) -> Result<RegistrarId, RuleError> {
@@ -352,7 +358,7 @@ fn undo(
     let new = restriction::set(ctx, &name, &old, Origin::Case(number), left)?;
     case.domains[place].measures.retain(|kind| !kinds.contains(kind));
     if let Some(kind) = kinds.last() {
-        notices::domain_changed(ctx, (number, case), (&name, &new), (*kind, false))?;
+        notices::domain_changed(ctx, number, case, &name, &new, *kind, false)?;
     }
     Ok(case.domains[place].sponsor)
 }

@@ -82,19 +82,22 @@ impl fmt::Display for CaseNotice {
     }
 }
 
-fn send(ctx: &mut RuleContext<'_>, to: RegistrarId, (number, case): (u64, &DomainCase), notice: CaseNotice) {
+fn send(ctx: &mut RuleContext<'_>, to: RegistrarId, number: u64, case: &DomainCase, notice: CaseNotice) {
     let case = CaseRef { number, category: case.category, reference: case.reference.clone() };
     ctx.notify(to, PollMessage::Case { case, notice });
 }
 
 pub(super) fn domain_changed(
     ctx: &mut RuleContext<'_>,
-    case: (u64, &DomainCase),
-    (name, domain): (&DomainName, &Domain),
-    (kind, is_taken): (MeasureKind, bool),
+    number: u64,
+    case: &DomainCase,
+    name: &DomainName,
+    domain: &Domain,
+    kind: MeasureKind,
+    is_taken: bool,
 ) -> Result<(), RuleError> {
     let state = domain.state(ctx, name, &*tld::for_domain(ctx, name)?, ctx.at)?;
-    send(ctx, domain.sponsor, case, CaseNotice::DomainChanged { domain: state, kind, is_taken });
+    send(ctx, domain.sponsor, number, case, CaseNotice::DomainChanged { domain: state, kind, is_taken });
     Ok(())
 }
 
@@ -102,7 +105,8 @@ pub(super) fn domain_changed(
 /// the daily quota: staff cause them, and the registrar's time runs.
 pub(super) fn measure(
     ctx: &mut RuleContext<'_>,
-    (number, case): (u64, &DomainCase),
+    number: u64,
+    case: &DomainCase,
     kind: MeasureKind,
     places: &[usize],
 ) -> Result<(), RuleError> {
@@ -113,12 +117,7 @@ pub(super) fn measure(
     let until = case.due.filter(|_| kind == MeasureKind::Refer);
     for (id, (name, names)) in sponsors {
         if let Some(due) = until {
-            send(
-                ctx,
-                id,
-                (number, case),
-                CaseNotice::Referred { name: name.clone(), others: names - 1, due },
-            );
+            send(ctx, id, number, case, CaseNotice::Referred { name: name.clone(), others: names - 1, due });
         }
         let about = MailNoticeKind::CaseMeasure { case: number, kind };
         let notice = MailNotice::new(MailRecipient::AbuseContact { registrar: id }, about);
@@ -130,6 +129,6 @@ pub(super) fn measure(
 pub(super) fn closed(ctx: &mut RuleContext<'_>, number: u64, case: &DomainCase) {
     let Some((_, outcome)) = case.closed() else { return };
     for id in case.registrars() {
-        send(ctx, id, (number, case), CaseNotice::Closed { outcome });
+        send(ctx, id, number, case, CaseNotice::Closed { outcome });
     }
 }

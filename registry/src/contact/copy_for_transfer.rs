@@ -28,7 +28,8 @@ impl ContactCopy {
     pub(crate) fn new(
         keys: &Keys,
         repository: &Repository,
-        (id, original): (ContactId, Contact),
+        id: ContactId,
+        original: Contact,
         handle: String,
         nonce: [u8; NONCE_BYTES],
     ) -> Result<ContactCopy, SealError> {

@@ -155,7 +155,8 @@ pub(crate) fn ensure_eligible(
 /// checked, so that registrants from before a rule can still correct their other data.
 pub(super) fn ensure_still_eligible(
     db: &impl Read,
-    (id, old): (ContactId, &Contact),
+    id: ContactId,
+    old: &Contact,
     update: &super::UpdatedContactData,
 ) -> Result<(), RuleError> {
     let new = &update.data;

@@ -46,7 +46,7 @@ impl Rule for ContactTransfer {
         if self.op == TransferOp::Request {
             let asked = self.request(ctx, &old)?;
             let status = crate::types::epp_status::Status::ServerTransferProhibited;
-            crate::restriction::ensure_not_covered(ctx, (id.0, None), &old.handle, status)?;
+            crate::restriction::ensure_not_covered(ctx, id.0, None, &old.handle, status)?;
             new.transfer = Some(asked);
             let transfer = asked.info(ctx, ObjectKind::Contact, &old.handle)?;
             ctx.notify(

@@ -153,7 +153,8 @@ impl Rule for ContactUpdate {
             old.statuses.ensure_update_allowed(ctx.by, &old.handle, &self.rem)?;
             crate::restriction::ensure_not_covered(
                 ctx,
-                (id.0, None),
+                id.0,
+                None,
                 &old.handle,
                 Status::ServerUpdateProhibited,
             )?;
@@ -175,7 +176,7 @@ impl Rule for ContactUpdate {
             if let Some(error) = data.data.summary.errors.first() {
                 return Err(Refusal::ContactInvalid { fault: *error }.into());
             }
-            identity_number::ensure_still_eligible(ctx, (id, &old), data)?;
+            identity_number::ensure_still_eligible(ctx, id, &old, data)?;
             self.apply_data(ctx, data, &mut new)?;
         }
         verification::attest(ctx, &mut new, &self.proofs)?;

@@ -7,7 +7,8 @@ use storage::{Read, StorageError};
 /// What kind of value it is, such as `bank_transaction`, and whose.
 pub type SealedKey = (String, String);
 
-fn context<'a>(repository: &'a str, (kind, handle): &'a SealedKey) -> SealContext<'a> {
+fn context<'a>(repository: &'a str, key: &'a SealedKey) -> SealContext<'a> {
+    let (kind, handle) = key;
     SealContext { repository, kind, handle }
 }
 

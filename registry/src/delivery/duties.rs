@@ -62,7 +62,7 @@ pub fn duties(db: &impl Read, now: Timestamp, days: u16) -> Result<Vec<Duty>, St
                 let Some(escrow) = destination(db, &tld, Channel::Escrow)? else { continue };
                 found.since = since.max(escrow.since);
             }
-            all.extend(of_kind(db, (&tld, kind, &found), from, now)?);
+            all.extend(of_kind(db, &tld, kind, &found, from, now)?);
         }
     }
     Ok(all)
@@ -70,7 +70,9 @@ pub fn duties(db: &impl Read, now: Timestamp, days: u16) -> Result<Vec<Duty>, St
 
 fn of_kind(
     db: &impl Read,
-    (tld, kind, destination): (&DomainName, DeliveryKind, &Destination),
+    tld: &DomainName,
+    kind: DeliveryKind,
+    destination: &Destination,
     from: Timestamp,
     now: Timestamp,
 ) -> Result<Vec<Duty>, StorageError> {

@@ -73,7 +73,7 @@ impl Rule for ContactsCopy {
         if new != old {
             new.touch(ctx);
             write(ctx, name, Some(&old), Some(&mut new))?;
-            variant_sets::follow_registrant(ctx, &tld, name, (&old, &new), true)?;
+            variant_sets::follow_registrant(ctx, &tld, name, &old, &new, true)?;
         }
         if !handles.is_empty() {
             let domain = new.state(ctx, name, &tld, ctx.at)?;
@@ -153,7 +153,7 @@ pub fn prepare(
     for id in foreign.unwrap_or_default() {
         let original = contact::load_linked(view, id)?;
         let (handle, nonce) = fresh(&original.handle);
-        copies.push(ContactCopy::new(keys, &repository, (id, original), handle, nonce));
+        copies.push(ContactCopy::new(keys, &repository, id, original, handle, nonce));
     }
     Ok(copies.into_iter().collect::<Result<_, _>>().map(|copies| ContactsCopy { name, copies }))
 }

@@ -79,7 +79,8 @@ impl Domain {
         &mut self,
         ctx: &mut RuleContext<'_>,
         tld: &Tld,
-        (service, years): (BillableService, u8),
+        service: BillableService,
+        years: u8,
         to: Timestamp,
         grace_days: u16,
     ) -> Result<(), StorageError> {

@@ -49,7 +49,8 @@ pub(crate) fn replacement(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     domain: &Domain,
-    (servers, ds): (&[String], &[Ds]),
+    servers: &[String],
+    ds: &[Ds],
 ) -> Result<NameServerSet, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
     let requested = match tld.policy.hosts {
@@ -91,7 +92,7 @@ pub(crate) fn impose_registrant(
     }
     new.touch(ctx);
     write(ctx, name, Some(old), Some(&mut new))?;
-    variant_sets::follow_registrant(ctx, &tld, name, (old, &new), false)?;
+    variant_sets::follow_registrant(ctx, &tld, name, old, &new, false)?;
     new.notify_operation(ctx, name, &tld, OperatorAction::Update)
 }
 

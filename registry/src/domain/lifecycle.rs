@@ -112,7 +112,7 @@ pub(crate) fn run_task(
         let mut new = old.clone();
         new.end_transfer(ctx, name, &tld, transfer.unanswered, TransferEndCause::Deadline)?;
         write(ctx, name, Some(old), Some(&mut new))?;
-        variant_sets::follow_transfer(ctx, &tld, name, (old, &new))?;
+        variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
         return Ok("transfer_deadline");
     }
     if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
@@ -167,7 +167,7 @@ fn auto_renew(
     let mut new = old.clone();
     let policy = &tld.policy;
     let expiry = old.expiry.plus_years(1);
-    new.extend(ctx, tld, (BillableService::AutoRenew, 1), expiry, policy.auto_renew_grace_days)?;
+    new.extend(ctx, tld, BillableService::AutoRenew, 1, expiry, policy.auto_renew_grace_days)?;
     let grace = Some(policy.auto_renew_grace_days).filter(|days| *days > 0);
     let refund_until = grace.map(|wait| ctx.at.plus_ms(days(wait)));
     ctx.notify(old.sponsor, PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until });
@@ -208,7 +208,7 @@ fn auto_delete(
     }
     let mut new = old.clone();
     new.end_transfer(ctx, name, tld, TransferStatus::ServerCancelled, TransferEndCause::Expiry)?;
-    begin_deletion(ctx, name, tld, (old, new), stage)
+    begin_deletion(ctx, name, tld, old, new, stage)
 }
 
 /// Deletes a domain because its registrant was not verified in time. This is a delete at this instant: open grace
@@ -229,7 +229,7 @@ pub(crate) fn delete_unverified(
     new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Unverified)?;
     new.close_graces(ctx, &tld, |_| true)?;
     new.verification = Some(status);
-    begin_deletion(ctx, name, &tld, (old, new), stage)?;
+    begin_deletion(ctx, name, &tld, old, new, stage)?;
     Ok(true)
 }
 
@@ -238,7 +238,8 @@ fn begin_deletion(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     tld: &Tld,
-    (old, mut new): (&Domain, Domain),
+    old: &Domain,
+    mut new: Domain,
     stage: Option<DomainStage>,
 ) -> Result<&'static str, RuleError> {
     let Some(stage) = stage else {

@@ -55,7 +55,7 @@ impl Rule for DomainMove {
         new.after_transfer(ctx, &name, &tld)?;
         new.touch(ctx);
         write(ctx, &name, Some(&old), Some(&mut new))?;
-        variant_sets::follow_transfer(ctx, &tld, &name, (&old, &new))?;
+        variant_sets::follow_transfer(ctx, &tld, &name, &old, &new)?;
         Ok(Reply::Ok)
     }
 }

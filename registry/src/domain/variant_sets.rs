@@ -103,7 +103,8 @@ pub(super) fn follow_transfer(
     ctx: &mut RuleContext<'_>,
     tld: &Tld,
     name: &DomainName,
-    (old, new): (&Domain, &Domain),
+    old: &Domain,
+    new: &Domain,
 ) -> Result<(), RuleError> {
     if old.sponsor == new.sponsor {
         return Ok(());
@@ -133,7 +134,8 @@ pub(super) fn follow_registrant(
     ctx: &mut RuleContext<'_>,
     tld: &Tld,
     name: &DomainName,
-    (old, new): (&Domain, &Domain),
+    old: &Domain,
+    new: &Domain,
     is_copy: bool,
 ) -> Result<(), RuleError> {
     if old.registrant == new.registrant {

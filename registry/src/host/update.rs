@@ -55,7 +55,7 @@ impl Rule for HostUpdate {
         }
         old.statuses.ensure_update_allowed(ctx.by, old.name.as_str(), &self.rem.statuses)?;
         let status = Status::ServerUpdateProhibited;
-        restriction::ensure_not_covered(ctx, (id.0, Some(sponsor)), old.name.as_str(), status)?;
+        restriction::ensure_not_covered(ctx, id.0, Some(sponsor), old.name.as_str(), status)?;
         if self.new_name.is_none() && self.add == HostAddRem::default() && self.rem == HostAddRem::default() {
             return Err(Refusal::NothingToDo.into());
         }

@@ -49,14 +49,15 @@ pub(crate) fn sync_label(
     let name = tlds.names().find(|(_, known)| known.id == tld).and_then(|(name, _)| name.child(label));
     let is_registered = name.map_or(Ok(false), |name| ctx.has(&DOMAIN, &name))?;
     let is_used = is_registered || ctx.has(&LABEL_ENTRY, &(tld, label.to_owned()))?;
-    index(ctx, &state, (tld, label), is_used, table)
+    index(ctx, &state, tld, label, is_used, table)
 }
 
 /// Lists a label under its index labels, or removes its rows.
 pub(super) fn index(
     ctx: &mut RuleContext<'_>,
     state: &IdnState,
-    (tld, label): (TldId, &str),
+    tld: TldId,
+    label: &str,
     is_used: bool,
     table: Option<&str>,
 ) -> Result<(), StorageError> {

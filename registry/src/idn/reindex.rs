@@ -95,7 +95,8 @@ pub(crate) fn change_tables(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     tld: TldId,
-    (old, new): (&[IdnTableRef], &[IdnTableRef]),
+    old: &[IdnTableRef],
+    new: &[IdnTableRef],
 ) -> Result<(), RuleError> {
     if old == new {
         return Ok(());
@@ -144,7 +145,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<&'static
     let entries: Vec<_> = entries.collect::<Result<_, _>>()?;
     let own = names.iter().filter(|name| name.is_child_of(&change.tld)).map(DomainName::label);
     for label in own.chain(entries.iter().map(|(_, label)| label.as_str())) {
-        label_rows::index(ctx, &state, (tld, label), true, None)?;
+        label_rows::index(ctx, &state, tld, label, true, None)?;
     }
     if names.len() + entries.len() < STEP_LABELS {
         state.switch(change.tables);

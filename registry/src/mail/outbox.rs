@@ -349,7 +349,8 @@ fn written_at(row: &JournalRow) -> Timestamp {
     row.due.unwrap_or(row.at)
 }
 
-fn after((row, step, event): MailKey) -> MailKey {
+fn after(key: MailKey) -> MailKey {
+    let (row, step, event) = key;
     (row, step, event.saturating_add(1))
 }
 

@@ -124,9 +124,10 @@ impl Urgency {
 /// for its mail.
 pub(crate) fn send_or_queue(
     ctx: &mut RuleContext<'_>,
-    (mailbox, address): (ValueHash, ValueHash),
+    mail_hashes: (ValueHash, ValueHash),
     mut notice: MailNotice,
 ) -> Result<Option<Timestamp>, StorageError> {
+    let (mailbox, address) = mail_hashes;
     let old = ctx.get(&RECIPIENT_QUOTA, &mailbox)?;
     let mut new = old.clone().unwrap_or_default();
     if new.waiting.is_empty() {

@@ -71,7 +71,7 @@ impl Rule for RegistryLockAct {
         let mut new = old.clone().unwrap_or_default();
         let event = match &self.action {
             LockAction::Request(change) => {
-                self.request(ctx, (&name, &found), &mut new, change)?;
+                self.request(ctx, &name, &found, &mut new, change)?;
                 None
             }
             LockAction::Respond { request, contact, confirms } => {
@@ -86,7 +86,7 @@ impl Rule for RegistryLockAct {
                     new.request = Some(pending);
                     None
                 } else {
-                    Some(carry_out(ctx, (&name, &found), &mut new, pending)?)
+                    Some(carry_out(ctx, &name, &found, &mut new, pending)?)
                 }
             }
             LockAction::Override { request } => {
@@ -103,7 +103,7 @@ impl Rule for RegistryLockAct {
                 {
                     return Err(Refusal::TwoUsersRequired.into());
                 }
-                Some(carry_out(ctx, (&name, &found), &mut new, pending)?)
+                Some(carry_out(ctx, &name, &found, &mut new, pending)?)
             }
             LockAction::Cancel => {
                 new.request.take().ok_or_else(|| self.refuse("no request waits"))?;
@@ -114,7 +114,7 @@ impl Rule for RegistryLockAct {
                 Some(LockEvent::Locked)
             }
         };
-        save(ctx, (&name, &found), old.as_ref(), &new, event)?;
+        save(ctx, &name, &found, old.as_ref(), &new, event)?;
         Ok(Reply::Ok)
     }
 }
@@ -127,7 +127,8 @@ impl RegistryLockAct {
     fn request(
         &self,
         ctx: &mut RuleContext<'_>,
-        (name, found): (&DomainName, &Domain),
+        name: &DomainName,
+        found: &Domain,
         lock: &mut RegistryLock,
         change: &NewLockChange,
     ) -> Result<(), RuleError> {
@@ -207,7 +208,8 @@ impl RegistryLockAct {
 
 fn carry_out(
     ctx: &mut RuleContext<'_>,
-    (name, found): (&DomainName, &Domain),
+    name: &DomainName,
+    found: &Domain,
     lock: &mut RegistryLock,
     request: LockRequest,
 ) -> Result<LockEvent, RuleError> {

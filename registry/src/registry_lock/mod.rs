@@ -167,14 +167,14 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<&
         new.renews = Some(fee::charge(ctx, name, &found)?);
         (None, "lock_renew")
     };
-    save(ctx, (name, &found), Some(&old), &new, event)?;
+    save(ctx, name, &found, Some(&old), &new, event)?;
     Ok(task)
 }
 
 /// Ends the lock of a domain, if it has one, and returns the domain.
 pub(crate) fn end(ctx: &mut RuleContext<'_>, name: &DomainName, found: &Domain) -> Result<Domain, RuleError> {
     let Some(old) = by_name(ctx, name)? else { return Ok(found.clone()) };
-    save(ctx, (name, found), Some(&old), &RegistryLock::default(), Some(LockEvent::Removed))
+    save(ctx, name, found, Some(&old), &RegistryLock::default(), Some(LockEvent::Removed))
 }
 
 /// Removes the lock of a purged domain.
@@ -186,7 +186,8 @@ pub(crate) fn forget(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(),
 /// Writes a lock and the statuses that follow from it, notifies the sponsor, and returns the domain.
 fn save(
     ctx: &mut RuleContext<'_>,
-    (name, found): (&DomainName, &Domain),
+    name: &DomainName,
+    found: &Domain,
     old: Option<&RegistryLock>,
     new: &RegistryLock,
     event: Option<LockEvent>,

@@ -110,7 +110,8 @@ pub(crate) fn update_staff_statuses(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     domain: &Domain,
-    (add, rem): (&[String], &[String]),
+    add: &[String],
+    rem: &[String],
 ) -> Result<Statuses, RuleError> {
     if ctx.by.registrar().is_some() || add.len() + rem.len() == 0 || !Feature::StatusCauses.is_on(ctx)? {
         return domain.statuses.apply_update(ctx, add, rem);

@@ -76,7 +76,8 @@ pub(crate) fn with_cover(
 /// [`Refusal::StatusProhibits`] with `status`; [`RuleError::Overdue`] if a domain must lock again first.
 pub(crate) fn ensure_not_covered(
     ctx: &RuleContext<'_>,
-    (id, host_sponsor): (u64, Option<RegistrarId>),
+    id: u64,
+    host_sponsor: Option<RegistrarId>,
     object: &str,
     status: Status,
 ) -> Result<(), RuleError> {

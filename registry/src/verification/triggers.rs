@@ -26,18 +26,25 @@ use crate::{
 };
 use storage::{Read, StorageError};
 
+/// What the risk rules look at: a registrant, and the label and sponsor of its domain.
+struct RiskSubject<'a> {
+    id: ContactId,
+    contact: &'a Contact,
+    label: &'a str,
+    sponsor: RegistrarId,
+}
+
 impl Policy {
     /// The risk level of a registrant with a domain; `None`: nothing is required.
     fn level(
         &self,
         db: &impl Read,
-        (id, contact): (ContactId, &Contact),
-        (label, sponsor): (&str, RegistrarId),
+        subject: &RiskSubject<'_>,
         at: Timestamp,
     ) -> Result<Option<&VerificationLevel>, StorageError> {
         let mut points = 0u32;
         for risk in &self.risk {
-            if self.applies(db, risk, (id, contact), (label, sponsor), at)? {
+            if self.applies(db, risk, subject, at)? {
                 points = points.saturating_add(risk.add);
             }
         }
@@ -48,10 +55,10 @@ impl Policy {
         &self,
         db: &impl Read,
         risk: &RiskRule,
-        (id, contact): (ContactId, &Contact),
-        (label, sponsor): (&str, RegistrarId),
+        subject: &RiskSubject<'_>,
         at: Timestamp,
     ) -> Result<bool, StorageError> {
+        let RiskSubject { id, contact, label, sponsor } = *subject;
         let signs = contact.summary.risk_signals;
         Ok(match risk.fact {
             RiskFactor::Abroad => {
@@ -136,7 +143,8 @@ pub(crate) fn request_verification(
     if !policy.verify_on.contains(&on) && inherited.is_none() {
         return Ok(());
     }
-    let Some(level) = policy.level(ctx, (id, &contact), (name.label(), domain.sponsor), ctx.at)? else {
+    let subject = RiskSubject { id, contact: &contact, label: name.label(), sponsor: domain.sponsor };
+    let Some(level) = policy.level(ctx, &subject, ctx.at)? else {
         return Ok(());
     };
     let missing = Claims::from(&level.want).without(contact.verification.verified());
@@ -253,7 +261,8 @@ pub(crate) fn on_renew(
     };
     let old = contact::load_linked(ctx, id)?;
     contact::ensure_current(ctx, &old)?;
-    let wanted = policy.level(ctx, (id, &old), (name.label(), domain.sponsor), ctx.at)?;
+    let subject = RiskSubject { id, contact: &old, label: name.label(), sponsor: domain.sponsor };
+    let wanted = policy.level(ctx, &subject, ctx.at)?;
     let is_old = |claim: &Claim| {
         let verified_claim = old.verification.verified_claim(*claim);
         policy.verify_years > 0
@@ -472,7 +481,8 @@ pub(crate) fn recheck_all(
         let old = find(ctx, &key)?;
         let names = current_affected(ctx, &key, None)?;
         let sponsor = names.sponsors.keys().next().copied().unwrap_or_default();
-        let level = policy.level(ctx, (id, contact), ("", sponsor), ctx.at)?;
+        let subject = RiskSubject { id, contact, label: "", sponsor };
+        let level = policy.level(ctx, &subject, ctx.at)?;
         let (reason, wanted) = match recheck {
             RecheckReason::Changed(claims) | RecheckReason::Revoked(claims) => {
                 let has_changed = matches!(recheck, RecheckReason::Changed(_));

@@ -30,14 +30,15 @@ pub fn entity(db: &View, cache: &ViewCache, roid: &str) -> Result<Option<PublicE
     let Some((id, contact)) = contact::by_roid(db, &cache.repository(db)?.roid_suffix, roid)? else {
         return Ok(None);
     };
-    Ok(entity_in(db, cache, (id, &contact), |_| true)?.0)
+    Ok(entity_in(db, cache, id, &contact, |_| true)?.0)
 }
 
 /// A contact as the TLDs with a selected policy show it, and how many domains were read to find that out.
 pub(super) fn entity_in(
     db: &View,
     cache: &ViewCache,
-    (id, contact): (ContactId, &Contact),
+    id: ContactId,
+    contact: &Contact,
     is_selected: impl Fn(&Policy) -> bool,
 ) -> Result<(Option<PublicEntity>, usize), RuleError> {
     let tlds = cache.tlds(db)?;
@@ -63,10 +64,10 @@ pub(super) fn entity_in(
     }
     let suffix = &cache.repository(db)?.roid_suffix;
     // Other roles show only what the registrar discloses. If that is no name, they can't be linked to the registrant.
-    if view_of(db, suffix, (id, contact), &BTreeSet::new())?.roid.is_none() {
+    if view_of(db, suffix, id, contact, &BTreeSet::new())?.roid.is_none() {
         roles.clear();
     }
-    let contact = view_of(db, suffix, (id, contact), &publish)?;
+    let contact = view_of(db, suffix, id, contact, &publish)?;
     let is_shown = contact.roid.is_some() && (is_registrant || !roles.is_empty());
     Ok((is_shown.then_some(PublicEntity { contact, is_registrant, roles }), reads))
 }

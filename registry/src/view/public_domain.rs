@@ -159,17 +159,18 @@ fn registrant_view(
     id: ContactId,
     policy: &Policy,
 ) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(db, suffix, (id, &contact::load_linked(db, id)?), &policy.publish)?)
+    Ok(view_of(db, suffix, id, &contact::load_linked(db, id)?, &policy.publish)?)
 }
 
 fn contact_view(db: &impl Read, suffix: &str, id: ContactId) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(db, suffix, (id, &contact::load_linked(db, id)?), &BTreeSet::new())?)
+    Ok(view_of(db, suffix, id, &contact::load_linked(db, id)?, &BTreeSet::new())?)
 }
 
 pub(super) fn view_of(
     db: &impl Read,
     suffix: &str,
-    (id, contact): (ContactId, &Contact),
+    id: ContactId,
+    contact: &Contact,
     publish: &BTreeSet<Claim>,
 ) -> Result<PublicDomainContact, StorageError> {
     let roid = roid::of_contact(id, contact, suffix);

@@ -90,7 +90,7 @@ pub fn search(
             run.domains(None, from, |domain| first_name_server(domain, filter).is_some())?
         }
         SearchQuery::DomainsByNameServer(filter) => {
-            run.hosts(filter, from, |run, host| run.domains_of_host(host, filter, from))?
+            run.hosts(filter, from, |run, (host, id)| run.domains_of_host(host, id, filter, from))?
         }
         SearchQuery::NameServers(filter) => run.hosts(filter, from, |run, (name, _)| run.add_host(name))?,
         SearchQuery::EntitiesByName(pattern) => run.entities(from, |result| has_name(result, pattern))?,
@@ -212,7 +212,8 @@ impl Run<'_> {
 
     fn domains_of_host(
         &mut self,
-        (host, id): (&DomainName, HostId),
+        host: &DomainName,
+        id: HostId,
         filter: &NameServerFilter,
         from: &SearchPosition,
     ) -> Next {
@@ -257,7 +258,7 @@ impl Run<'_> {
             self.cost += READ_COST;
             // The cost doesn't depend on the pattern, so the end of a page says nothing about hidden names.
             if contact.public.disclose.is_some() || contact.public.legal.is_some() {
-                let (found, reads) = entity_in(db, self.cache, (id, &contact), |policy| self.allows(policy))?;
+                let (found, reads) = entity_in(db, self.cache, id, &contact, |policy| self.allows(policy))?;
                 self.cost += (reads + 1) * READ_COST;
                 self.results
                     .extend(found.map(|found| SearchResult::Contact(Box::new(found))).filter(&is_match));

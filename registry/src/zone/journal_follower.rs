@@ -89,7 +89,7 @@ impl ZoneFollower {
             let names = pending.next(view, name, tld)?;
             step.more |= pending.sweep.is_some();
             let upto = if pending.is_done(&names) && !reads_on { self.read } else { None };
-            if needs_publish(view, (name, tld), zone, &names, upto)? {
+            if needs_publish(view, name, tld, zone, &names, upto)? {
                 pending.sent_upto = upto.filter(|upto| zone.is_some_and(|zone| zone.cursor < *upto));
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto });
             }
@@ -227,7 +227,8 @@ fn inner_zones(view: &View, zone: &DomainName) -> Result<Vec<DomainName>, Storag
 /// Whether a publish command would have any effect.
 fn needs_publish(
     view: &View,
-    (name, tld): (&DomainName, &Tld),
+    name: &DomainName,
+    tld: &Tld,
     zone: Option<&PublishedZone>,
     names: &[DomainName],
     upto: Option<JournalKey>,

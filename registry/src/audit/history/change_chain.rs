@@ -78,7 +78,8 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
         Ok(last.map(|(.., row)| (row, None)))
     }
 
-    fn step(&mut self, (key, after): Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
+    fn step(&mut self, position: Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
+        let (key, after) = position;
         let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
         let mut before = after.clone();
         let mut secrets = Vec::new();

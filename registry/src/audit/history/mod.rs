@@ -111,21 +111,29 @@ pub fn history(
     from: Option<&str>,
     limit: usize,
 ) -> Result<HistoryPage, RuleError> {
-    let of = (view, name, from, limit);
     let parsed = || CommandField::Object.parse_name(name);
     match kind {
-        ObjectKind::Domain => page(of, domain::by_name(view, &parsed()?)?),
-        ObjectKind::Host => page(of, host::by_name(view, &parsed()?)?.map(|(_, host)| host)),
-        ObjectKind::Contact => page(of, contact::by_handle(view, name)?.map(|(_, contact)| contact)),
-        ObjectKind::Registrar => page(of, registrar::by_handle(view, name)?.map(|(_, registrar)| registrar)),
-        ObjectKind::Tld => page(of, tld::by_name(view, &parsed()?)?),
-        ObjectKind::User => page(of, auth::user_by_name(view, name)?),
-        ObjectKind::RoleSet => page(of, auth::changed_role(view, name)?),
+        ObjectKind::Domain => page(view, name, from, limit, domain::by_name(view, &parsed()?)?),
+        ObjectKind::Host => {
+            page(view, name, from, limit, host::by_name(view, &parsed()?)?.map(|(_, host)| host))
+        }
+        ObjectKind::Contact => {
+            page(view, name, from, limit, contact::by_handle(view, name)?.map(|(_, contact)| contact))
+        }
+        ObjectKind::Registrar => {
+            page(view, name, from, limit, registrar::by_handle(view, name)?.map(|(_, registrar)| registrar))
+        }
+        ObjectKind::Tld => page(view, name, from, limit, tld::by_name(view, &parsed()?)?),
+        ObjectKind::User => page(view, name, from, limit, auth::user_by_name(view, name)?),
+        ObjectKind::RoleSet => page(view, name, from, limit, auth::changed_role(view, name)?),
     }
 }
 
 fn page<R: RecordWithHistory>(
-    (view, name, from, limit): (&View, &str, Option<&str>, usize),
+    view: &View,
+    name: &str,
+    from: Option<&str>,
+    limit: usize,
     now: Option<R>,
 ) -> Result<HistoryPage, RuleError> {
     let missing = |object: &str| Refusal::NotFound { about: CommandField::Object, object: object.into() };

@@ -102,7 +102,7 @@ impl Rule for SessionAuthenticate {
             None => panel_session::start(ctx, &user, self.token),
             Some(old) => {
                 let session = panel_session::load_own_session(ctx, &self.user, old)?;
-                panel_session::step_up(ctx, (old, session), self.token)
+                panel_session::step_up(ctx, old, session, self.token)
             }
         }
     }

@@ -76,7 +76,7 @@ pub(crate) fn invoice_payment(
         return Ok(());
     }
     let rate = seller.rate(ctx.at).unwrap_or_default();
-    let Some(mut invoice) = new_invoice(ctx.at, seller, (registrar, buyer), paid.currency) else {
+    let Some(mut invoice) = new_invoice(ctx.at, seller, registrar, buyer, paid.currency) else {
         return Ok(());
     };
     let item = |price, rate| InvoiceItem { rate, ..payment_item(price) };

@@ -86,9 +86,10 @@ pub(super) fn is_empty_month(db: &impl Read, key: AccountMonthKey) -> Result<boo
 /// within the month cancels out. A refund or correction of an older entry visits that entry, since rates go by its date.
 fn for_each_price(
     db: &impl Read,
-    (registrar, currency, month): AccountMonthKey,
+    key: AccountMonthKey,
     mut visit: impl FnMut(&PostedEntry, i64) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
+    let (registrar, currency, month) = key;
     let mut refunded = BTreeMap::<EventKey, i64>::new();
     let mut reversed = BTreeSet::new();
     // the newest entries come first, so a refund is known before its charge

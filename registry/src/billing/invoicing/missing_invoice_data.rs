@@ -58,9 +58,10 @@ impl fmt::Display for MissingInvoiceData {
 pub(super) fn tax_or_missing(
     db: &impl Read,
     seller: &Seller,
-    (registrar, currency, month): AccountMonthKey,
+    key: AccountMonthKey,
     rates: &ExchangeRates,
 ) -> Result<Result<TaxTreatment, MissingInvoiceData>, StorageError> {
+    let (registrar, currency, month) = key;
     let Some(buyer) = registrar::by_id(db, registrar)? else { return Ok(Err(MissingInvoiceData::Address)) };
     let Some(address) = &buyer.profile.address else { return Ok(Err(MissingInvoiceData::Address)) };
     let is_malformed = |number: &str| !vat_number_syntax::is_well_formed(number, &address.country);

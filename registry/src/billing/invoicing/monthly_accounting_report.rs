@@ -166,7 +166,8 @@ fn missing_tax_currency(invoices: &[Invoice]) -> Option<String> {
     (currencies.len() > 1).then(|| remark.into())
 }
 
-fn name_of(view: &View, (kind, id, _): AccountKey) -> Result<String, StorageError> {
+fn name_of(view: &View, account: AccountKey) -> Result<String, StorageError> {
+    let (kind, id, _) = account;
     Ok(match kind {
         0 => registrar::handle_of(view, RegistrarId(id))?,
         1 => {

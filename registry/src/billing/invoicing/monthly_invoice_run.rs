@@ -255,7 +255,7 @@ impl Rule for MonthClose {
             accounts.write(ctx)?;
             return Ok(Reply::Invoiced { numbers: Vec::new() });
         };
-        let blank = new_invoice(ctx.at, seller, (self.registrar, buyer), self.currency);
+        let blank = new_invoice(ctx.at, seller, self.registrar, buyer, self.currency);
         let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(RuleError::Superseded)? };
         let mut documents = self.own_documents(ctx, &blank)?;
         documents.extend(self.credit_notes(ctx, &blank)?);
@@ -278,7 +278,8 @@ impl Rule for MonthClose {
 }
 
 impl MonthClose {
-    fn empty((registrar, currency, month): AccountMonthKey) -> MonthClose {
+    fn empty(key: AccountMonthKey) -> MonthClose {
+        let (registrar, currency, month) = key;
         let (items, credits, advances) = Default::default();
         MonthClose { registrar, currency, month, items, credits, advances, rate: None }
     }
@@ -343,7 +344,8 @@ impl Invoice {
 pub(super) fn new_invoice(
     at: Timestamp,
     seller: Seller,
-    (registrar, buyer): (RegistrarId, Registrar),
+    registrar: RegistrarId,
+    buyer: Registrar,
     currency: Currency,
 ) -> Option<Invoice> {
     let tax = tax(&seller, &buyer)?;

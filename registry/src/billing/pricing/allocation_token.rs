@@ -176,7 +176,7 @@ pub(crate) fn exceeds_approval_threshold(
     let looks_ahead = Feature::TokenApprovalUsesFuturePrices.is_on(db)?;
     let is_above = |class: &str, currency, price: i64| {
         let list = policy.pricing(currency, &buyer, at).total(class, command, 1);
-        let highest = highest_price(policy, &create.terms, (currency, class, command), at);
+        let highest = highest_price(policy, &create.terms, currency, class, command, at);
         let is_too_much = |list: i64| (list - price) * 100 > list * max;
         // without a price beside it, nobody can tell how much it gives away
         list.is_none_or(|list| is_too_much(list.units)) || looks_ahead && highest.is_some_and(is_too_much)
@@ -193,7 +193,9 @@ pub(crate) fn exceeds_approval_threshold(
 fn highest_price(
     policy: &Policy,
     terms: &TokenTerms,
-    (currency, class, command): (Currency, &str, PricedCommand),
+    currency: Currency,
+    class: &str,
+    command: PricedCommand,
     now: Timestamp,
 ) -> Option<i64> {
     let first = terms.from.map_or(now, |from| from.max(now));
@@ -218,7 +220,7 @@ fn highest_price(
         |row: &&PriceRow| newest.get(&(&row.whom, &row.phase)).is_none_or(|from| *from <= row.from);
     let prices = || rows().filter(is_current).filter_map(|row| row.price(command));
     let follows_standard = class != STANDARD && prices().any(|price| *price == Price::Standard);
-    let standard = follows_standard.then(|| highest_price(policy, terms, (currency, STANDARD, command), now));
+    let standard = follows_standard.then(|| highest_price(policy, terms, currency, STANDARD, command, now));
     prices().filter_map(Price::per_year).chain(standard.flatten()).max()
 }
 

@@ -123,14 +123,14 @@ impl Policy {
             // `price_faults` reports a price that never comes
             if !has(at) && has(Timestamp::LAST) {
                 let must = format!("have one for {word} in {currency}, class {class}, at {at}: {need}");
-                gaps.push(PolicyError::new("price", self.row_at((currency, class, at)), must));
+                gaps.push(PolicyError::new("price", self.row_at(currency, class, at), must));
             }
         }
         gaps
     }
 
     /// The row that ends at an edge, or else the first one of its class.
-    fn row_at(&self, (currency, class, at): Edge<'_>) -> Option<usize> {
+    fn row_at(&self, currency: Currency, class: &str, at: Timestamp) -> Option<usize> {
         let rows =
             self.price.iter().enumerate().filter(|(_, row)| (row.currency, &*row.class) == (currency, class));
         rows.min_by_key(|(_, row)| row.until != Some(at)).map(|(n, _)| n)

@@ -76,7 +76,7 @@ impl Rule for PolicySet {
             self.check_changed_objects(ctx, &name, &old.policy, key)?;
         }
         write(ctx, &name, Some(&old), &mut Tld { policy: self.policy.clone(), ..old.clone() })?;
-        idn::change_tables(ctx, &name, old.id, (&old.policy.idn, &self.policy.idn))?;
+        idn::change_tables(ctx, &name, old.id, &old.policy.idn, &self.policy.idn)?;
         if self.policy.verify.is_empty() && !old.policy.verify.is_empty() {
             verification::end_all(ctx, &name)?;
         }

@@ -23,10 +23,12 @@ pub type LabelLists = BTreeMap<String, ListEntry>;
 /// Keeps what the lists said about a label before the command with this time and log index.
 pub(super) fn record_history(
     ctx: &mut RuleContext<'_>,
-    (at, index): (Timestamp, u64),
-    (tld_id, label): &(TldId, String),
+    at: Timestamp,
+    index: u64,
+    key: &(TldId, String),
     old: Option<&LabelEntry>,
 ) -> Result<(), StorageError> {
+    let (tld_id, label) = key;
     let key = (*tld_id, at.0, index, label.clone());
     if !Feature::ListHistory.is_on(ctx)? || ctx.has(&FORMER_LABEL_ENTRY, &key)? {
         return Ok(());

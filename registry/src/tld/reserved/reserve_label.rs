@@ -189,7 +189,7 @@ pub(crate) fn put(
     old: Option<LabelEntry>,
     new: &LabelEntry,
 ) -> Result<(), StorageError> {
-    if store(ctx, (ctx.at, ctx.row.0), key, old.as_ref(), new)?
+    if store(ctx, ctx.at, ctx.row.0, key, old.as_ref(), new)?
         && let Some(old) = old
     {
         ctx.emit(Event::LabelEntry(old));
@@ -197,11 +197,12 @@ pub(crate) fn put(
     Ok(())
 }
 
-/// The only function that writes a label entry. An empty entry is removed. `version` is the time and log index of
+/// The only function that writes a label entry. An empty entry is removed. `at` and the log `index` are those of
 /// the command that changed it. Returns whether anything changed.
 pub(super) fn store(
     ctx: &mut RuleContext<'_>,
-    version: (Timestamp, u64),
+    at: Timestamp,
+    index: u64,
     key: &(TldId, String),
     old: Option<&LabelEntry>,
     new: &LabelEntry,
@@ -209,7 +210,7 @@ pub(super) fn store(
     if old.map_or(new.is_empty(), |old| old == new) {
         return Ok(false);
     }
-    record_history(ctx, version, key, old)?;
+    record_history(ctx, at, index, key, old)?;
     match old {
         None => ctx.insert(&LABEL_ENTRY, key, new)?,
         Some(old) if new.is_empty() => ctx.remove(&LABEL_ENTRY, key, old)?,

@@ -284,7 +284,7 @@ impl ListCommit {
     fn write(self, ctx: &mut RuleContext<'_>, label: &str, listed: &ListEntry) -> Result<(), StorageError> {
         let key = (self.tld, label.to_owned());
         let old = ctx.get(&LABEL_ENTRY, &key)?;
-        store(ctx, (self.at, self.index), &key, old.as_ref(), &self.merge(old.as_ref(), listed.clone()))
+        store(ctx, self.at, self.index, &key, old.as_ref(), &self.merge(old.as_ref(), listed.clone()))
             .map(drop)
     }
 }
@@ -328,10 +328,8 @@ pub fn staged_entries<R: Read>(
 }
 
 /// Writes the pending entry of a label now, so that a later command can change it.
-pub(crate) fn write_pending(
-    ctx: &mut RuleContext<'_>,
-    (tld, label): &(TldId, String),
-) -> Result<(), StorageError> {
+pub(crate) fn write_pending(ctx: &mut RuleContext<'_>, key: &(TldId, String)) -> Result<(), StorageError> {
+    let (tld, label) = key;
     let Some((number, commit)) = pending(ctx, *tld)? else { return Ok(()) };
     let Some((key, old)) = part_of(ctx, number, label)? else { return Ok(()) };
     let Some(position) = old.0.iter().position(|(known, _)| known == label) else { return Ok(()) };
