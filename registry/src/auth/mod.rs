@@ -52,8 +52,9 @@ use crate::{
         tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
     },
     registrar::AcceptedCertificate,
-    types::{ds_and_dnskey::hex, time::Timestamp},
+    types::time::Timestamp,
 };
+use data_encoding::HEXUPPER;
 use storage::{Read, StorageError};
 
 /// How many users the registry and each registrar can have.
@@ -114,7 +115,7 @@ impl User {
 const CERTIFICATE: &str = "certificate ";
 
 fn certificate_key(fingerprint: &[u8; 32]) -> String {
-    format!("{CERTIFICATE}{}", hex(fingerprint))
+    format!("{CERTIFICATE}{}", HEXUPPER.encode(fingerprint))
 }
 
 fn unix_user_key(user: &str) -> String {

@@ -50,6 +50,7 @@ use crate::{
     types::{domain_name::DomainName, time::Timestamp},
     verification::Claims,
 };
+use data_encoding::HEXUPPER;
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
 
@@ -83,7 +84,7 @@ impl Requester {
     /// The key in [`DISCLOSURE_BY_REQUESTER`].
     fn key(&self) -> String {
         match self {
-            Requester::Individual(hash) => crate::types::ds_and_dnskey::hex(hash),
+            Requester::Individual(hash) => HEXUPPER.encode(hash),
             Requester::Account(name) => format!("account {name}"),
         }
     }

@@ -7,9 +7,9 @@ use crate::{
     contact::{ContactData, Phone, PostalInfo, is_email},
     crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
     engine::journal::JournalKey,
-    types::ds_and_dnskey::hex,
     verification::{Claim, Claims, LinkPurpose, RegistrantKind, SignedLink},
 };
+use data_encoding::HEXUPPER;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::fmt;
@@ -140,7 +140,7 @@ impl CollectionCode {
 
     /// The name under which the documents of a request are sealed. It exists before the request has a number.
     fn seal_handle(&self) -> String {
-        hex(&self.0)
+        HEXUPPER.encode(&self.0)
     }
 }
 

@@ -8,6 +8,7 @@ use crate::{
         tables::{IDN_SOURCE, IDN_TABLE},
     },
 };
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -45,7 +46,7 @@ impl IdnTableRef {
 
     /// The first twelve digits of the digest.
     pub fn version(&self) -> String {
-        self.digest[..6].iter().map(|byte| format!("{byte:02x}")).collect()
+        HEXLOWER.encode(&self.digest[..6])
     }
 
     /// Whether the file is in the format of RFC 7940, and not a list of characters.

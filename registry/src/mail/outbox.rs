@@ -28,9 +28,10 @@ use crate::{
     registrar,
     registrar::RegistrarProfile,
     tld::repository_settings,
-    types::{ds_and_dnskey::hex, time::Timestamp},
+    types::time::Timestamp,
     verification::{MailBounced, is_mailbox_unpublished},
 };
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use storage::{Key, Read, Record, StorageError, View};
@@ -433,7 +434,7 @@ pub fn message_id(key: MailKey, item: &OutboxItem) -> String {
         mail.address.encode(&mut text);
     }
     let digest = digest(&SHA256, &text);
-    format!("{}.{}.{}.{}", key.0, key.1, key.2, hex(&digest.as_ref()[..DIGEST]).to_ascii_lowercase())
+    format!("{}.{}.{}.{}", key.0, key.1, key.2, HEXLOWER.encode(&digest.as_ref()[..DIGEST]))
 }
 
 /// Finds the mail that a `Message-ID` belongs to. `None`: it is not one of ours.

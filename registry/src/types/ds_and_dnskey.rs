@@ -5,6 +5,7 @@
 //! for delegation (RFC 8624 section 3.3, RFC 9905).
 
 use crate::{engine::refusal::OffendingElement, types::domain_name::DomainName};
+use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::{fmt, ops::RangeInclusive, str::FromStr};
@@ -70,7 +71,7 @@ impl DsError {
         Some(match self {
             DsError::Algorithm { number } => ("secDNS:alg", number.to_string()),
             DsError::DigestType { number } => ("secDNS:digestType", number.to_string()),
-            DsError::DigestLength { digest, .. } => ("secDNS:digest", hex(digest)),
+            DsError::DigestLength { digest, .. } => ("secDNS:digest", HEXUPPER.encode(digest)),
             DsError::Flags { number } => ("secDNS:flags", number.to_string()),
             DsError::Protocol { number } => ("secDNS:protocol", number.to_string()),
             DsError::KeyLength { .. } => ("secDNS:pubKey", String::new()),
@@ -174,7 +175,7 @@ impl Ds {
 
     /// The digest as upper-case hex.
     pub fn digest_hex(&self) -> String {
-        hex(&self.digest)
+        HEXUPPER.encode(&self.digest)
     }
 }
 
@@ -209,18 +210,12 @@ impl FromStr for Ds {
 
 /// The bytes for pairs of hexadecimal digits in either case.
 pub fn parse_hex(digits: &str) -> Option<Vec<u8>> {
-    let digit = |byte: u8| char::from(byte).to_digit(16);
-    let byte = |pair: &[u8]| u8::try_from(digit(pair[0])? * 16 + digit(*pair.get(1)?)?).ok();
-    digits.as_bytes().chunks(2).map(byte).collect()
+    HEXUPPER_PERMISSIVE.decode(digits.as_bytes()).ok()
 }
 
 /// Bytes as upper-case hex.
 pub fn hex(bytes: &[u8]) -> String {
-    use fmt::Write;
-    bytes.iter().fold(String::with_capacity(bytes.len() * 2), |mut out, b| {
-        let _ = write!(out, "{b:02X}");
-        out
-    })
+    HEXUPPER.encode(bytes)
 }
 
 #[cfg(test)]

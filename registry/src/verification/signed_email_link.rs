@@ -1,10 +1,8 @@
 //! Links in mails. They are not stored, so they can't be stolen from the state. Each carries an HMAC over its purpose, the
 //! object, and the value to confirm. A link stops working when that value changes.
 
-use crate::{
-    crypto::seal::{Keys, SealError},
-    types::ds_and_dnskey::hex,
-};
+use crate::crypto::seal::{Keys, SealError};
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use std::fmt;
 
 /// Length of the HMAC in bytes.
@@ -90,11 +88,7 @@ impl SignedLink {
         let purpose = LinkPurpose::ALL.into_iter().find(|purpose| purpose.letter() == letter)?;
         let number = u64::from_str_radix(head.as_str(), 16).ok()?;
         let epoch = parts.next()?.parse().ok()?;
-        let digits = parts.next().filter(|digits| digits.len() == 2 * MAC && digits.is_ascii())?;
-        let mut mac = [0; MAC];
-        for (n, byte) in mac.iter_mut().enumerate() {
-            *byte = u8::from_str_radix(&digits[2 * n..2 * n + 2], 16).ok()?;
-        }
+        let mac = HEXLOWER_PERMISSIVE.decode(parts.next()?.as_bytes()).ok()?.try_into().ok()?;
         Some(SignedLink { purpose, number, epoch, mac })
     }
 
@@ -108,7 +102,7 @@ impl SignedLink {
 
 impl fmt::Display for SignedLink {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mac = hex(&self.mac).to_ascii_lowercase();
+        let mac = HEXLOWER.encode(&self.mac);
         write!(f, "{}{:x}-{}-{mac}", self.purpose.letter(), self.number, self.epoch)
     }
 }

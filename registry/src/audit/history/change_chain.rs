@@ -6,8 +6,9 @@ use crate::{
         record_with_history::{PreviousValues, RecordChange, RecordWithHistory},
         tables::{ENDED, JOURNAL},
     },
-    types::{ds_and_dnskey::hex, time::Timestamp},
+    types::time::Timestamp,
 };
+use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};
 use storage::{Read, StorageError, View, codec};
 
 /// The changes of an object, newest first.
@@ -53,8 +54,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
 
     /// Continues at a position that [`ChangeChain::cursor`] returned.
     pub(super) fn resume(view: &'v View, name: &str, cursor: &str) -> Option<ChangeChain<'v, R>> {
-        let byte = |at| u8::from_str_radix(cursor.get(at..at + 2)?, 16).ok();
-        let bytes: Vec<u8> = (0..cursor.len()).step_by(2).map(byte).collect::<Option<_>>()?;
+        let bytes = HEXUPPER_PERMISSIVE.decode(cursor.as_bytes()).ok()?;
         let (called, renamed_at, next) = codec::decode(&bytes).ok()?;
         Some(ChangeChain {
             view,
@@ -68,7 +68,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
     /// The current position as text. It contains the object's values, so that nobody has to follow the chain again to
     /// get there.
     pub(super) fn cursor(&self) -> Option<String> {
-        self.next.as_ref().map(|next| hex(&codec::encode(&(&self.name, self.renamed_at, next))))
+        self.next.as_ref().map(|next| HEXUPPER.encode(&codec::encode(&(&self.name, self.renamed_at, next))))
     }
 
     /// The end of the previous object with this name, before that row.

@@ -16,11 +16,12 @@ use crate::{
     registrar::{AcceptedCertificate, BillingProfile, PostalAddress, RegistrarProfile, Suspension},
     tld::{LabelEntry, Policy},
     types::{
-        ds_and_dnskey::{DnsKey, Ds, hex},
+        ds_and_dnskey::{DnsKey, Ds},
         epp_status::{Status, Statuses},
     },
     verification::{Claim, RegistrantKind, RegistrantVerification, VerificationStatus},
 };
+use data_encoding::HEXUPPER;
 use ipnet::IpNet;
 use std::{fmt, net::IpAddr};
 use storage::{Read, StorageError};
@@ -113,7 +114,7 @@ pub(crate) fn ds(_: &impl Read, records: &[Ds]) -> FieldText {
 }
 
 pub(crate) fn keys(_: &impl Read, keys: &[DnsKey]) -> FieldText {
-    Ok(list(keys.iter().map(|key| format!("{} {} {}", key.tag(), key.algorithm, hex(&key.key)))))
+    Ok(list(keys.iter().map(|key| format!("{} {} {}", key.tag(), key.algorithm, HEXUPPER.encode(&key.key)))))
 }
 
 pub(crate) fn host_attributes(_: &impl Read, hosts: &[HostAttribute]) -> FieldText {
@@ -151,8 +152,8 @@ pub(crate) fn transfer(db: &impl Read, transfer: &Option<Transfer>) -> FieldText
 
 pub(crate) fn certificates(_: &impl Read, all: &[AcceptedCertificate]) -> FieldText {
     let describe = |c: &AcceptedCertificate| match c.until {
-        Some(until) => format!("{} until {until}", hex(&c.fingerprint)),
-        None => hex(&c.fingerprint),
+        Some(until) => format!("{} until {until}", HEXUPPER.encode(&c.fingerprint)),
+        None => HEXUPPER.encode(&c.fingerprint),
     };
     Ok(list(all.iter().map(describe)))
 }

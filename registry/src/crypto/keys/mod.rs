@@ -28,6 +28,7 @@ use crate::{
     },
     types::time::Timestamp,
 };
+use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Read, Record, StorageError};
@@ -42,7 +43,7 @@ pub struct KeyFingerprint(pub [u8; 8]);
 
 impl fmt::Display for KeyFingerprint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        f.write_str(&HEXLOWER.encode(&self.0))
     }
 }
 
