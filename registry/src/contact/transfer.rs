@@ -15,7 +15,7 @@ use crate::{
     poll::message::{PollMessage, TransferEndCause},
     types::{
         authinfo::{AuthInfo, AuthProof},
-        time::Timestamp,
+        time::{DAY_MS, Timestamp},
         transfer,
         transfer::{Transfer, TransferInfo, TransferOp, TransferStatus},
     },
@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError, View};
 
 /// How long the sponsor can answer. After that, the contact is transferred.
-const PENDING_MS: i64 = 5 * 86_400_000;
+const PENDING_MS: i64 = 5 * DAY_MS;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContactTransfer {

@@ -16,7 +16,12 @@ use crate::{
     poll::message::{PollMessage, TransferEndCause},
     tld,
     tld::{AtExpiry, Policy, Tld},
-    types::{domain_name::DomainName, epp_status::Status, svtrid::SvTrid, time::Timestamp},
+    types::{
+        domain_name::DomainName,
+        epp_status::Status,
+        svtrid::SvTrid,
+        time::{DAY_MS, Timestamp},
+    },
     verification,
     verification::VerificationStatus,
 };
@@ -64,7 +69,7 @@ pub enum DeletedBy {
 
 /// Days in milliseconds.
 pub const fn days(number: u16) -> i64 {
-    number as i64 * 86_400_000
+    number as i64 * DAY_MS
 }
 
 impl Domain {

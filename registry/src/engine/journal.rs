@@ -13,7 +13,10 @@ use crate::{
         request_envelope::Request,
         tables::{JOURNAL, OUTCOME, OUTCOME_HEAD, OUTCOME_UNTIL},
     },
-    types::{svtrid::SvTrid, time::Timestamp},
+    types::{
+        svtrid::SvTrid,
+        time::{MINUTE_MS, Timestamp},
+    },
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError, Tx};
@@ -25,7 +28,7 @@ pub type JournalKey = (u64, u16);
 pub const OUTCOME_RETENTION_MS: i64 = 180_000;
 /// A command older than this, without an outcome, is not carried out. Neither is one that claims to come from further
 /// in the future than any clock may be. So a command whose outcome was forgotten can't be done a second time.
-pub const EXPIRES_MS: i64 = 60_000;
+pub const EXPIRES_MS: i64 = MINUTE_MS;
 
 /// Whether a command issued at `issued` may still be carried out at state time `at`.
 pub fn is_timely(issued: Timestamp, at: Timestamp) -> bool {

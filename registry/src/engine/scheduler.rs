@@ -20,7 +20,7 @@ use crate::{
     idn, mail, tld,
     types::{
         domain_name::DomainName,
-        time::{Month, Timestamp},
+        time::{DAY_MS, Month, Timestamp},
     },
     verification,
 };
@@ -31,7 +31,7 @@ use storage::{Key, Read, Record, StorageError, Tx, View};
 /// The journal's name for a task that was postponed because of a bug.
 pub const POSTPONED: &str = "put_off";
 /// How long it is postponed: a day.
-pub const RETRY_MS: i64 = 86_400_000;
+pub const RETRY_MS: i64 = DAY_MS;
 /// How many tasks one tick runs at most.
 pub const TICK_MAX: u16 = 500;
 /// How many overdue tasks one command runs first, at most. A contact may be linked to more domains than that.

@@ -17,6 +17,7 @@ use crate::{
     },
     mail,
     mail::{MailNotice, MailNoticeKind, MailRecipient},
+    types::time::MINUTE_MS,
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;
@@ -222,7 +223,7 @@ fn carry_out(
             LockEvent::Locked
         }
         LockChange::Unlock { minutes } => {
-            lock.unlocked_until = Some(ctx.at.plus_ms(i64::from(minutes) * 60_000));
+            lock.unlocked_until = Some(ctx.at.plus_ms(i64::from(minutes) * MINUTE_MS));
             LockEvent::Unlocked
         }
         LockChange::Contacts(contacts) => {

@@ -53,7 +53,7 @@ impl Timestamp {
     /// `days` times 24 hours later, saturating.
     #[must_use]
     pub fn plus_days(self, days: u16) -> Timestamp {
-        self.plus_ms(i64::from(days) * 86_400_000)
+        self.plus_ms(i64::from(days) * DAY_MS)
     }
 
     /// The instant after a length of time, according to the calendar in UTC. Saturates at [`Timestamp::LAST`].

@@ -19,12 +19,13 @@ use crate::{
     mail::MailNoticeKind,
     poll::message::PollMessage,
     registrar, tld,
+    types::time::MINUTE_MS,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
 /// How far ahead a verifier's clock may be.
-const AHEAD_MS: i64 = 60_000;
+const AHEAD_MS: i64 = MINUTE_MS;
 /// How many pieces of evidence one command can have.
 const EVIDENCE_MAX: usize = 4;
 

@@ -15,7 +15,10 @@ use crate::{
         tables::CASE,
     },
     tld::{Policy, VerifyBy},
-    types::{domain_name::DomainName, time::Timestamp},
+    types::{
+        domain_name::DomainName,
+        time::{HOUR_MS, Timestamp},
+    },
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
@@ -256,7 +259,7 @@ impl Policy {
             return at;
         }
         let midnight = Timestamp(at.0 - at.0.rem_euclid(DAY_MS));
-        let hour = i64::from(self.verify_hour.0) * 3_600_000;
+        let hour = i64::from(self.verify_hour.0) * HOUR_MS;
         // 1970-01-01 was a Thursday
         let weekday =
             |day: Timestamp| u8::try_from((day.0.div_euclid(DAY_MS) + 3).rem_euclid(7) + 1).unwrap_or(1);

@@ -7,13 +7,14 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::PROVIDER_RESULT,
     },
+    types::time::DAY_MS,
     verification::{VerificationMethod, VerificationReview},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
 /// How long a reference is remembered. Cases are over much earlier.
-const REMEMBERED_MS: u64 = 730 * 86_400_000;
+const REMEMBERED_MS: u64 = 730 * DAY_MS as u64;
 /// How many outdated references one result removes.
 const SWEPT_MAX: usize = 2;
 

@@ -8,10 +8,11 @@ use crate::{
         scheduler::TaskTarget,
         tables::{DOMAIN_SPONSOR, DUE},
     },
+    types::time::DAY_MS,
 };
 use storage::{Read, StorageError, View};
 
-const WEEK_MS: i64 = 7 * 86_400_000;
+const WEEK_MS: i64 = 7 * DAY_MS;
 
 /// How many active domains expire in each of the next weeks: those of one registrar, or all. Takes seconds in a large
 /// registry.

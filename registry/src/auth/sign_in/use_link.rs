@@ -10,11 +10,12 @@ use crate::{
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
     },
+    types::time::MINUTE_MS,
 };
 use serde::{Deserialize, Serialize};
 
 /// The least time between two reset mails to one user: 15 minutes.
-const RESET_PAUSE_MS: i64 = 15 * 60_000;
+const RESET_PAUSE_MS: i64 = 15 * MINUTE_MS;
 
 /// Mails a reset link to the confirmed address of a user who has a password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use crate::{
     billing::{Currency, LedgerEntryKind, Money, STANDARD, Seller},
     engine::tables::INVOICE,
     registrar::PostalAddress,
-    types::time::{Month, Timestamp},
+    types::time::{DAY_MS, Month, Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
@@ -143,7 +143,7 @@ impl Invoice {
     /// When the payable amount is due. If there is none, the time of issue.
     pub fn due(&self) -> Timestamp {
         let days = if self.payable > 0 { self.seller.payment_days } else { 0 };
-        self.issued.plus_ms(i64::from(days) * 86_400_000)
+        self.issued.plus_ms(i64::from(days) * DAY_MS)
     }
 
     /// The net sum of what was sold, without advances that were deducted.

@@ -29,7 +29,7 @@ use crate::{
     },
     registrar,
     registrar::Registrar,
-    types::time::{Month, Timestamp},
+    types::time::{DAY_MS, Month, Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -174,8 +174,7 @@ fn past_invoice_day(view: &View) -> Result<Option<(Seller, Vec<OpenAccount>)>, S
     let Some(seller) = view.get(&SELLER, &0)?.filter(|seller| seller.invoice_day > 0) else {
         return Ok(None);
     };
-    let earlier =
-        Timestamp(view.header().state_time).plus_ms(-i64::from(seller.invoice_day - 1) * 86_400_000);
+    let earlier = Timestamp(view.header().state_time).plus_ms(-i64::from(seller.invoice_day - 1) * DAY_MS);
     Ok(Some((seller, open_accounts(view, Month::of(earlier).previous())?)))
 }
 

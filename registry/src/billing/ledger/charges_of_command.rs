@@ -22,7 +22,7 @@ use crate::{
     tld::Tld,
     types::{
         domain_name::DomainName,
-        time::{Month, Timestamp},
+        time::{DAY_MS, Month, Timestamp},
     },
 };
 use serde::{Deserialize, Serialize};
@@ -396,7 +396,7 @@ impl PendingCharges {
             }
             let is_charged = matches!(line.mode, ChargeMode::Charge | ChargeMode::Agreed);
             if is_charged && kind == LedgerEntryKind::Create && line.grace_days > 0 {
-                let ends = ctx.at.plus_ms(i64::from(line.grace_days) * 86_400_000);
+                let ends = ctx.at.plus_ms(i64::from(line.grace_days) * DAY_MS);
                 add_grace_refund_limit::count_kept(ctx, registrar, tld, Month::of(ends), 1)?;
             }
         }

@@ -26,6 +26,7 @@ use crate::{
         tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT, PAYMENT_ORDER},
     },
     registrar,
+    types::time::DAY_MS,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
@@ -35,7 +36,7 @@ pub const BANK_TRANSACTIONS_MAX: usize = 2000;
 /// The longest reference of a bank, in characters.
 pub const BANK_REFERENCE_MAX: usize = 100;
 /// Staff post a payment by hand within ten days of its booking day.
-const BY_HAND_WINDOW_MS: i64 = 10 * 86_400_000;
+const BY_HAND_WINDOW_MS: i64 = 10 * DAY_MS;
 
 /// The booking day in ms, the currency, and the bank's reference. Some banks use a reference again on another day.
 pub type BankKey = (i64, Currency, String);

@@ -4,7 +4,7 @@ use super::price_list::{PricePart, PriceScope};
 use crate::{
     billing::{Currency, Money},
     engine::event::BillableService,
-    types::time::Timestamp,
+    types::time::{HOUR_MS, Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::Record;
@@ -111,7 +111,7 @@ pub struct EarlyAccess {
 impl EarlyAccess {
     pub fn fee(&self, currency: Currency, at: Timestamp) -> Option<i64> {
         let (_, steps) = self.steps.iter().find(|(known, _)| *known == currency)?;
-        let passed = (at.0 - self.from.0).div_euclid(i64::from(self.hours.max(1)) * 3_600_000);
+        let passed = (at.0 - self.from.0).div_euclid(i64::from(self.hours.max(1)) * HOUR_MS);
         steps.get(usize::try_from(passed).ok()?).copied()
     }
 
@@ -119,7 +119,7 @@ impl EarlyAccess {
     pub fn until(&self) -> Timestamp {
         let steps = self.steps.iter().map(|(_, steps)| steps.len()).max().unwrap_or_default();
         let steps = i64::from(u16::try_from(steps).unwrap_or(u16::MAX));
-        self.from.plus_ms(steps * i64::from(self.hours.max(1)) * 3_600_000)
+        self.from.plus_ms(steps * i64::from(self.hours.max(1)) * HOUR_MS)
     }
 
     /// Whether a fee applies now, but has no amount in this currency.

@@ -11,7 +11,7 @@ use crate::{
         tables::DRAFT,
     },
     tld::by_name,
-    types::time::Timestamp,
+    types::time::{DAY_MS, Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
@@ -19,7 +19,7 @@ use storage::{Read, Record, StorageError};
 /// How many drafts there can be.
 pub const DRAFTS_MAX: usize = 200;
 /// A draft that nobody changed for so long is deleted.
-const KEPT_MS: i64 = 180 * 86_400_000;
+const KEPT_MS: i64 = 180 * DAY_MS;
 /// How long a draft may be altogether, in bytes.
 const SIZE_MAX: usize = 128 << 10;
 /// How long a draft's title may be, in characters.

@@ -18,7 +18,10 @@ use crate::{
         tables::{LABEL_ENTRY, LIST_CHANGE, LIST_PART},
     },
     tld::{LabelEntry, ListEntry, Tld, by_name, policy::apply_with_name_lists::validate_note},
-    types::{domain_name::DomainName, time::Timestamp},
+    types::{
+        domain_name::DomainName,
+        time::{DAY_MS, Timestamp},
+    },
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::Bound};
@@ -29,7 +32,7 @@ pub const PART_LABELS_MAX: usize = 1000;
 /// How many TLDs can have a change that is not committed yet.
 const UPLOADS_MAX: usize = 20;
 /// How long such a change is kept: a day longer than its approval can wait.
-const KEPT_MS: i64 = crate::auth::approval::LIFETIME_MS + 86_400_000;
+const KEPT_MS: i64 = crate::auth::approval::LIFETIME_MS + DAY_MS;
 
 /// A long change to the lists of a TLD. Its key is the log index of its first part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
