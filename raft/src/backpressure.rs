@@ -135,6 +135,7 @@ impl Backpressure {
                 })
             }
         };
+
         while is_full() {
             if C::now() >= until {
                 return Err(Overload::Memory);

@@ -130,6 +130,7 @@ impl Bootstrap {
         if self.is_settled() {
             return Ok(());
         }
+
         self.introduce(voters.iter().map(|(id, member)| (*id, member.node_info())).collect(), 0);
         let mut rounds = 0_u64;
         loop {
@@ -171,6 +172,8 @@ async fn poll_voters<C: TypeConfig, N: Network>(
     let asked =
         others.map(|(id, member)| async move { (*id, member, request_hello(node, *id, member).await) });
     let responses = join_all(asked).await;
+
+    // One voter's response can decide the round, even if others did not respond.
     for (id, _, response) in &responses {
         if let Ok(hello) = response
             && let Some(round) = decide_from_hello(node, *id, hello)?
@@ -178,6 +181,8 @@ async fn poll_voters<C: TypeConfig, N: Network>(
             return Ok(round);
         }
     }
+
+    // The first membership lists the incarnation of every voter, so all of them must respond.
     let raft = voters[&node.id].raft.clone();
     let own = NodeInfo { role: RaftRole::Voter, incarnation: node.incarnation, raft };
     let mut members = BTreeMap::from([(node.id, own)]);
@@ -207,6 +212,7 @@ async fn poll_voters<C: TypeConfig, N: Network>(
             }
         }
     }
+
     Ok(RoundOutcome::Initialize(members))
 }
 

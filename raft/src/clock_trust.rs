@@ -239,18 +239,22 @@ impl ClockMonitor {
             (*id, PeerReport { offset_ms: *offset_ms, ineligible: *ineligible, jumped: *jumped, at })
         }));
         known.reports.retain(|_, report| at.saturating_sub(report.at) <= REPORT_TTL);
+
         let counting = || known.reports.values().filter(|report| known.vouched || !report.jumped);
         let near = counting().filter(|report| report.offset_ms.abs() <= SKEW_MAX_MS).count();
         let near = near + usize::from(own);
         let majority = voters / 2 + 1;
         let others = voters - usize::from(own);
         let unheard = others - counting().count().min(others);
+
+        // The clock is off only if the voters that are not counted could not make a majority either.
         known.state = match near {
             _ if voters == 0 => ClockState::Unknown,
             near if near >= majority => ClockState::Agrees,
             near if near + unheard < majority => ClockState::Off,
             _ => ClockState::Unknown,
         };
+
         match known.state {
             ClockState::Agrees => known.vouched = true,
             ClockState::Off => known.vouched = false,

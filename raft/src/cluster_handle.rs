@@ -74,11 +74,13 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         startup_checks::ensure_own_log(config.id, &log, &store)?;
         startup_checks::ensure_no_gap(config.id, &log, &store)?;
         startup_checks::ensure_readable(&log, &store, &config.release)?;
+
         rebuild_outcomes(&store)?;
         let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
         let progress = Arc::new(ApplyProgress::new(store.applied()));
         let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
             .with_release(config.release.clone());
+
         let snapshot_sender = Arc::new(SnapshotSender::default());
         let leader_state = Arc::new(LeaderState::new(config.id));
         let peers = PeerClientFactory {
@@ -92,6 +94,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             .await
             .map_err(|e| StartError::Raft(e.to_string()))?;
         leader_state.set_metrics(raft.metrics());
+
         let wall_at_start = (config.clock)();
         let node = Arc::new(Node {
             id: config.id,
@@ -109,6 +112,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             started: StartTime::now(wall_at_start),
             services: OnceLock::new(),
         });
+
         let eligibility = Arc::new(Eligibility::new(node.clone(), config.tolerance));
         let inner = Arc::new(Inner {
             members: Arc::new(Members::new(node.clone())),
@@ -122,13 +126,16 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             counters: Default::default(),
             node,
         });
+
         // no election before the clock agrees with a majority of the voters
         inner.node.raft.runtime_config().elect(false);
         inner.node.raft.run();
+
         // a log with entries is this node's own, because it contains its incarnation
         if inner.node.raft.is_initialized().await.map_err(|e| StartError::Raft(e.to_string()))? {
             inner.members.bootstrap.settle();
         }
+
         drop(C::spawn(leader_eligibility::watch(Arc::downgrade(&inner.eligibility))));
         Ok(Cluster { inner })
     }

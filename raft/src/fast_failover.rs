@@ -87,6 +87,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
             state: Mutex::default(),
             disconnected: disconnected.clone(),
         });
+
         let weak = Arc::downgrade(&failover);
         drop(C::spawn(async move {
             let mut last_outage: Option<(Vote, InstantOf<C>)> = None;
@@ -94,6 +95,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
                 disconnected.notified().await;
                 let Some(own) = weak.upgrade() else { return };
                 let Some(leader) = own.disconnected_leader() else { continue };
+
                 let is_flapping =
                     last_outage.is_some_and(|(vote, at)| vote == leader && C::now() - at < HOLD_DOWN);
                 if own.probe_and_elect(leader, is_flapping).await {
@@ -102,6 +104,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
                 own.state().gone = None;
             }
         }));
+
         failover
     }
 
@@ -156,6 +159,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
         let grace = Duration::from_millis(self.profile.heartbeat_ms);
         // the lease and the longest election timeout
         let until = C::now() + Duration::from_millis(2 * self.profile.election_max_ms);
+
         let mut has_refused = false;
         let mut refusing_since = None;
         while C::now() < until && self.disconnected_leader() == Some(leader) {
@@ -170,8 +174,10 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
                 }
                 Err(_) => refusing_since = None,
             }
+
             let is_gone = !is_flapping && refusing_since.is_some_and(|since| C::now() - since >= grace);
             self.state().gone = is_gone.then_some(leader);
+
             // if the whole network was down, the voters answer again at the same moment as the leader
             let still_refuses = async {
                 let probed = probe(&self.node, id, &address, self.call_timeout()).await;
@@ -182,6 +188,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
             }
             C::sleep(PROBE_INTERVAL).await;
         }
+
         has_refused
     }
 

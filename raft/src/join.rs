@@ -76,6 +76,7 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
         if !self.contacts.keys().any(|contact| *contact != id) {
             return Err(StartError::Config(format!("node {id} knows no other node that it could ask")));
         }
+
         loop {
             rounds += 1;
             let (to, at) = self.next().await;
@@ -111,6 +112,7 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
                     format!("node {to} at {at}: {error}")
                 }
             };
+
             if rounds % LOG_EVERY == LOG_AT {
                 tracing::warn!(waits_for, "this node does not have its role in the cluster yet");
             }
@@ -124,6 +126,7 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
         if let Some(leader) = self.leader.as_ref().filter(|(id, _)| *id != members.node.id) {
             return leader.clone();
         }
+
         let mut rounds = 0_u64;
         loop {
             if members.node.members().is_empty() {
@@ -134,6 +137,7 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
             if let Some((id, voter)) = voters.iter().nth(self.turn % voters.len().max(1)) {
                 return (*id, voter.raft.clone());
             }
+
             rounds += 1;
             if rounds % LOG_EVERY == LOG_AT {
                 let voters: Vec<_> = self.contacts.keys().collect();
@@ -205,6 +209,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         if !self.node.is_leader() {
             return JoinResponse::NotLeader(self.node.leader().map(|(id, leader)| (id, leader.raft)));
         }
+
         // answer only while this node really leads, and with the newest state
         let Some(index) = self.node.read_index_for_peer(None).await else {
             return JoinResponse::NotLeader(None);
@@ -212,6 +217,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         if !matches!(C::timeout(APPLY_TIMEOUT, self.node.progress.wait(index)).await, Ok(Ok(()))) {
             return JoinResponse::Later("the leader has not applied its whole log yet".into());
         }
+
         match feature_level::current(&self.node.store.view()) {
             Ok(level) => {
                 if let Some(reason) = request.release.unsupported_reason(level) {
@@ -220,6 +226,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             }
             Err(error) => return JoinResponse::Later(error.to_string()),
         }
+
         match self.node.members().remove(&from) {
             Some(member) if member.incarnation != request.incarnation => JoinResponse::LogLost,
             Some(member) => self.promote(from, member.role).await,

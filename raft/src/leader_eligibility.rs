@@ -202,13 +202,16 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
     let mut elects = false;
     let mut is_logged = false;
     let mut durable = StallDetector::<C> { upto: None, since: C::now() };
+
     loop {
         let Some(own) = eligibility.upgrade() else { return };
         let since = own.clocks.check(&own.node);
         durable.check(&own);
+
         let voters = own.node.voters();
         let responses = probe_voters(&own.node, &voters).await;
         let clock = own.clocks.evaluate(&responses, voters.len(), voters.contains(&own.node.id), since);
+
         let ineligible = own.is_ineligible();
         let may_lead = own.may_lead();
         if elects != may_lead {
@@ -220,12 +223,15 @@ pub(crate) async fn watch<C: TypeConfig, N: Network>(eligibility: Weak<Eligibili
             }
             own.node.raft.runtime_config().elect(elects);
         }
+
         // repeat this while the node leads: the chosen voter may not have been able to take over
         let must_step_down = ineligible && own.node.is_leader();
         if must_step_down {
             step_down(&own, &mut is_logged).await;
         }
         is_logged &= must_step_down;
+
+        // A strong reference would keep the node alive during the sleep.
         drop(own);
         C::sleep(if clock == ClockState::Unknown { FIRST_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
     }

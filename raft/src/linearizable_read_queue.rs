@@ -82,6 +82,7 @@ async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, mut queue:
         if half >= BATCH_FROM {
             fill_batch(&mut queue, &mut waiters, half).await;
         }
+
         if let Some(index) = request_read_index(&node).await {
             answered = waiters.len();
             for waiter in waiters.drain(..) {
@@ -89,6 +90,7 @@ async fn read_loop<C: TypeConfig, N: Network>(node: Weak<Node<C, N>>, mut queue:
             }
             continue;
         }
+
         let now = C::now();
         for late in waiters.extract_if(.., |waiter| waiter.until <= now) {
             drop(late.sender.send(Err(Unavailable::NoLeader)));

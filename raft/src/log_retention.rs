@@ -33,6 +33,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         if surplus < PURGE_MIN.min(retained) {
             return Ok(());
         }
+
+        // Entries that are not in the state file yet are needed after a restart.
         let purge_target = (stored.first + surplus - 1).min(self.store.flushed_index());
         let (snapshot, matched) = self.snapshot_and_matched();
         let purge_target =
@@ -41,6 +43,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
                 Some(index) => purge_target.min(index.saturating_sub(1)),
                 None => purge_target,
             };
+
         let stopped = |e| io::Error::other(format!("{e}"));
         if snapshot.is_none_or(|at| at < purge_target) {
             // the next call will find the snapshot and purge
@@ -49,6 +52,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         if purge_target < stored.first {
             return Ok(());
         }
+
         tracing::debug!(upto = purge_target, "purging the log");
         self.raft.trigger().purge_log(purge_target).await.map_err(stopped)
     }

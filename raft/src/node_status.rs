@@ -61,6 +61,7 @@ impl RaftStatus {
         let m = metrics.borrow_watched().clone();
         let header = node.store.view().header().clone();
         let index = |id: Option<LogId>| id.map_or(0, |id| id.index);
+
         RaftStatus {
             id: node.id,
             term: m.current_term,

@@ -120,16 +120,19 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         if let Some(committed) = &rpc.leader_commit {
             self.leader_state.announce(committed.index);
         }
+
         let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
         let limit = option.soft_ttl().max(APPEND_TIMEOUT);
         let sent = SentAppend::new(&rpc);
         let last = rpc.entries.last().map(|entry| entry.log_id.index);
         let response = self.call(&PeerRequest::Append(rpc), limit).await?;
+
         let has = || self.leader_state.matched(self.id).max(self.acknowledged);
         let reported =
             if let AppendEntriesResponse::HigherVote(vote) = &response { Some(vote) } else { None };
         sent.validate(self.node.role, &response, has)
             .map_err(|reason| self.reject_response(reason, reported))?;
+
         if let Some(timed) = timed {
             timed.answered();
         }

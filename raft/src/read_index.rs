@@ -92,6 +92,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         let is_enough = |followers: &BTreeSet<u64>| {
             configs.iter().all(|voters| voters.intersection(followers).count() > voters.len() / 2)
         };
+
         self.leader_state.sort(&mut others);
         let needed = (0..=others.len()).find(|n| {
             let hoped: BTreeSet<u64> =
@@ -103,6 +104,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
             Some(0) => return true,
             Some(needed) => others.split_at(needed),
         };
+
+        // Only as many voters as a majority needs are asked at first. The rest follow if one fails or is late.
         let ask = |(id, node): &(u64, NodeInfo)| self.confirm_with(leader, *id, node.clone(), lane);
         let mut later = Some(later);
         let mut asked: FuturesUnordered<_> = now.iter().map(ask).collect();
@@ -115,6 +118,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
                     Either::Right(_) => Some(None),
                 },
             };
+
             match response {
                 None => return false,
                 Some(Some(id)) => {

@@ -135,6 +135,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         let mut refused = Unavailable::NoLeader;
         let mut overloaded = None;
         let mut pause = RETRY;
+
         while C::now() < until {
             let submitted = self.attempt(command).await;
             overloaded = match submitted {
@@ -145,6 +146,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             if overloaded.is_some() && !self.sent && C::now() >= permit_deadline {
                 break;
             }
+
             pause = if overloaded.is_some() { (pause * 2).min(RETRY_MAX) } else { RETRY };
             match submitted {
                 Some(SubmitResponse::Outcome(outcome)) => return Ok(outcome),
@@ -159,10 +161,13 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 | None => {}
                 Some(SubmitResponse::Unknown) => self.sent = true,
             }
+
             if let Some(outcome) = self.pause(pause).await {
                 return Ok(outcome);
             }
         }
+
+        // A command that may have reached the log can still be applied, so its outcome is unknown.
         Err(match overloaded {
             _ if self.sent => SubmitError::Unavailable(Unavailable::Unknown { svtrid: command.svtrid }),
             Some(overload) => SubmitError::Overloaded(overload),
@@ -177,6 +182,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         let (id, leader) = node.leader()?;
         let outcome = &mut self.watch.outcome;
         let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
+
         let send = async {
             if id == node.id {
                 return self.inner.propose(command.clone(), node.now()).await;
@@ -191,6 +197,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 Err(PeerCallError::Lost(_)) => SubmitResponse::Unknown,
             }
         };
+
         let deposed = async {
             loop {
                 C::sleep(POLL_INTERVAL).await;
@@ -199,6 +206,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 }
             }
         };
+
         let answered = pin!(async {
             match select(pin!(send), pin!(deposed)).await {
                 Either::Left((submitted, _)) => submitted,
@@ -253,6 +261,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         if by_ms.abs() > CLOCK_MAX_MS {
             return SubmitResponse::ClockOff { by_ms };
         }
+
         let is_full = || {
             self.node.store.pressure() != WritePressure::Free
                 || self.eligibility.log_is_behind()
@@ -263,14 +272,17 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             Err(Overload::Memory) => return SubmitResponse::Busy,
             Err(Overload::Leader | Overload::Node) => return SubmitResponse::TooManyProposals,
         };
+
         // the command's own node has applied the new feature level, and this one has not yet
         if !matches!(feature_level::refusal_for(&self.node.store.view(), &command), Ok(None)) {
             return SubmitResponse::NotLeader;
         }
+
         let at = self.node.time();
         if !self.eligibility.clocks.may_propose(&self.node, at) {
             return SubmitResponse::ClockHeld;
         }
+
         let raft = self.node.raft.clone();
         let mut write =
             Box::pin(async move { raft.client_write(StampedRequest { at, request: command }).await });
@@ -282,6 +294,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 drop(permit);
             }));
         }
+
         match written {
             Ok(Ok(response)) => response.data.0.map_or(SubmitResponse::Unknown, SubmitResponse::Outcome),
             Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_)))) => SubmitResponse::NotLeader,

@@ -90,10 +90,12 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             let reason = "a received snapshot is installed, not sent on";
             return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
         };
+
         let announced = SnapshotOffer::new(vote, snapshot.meta, source.header());
         if self.snapshot_sender.begin(self.id, announced.index) {
             tracing::info!(to = self.id, index = announced.index, "sending a snapshot");
         }
+
         // check this before anything is sent: a receiver deletes its previous data when a new transfer begins
         self.yield_to_voter()?;
         let permit = source.reserve().map_err(|e| {
@@ -102,6 +104,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             }
             StreamingError::Unreachable(Unreachable::new(&e))
         })?;
+
         let index = announced.index;
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
         let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await?;
@@ -123,6 +126,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         let mut number = 0;
         let mut sent = 0;
         let began = C::now();
+
         while let Some(part) = parts.recv().await {
             let bytes = part.map_err(|e| StreamingError::Unreachable(Unreachable::new(&e)))?;
             sent += bytes.len() as u64;
@@ -131,6 +135,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             let before = self.leader_state.announced();
             let () = self.call(&request, PART_TIMEOUT).await?;
             number += 1;
+
             self.yield_to_voter()?;
             if self.leader_state.announced() != before {
                 C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
@@ -142,6 +147,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
                 return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
             }
         }
+
         let response = self.end(transfer).await?;
         validate_peer_messages::validate_snapshot_response(self.node.role, &vote, &response).map_err(
             |reason| {
@@ -152,6 +158,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
                 StreamingError::Unreachable(Unreachable::from_string(reason))
             },
         )?;
+
         tracing::info!(to = self.id, index, parts = number, "the peer has installed the snapshot");
         Ok(response)
     }
@@ -217,6 +224,7 @@ fn read_parts(
         DiskWorkMode::Inline => {
             let mut all = Vec::new();
             let written = source.write_with_permit(permit, &mut all).map_err(io::Error::other);
+
             let (queue, parts) = mpsc::channel(all.len() / PART_BYTES + 2);
             for part in all.chunks(PART_BYTES) {
                 drop(queue.try_send(Ok(part.to_vec())));
@@ -371,6 +379,7 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         if incoming.next != number {
             return Err(ReceiveError::OutOfOrder { number, expected: incoming.next });
         }
+
         incoming.next += 1;
         let taken = match &mut incoming.sink {
             Sink::Memory(all) => {
@@ -382,6 +391,7 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         if taken {
             return Ok(());
         }
+
         // the thread stopped because of an error: report it now
         match inbox.1.take() {
             Some(incoming) => incoming.staged(&self.node.store).await.map(drop),

@@ -223,6 +223,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
     async fn verify_own_state(&self, index: u64) {
         let own = self.node.progress.checkpoint_digest(index);
         let found = self.compare(index, false).await;
+
         let reason = match (own, found.majority) {
             (Some(own), Some(majority)) if own != majority => {
                 format!(
@@ -243,6 +244,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
                 }
             }
         };
+
         self.quarantine.set(reason);
     }
 }

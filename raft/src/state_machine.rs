@@ -94,6 +94,7 @@ impl<C: TypeConfig> StateMachine<C> {
         let began = C::now();
         let progress = self.progress.clone();
         let _guard = progress.state_lock()?;
+
         let mut steps = Vec::with_capacity(chunk.len());
         let mut responders: Vec<Option<ApplyResponder<C>>> = Vec::with_capacity(chunk.len());
         let mut traced = TraceSpans::new("apply");
@@ -108,10 +109,12 @@ impl<C: TypeConfig> StateMachine<C> {
             steps.push(step);
             responders.push(responder);
         }
+
         let outcomes = progress.midnight.apply(&self.store, &steps).map_err(|error| {
             tracing::error!(%error, "the state can't be written; this node stops");
             io::Error::other(error)
         })?;
+
         // answer the proposer first: who gets the outcome elsewhere stops waiting for consensus
         for (responder, outcome) in responders.into_iter().zip(&outcomes) {
             if let Some(responder) = responder {
@@ -126,9 +129,11 @@ impl<C: TypeConfig> StateMachine<C> {
         if let Some(last) = steps.last() {
             self.progress.reached(last.index);
         }
+
         if self.store.should_freeze() {
             self.store.freeze();
         }
+
         let internal = self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)?;
         (self.on_apply)(ApplyStats { entries: steps.len(), internal, took: C::now() - began });
         Ok(())

@@ -148,6 +148,7 @@ impl Store {
             // redb reuses the pages that the last flush replaced only after another commit
             state_file::begin_write(&current.db)?.commit()?;
         }
+
         let w = state_file::begin_write(&current.db)?;
         let _working = self.throttle.start();
         for (slot, meta) in self.catalog.metas().iter().enumerate() {
@@ -161,6 +162,7 @@ impl Store {
                     recorder.record(slot, key, existed, value.is_some());
                 }
             };
+
             let mut is_cancelled = false;
             let paced = changes.iter().enumerate().map_while(|(n, change)| {
                 if n % ROWS_PER_STEP == 0 {
@@ -170,6 +172,7 @@ impl Store {
                 self.throttle.count_row();
                 (!is_cancelled).then_some(change)
             });
+
             let writer = TableWriter::open(&w, meta, current.layout)?;
             writer
                 .merge(old, (paced.fuse(), changes.rows), written)
@@ -179,8 +182,11 @@ impl Store {
             }
             state_file::put_row_count(&w, meta, rows)?;
         }
+
+        // The header is committed with the rows, so the file's index always matches its content.
         state_file::put_header(&w, &frozen.header)?;
         w.commit()?;
+
         let state_file = Arc::new(StateFile::open(current.db.clone(), current.catalog.clone())?);
         Ok(Some(CommittedFlush {
             state_file,

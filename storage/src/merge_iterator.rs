@@ -81,6 +81,7 @@ impl<'a> MergedRows<'a> {
         let (from, until) = if direction == Direction::Ascending { (low, high) } else { (high, low) };
         let from = from.as_ref().map(Vec::as_slice);
         let mut rows = MergedRows { cursors: Vec::new(), returned: 0, direction, until, table: meta.name };
+
         for writes in source.writes(slot) {
             let bounds = match direction {
                 Direction::Ascending => (from, Bound::Unbounded),
@@ -91,6 +92,7 @@ impl<'a> MergedRows<'a> {
         for run in source.layers.maps(slot).flat_map(|map| map.runs()) {
             rows.push_run(run, from);
         }
+
         if let Some(table) = source.state_file().table(slot) {
             let in_table = |e: StorageError| e.with_row(meta.name, &[]);
             let mut file = table.scan(from, direction).map_err(in_table)?;

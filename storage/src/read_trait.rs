@@ -167,6 +167,7 @@ fn rows<'a, K: Key, T>(
         Ok(rows) => (Some(rows), None),
         Err(e) => (None, Some(e)),
     };
+
     std::iter::from_fn(move || {
         source.within(|| {
             if let Some(e) = error.take() {

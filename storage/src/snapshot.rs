@@ -157,6 +157,7 @@ impl Snapshot {
             }
         }
         filled.sort_by_key(|(meta, _)| meta.id);
+
         let opening = StreamHeader {
             format: FORMAT.to_owned(),
             header: self.state_file.header.clone(),
@@ -164,6 +165,7 @@ impl Snapshot {
             layout: self.state_file.layout,
         };
         let mut sink = StreamWriter::open(to, &opening)?;
+
         for (meta, table) in filled {
             table.for_each(|key, value| sink.row(meta.id, key, value)).map_err(|error| match error {
                 SnapshotError::Storage(error) => error.with_row(meta.name, &[]).into(),

@@ -97,6 +97,7 @@ impl Store {
             return Err(refused("another snapshot is being received"));
         }
         let guard = StagingGuard(self.staging.clone());
+
         let built = catch_unwind(AssertUnwindSafe(|| self.build(from, expected)))
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
         match built {
@@ -329,11 +330,13 @@ impl<'a> StateFileBuilder<'a> {
         if self.previous.as_ref().is_some_and(|(id, _)| *id != meta.id) {
             self.table_rows = 0;
         }
+
         for row in block_rows {
             let (key, value) = row?;
             if self.previous.as_ref().is_some_and(|(id, k)| (*id, k.as_slice()) >= (meta.id, key)) {
                 return Err(refused(&format!("the rows of table {} are not in key order", meta.name)));
             }
+
             table.append(key, value)?;
             (self.rows, self.table_rows) = (self.rows + 1, self.table_rows + 1);
             self.digest = self.digest.wrapping_add(state_digest::hash_row(meta.id, key, value));
@@ -346,6 +349,7 @@ impl<'a> StateFileBuilder<'a> {
                 none => *none = Some((meta.id, key.to_vec())),
             }
         }
+
         table.finish()?;
         Ok(state_file::put_row_count(w, &meta, self.table_rows)?)
     }

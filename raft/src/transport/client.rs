@@ -74,6 +74,7 @@ impl TlsNetwork {
         if let Some(open) = slot.as_ref().filter(|c| c.is_open() && c.address == address) {
             return Ok(open.clone());
         }
+
         *slot = None;
         let unreachable = |e: io::Error| match is_refusal(&e) {
             true => PeerCallError::ConnectionRefused(format!("node {to} at {address}: {e}")),
@@ -83,6 +84,7 @@ impl TlsNetwork {
         let (stream, certificate) = connected
             .unwrap_or_else(|_| Err(io::Error::new(io::ErrorKind::TimedOut, "no connection in time")))
             .map_err(unreachable)?;
+
         let certificate_status = self.certificate_status.clone();
         let lost = async move {
             certificate_recheck::wait_until_revoked(&certificate_status, to, &certificate).await

@@ -64,6 +64,7 @@ pub struct PeerAcceptor {
 pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor, service: S) {
     let handshakes = Arc::new(Semaphore::new(HANDSHAKES_MAX));
     let connections = Arc::new(Connections::default());
+
     loop {
         let Ok(handshake) = handshakes.clone().acquire_owned().await else { return };
         match listener.accept().await {
@@ -73,11 +74,14 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
                     (acceptor.on_rejected)();
                     continue;
                 };
+
                 let acceptor = acceptor.clone();
                 let service = service.clone();
                 let connections = connections.clone();
                 tokio::spawn(async move {
                     let admitted = acceptor.admit(tcp).await;
+
+                    // The permits limit handshakes, not established connections.
                     drop((handshake, permit));
                     match admitted {
                         Ok((id, certificate, stream)) => {
@@ -196,6 +200,7 @@ impl PeerAcceptor {
         let address: SocketAddr = tcp.peer_addr()?;
         let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
         let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;
+
         let certificate = stream.get_ref().1.peer_certificates().and_then(|c| c.first());
         let certificate = certificate.map(|c| c.clone().into_owned());
         let known = certificate.and_then(|certificate| Some(((self.node_id)(&certificate)?, certificate)));
@@ -246,9 +251,11 @@ async fn serve_connection<S: PeerService>(
     // stops together with this connection, because later answers could not be sent
     let mut writing = JoinSet::new();
     writing.spawn(frame::write_all(writer, queue));
+
     let in_flight = Arc::new(Semaphore::new(IN_FLIGHT_MAX));
     let mut reader = BufReader::new(reader);
     while let Some(head) = frame::read_header(&mut reader).await? {
+        // The permits come before the payload is read, which bounds the memory that a peer can take.
         let bytes = u32::try_from(head.length).unwrap_or(u32::MAX);
         let (Ok(permit), Ok(space)) =
             (in_flight.clone().acquire_owned().await, byte_budget.clone().acquire_many_owned(bytes).await)
@@ -256,6 +263,7 @@ async fn serve_connection<S: PeerService>(
             break;
         };
         let request = frame::read_payload(&mut reader, head).await?;
+
         let responses = responses.clone();
         let service = service.clone();
         tokio::spawn(async move {
@@ -264,6 +272,7 @@ async fn serve_connection<S: PeerService>(
             drop((permit, space));
         });
     }
+
     // the service learns of the end now, not after its slowest response
     drop((open, responses));
     drop(writing.join_next().await);

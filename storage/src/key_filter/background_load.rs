@@ -175,8 +175,10 @@ impl Store {
         if changes.is_empty() {
             return Some(current);
         }
+
         let next = current.with_changes(&changes);
         retire(&mut state.retired_fingerprints, current);
+
         let stats = next.stats();
         let bytes_max = self.options.fingerprints.bytes_max;
         if stats.bytes > bytes_max {

@@ -162,6 +162,7 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     if header.location != location || bytes > size - body_from {
         return Ok(None);
     }
+
     let mut body = vec![0; bytes as usize];
     slot.read(body_from, &mut body)?;
     let (ops, items) = body.split_at(header.ops);
@@ -169,6 +170,8 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     if checksum(&header, ops, sum) != check {
         return Ok(None);
     }
+
+    // The checksum comes first, so that a torn write is not reported as another format.
     if header.format != FORMAT {
         return Err(format_error(
             &format!("the log file {}", slot.name),
@@ -179,6 +182,7 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     if end > size {
         return Ok(None);
     }
+
     let ops = codec::decode(ops).map_err(|reason| {
         StorageError::corrupt(format!(
             "the log file {} has valid data at byte {} that this version can't read ({reason}): use the \

@@ -155,11 +155,14 @@ impl LogState {
         if let Err(e) = self.check() {
             return Err((job, e));
         }
+
+        // An empty queue accepts any job, or one that exceeds the limit could never be written.
         let cost = job.cost();
         if self.queued_bytes + cost > limit && !self.queue.is_empty() {
             let text = format!("{} bytes wait for the log's disk, the limit is {limit}", self.queued_bytes);
             return Err((job, io::Error::new(io::ErrorKind::StorageFull, text)));
         }
+
         match &job {
             WriteJob::Append { entries, .. } => {
                 if let Err(e) = self.apply_append(entries) {
@@ -173,6 +176,7 @@ impl LogState {
                 self.drop_superseded(*key, &job);
             }
         }
+
         self.durable_jobs += usize::from(job.is_durable());
         self.queued_bytes += cost;
         self.queue.push_back(job);

@@ -35,6 +35,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
     if dir.has(OLD_FILE)? {
         return Err(frame_format::format_error(OLD_FILE, "namingo log 2"));
     }
+
     let mut started = Vec::new();
     let mut others = Vec::new();
     for slot in dir.segment_files()? {
@@ -45,6 +46,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
             None => others.push(slot),
         }
     }
+
     started.sort_by_key(|found| found.segment.number);
     if let Some([a, b]) = started.array_windows().find(|[a, b]| a.segment.number == b.segment.number) {
         let (a, b, number) = (&a.segment.file.name, &b.segment.file.name, a.segment.number);
@@ -52,6 +54,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
             "the log files {a} and {b} are both segment {number}: one is a copy, so remove it"
         )));
     }
+
     let last = started.pop();
     let number = last.as_ref().map_or(0, |last| last.segment.number);
     for slot in &others {
@@ -64,6 +67,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
             return Err(damaged(&text));
         }
     }
+
     match last {
         None => create_empty(dir, others),
         Some(last) => resume(dir, started, last, others),
@@ -116,6 +120,7 @@ fn resume(
     let mut previous = begin.previous;
     let (metadata, mut index, offset) = replay(dir, segment)?;
     dir.sync_dir()?;
+
     // the full segments before it, newest first; each one is described by the segment after it
     let mut cut = index.positions.cut();
     while let Some(SegmentSummary { bytes, low, end, cut: cut_there }) = previous {
@@ -126,6 +131,7 @@ fn resume(
             }
             break;
         };
+
         let mut indexed = IndexedSegment { segment: Arc::new(found.segment), live: low..end, bytes };
         indexed.cut(cut);
         if number + 1 == index.current().segment.number {
@@ -135,6 +141,7 @@ fn resume(
         index.segments.push_front(indexed);
         (cut, previous) = (cut.min(cut_there), found.begin.previous);
     }
+
     spare.extend(started.into_iter().map(|found| found.segment.file));
     for slot in spare.drain(SPARE_SEGMENTS_MAX.min(spare.len())..) {
         dir.remove(&slot.name)?;

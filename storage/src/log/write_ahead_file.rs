@@ -162,6 +162,7 @@ impl WriteGuard<'_> {
         let file = self.file;
         let writer = &mut *self.writer;
         let mut ops: Vec<Op> = batch.iter().filter_map(op).collect();
+
         let current = lock(&file.index).current().segment.clone();
         let bytes = writer.offset;
         let begun = if bytes >= file.dir.segment_bytes {
@@ -172,6 +173,7 @@ impl WriteGuard<'_> {
         } else {
             None
         };
+
         let segment = begun.as_ref().unwrap_or(&current);
         let location = FrameLocation { segment: segment.number, offset: writer.offset };
         let mut buffer = std::mem::take(&mut writer.buffer);
@@ -179,13 +181,17 @@ impl WriteGuard<'_> {
         let items = frame_format::write(&mut buffer, location, &ops, batch.iter().flat_map(entries));
         writer.offset += buffer.len() as u64;
         file.dir.write_and_sync(&segment.file, location.offset, &mut buffer)?;
+
+        // The old segment is marked as full only once the new one is durable.
         if begun.is_some() {
             file.dir.sync_dir()?;
             file.dir.mark_full(&current, bytes)?;
         }
+
         if buffer.capacity() <= BUFFER_MAX {
             writer.buffer = buffer;
         }
+
         ops.iter().for_each(|op| writer.metadata.apply(op));
         let keep_from = writer.metadata.keep_from();
         // otherwise `recycle` would think that somebody is reading it
@@ -198,6 +204,7 @@ impl WriteGuard<'_> {
             index.apply(&ops, &items);
             (index.last(), index.free(keep_from))
         };
+
         for segment in freed {
             file.recycle(segment, &mut writer.spare)?;
         }

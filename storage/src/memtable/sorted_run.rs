@@ -66,6 +66,7 @@ impl SortedRun {
                 out.share(chunk);
                 continue;
             }
+
             let mut from = 0;
             while let Some(row) = newer.next_if(belongs) {
                 let found = chunk.search_from(from, row.0);
@@ -76,6 +77,7 @@ impl SortedRun {
             }
             out.copy(chunk, from..chunk.len());
         }
+
         newer.for_each(|row| out.push(row));
         out.finish()
     }

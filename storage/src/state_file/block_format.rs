@@ -124,6 +124,7 @@ impl BlockPlan {
         let mut prefix = shortest;
         let mut suffix = shortest;
         let mut unshared = 0;
+
         for n in from..chunk.len() {
             let (key, value) = chunk.row(n);
             shortest = shortest.min(key.len());
@@ -133,6 +134,7 @@ impl BlockPlan {
             if !key.ends_with(&first[first.len() - suffix..]) {
                 suffix = key.iter().rev().zip(first.iter().rev()).take_while(|(a, b)| a == b).count();
             }
+
             // in a short key, the two may overlap
             let suffix = suffix.min(shortest - prefix);
             let length_bytes = if key.len() < LONG_KEY.into() { 1 } else { 5 };

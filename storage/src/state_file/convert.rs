@@ -55,6 +55,7 @@ fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<St
             }
         }
         writer.finish()?;
+
         put_row_count(&w, meta, table.rows)?;
     }
     put_format(&w, Layout::Blocks)?;

@@ -179,6 +179,7 @@ pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), Stora
     Layout::of_file(&r)?;
     let found = String::from_utf8_lossy(&read_metadata(&r, TABLES_KEY)?).into_owned();
     let found: Vec<String> = found.lines().map(str::to_owned).collect();
+
     let ours = table_lines(catalog);
     for theirs in found.iter().filter(|theirs| !ours.contains(theirs)) {
         if let Some(other) = ours.iter().find(|own| is_same_table(own, theirs)) {
@@ -190,11 +191,13 @@ pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), Stora
             return Err(format_error(theirs, "no such table"));
         }
     }
+
     let is_missing = |meta: &&TableMeta| is_stored(meta) && !found.contains(&table_line(meta));
     let new: Vec<&TableMeta> = catalog.metas().iter().filter(is_missing).collect();
     if new.is_empty() {
         return Ok(());
     }
+
     let w = db.begin_write()?;
     for meta in &new {
         w.open_table(definition(meta))?;

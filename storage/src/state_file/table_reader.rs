@@ -52,6 +52,7 @@ impl FileTable {
             None if !is_ascending => self.entries.upper_bound(Bound::<&[u8]>::Unbounded)?,
             key => self.entries.lower_bound(Bound::Included(key.unwrap_or_default()))?,
         };
+
         // in both directions the scan begins within the first block that ends at the key or after it
         let entry = if is_ascending { entries.next()? } else { entries.peek_next()? };
         let mut remaining = 0..0;
@@ -63,6 +64,7 @@ impl FileTable {
             };
             remaining = if is_ascending { split..block.len() } else { 0..split };
         }
+
         Ok(FileCursor {
             entries,
             layout: self.layout,

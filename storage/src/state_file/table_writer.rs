@@ -98,6 +98,7 @@ impl<'w> TableWriter<'w> {
         let end = end.value();
         // with few changes, the next block rarely has one, and looking at it would only cost a read of the disk
         let is_dense = count as u64 >= old.entries.len()? / 4;
+
         while let Some(&(first, _)) = changes.peek() {
             let mut entries = old.entries.lower_bound(Bound::Included(first.min(end)))?;
             while let Some((last, bytes)) = entries.next()? {
@@ -129,6 +130,7 @@ impl<'w> TableWriter<'w> {
     ) -> Result<(), StorageError> {
         let first = self.replaced.take().map_or_else(|| last.to_vec(), |(first, _)| first);
         self.replaced = Some((first, last.to_vec()));
+
         let block = Block::new(Layout::Blocks, last, bytes)?;
         let mut key = Vec::with_capacity(last.len() * 2);
         for n in 0..block.len() {
@@ -141,6 +143,7 @@ impl<'w> TableWriter<'w> {
             }
             old.map_or(Ok(()), |value| self.append(&key, value))?;
         }
+
         // without this check, a damaged block would keep its changes for ever
         if key == last && block.len() > 0 {
             Ok(())
