@@ -119,6 +119,8 @@ fn preview_page(
     skipped.extend(
         batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
     );
+
+    // All commands share one dry run, so each sees the funds that the earlier ones leave.
     let mut dry_run = DryRun::new(ctx, view, &batch.reason)?;
     let step_previews = dry_run.run_steps(&before)?;
     for (name, mut command) in std::mem::take(&mut batch.commands) {
@@ -134,9 +136,11 @@ fn preview_page(
         }
     }
     batch.commands = commands;
+
     let by = ctx.current_user()?.user.actor("");
     let at = ctx.panel.services.backend.now();
     needs_approval |= exceeds_daily_holds(view, &by, batch.commands.iter().map(|(_, command)| command), at)?;
+
     let mut page = Page::new("domains", batch.title.clone())
         .subtitle(ctx.t("plan-lede"))
         .block(preview::steps_block(ctx, needs_approval))
@@ -147,11 +151,13 @@ fn preview_page(
     if included.is_empty() {
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
+
     page = page.block(included_card(ctx, &included));
     if needs_approval && !before.is_empty() {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
     }
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
+
     let ticket = BulkTicket { batch, before, planned, at, needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
 }
@@ -262,6 +268,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
             Alert::new(Severity::Warn, warning),
         )?)))
     };
+
+    // The newest state shows what an earlier confirmation has executed, on any node.
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => return retry(refusal_messages::unavailable_message(ctx.texts, &error)),
@@ -270,12 +278,15 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let mut known = find_outcomes(&ctx, view.clone(), ids.collect(), ticket.at).await?;
     drop_executed(&mut ticket.before, &known);
     known.retain(|id, _| ticket.planned.iter().any(|(planned, _)| planned == id));
+
+    // A batch that has begun keeps its ticket, because the svTRIDs in it identify the commands that are done.
     if preview::is_expired(&ctx, ticket.at) && known.is_empty() {
         let task = ctx.clone();
         let alert = Alert::new(Severity::Warn, ctx.t("plan-stale"));
         let page = run_blocking(move || preview_page(&task, &view, ticket.batch, ticket.before)).await?;
         return Ok(PageResponse::InvalidForm(Box::new(page.alert(alert))));
     }
+
     let needs_code = ctx.is_staff() || ticket.planned.len() > STEP_UP_THRESHOLD;
     if needs_code
         && known.len() < ticket.planned.len()
@@ -283,15 +294,18 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     {
         return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
     }
+
     let task = ctx.clone();
     let (settled, ticket) =
         run_blocking(move || Ok((settled_outcomes(&task, &view, &ticket, known)?, ticket))).await?;
+
     let by = ctx.current_user()?.user.actor(&ticket.batch.reason);
     match execute_steps(&ctx, &by, &ticket.before).await {
         Ok(None) => {}
         Ok(Some(failed)) => return retry(preview::failure_message(&ctx, &failed)),
         Err(error) => return retry(refusal_messages::unavailable_message(ctx.texts, &error)),
     }
+
     let mut outcomes = Vec::with_capacity(settled.len());
     let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).zip(settled).collect();
     for chunk in all.chunks(CONCURRENCY) {
@@ -303,6 +317,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         }
         outcomes.extend(join_all(pending).await);
     }
+
     // the next pages must show the changes
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     result_page(&latest, &ticket, &outcomes)
@@ -364,6 +379,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         ItemOutcome::Unknown(error) => (ctx.t("not-known-yet"), error.clone()),
     };
     let all = || ticket.batch.commands.iter().zip(outcomes);
+
     if ctx.form.get("as") == "csv" {
         let head: CsvRow = ["name", "outcome", "reason"].map(Into::into).into();
         let rows = all().map(|((name, _), item)| {
@@ -372,6 +388,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         });
         return Ok(PageResponse::Csv { name: "names".into(), text: csv([head].into_iter().chain(rows)) });
     }
+
     let number =
         |predicate: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|item| predicate(item)).count() as u64;
     let done = number(|item| matches!(item, ItemOutcome::Done | ItemOutcome::AwaitsApproval));
@@ -381,6 +398,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     let mut page = Page::new("domains", ticket.batch.title.clone())
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .block(Alert::new(if done == outcomes.len() as u64 { Severity::Ok } else { Severity::Warn }, text));
+
     let columns = vec![
         Column::key(ctx.t("name")),
         Column::new(ctx.t("outcome")),
@@ -398,6 +416,8 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     };
     let table = Table::new(ctx.t("outcome"), columns).with_rows(all().map(row));
     page = page.block(Card::new("outcome", ctx.t("outcome")).section(table));
+
+    // Both buttons post the ticket again. Commands with a known outcome are not repeated.
     let again = if unknown > 0 { "batch-go-on" } else { "export" };
     let mut form = confirm_form(ctx, ticket, ctx.t(again))?;
     if unknown == 0 {

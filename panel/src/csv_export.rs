@@ -112,6 +112,7 @@ fn spawn_stream(
         }
         rows.flush();
     });
+
     let chunks = futures_util::stream::poll_fn(move |context| {
         receiver.poll_recv(context).map(|chunk| chunk.map(Ok::<Bytes, Infallible>))
     });

@@ -48,6 +48,7 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
         Reply::ContactUpdatePending => ("done-contact-update-pending".to_owned(), None),
         _ => (format!("done-{command}"), None),
     };
+
     let name = view::unicode_name(&row.object).into_owned();
     let date = date.map(|at| ctx.texts.date(at)).unwrap_or_default();
     let own_text = ctx.texts.find(&id, &[("name", name.as_str().into()), ("date", date.into())]);

@@ -98,6 +98,7 @@ fn object_card(
     if changes.is_empty() && object.change_kind == ChangeKind::Changed {
         return None;
     }
+
     let title = match object.change_kind {
         ChangeKind::Created => "plan-created",
         ChangeKind::Changed => "plan-changed",
@@ -108,6 +109,7 @@ fn object_card(
         (ChangeKind::Created, ObjectKind::Host) => "review-new-host",
         _ => title,
     };
+
     let title = ctx.t_args(title, &[("name", registry::view::both_forms(&object.name).into_owned().into())]);
     let table = field_changes::diff_table(ctx, title.clone(), &changes).diff_style();
     Some(Card::new(id, title).section(table))
@@ -119,6 +121,7 @@ fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
     let mut columns = vec![Column::key(ctx.t("rule"))];
     columns.extend(["before", "after", "rule-applies"].map(|id| Column::new(ctx.t(id))));
     let mut table = Table::new(title.clone(), columns);
+
     let mut not_shown = 0;
     for PolicyChange { key, old, new, rows, omitted, effect, .. } in changes {
         let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
@@ -133,6 +136,7 @@ fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
             effect.as_str().into(),
         ]);
     }
+
     let card = Card::new("new-rules", title).section(table);
     match not_shown {
         0 => card,
@@ -246,6 +250,7 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         currency,
         bank_accounts,
     } = seller;
+
     let rates = rates.into_iter().map(|(from, rate)| {
         let since = ctx.t_args("since", &[("date", ctx.texts.date(from).into())]);
         if from.0 > 0 { format!("{} {since}", format_rate(rate)) } else { format_rate(rate) }
@@ -255,6 +260,7 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         VatAt::Invoice => "seller-tax-invoice",
         VatAt::Payment => "seller-tax-payment",
     };
+
     vec![
         ("seller-alone", format_amounts(&approval_threshold.0)),
         ("name", name),

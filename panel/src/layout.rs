@@ -165,6 +165,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
         "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),
         _ => None,
     };
+
     let item = |(key, icon, href): &MenuEntry| {
         let is_used = match *key {
             "verification" => verification_cases::is_enabled(ctx),
@@ -181,6 +182,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
             is_highlighted: *key == "approvals",
         })
     };
+
     let group = |(title, items): &(&str, &[MenuEntry])| MenuGroup {
         title: if title.is_empty() { String::new() } else { ctx.t(&format!("group-{title}")) },
         items: items.iter().filter_map(item).collect(),
@@ -210,6 +212,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
             shown.chain((tlds.len() > 3).then(|| "…".to_owned())).collect::<Vec<_>>().join(" ")
         }
     };
+
     let badge = ctx.current_user.as_ref().map(|current| UserBadge {
         name: current.user.name.clone(),
         affiliation: match ctx
@@ -220,6 +223,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
             None => roles::label(ctx, current.user.role).unwrap_or_default(),
         },
     });
+
     let layout = Layout {
         texts: ctx.texts,
         brand: crate::branding::Brand::load(&ctx.view, ctx.texts),

@@ -115,6 +115,7 @@ impl PageError {
                 "problem-fault"
             }
         };
+
         let text = match self {
             PageError::Invalid(message) => message.clone(),
             PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
@@ -124,6 +125,7 @@ impl PageError {
             }
             _ => ctx.t(&format!("{id}-text")),
         };
+
         let page = Page::new("", ctx.t(id)).block(Alert::new(Severity::Error, text));
         if matches!(self, PageError::InvalidUserLink) {
             return page.block(crate::components::Block::Footer(

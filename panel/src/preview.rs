@@ -256,6 +256,7 @@ async fn preview_page(
     let dialog = &ticket.dialog;
     let needs_approval = ticket.needs_approval;
     let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, ticket)?;
+
     let mut page = Page::new("", dialog.title.clone())
         .subtitle(crate::components::Line::from(dialog.explanation.clone()).and(ctx.t("plan-lede")))
         .block(steps_block(ctx, needs_approval))
@@ -266,6 +267,7 @@ async fn preview_page(
     }
     let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
     page.blocks.extend(effect_cards::step_cards(ctx, steps)?);
+
     let mut fields = vec![Field::hidden("ticket", sealed)];
     let checkbox = |label: &String| Field::new("acknowledged", label.clone(), "").kind(FieldKind::Checkbox);
     fields.extend(dialog.acknowledgement.as_ref().map(checkbox));
@@ -329,29 +331,42 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let current = ctx.current_user()?;
     let by = current.user.actor(&ticket.reason);
     let now = ctx.panel.services.backend.now();
+
+    // The ticket only says whether approval was needed at the preview, so the current rules are checked too.
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
         return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
     }
+
     if ticket.dialog.acknowledgement.is_some() && !ctx.form.has("acknowledged") {
         return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
     }
+
+    // The user may have confirmed before, on any node. Only the newest state is sure to show that, so there is no
+    // fallback to the local one.
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => return unavailable_response(&ctx, ticket, &error).await,
     };
+
+    // Earlier outcomes are looked up before the dry run: what was already executed would be tried on top of its
+    // own effects, and appear refused or changed.
     let steps = ticket.dialog.before.iter().chain(&ticket.dialog.after).map(|step| step.svtrid);
     let ids = steps.chain([ticket.svtrid]).collect();
     let mut known = find_outcomes(&ctx, view.clone(), ids, ticket.at).await?;
     drop_executed(&mut ticket.dialog.before, &known);
     drop_executed(&mut ticket.dialog.after, &known);
     let outcome = known.remove(&ticket.svtrid);
+
+    // The user agreed to the effects and the price in the preview. If they have changed, or the preview has
+    // expired, the user must confirm a new one.
     if outcome.is_none() {
         let review = Review::of_ticket(&ctx, &view, &mut ticket)?;
         if let Some(refusal) = review.refusal() {
             return outcome_response(&ctx, &ticket, Outcome::Refused(refusal.clone())).await;
         }
+
         let fingerprint = fingerprint(&review.main);
         let needs_approval = review.needs_approval;
         if (fingerprint, needs_approval) != (ticket.fingerprint, ticket.needs_approval)
@@ -362,7 +377,10 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
             return retry_response(&ctx, view, fresh, ctx.t("plan-stale")).await;
         }
     }
+
     drop(view);
+
+    // A known outcome also goes through `submit`, which then runs only the steps that are left.
     match submit(&ctx, &by, &ticket, outcome).await {
         Ok((outcome, None)) => outcome_response(&ctx, &ticket, outcome).await,
         Ok((_, Some(failed))) => {
@@ -462,12 +480,15 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
         let page = Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button);
         return Ok(PageResponse::InvalidForm(Box::new(page)));
     };
+
     let to = match reply.split_fees().0 {
         RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
         RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
         RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
         _ => done.clone(),
     };
+
+    // A redirect would lose the secret, so it is shown in this response.
     let Some((label, secret)) = secret else {
         return Ok(redirect_when_visible(ctx, &to, ticket.svtrid).await);
     };

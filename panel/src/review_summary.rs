@@ -88,6 +88,7 @@ pub fn stats(
         registrars.insert(registrar);
         *net.entry(money.currency).or_default() += money.units;
     }
+
     let mut changes = previews.iter().flat_map(|preview| &preview.objects).flat_map(|object| &object.changes);
     let is_transfer = changes.any(|change| change.field == "transfer");
     let mut all = Vec::new();
@@ -109,12 +110,14 @@ pub fn stats(
         let stat = Stat::new(ctx.t(&format!("review-{key}")), amount, about.join(" · "));
         all.push(Stat { unit: currency.to_string(), key, ..stat });
     }
+
     all.extend(funds_afterwards(ctx, net)?);
     if needs_approval {
         let label = ctx.t("plan-approval");
         let value = ctx.t("plan-approval-one");
         all.push(Stat { key: "approval", ..Stat::new(label, value, ctx.t("plan-approval-one-text")) });
     }
+
     let notices = previews.iter().flat_map(|preview| &preview.notices);
     let notified = notices.filter(|to| Some(**to) != ctx.registrar()).collect::<BTreeSet<_>>().len() as u64;
     if notified > 0 {

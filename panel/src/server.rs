@@ -85,14 +85,17 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
         };
         router = router.route(route.path, on(filter, handler));
     }
+
     let brand_panel = panel.clone();
     router = router.route("/brand/{version}/{name}", get(move |path| serve_brand(brand_panel.clone(), path)));
+
     let callback_panel = panel.clone();
     let callback = move |peer: Option<Extension<PeerAddress>>, headers: HeaderMap, body: Bytes| {
         let peer = peer.map_or(IpAddr::from([127, 0, 0, 1]), |Extension(peer)| peer.0);
         verification_provider_webhook::handle(callback_panel.clone(), peer, headers, body)
     };
     router = router.route("/service/answer", post(callback));
+
     let fallback = move |request: Request| handle(panel.clone(), None, Params::default(), request);
     router.fallback(fallback).layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
 }
@@ -143,11 +146,13 @@ async fn handle(
     let Some(form) = form else {
         return Ok(text_response(StatusCode::BAD_REQUEST, "the form is invalid or too large"));
     };
+
     let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
     let ctx = match build_context(panel, &parts, path, is_public, form).await {
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
+
     let answer = async {
         let answer = match route {
             _ if !is_trusted => Err(PageError::CrossSite),
@@ -202,6 +207,7 @@ async fn build_context(
 ) -> Result<RequestContext, Unavailable> {
     let view = panel.services.backend.view(Freshness::Local).await?;
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
+
     let now = panel.services.backend.now();
     let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
     let token = session_secret(&parts.headers)
@@ -215,6 +221,7 @@ async fn build_context(
         }
         _ => None,
     };
+
     if let Some(CurrentUser { user, session, token, .. }) = &current_user
         && session.wants_touch(user, now)
     {
@@ -226,6 +233,7 @@ async fn build_context(
             panel.services.backend.submit(command, by, panel.services.svtrids.next()).await.is_ok()
         });
     }
+
     let query = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri).map(|Query(fields)| fields);
     let chosen = current_user.as_ref().and_then(|current| Texts::for_tag(&current.user.language));
     Ok(RequestContext {
@@ -273,6 +281,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"));
         response
     };
+
     let mut response = match answer {
         Ok(PageResponse::Page(page)) => html(200, &page),
         Ok(PageResponse::InvalidForm(page)) => html(422, &page),
@@ -304,6 +313,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             response
         }
     };
+
     csrf_and_security_headers::add_security_headers(response.headers_mut(), false);
     response
 }

@@ -52,6 +52,7 @@ async fn process(
             "too many invalid signatures; try again in a minute".into(),
         ));
     }
+
     let header = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
     if body.len() > BODY_BYTES_MAX {
         return Err((StatusCode::PAYLOAD_TOO_LARGE, "the message is too long".into()));
@@ -62,9 +63,11 @@ async fn process(
             panel.memory.link_throttle.record_failure(peer);
             (StatusCode::UNAUTHORIZED, message.to_string())
         })?;
+
     let results: ProviderResults =
         serde_json::from_slice(body).map_err(|message| (StatusCode::BAD_REQUEST, message.to_string()))?;
     let command = build_command(panel, &results).await?;
+
     let unavailable = |message: String| (StatusCode::SERVICE_UNAVAILABLE, message);
     match panel.services.backend.submit(command, Actor::System, panel.services.svtrids.next()).await {
         Ok(Outcome::Done(_)) => Ok(()),
@@ -87,6 +90,7 @@ async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Resul
     let contact = view::contact_by_id(&view, ContactId(registrant))
         .map_err(|message| unavailable(message.to_string()))?
         .ok_or_else(gone)?;
+
     let review = VerificationReview {
         handle: contact.handle,
         verified: results.claims(ClaimVerdict::Good),
@@ -97,6 +101,7 @@ async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Resul
         by: Verifier::Provider,
         case: Some((case, results.revision)),
     };
+
     let reference = digest(&SHA256, results.reference.as_bytes());
     let reference = reference.as_ref().iter().take(8).fold(0, |all, byte| all << 8 | u64::from(*byte));
     Ok(Command::ProviderResult(Box::new(ProviderResult { reference, review })))

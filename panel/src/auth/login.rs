@@ -91,11 +91,14 @@ fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>)
 /// Checks name, password and second factor together. The response doesn't say which of them was wrong.
 pub async fn login(ctx: RequestContext) -> PageResult {
     let now = ctx.panel.services.backend.now();
+
+    // The password is not checked yet, so that the first step doesn't reveal whether it is right.
     if !ctx.form.has("first") {
         let name = ctx.form.get("name").to_lowercase();
         let password = ctx.form.raw("password").into();
         return Ok(code_page(&ctx, &PasswordStep { name, password, at: now }, None)?.into());
     }
+
     let again =
         |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, ctx.form.get("to"), Some(id)))));
     let first: Option<PasswordStep> =
@@ -103,6 +106,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
         return again("log-in-late");
     };
+
     let throttle_keys =
         vec![format!("address {}", net::source_block(ctx.peer)), format!("name {}", first.name)];
     let with_proof =
@@ -113,6 +117,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         tracing::info!(peer = %ctx.peer, "panel login failed");
         return again("log-in-wrong");
     };
+
     // whoever needed a recovery code should see how many are left, and replace the authenticator
     let to = if ctx.form.has("recovery") { "/me?saved=recovery" } else { local_path(ctx.form.get("to")) };
     match second_factor::open_session(&ctx, &user, proof, None).await? {
@@ -145,10 +150,12 @@ async fn check_password<T: Send + 'static>(
     more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
 ) -> Result<Option<T>, PageError> {
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
+
     let ctx = ctx.clone();
     let name = name.to_owned();
     let password = password.to_owned();
     let verified = tokio::task::spawn_blocking(move || {
+        // The task holds the permit, because it keeps running if the request is cancelled.
         let _permit = permit;
         let services = &ctx.panel.services;
         let keys = (&*services.keys, services.repository.as_str());
@@ -160,6 +167,7 @@ async fn check_password<T: Send + 'static>(
         }
         verified
     });
+
     verified.await.map_err(|error| PageError::Internal(error.to_string()))?
 }
 
@@ -209,6 +217,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
         false if ctx.form.has("batch") => ("batch", ctx.form.get("batch")),
         false => ("ticket", ctx.form.get("ticket")),
     };
+
     // counted apart from logins, so that an attacker can't delay a user who is logged in
     let throttle_keys = [format!("proof {}", user.name)];
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
@@ -224,11 +233,13 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
         return again("code-wrong");
     };
     drop(permit);
+
     let cookie = match second_factor::open_session(&ctx, user, proof, Some(*token)).await? {
         Ok(cookie) => cookie,
         Err(Refusal::CodeUsed | Refusal::AuthenticationFailed) => return again("code-used"),
         Err(refusal) => return Err(PageError::Refused(refusal)),
     };
+
     match next {
         ("to", to) => Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie }),
         ("batch", ticket) => {

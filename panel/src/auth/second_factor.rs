@@ -92,9 +92,11 @@ pub async fn open_session(
             factor,
         })),
     };
+
     if let Err(refusal) = ctx.submit(command, user.actor("")).await? {
         return Ok(Err(refusal));
     }
+
     // the next page must know the session
     ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     Ok(Ok(URL_SAFE_NO_PAD.encode(secret)))

@@ -61,6 +61,7 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>
             (page.subtitle(address.map(Inline::Strong)), Vec::new(), "accounts-confirm")
         }
     };
+
     let form = Form {
         action: format!("/user/{}", percent_encode(ctx.path.get("link"))),
         fields: new_credentials::with_error(ctx, fields, error),

@@ -82,6 +82,7 @@ impl Chart {
         let scale = PLOT_HEIGHT / (up + down) as f64;
         let baseline = 8.0 + up as f64 * scale;
         let step = (100.0 - PLOT_LEFT) / categories.len().max(1) as f64;
+
         let mut elements = grid(up, baseline, scale);
         for at in 0..categories.len() {
             let mut above = baseline;
@@ -91,6 +92,7 @@ impl Chart {
                 if height == 0.0 {
                     continue;
                 }
+
                 let y = if one.below { under } else { above - height };
                 if one.below {
                     under += height;
@@ -101,6 +103,7 @@ impl Chart {
                 elements.push(ChartElement::Box { class: one.class, x, y, width: step * 0.68, height });
             }
         }
+
         let bottom = baseline + down as f64 * scale + 18.0;
         elements.extend(axis_labels(categories, step, bottom));
         let legend = series.iter().map(|s| (s.class, s.name.clone())).collect();
@@ -131,6 +134,7 @@ impl Chart {
                 text,
             });
         }
+
         Chart {
             label,
             height: (26 * lines.len()).max(26) as u16,
@@ -153,12 +157,14 @@ impl Chart {
         let lowest = values.iter().copied().min().unwrap_or(0).min(0) as f64;
         let height = |value: f64| 100.0 * (top - value) / (top - lowest);
         let step = 100.0 / values.len().max(1) as f64;
+
         let mut points = String::new();
         for (at, value) in values.iter().enumerate() {
             let x = step * at as f64;
             let y = height(*value as f64);
             points.push_str(&format!("{x:.2},{y:.2} {:.2},{y:.2} ", x + step));
         }
+
         let baseline = height(0.0);
         let area = format!("0,{baseline:.2} {points}100,{baseline:.2}");
         let path =

@@ -129,6 +129,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     };
     let requested = ctx.query.get("in");
     let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == requested).or(accounts.first());
+
     let mut page = Page::new(if ctx.is_staff() { "registrars" } else { "account" }, ctx.t("menu-account"));
     if ctx.is_staff() {
         page = page
@@ -136,6 +137,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
             .breadcrumb(registrars::path(&owner.registrar.handle), owner.registrar.profile.name.clone());
     }
     page = page.button(Button::new(all_invoices, ctx.t("menu-invoices")).icon("file"));
+
     let Some((currency, account)) = chosen else {
         page = page.block(Alert::new(Severity::Info, ctx.t("account-none")));
         return Ok(with_billing_forms(ctx, owner, None, page).into());
@@ -144,6 +146,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, owner, currency);
     }
+
     let found = load_statement(ctx, owner.id, currency)?;
     let limit = ctx.t_args("account-limit", &[("amount", format_amount(currency, account.limit).into())]);
     page = page
@@ -157,17 +160,20 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         };
         page.tabs = (ctx.t("currency"), accounts.iter().map(tab).collect());
     }
+
     page = page.block(Block::Stats(balance_stats(ctx, currency, account)));
     let pay_in = payment_details::card(ctx, billing::PaymentReference::Account(owner.id), currency, None)?;
     let Some(found) = found else {
         page = page.block(Alert::new(Severity::Info, ctx.t("entries-none"))).block(pay_in);
         return Ok(with_billing_forms(ctx, owner, Some(currency), page).into());
     };
+
     if let Some(first) = found.entries.first() {
         let to = format!("{}&as=csv", cursor_url(&owner.path, currency, first.key));
         page =
             page.button(Button::new(to, ctx.t("export")).icon("down")).button(Button::print(ctx.t("print")));
     }
+
     let title = month_name(ctx, found.month);
     page.blocks.insert(0, letterhead(ctx, owner, currency, &title)?);
     let mut list = Card::new("entries", ctx.t_args("entries-of", &[("month", title.clone().into())]))
@@ -263,6 +269,7 @@ fn daily_table(
         Column::number(ctx.t("balance-after")),
     ];
     let mut table = Table::new(ctx.t("entries"), columns);
+
     for day in entries.chunk_by(|a, b| a.at().0.div_euclid(DAY_MS) == b.at().0.div_euclid(DAY_MS)) {
         let mut groups: Vec<DayGroup> = Vec::new();
         for PostedEntry { entry, .. } in day {
@@ -278,6 +285,7 @@ fn daily_table(
                 groups.push(DayGroup { name, tld, number: 1, units, balance });
             }
         }
+
         let sum: i64 = groups.iter().map(|group| group.units).sum();
         let head = vec![
             Cell::from(day.first().map(|first| ctx.texts.date(first.at())).unwrap_or_default()),
@@ -286,6 +294,7 @@ fn daily_table(
             Cell::default(),
         ];
         table.push(Row::from(head).class("day"));
+
         for group in groups {
             let tld = tlds.get(&group.tld).map(|name| Inline::Muted(format!(".{}", unicode(name))));
             table.push(vec![
@@ -345,6 +354,7 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
         "charge",
         "invoice",
     ];
+
     let id = owner.id;
     let from = start_cursor(ctx)?;
     let tlds = tld_names(ctx)?;
@@ -352,6 +362,7 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
     if newest.as_ref().is_some_and(|posted| posted.entry.registrar != id) {
         return Err(PageError::NotFound);
     }
+
     let month = Month::of(newest.map_or(ctx.state_time(), |posted| posted.at()));
     let name = format!("account-{}-{currency}-{month}", owner.registrar.handle);
     csv_export::stream_unaudited(ctx.clone(), &name, &HEAD, move |ctx, rows| {
@@ -376,6 +387,7 @@ fn csv_row(
     let entry = &posted.entry;
     let currency = entry.money.currency;
     let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
+
     let cells = [
         posted.at().to_string(),
         entry_label(ctx, entry),
@@ -408,6 +420,7 @@ fn with_billing_forms(
     if !ctx.is_staff() || !ctx.has_permission(Permission::AccountCredit) {
         return page;
     }
+
     let code = currency.map(|currency| currency.to_string()).unwrap_or_default();
     let input = |name: &'static str, id: &str, default: &str| {
         let value = if ctx.form.has(name) { ctx.form.get(name) } else { default };
@@ -422,6 +435,7 @@ fn with_billing_forms(
             ..Form::default()
         })
     };
+
     let allow = vec![
         input("currency", "currency", &code).hint(ctx.t("currency-hint")).required(),
         input("limit", "credit-limit", "").hint(ctx.t("amount-hint")),
@@ -430,6 +444,7 @@ fn with_billing_forms(
     ];
     let allow = Card::new("allow", ctx.t("account-change")).section(form(allow, "account-change-hint"));
     let Some(_) = currency else { return page.block(allow) };
+
     let pay = vec![
         input("amount", "amount", "").hint(ctx.t("amount-hint")).required(),
         Field::hidden("currency", code),

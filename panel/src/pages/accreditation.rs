@@ -29,6 +29,7 @@ fn page(ctx: &RequestContext) -> Page {
         password,
         input("reason", "reason").required(),
     ];
+
     if ctx.has_permission(Permission::UserManage) {
         fields.extend([
             Field::heading(ctx.t("accounts-first-user")),
@@ -37,6 +38,7 @@ fn page(ctx: &RequestContext) -> Page {
             users::language_field(ctx, ctx.form.get("language")),
         ]);
     }
+
     let form = Form {
         action: "/registrars/new".into(),
         fields,
@@ -60,6 +62,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         Ok(number) => number,
         Err(error) => return Ok(PageResponse::form_error(page, error)),
     };
+
     // nobody learns this password; the registrar sets its own on the page Access
     let unknown = || hex(&ctx.panel.random_bytes::<32>());
     let registrar = CreateRegistrar {
@@ -82,6 +85,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         sessions_max: None,
         password: Secret::new(form.non_empty("password").unwrap_or_else(unknown)),
     };
+
     let title = ctx.t_args("accredit-title", &[("name", form.get("name").into())]);
     let dialog = |to: String| Dialog::new(title, ctx.t("accredit-button"), to).back("/registrars/new");
     let name = form.get("user").to_lowercase();
@@ -90,6 +94,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         let dialog = dialog(registrars::path(&registrar.handle));
         return preview::propose(&ctx, with_reason(&ctx, registrar), dialog, Some(page)).await;
     }
+
     let dialog = dialog(users::path(&name));
     let user = InviteUser {
         name,

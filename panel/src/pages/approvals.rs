@@ -82,6 +82,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             ctx.texts.date_time(approval.requested).into(),
         ])
     };
+
     let mut all = pending_groups(&ctx)?;
     all.extend(
         approval::newest(&ctx.view, None, ROWS)?
@@ -89,6 +90,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             .filter(|(_, history_page)| !history_page.is_pending(ctx.state_time())),
     );
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let text = ctx.t("menu-approvals");
     let card = Card::untitled();
     let card = match rows.is_empty() {
@@ -116,10 +118,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let (by, _) = field_text::actor(&ctx.view, &decision.by)?;
         properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &by)));
     }
+
     let mut page = Page::new("approvals", title(&ctx, &approval))
         .breadcrumb("/approvals", ctx.t("menu-approvals"))
         .subtitle(status(&ctx, &approval))
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
+
+    // The preview runs as an operator who needs no approval, so that it shows the command's effects.
     let Some(command) = &approval.planned else { return Ok(page.into()) };
     let preview = history::preview_command(
         &ctx.view,
@@ -131,6 +136,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page = page.block(preview::refusal_alert(&ctx, refusal));
     }
     page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     for word in ["grant", "refuse"] {
@@ -151,6 +157,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             forms.push(Section::Form(form));
         }
     }
+
     if !forms.is_empty() {
         let card = forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section);
         page = page.block(Block::Card(card));
@@ -171,6 +178,7 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     let word = if ctx.form.get("say") == "grant" { "grant" } else { "refuse" };
     let title = title(&ctx, &approval);
     let to = format!("/approvals/{number}");
+
     if ctx.form.has("all") {
         let all = pending_in_batch(&ctx, &approval)?;
         let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
@@ -189,6 +197,7 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
         };
         return bulk_preview::preview(&ctx, batch).await;
     }
+
     let dialog = Dialog::new(title, ctx.t(&format!("approval-{word}")), to).destructive(word == "refuse");
     preview::propose(&ctx, prepare_decision(&ctx, word, number).await?, dialog, None).await
 }

@@ -74,6 +74,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
         Column::number(ctx.t("applied")).secondary(),
         Column::new(ctx.t("clock")).tertiary(),
     ];
+
     let newest = health.members.iter().filter_map(|member| member.state_time).max();
     let row = |member: &MemberStatus| {
         let is_leader = health.leader == Some(member.id);
@@ -84,6 +85,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
             () if member.role == "edge" => Inline::Status(Severity::Ok, Shape::Ring, ctx.t(id)),
             () => Inline::ok(ctx.t(id)),
         };
+
         let behind = newest.zip(member.state_time).map(|(newest, own)| newest.0.0 - own.0.0);
         let delay: Line = match behind {
             _ if is_leader => Inline::Muted(ctx.t("writes-first")).into(),
@@ -91,6 +93,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
             Some(ms) if ms > LAG_WARNING_MS => Inline::Colored(Severity::Warn, ctx.texts.duration(ms)).into(),
             Some(_) => ctx.t("up-to-date").into(),
         };
+
         let here = (member.id == health.node).then(|| Inline::Tag(Severity::Neutral, ctx.t("you-are-here")));
         let clock = member.clock.clone().unwrap_or_default();
         vec![
@@ -104,6 +107,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
             Inline::Muted(clock).into(),
         ]
     };
+
     Table::new(ctx.t("nodes"), columns).with_rows(health.members.iter().map(row))
 }
 
@@ -156,10 +160,12 @@ fn job_properties(ctx: &RequestContext) -> Result<Vec<Property>, PageError> {
         Some((at, error)) => Line::from(since("job-mail-stopped", *at)).and(Inline::Muted(error.to_string())),
         None => ctx.t_args("job-mail-sent", &[("n", cursor.counts_of(ctx.state_time()).sent.into())]).into(),
     };
+
     let mut properties = vec![
         Property::new(ctx.t("job-deadlines"), deadlines).starts_group(),
         Property::new(ctx.t("job-mail"), mail),
     ];
+
     if let Some(month) = billing::next_to_close(&ctx.view)? {
         let text =
             ctx.t_args("job-invoices-due", &[("month", account_statement::month_name(ctx, month).into())]);
@@ -181,6 +187,7 @@ async fn backup_status(ctx: &RequestContext) -> Line {
             return Line::from(Inline::warning(ctx.t("backup-none"))).and(Inline::Muted(error.to_string()));
         }
     };
+
     let now = ctx.panel.services.backend.now();
     let mut line: Line = match &status.last {
         None => Inline::warning(ctx.t("backup-none")).into(),
@@ -194,6 +201,7 @@ async fn backup_status(ctx: &RequestContext) -> Line {
                 .and(Inline::Muted(ctx.t_args("backup-made", &args)))
         }
     };
+
     if status.running {
         line = line.and(Inline::Status(Severity::Info, Shape::Half, ctx.t("backup-runs")));
     }
@@ -218,6 +226,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Stat::new(ctx.t("changes-so-far"), format_count(applied.unwrap_or(0)), ctx.t("changes-so-far-text")),
         Stat::new(ctx.t("nodes"), format_count(health.members.len() as u64), ctx.t("nodes-text")),
     ];
+
     let mut live = health_alerts(&ctx, &health);
     live.push(Block::Stats(stats));
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
@@ -228,6 +237,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         live.push(elections_card(&ctx, &health, &elections).into());
     }
     live.extend(drills::result_cards(&ctx)?.into_iter().map(Block::Card));
+
     let mut page = Page::new("cluster", ctx.t("menu-cluster"))
         .subtitle(summary(&ctx, &health))
         .subtitle(leader)

@@ -43,6 +43,7 @@ pub fn fields(ctx: &RequestContext, data: Option<&ContactData>, is_required: boo
             field
         }
     };
+
     let voice = data.and_then(|data| data.voice.as_ref()).map(|voice| voice.number.clone());
     let mut fields = vec![
         field("name", "full-name", of(|p| p.name.clone())),
@@ -86,6 +87,8 @@ pub fn parse(ctx: &RequestContext, old: Option<ContactData>) -> Result<ContactDa
     if let Some((_, label)) = REQUIRED.iter().find(|(name, _)| form.get(name).is_empty()) {
         return Err(ctx.t_args("register-field-missing", &[("field", ctx.t(label).into())]).into());
     }
+
+    // EPP allows only ASCII in the internationalized form of an address.
     let is_ascii = FIELDS
         .iter()
         .filter(|name| !matches!(**name, "voice" | "email"))
@@ -100,9 +103,11 @@ pub fn parse(ctx: &RequestContext, old: Option<ContactData>) -> Result<ContactDa
         postal_code: form.non_empty("postal_code"),
         country: form.get("country").to_ascii_uppercase(),
     };
+
     if postal.street.len() > 3 {
         return Err(ctx.t("register-street-too-long").into());
     }
+
     let extension = old.as_ref().and_then(|old| old.voice.as_ref()).and_then(|voice| voice.extension.clone());
     let voice = phone(ctx, "voice")?.map(|number| Phone { number, extension });
     let identity = identity_number_fields::parse(ctx, old.as_ref().and_then(|old| old.identity.clone()));

@@ -56,6 +56,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text).await;
     }
+
     let mut found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
     // The journal keeps the filter of an export, so it must not be a personal name.
     let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
@@ -64,6 +65,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let more: Vec<Contact> = by_data.filter(|contact| !found.items.contains(contact)).collect();
         found.items.extend(more);
     }
+
     let hint: Line = match () {
         () if sees_personal_data(&ctx) => ctx.t("search-contacts-own-hint").into(),
         () if ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) => {
@@ -79,6 +81,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         hint,
         button: ctx.t("find"),
     };
+
     let columns = vec![
         Column::key(ctx.t("handle")).sorted(),
         Column::new(ctx.t(if sees_personal_data(&ctx) { "full-name" } else { "public-part" })),
@@ -101,6 +104,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ])
     };
     let rows = found.items.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let mut card = Card::untitled().section(search);
     card = match rows.is_empty() {
         true => card.section(Line::from(ctx.t("contacts-none"))),
@@ -110,6 +114,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let to = format!("/contacts?q={}&from={}", percent_encode(&text), percent_encode(&next));
         card = card.footer(Inline::link(to, ctx.t_args("next-from", &[("name", next.into())])));
     }
+
     let to = format!("/contacts?q={}&as=csv", percent_encode(export_filter));
     let mut page =
         Page::new("contacts", ctx.t("menu-contacts")).button(Button::new(to, ctx.t("export")).icon("down"));
@@ -193,6 +198,7 @@ async fn export(ctx: RequestContext, text: String) -> PageResult {
                     return Ok(());
                 }
             }
+
             from = found.next;
             if from.is_none() {
                 return Ok(());
@@ -262,6 +268,7 @@ async fn page(
         view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
     let used_by = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, 20)?;
     let is_linked = view::domains_of_contact(&ctx.view, id).next().is_some();
+
     let mut properties = vec![
         Property::new(ctx.t("registrar"), registrar_link(ctx, &sponsor)),
         Property::new(ctx.t("created"), ctx.texts.date_time(contact.created)),
@@ -279,6 +286,7 @@ async fn page(
         )
         .starts_group(),
     );
+
     let mut used: Vec<Line> =
         used_by.domains.iter().map(|item| domains::link_if_visible(ctx, item.name.as_str()).into()).collect();
     if used_by.next.is_some() {
@@ -289,16 +297,19 @@ async fn page(
         used.push(Inline::Muted(ctx.t("used-nowhere")).into());
     }
     let used = Section::Paragraphs(used);
+
     let history_page = history(&ctx.view, ObjectKind::Contact, &contact.handle, None, 10)?;
     let mut page =
         Page::new("contacts", contact.handle.clone()).breadcrumb("/contacts", ctx.t("menu-contacts"));
     let delete = DeleteContact { handle: contact.handle.clone(), reason: String::new() };
+
     if !is_sponsor {
         let alert = Alert::new(Severity::Info, ctx.t("transfer-foreign-contact"));
         let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
         let used = Card::new("used", ctx.t("used-by")).section(used);
         return Ok(page.block(alert).block(Block::Columns("aside", vec![details.into()], vec![used.into()])));
     }
+
     if sees_personal_data(ctx) {
         page = page.button(
             Button::new(format!("{}/update", path(&contact.handle)), ctx.t("act-update"))
@@ -306,6 +317,7 @@ async fn page(
                 .primary(),
         );
     }
+
     let mut details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
     if preview::would_succeed(ctx, delete).await {
         let mut fields = Vec::new();
@@ -321,6 +333,7 @@ async fn page(
             ..Form::default()
         }));
     }
+
     let history_page =
         Card::new("history", ctx.t("history")).section(history_table(ctx, &history_page.entries));
     let verified = verification_cases::contact_cards(ctx, id, contact)?.into_iter().map(Block::Card);

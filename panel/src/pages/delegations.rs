@@ -57,6 +57,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let request = ListDelegationFindings { registrar: None, after: ctx.query.non_empty("after") };
     let found = request.run(&ctx.operation_context()?).await?;
     let mut page = Page::new("delegations", ctx.t("menu-delegations")).subtitle(ctx.t("delegation-subtitle"));
+
     let mut card = Card::new("faulty", ctx.t("delegation-faulty"));
     if found.domains.is_empty() {
         card = card.section(Line::from(ctx.t("delegation-none")));
@@ -74,9 +75,11 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if let Some(scan) = &found.scan {
         card = card.hint(scan_text(ctx, scan));
     }
+
     let name = Field::new("name", ctx.t("delegation-domain"), ctx.form.get("name")).required();
     let check = check_form(ctx, name).unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
     page = page.block(Card::new("check", ctx.t("delegation-check-title")).section(check)).block(card);
+
     let is_automated = tld::all(&ctx.view)?.iter().any(|(_, tld)| tld.policy.cds != CdsPolicy::Off);
     Ok(found
         .cds_opt_out
@@ -139,6 +142,7 @@ pub async fn check(ctx: RequestContext) -> PageResult {
             return Ok(PageResponse::form_error(page(&ctx).await?, ctx.t(id)));
         }
     };
+
     let mut result = Page::new("delegations", view::unicode_name(&checked.name).into_owned())
         .breadcrumb(PATH, ctx.t("menu-delegations"))
         .subtitle(Inline::link(domains::path(&checked.name), ctx.t("delegation-open-domain")));

@@ -65,6 +65,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         return json_error(401, "token", "send the account's token as: Authorization: Bearer ACCOUNT.TOKEN");
     };
+
     let body: RequestBody = match serde_json::from_str(ctx.form.raw("")) {
         Ok(body) => body,
         Err(message) => return json_error(400, "body", message.to_string()),
@@ -72,6 +73,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     if body.why.trim().is_empty() || body.why.chars().count() > REASON_MAX {
         return json_error(400, "why", format!("provide a reason of at most {REASON_MAX} characters"));
     }
+
     // a registrant may change its data between the sealing and the command
     for _ in 0..3 {
         match execute(&ctx, &name, &account, &body).await {
@@ -93,12 +95,14 @@ async fn execute(
     let keys = sealing_context(ctx, &repository);
     let text = CollectionCode::format(ctx.panel.random_bytes());
     let code = CollectionCode::hash(&text);
+
     let fields: Claims = body.fields.iter().copied().collect();
     let needed = match DomainName::parse(&body.name) {
         Ok(name) => disclosure::automatic_disclosure(&view, &name, (account.kind, &body.ground, fields))?,
         Err(_) => None,
     };
     drop(view);
+
     let request = AccountRequest {
         account: (name, account),
         name: &body.name,
@@ -110,6 +114,7 @@ async fn execute(
     };
     let nonces = [ctx.panel.random_bytes(), ctx.panel.random_bytes()];
     let (command, application) = request.seal(keys, code, needed.as_ref(), nonces).map_err(seal_error)?;
+
     match submit(ctx, Command::DisclosureSubmit(Box::new(command))).await? {
         Ok(RegistryReply::Disclosure { number, state, due }) => {
             let link =

@@ -48,6 +48,7 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
         let data = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
         Ok(link.is_valid_for(&ctx.panel.services.keys, &data.map_err(seal_error)?.email))
     };
+
     let mut registrants = Vec::new();
     let mut requests = Vec::new();
     for number in &link.numbers {
@@ -65,6 +66,7 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
             _ => {}
         }
     }
+
     Ok(match (registrants.is_empty(), requests.is_empty()) {
         (false, _) => Some(LinkTarget::Log(registrants)),
         (_, false) => Some(LinkTarget::Objection(requests)),
@@ -101,6 +103,7 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     let is_last = requests.len() == 1;
     let (number, request) = requests.into_iter().find(is_selected).ok_or(PageError::NotFound)?;
     let registrant = request.objection_period.ok_or(PageError::NotFound)?.registrant;
+
     let repository = ctx.panel.repository(&ctx.view)?;
     let text: Option<String> = ctx.form.non_empty("text").map(|text| text.chars().take(REASON_MAX).collect());
     let seal = |text| {
@@ -113,6 +116,7 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     };
     let text = text.map(seal).transpose().map_err(seal_error)?;
     let command = Command::DisclosureObjection(Box::new(DisclosureObjection { number, registrant, text }));
+
     let page = Page::new("", ctx.t("log-page")).wide();
     Ok(match submit(&ctx, command).await? {
         Ok(_) if !is_last => {
@@ -142,11 +146,13 @@ fn disclosures_card(ctx: &RequestContext, registrants: &[ContactId]) -> Result<B
         all.extend(disclosure::list_disclosed(&ctx.view, *registrant, ctx.panel.services.backend.now())?);
     }
     all.sort_by_key(|(number, _)| Reverse(*number));
+
     let title = ctx.t("log-title");
     let card = Card::new("disclosures", title.clone());
     if all.is_empty() {
         return Ok(card.section(Line::from(ctx.t("log-none"))).into());
     }
+
     let columns = vec![
         Column::key(ctx.t("desk-answered-on")),
         Column::new(ctx.t("desk-who")),
@@ -164,6 +170,7 @@ fn disclosures_card(ctx: &RequestContext, registrants: &[ContactId]) -> Result<B
             super::domains::unicode(&request.name).into(),
         ])
     };
+
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
     Ok(card.section(Table::new(title, columns).with_rows(rows)).into())
 }

@@ -79,6 +79,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, Disclosure
         Column::new(ctx.t("ask-ground")).secondary(),
         Column::new(ctx.t("request-fields")).tertiary(),
     ];
+
     let row = |(number, request): &(DisclosureId, DisclosureRequest)| {
         let time = match &request.decision {
             Some(answer) => ctx.texts.date_time(answer.at).into(),
@@ -94,6 +95,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, Disclosure
             claim_labels(ctx, request.fields).into(),
         ]
     };
+
     Table::new(caption, columns).with_rows(all.iter().map(row))
 }
 
@@ -158,6 +160,7 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
         .map(|sealed| disclosure::open(keys, (&request.code, Paper::Objection), sealed))
         .transpose()
         .map_err(seal_error)?;
+
     let application = application.unwrap_or_default();
     let mut properties = vec![
         Property::new(ctx.t("ask-name"), application.name),
@@ -165,6 +168,7 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
         Property::new(ctx.t("ask-why"), application.reason),
     ];
     properties.extend(objection.map(|text| Property::new(ctx.t("desk-objection"), text).starts_group()));
+
     let mut data = Vec::new();
     if let Some((_, registrant)) =
         disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| request.decision.is_none())
@@ -176,6 +180,7 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
             data.push(Property::new(claim_label(ctx, claim), lines.join("; ")));
         }
     }
+
     let data_card = Card::new("data", ctx.t("desk-data")).hint(ctx.t("desk-data-hint"));
     let data_card = if data.is_empty() {
         data_card.section(Line::from(ctx.t("nothing")))
@@ -197,6 +202,7 @@ fn page(
     if request.decision.is_none() {
         page = page.subtitle(time_left(ctx, request));
     }
+
     let mut left = vec![
         Card::new("request", ctx.t("details"))
             .section(Section::Properties(request_properties(ctx, request)?))
@@ -204,6 +210,7 @@ fn page(
     ];
     let has_documents = documents.is_some();
     left.extend(documents.into_iter().flatten().map(Block::from));
+
     let mut right = Vec::new();
     if !has_documents && ctx.has_permission(Permission::DisclosurePropose) {
         right.push(reveal_form(ctx, number).into());
@@ -231,12 +238,14 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
     properties.extend(
         marks.into_iter().filter(|(is, _)| *is).map(|(_, id)| Property::new(ctx.t("note"), ctx.t(id))),
     );
+
     properties
         .extend(request.received.map(|at| Property::new(ctx.t("desk-received"), minute(at)).starts_group()));
     properties.extend(request.due().map(|at| Property::new(ctx.t("answer-until"), minute(at))));
     if let Some(until) = request.objection_deadline(ctx.panel.services.backend.now()) {
         properties.push(Property::new(ctx.t("desk-heard"), minute(until)));
     }
+
     if let Some(proposal) = &request.proposal {
         let what = if proposal.fields.is_empty() {
             ctx.t("desk-refuse")
@@ -248,6 +257,7 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
             Line::from(what).and(Inline::Muted(proposal.by.to_string())),
         ));
     }
+
     if let Some(answer) = &request.decision {
         properties.push(Property::new(ctx.t("desk-answered-on"), minute(answer.at)).starts_group());
         properties.push(Property::new(ctx.t("request-given"), claim_labels(ctx, answer.fields)));
@@ -289,6 +299,8 @@ fn decision_forms(
 ) -> impl Iterator<Item = Card> {
     let is_in_objection_period = request.objection_deadline(ctx.panel.services.backend.now()).is_some();
     let is_self = |name: &str| ctx.current_user.as_ref().is_some_and(|who| who.user.name == name);
+
+    // A user can't approve their own proposal.
     let other = request.proposal.as_ref().filter(|proposal| !is_self(&proposal.by));
     let approve = other
         .filter(|_| ctx.has_permission(Permission::DisclosureApprove) && !is_in_objection_period)
@@ -306,6 +318,7 @@ fn decision_forms(
             };
             Card::new("approve", ctx.t("desk-approve")).section(form)
         });
+
     let propose = (ctx.has_permission(Permission::DisclosurePropose) && !is_in_objection_period).then(|| {
         let reason =
             Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).kind(FieldKind::TextArea(4));
@@ -319,6 +332,7 @@ fn decision_forms(
         };
         Card::new("propose", ctx.t("your-decision")).section(form)
     });
+
     approve.into_iter().chain(propose)
 }
 

@@ -95,6 +95,7 @@ fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Pa
     if legal_bases.is_empty() {
         return Ok(page.block(Alert::new(Severity::Info, ctx.t("ask-nowhere"))));
     }
+
     let (name, error) = invalid.unwrap_or_default();
     let name_of = ctx.form.non_empty("domain").unwrap_or_else(|| ctx.query.get("domain").to_owned());
     let text = |id: &'static str, label: &str, value: &str| Field::new(id, ctx.t(label), value).required();
@@ -113,6 +114,7 @@ fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Pa
             .hint(ctx.t("ask-email-hint")),
         Field::new("urgent", ctx.t("ask-urgent"), ctx.form.get("urgent")).kind(FieldKind::Checkbox),
     ]);
+
     let form = Form {
         action: "/disclosure/new".into(),
         fields: fields.into_iter().map(|field| field.error_if_named(name, &error)).collect(),
@@ -120,6 +122,7 @@ fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Pa
         hint: ctx.t("ask-hint"),
         ..Form::default()
     };
+
     let mut page = page;
     if name == "fields" {
         page = page.block(Alert::new(Severity::Error, error));
@@ -153,12 +156,14 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         reason: ctx.form.get("why").into(),
         language: ctx.texts.tag().into(),
     };
+
     let Some((name, tld)) = resolve_domain(&ctx, ctx.form.get("domain"))? else {
         return invalid("domain", "ask-not-here");
     };
     if tld.policy.disclosure.is_empty() {
         return Ok(registrar_referral(&ctx, &name)?.into());
     }
+
     match application.invalid_field() {
         Some("name") => return invalid("name", "ask-name-wrong"),
         Some("email") => return invalid("email", "ask-email-wrong"),
@@ -169,10 +174,12 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     if requested.is_empty() {
         return invalid("fields", "ask-fields-none");
     }
+
     // each request costs a mail: one source can't send many
     if !ctx.panel.memory.disclosure_throttle.admit(ctx.peer) {
         return Err(PageError::RateLimited(ctx.panel.memory.disclosure_throttle.retry_after_s(ctx.peer)));
     }
+
     let repository = ctx.panel.repository(&ctx.view)?;
     let keys = sealing_context(&ctx, &repository);
     let text = CollectionCode::format(ctx.panel.random_bytes());
@@ -196,6 +203,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         .map_err(seal_error)?,
         copy: None,
     };
+
     match submit(&ctx, Command::DisclosureSubmit(Box::new(command))).await? {
         Ok(_) => {}
         Err(refusal) => {
@@ -204,6 +212,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
             return Ok(PageResponse::InvalidForm(Box::new(page)));
         }
     }
+
     let code = Card::new("code", ctx.t("ask-code")).section(Section::Lead(Inline::Code(text).into()));
     let sent = ctx.t_args("ask-sent", &[("address", application.email.into())]);
     Ok(Page::new("", ctx.t("ask-sent-title"))
@@ -284,6 +293,7 @@ pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
             Err(refusal) => Err(refusal.into()),
         };
     }
+
     let Some(copy) = &request.documents.copy else {
         return Ok(page(&ctx, &request, None, None)?.into());
     };
@@ -291,6 +301,8 @@ pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
     let data: DisclosedFields =
         disclosure::open(sealing_context(&ctx, &repository), (&request.code, Paper::Data), copy)
             .map_err(seal_error)?;
+
+    // The data is shown only after the registry has checked the code, because it counts the wrong attempts.
     let code = CollectionCode::hash(ctx.form.get("code"));
     match submit(&ctx, Command::DisclosureCollect(DisclosureCollect { number, code })).await? {
         Ok(RegistryReply::CodeChecked { is_right: true, .. }) => {
@@ -325,6 +337,7 @@ fn page(
         }
         other => ctx.t(&format!("request-{}-text", other.as_str().replace('_', "-"))),
     };
+
     let mut properties = vec![
         Property::new(ctx.t("domain-name"), unicode(&request.name)),
         Property::new(ctx.t("ask-ground"), legal_basis_label(ctx, &request.legal_basis)),
@@ -336,10 +349,12 @@ fn page(
     if let Some(reason) = decision_reason(ctx, request)? {
         properties.push(Property::new(ctx.t("reason"), reason));
     }
+
     let mut page = Page::new("", ctx.t("request-title"))
         .wide()
         .subtitle(subtitle)
         .block(Card::new("request", ctx.t("details")).section(Section::Properties(properties)));
+
     if state == DisclosureState::Unconfirmed {
         let form = Form {
             action: request_path(ctx),
@@ -350,6 +365,7 @@ fn page(
         };
         page = page.block(preview::form_card(form));
     }
+
     if let Some(data) = data {
         let lines = |(claim, lines): &(Claim, Vec<String>)| {
             Property::new(
@@ -360,6 +376,7 @@ fn page(
         let card = Card::new("data", ctx.t("request-data")).hint(ctx.t("request-data-hint"));
         return Ok(page.block(card.section(Section::Properties(data.iter().map(lines).collect()))));
     }
+
     if let Some(until) = request.collectable_until() {
         let code = Field::new("code", ctx.t("request-code"), "").required();
         let hint = ctx.t_args("request-code-hint", &[("time", ctx.texts.date_time(until).into())]);

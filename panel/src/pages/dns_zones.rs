@@ -26,12 +26,14 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
     };
     let card = Card::new(format!("zone-{}", zone.zone), format!(".{}", zone.zone)).header_end(state);
     let Some(serial) = zone.serial else { return card.section(Line::from(ctx.t("dns-unpublished-hint"))) };
+
     let published = zone.published.map(|at| Inline::Muted(ctx.texts.date_time(at.0)));
     let mut properties = vec![
         Property::new(ctx.t("dns-serial"), Line::from(Inline::Code(serial.to_string())).and(published)),
         Property::new(ctx.t("dns-delegations"), format_count(zone.delegations)),
     ];
     properties.extend(zone.concern.clone().map(|concern| Property::new(ctx.t("dns-concern"), concern)));
+
     let mut sections = Vec::new();
     match &zone.dnssec {
         Some(signing) => {
@@ -46,6 +48,7 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
             ));
         }
     }
+
     if !zone.secondaries.is_empty() {
         let titles = ["dns-provider", "dns-serial", "state"].map(|id| Column::new(ctx.t(id)));
         let columns = [Column::key(ctx.t("dns-server"))].into_iter().chain(titles).collect();
@@ -54,6 +57,7 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
             Table::new(format!("{} .{}", ctx.t("dns-servers"), zone.zone), columns).with_rows(rows),
         ));
     }
+
     sections.into_iter().fold(card.section(Section::Properties(properties)), Card::section)
 }
 
@@ -68,6 +72,7 @@ fn signing_properties(ctx: &RequestContext, zone: &str, signing: &SigningView) -
             .signatures_expire
             .map(|at| Property::new(ctx.t("dns-valid-until"), ctx.texts.date_time(at.0))),
     );
+
     for problem in &signing.problems {
         let id = format!("dns-problem-{}", problem.kind.replace('_', "-"));
         let text = ctx
@@ -78,6 +83,7 @@ fn signing_properties(ctx: &RequestContext, zone: &str, signing: &SigningView) -
         let line = if is_outage { Inline::Colored(Severity::Error, text) } else { Inline::Text(text) };
         properties.push(Property::new(ctx.t("dns-problem"), line));
     }
+
     let next = match (signing.next_step.as_str(), signing.retire_after) {
         (_, Some(at)) => {
             Line::from(ctx.t_args("dns-next-retire", &[("time", ctx.texts.date_time(at.0).into())]))
@@ -98,6 +104,7 @@ fn signing_sections(ctx: &RequestContext, zone: &str, signing: &SigningView) -> 
         let records = signing.wanted_ds.iter().map(|ds| Line::from(Inline::Code(format!("{zone}. DS {ds}"))));
         sections.push(Section::Paragraphs(records.collect()));
     }
+
     let row = |key: &ZoneKeyView| -> Vec<Cell> {
         let signs = match (key.signs_keys, key.signs_zone) {
             (_, true) => "dns-signs-zone",
@@ -114,6 +121,7 @@ fn signing_sections(ctx: &RequestContext, zone: &str, signing: &SigningView) -> 
         let algorithm = key.algorithm.to_string();
         vec![tag.into(), key.role.clone().into(), algorithm.into(), ctx.t(signs).into(), in_parent.into()]
     };
+
     if !signing.keys.is_empty() {
         let titles =
             ["dns-key-role", "dns-algorithm", "dns-signs", "dns-in-parent"].map(|id| Column::new(ctx.t(id)));

@@ -140,6 +140,7 @@ pub fn result_cards(ctx: &RequestContext) -> Result<Vec<Card>, PageError> {
         all.retain(|(at, _)| *at != began);
         all.insert(0, (began, report));
     }
+
     let Some((began, last)) = all.first() else { return Ok(Vec::new()) };
     let mut cards = vec![result_card(ctx, *began, last)];
     if all.len() > 1 {
@@ -177,6 +178,7 @@ fn result_card(ctx: &RequestContext, began: Timestamp, report: &Drill) -> Card {
         Property::new(ctx.t("drill-writes"), format_count(report.writes)),
         Property::new(ctx.t("drill-failed-writes"), format_count(report.failed_writes)),
     ];
+
     let columns = vec![Column::key(ctx.t("what")), Column::number(ctx.t("drill-after"))];
     let missing = if report.is_running { "drill-not-yet" } else { "drill-never" };
     let rows = report.milestones.iter().map(|(what, at_ms)| {
@@ -186,6 +188,7 @@ fn result_card(ctx: &RequestContext, began: Timestamp, report: &Drill) -> Card {
         );
         vec![Cell::from(what.as_str()), at.into()]
     });
+
     let mut card = Card::new("drill", title.clone())
         .hint(began)
         .header_end(verdict(ctx, report))

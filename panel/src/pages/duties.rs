@@ -63,11 +63,13 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     sent.sort_by_key(|duty| {
         std::cmp::Reverse(duty.receipt.as_ref().map_or(duty.deadline, |receipt| receipt.at))
     });
+
     let mut page = Page::new("duties", ctx.t("menu-duties")).subtitle(ctx.t("duty-subtitle"));
     let at_risk = open.iter().filter(|duty| duty.at_risk).count();
     if at_risk > 0 {
         page = page.alert(Alert::new(Severity::Error, ctx.t_args("duty-at-risk", &[("n", at_risk.into())])));
     }
+
     let range = |other: u16| {
         let text = ctx.t(&format!("duty-days-{other}"));
         if other == days { Inline::Strong(text) } else { Inline::link(format!("{PATH}?days={other}"), text) }
@@ -75,6 +77,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let ranges = DAYS[1..].iter().fold(Line::from(range(DAYS[0])), |line, other| {
         line.and(Inline::Muted("·".into())).and(range(*other))
     });
+
     Ok(page
         .block(card(&ctx, "open", &open))
         .block(card(&ctx, "past", &sent).header_end(ranges))
@@ -88,6 +91,7 @@ fn card(ctx: &RequestContext, id: &'static str, duties: &[&DutyView]) -> Card {
     if duties.is_empty() {
         return card.section(Line::from(ctx.t(&format!("duty-{id}-none"))));
     }
+
     let columns = vec![
         Column::key(ctx.t("duty-column")),
         Column::new(ctx.t("duty-tld")),
@@ -106,6 +110,7 @@ fn card(ctx: &RequestContext, id: &'static str, duties: &[&DutyView]) -> Card {
             duty.error.clone().map(Line::from).or_else(|| receipt(ctx, duty)).unwrap_or_default().into(),
         ]
     };
+
     card.section(Table::new(title, columns).with_rows(duties.iter().map(row)))
 }
 
@@ -140,6 +145,7 @@ fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
     if all.is_empty() {
         return card.section(Line::from(ctx.t("duty-destinations-none")));
     }
+
     let columns = vec![
         Column::key(ctx.t("duty-destination")),
         Column::new(ctx.t("duty-tld")),
@@ -157,6 +163,7 @@ fn destinations(ctx: &RequestContext, all: &[DestinationView]) -> Card {
             it.recipient_fingerprint.clone().map_or_else(|| Inline::Muted("–".into()), Inline::Code).into(),
         ]
     };
+
     card.section(Table::new(title, columns).with_rows(all.iter().map(row)))
 }
 
@@ -181,6 +188,7 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
     for warning in duty.late_watermark.then(|| ctx.t("duty-late-watermark")).iter().chain(&duty.warnings) {
         page = page.alert(Alert::new(Severity::Warn, warning.clone()));
     }
+
     let report = format!("/reports/{}/{}", duty.tld, duty.period);
     let has_figures = duty.kind.delivery_kind().is_monthly() && ctx.has_permission(Permission::AccountRead);
     let properties: [(&str, Option<Line>); 6] = [
@@ -194,6 +202,7 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
     let properties =
         properties.into_iter().filter_map(|(label, line)| Some(Property::new(ctx.t(label), line?)));
     page = page.block(Card::untitled().section(Section::Properties(properties.collect())));
+
     if !duty.files.is_empty() {
         let columns = vec![
             Column::key(ctx.t("duty-file")),
@@ -210,6 +219,7 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
         let table = Table::new(ctx.t("duty-files"), columns).with_rows(duty.files.iter().map(row));
         page = page.block(Card::new("files", ctx.t("duty-files")).section(table));
     }
+
     if duty.can_resend && ctx.has_permission(Permission::ClusterOperate) {
         let hint =
             ctx.t(if duty.files.is_empty() { "duty-resend-report-hint" } else { "duty-resend-deposit-hint" });

@@ -38,6 +38,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     if let Some(one) = opened.iter().find(|one| ctx.form.get("answer") == provider_answer(one)) {
         return start_provider_check(&ctx, one).await;
     }
+
     let (choice, done) = match ctx.form.get("answer") {
         "confirm" => (RegistrantAnswer::Confirm, "link-confirmed"),
         "deny" => (RegistrantAnswer::Deny, "link-denied"),
@@ -47,6 +48,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     if !opened.iter().any(|one| one.allows(choice)) {
         return Err(PageError::InvalidLink);
     }
+
     for one in opened.iter().filter(|one| one.allows(choice)) {
         match ctx.submit(one.command(choice), Actor::System).await? {
             Ok(_) => {}
@@ -54,10 +56,13 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
             Err(refusal) => return Err(PageError::Refused(refusal)),
         }
     }
+
     let alert = Alert::new(Severity::Ok, ctx.t(done));
     if choice != RegistrantAnswer::Confirm {
         return Ok(Page::new("", ctx.t("link-thanks")).block(alert).into());
     }
+
+    // The remaining claims must be read from a state that includes this confirmation.
     let ctx = RequestContext { view: ctx.panel.services.backend.view(Freshness::Linearizable).await?, ..ctx };
     let opened = open_link(&ctx).await?;
     let page = Page::new("", ctx.t("link-thanks")).block(alert);
@@ -132,11 +137,13 @@ fn related_links(ctx: &RequestContext, opened: &[OpenedLink]) -> Result<Line, Pa
             Ok(link) => Ok(format!("/holder/{link}")),
             Err(error) => Err(PageError::Internal(error.to_string())),
         };
+
         for (number, request) in disclosure::list_objectable(&ctx.view, one.number)? {
             let text =
                 ctx.t_args("link-objection", &[("name", super::domains::unicode(&request.name).into())]);
             line = line.and(Inline::link(page(LinkPurpose::Objection, number.0)?, text));
         }
+
         // whoever has not confirmed the address may not be the registrant
         if is_confirmed(one) {
             line = line.and(Inline::link(page(LinkPurpose::Log, one.number.0)?, ctx.t("link-log")));
@@ -217,12 +224,15 @@ fn with_open_claims(ctx: &RequestContext, opened: &[OpenedLink], page: Page) -> 
             until = until.map_or(deadline, |until| Some(until).min(deadline));
         }
     }
+
     let Some(until) = until.filter(|_| !missing.is_empty()) else {
         return Ok(page.subtitle(ctx.t("link-nothing-else")).subtitle(related_links(ctx, opened)?));
     };
+
     let claims: Vec<_> = missing.iter().map(|claim| ctx.t(&format!("claim-{claim}"))).collect();
     let args = [("claims", claims.join(", ").into()), ("date", ctx.texts.date(until).into())];
     let mut page = page.subtitle(ctx.t_args("link-rest", &args)).subtitle(ctx.t("link-registrar"));
+
     for one in opened.iter().filter(|_| ctx.panel.provider.is_some()) {
         let cases = verification::cases_of(&ctx.view, one.number)?;
         if cases.iter().any(|(_, case)| case.wanted != Claims::only(Claim::Email)) {

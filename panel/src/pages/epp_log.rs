@@ -50,6 +50,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         _ => "refused",
     };
     words.extend((only == "logins").then(|| "command:login".to_owned()));
+
     let query = CommandQuery {
         registrar: chosen.as_ref().map(|(id, _)| id.0),
         words,
@@ -63,6 +64,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return Ok(export(&ctx, &found.records));
     }
+
     let of =
         if handle.is_empty() { String::new() } else { format!("&registrar={}", percent_encode(&handle)) };
     let here = |only: &str, more: &str| format!("/epp?q={}&only={only}{of}{more}", percent_encode(&text));
@@ -78,6 +80,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let nodes = unreachable.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         page = page.block(Alert::new(Severity::Warn, ctx.t_args("epp-silent", &[("nodes", nodes.into())])));
     }
+
     let search = Search {
         action: "/epp".into(),
         swap: "commands",
@@ -95,6 +98,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         );
     }
     page = page.block(Card::untitled().section(Section::FilteredSearch(search, fields)));
+
     let mut card = Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first"));
     card = match found.records.is_empty() {
         true => card.section(Line::from(ctx.t("epp-none"))),
@@ -108,6 +112,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         list.into_iter().for_each(|block| page.blocks.push(block));
         return Ok(page.into());
     };
+
+    // The list is fetched without frames, so the selected command needs a query of its own.
     let one = CommandQuery {
         registrar: ctx.registrar().map(|id| id.0),
         words: vec![id],
@@ -233,6 +239,7 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
         Property::new(ctx.t("server-trid"), Inline::Code(record.svtrid.clone())),
         Property::new(ctx.t("result-code"), record.code.to_string()),
     ];
+
     if !record.address.is_empty() {
         let certificate = match record.certificate.as_str() {
             "" => Inline::Muted(ctx.t("none")),
@@ -241,6 +248,7 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
         properties.push(Property::new(ctx.t("epp-client-address"), Inline::Code(record.address.clone())));
         properties.push(Property::new(ctx.t("certificate"), certificate));
     }
+
     let handle = handle_of(ctx, record);
     if ctx.is_staff() && !handle.is_empty() {
         properties.insert(0, Property::new(ctx.t("registrar"), registrar_link(ctx, &handle)));

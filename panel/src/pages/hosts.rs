@@ -45,6 +45,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text).await;
     }
+
     let from = ctx.query.non_empty("from").and_then(|name| DomainName::parse(&name).ok());
     let found = paged_lists::hosts(&ctx.view, ctx.registrar(), &text, from.as_ref(), ROWS)?;
     let search = Search {
@@ -55,6 +56,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         hint: ctx.t("hosts-filter-hint").into(),
         button: ctx.t("find"),
     };
+
     let columns = vec![
         Column::key(ctx.t("name")).sorted(),
         Column::new(ctx.t("addresses")),
@@ -69,6 +71,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ])
     };
     let rows = found.items.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let mut card = Card::untitled().section(search);
     card = match rows.is_empty() {
         true => card.section(Line::from(ctx.t("hosts-none"))),
@@ -78,6 +81,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let to = format!("/hosts?q={}&from={}", percent_encode(&text), percent_encode(next.as_str()));
         card = card.footer(Inline::link(to, ctx.t_args("next-from", &[("name", next.to_string().into())])));
     }
+
     let to = format!("/hosts?q={}&as=csv", percent_encode(&text));
     let mut page =
         Page::new("hosts", ctx.t("menu-hosts")).button(Button::new(to, ctx.t("export")).icon("down"));
@@ -197,6 +201,7 @@ fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
         ),
         None => (ctx.t("new-host"), "/hosts/new".to_owned()),
     };
+
     let addresses =
         Field::new("addresses", ctx.t("addresses"), input("addresses", known.unwrap_or_default()));
     let mut fields = vec![
@@ -204,6 +209,7 @@ fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
         addresses.kind(FieldKind::TextArea(3)).hint(ctx.t("addresses-hint")),
     ];
     fields.extend(reason_field(ctx));
+
     let form = Form {
         action: to,
         fields,

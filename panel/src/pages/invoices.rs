@@ -83,6 +83,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let before =
         ctx.query.non_empty("from").map(|text| InvoiceNumber::parse(&text).ok_or(PageError::NotFound));
     let is_unpaid = ctx.query.get("kind") == "unpaid";
+
     let unpaid = billing::unpaid_invoices(&ctx.view)?;
     let open: BTreeMap<InvoiceNumber, i64> =
         unpaid.iter().map(|(invoice, open)| (invoice.number, *open)).collect();
@@ -90,6 +91,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         before if is_unpaid => unpaid_page(unpaid, registrar, before),
         before => find_page(&ctx, registrar, is_credit, before)?,
     };
+
     let url = |kind: &str| match &handle {
         Some(handle) => format!("/invoices?kind={kind}&registrar={}", percent_encode(handle)),
         None => format!("/invoices?kind={kind}"),
@@ -109,6 +111,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         page = page.button(Button::new("/seller", ctx.t("billing-seller")).icon("gear"));
         page = page.button(Button::new("/close-month", ctx.t("billing-close")).icon("checks"));
     }
+
     let mut card = Card::untitled();
     card = match invoices.is_empty() {
         true if is_unpaid => card.section(Line::from(ctx.t("billing-all-paid"))),
@@ -148,6 +151,7 @@ fn table(ctx: &RequestContext, invoices: &[Invoice], open: Option<&BTreeMap<Invo
             Column::new(ctx.t("status")),
         ]);
     }
+
     let row = |invoice: &Invoice| {
         let net = invoice.net();
         let tax = invoice.tax_amount();
@@ -174,6 +178,7 @@ fn table(ctx: &RequestContext, invoices: &[Invoice], open: Option<&BTreeMap<Invo
         }
         cells
     };
+
     Table::new(ctx.t("menu-invoices"), columns).with_rows(invoices.iter().map(row))
 }
 
@@ -182,6 +187,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let tenant = ctx.tenant()?;
     let found = billing::invoice(&ctx.view, number)?.filter(|invoice| tenant.covers(invoice.registrar));
     let invoice = found.ok_or(PageError::NotFound)?;
+
     match ctx.query.get("as") {
         "csv" => return Ok(export(&ctx, &invoice)),
         "pdf" => {
@@ -197,6 +203,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         }
         _ => {}
     }
+
     let id = if number.is_credit { "credit-note-title" } else { "invoice-title" };
     let month = account_statement::month_name(&ctx, invoice.month);
     let mut page = Page::new("invoices", ctx.t_args(id, &[("number", number.to_string().into())]))
@@ -206,6 +213,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .button(Button::new(format!("{}?as=csv", path(number)), ctx.t("export")).icon("down"))
         .button(Button::new(format!("{}?as=xml", path(number)), ctx.t("invoice-xml")).icon("down"))
         .button(Button::new(format!("{}?as=pdf", path(number)), ctx.t("billing-pdf")).icon("down").primary());
+
     let open = billing::open_amount(&ctx.view, &invoice)?;
     if !number.is_credit {
         page.subtitle.insert(0, status_label(&ctx, invoice.status(open, ctx.state_time())).into());
@@ -214,6 +222,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page =
             page.subtitle(Line::from(ctx.t("invoice-corrects")).and(Inline::link(path(of), of.to_string())));
     }
+
     let seller = &invoice.seller;
     let buyer = &invoice.buyer;
     let party = |id, title: &str, lines: Vec<String>| {
@@ -227,6 +236,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         "invoice-buyer",
         address_lines(&ctx, &buyer.name, &buyer.address, buyer.vat_id.as_ref()),
     );
+
     let mut list = Card::new("items", ctx.t("invoice-items"))
         .hint(ctx.t_args("invoice-currency", &[("currency", invoice.currency.to_string().into())]))
         .section(items_table(&ctx, &invoice))
@@ -237,6 +247,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         TaxTreatment::Outside => list.section(Line::from(ctx.t("tax-outside"))),
     };
     page = page.block(Block::Columns("even", vec![from.into()], vec![to.into()])).block(list);
+
     if open > 0 {
         let is_late = invoice.status(open, ctx.state_time()) == InvoiceStatus::Overdue;
         let (severity, id) =
@@ -299,6 +310,7 @@ fn items_table(ctx: &RequestContext, invoice: &Invoice) -> Table {
         Column::number(ctx.t("invoice-tax")).tertiary(),
         Column::number(ctx.t("amount")),
     ];
+
     let amount = |units| account_statement::format_amount(invoice.currency, units);
     let row = |(item, number): (&billing::InvoiceItem, &u32)| {
         let tld = if item.tld.is_empty() {
@@ -315,6 +327,7 @@ fn items_table(ctx: &RequestContext, invoice: &Invoice) -> Table {
             amount(item.price * i64::from(*number)).into(),
         ]
     };
+
     Table::new(ctx.t("invoice-items"), columns).with_rows(invoice.items.iter().map(row))
 }
 

@@ -58,6 +58,7 @@ async fn export(
                     Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
                     Outcome::Internal | Outcome::Expired | Outcome::Superseded => ctx.t("failed"),
                 };
+
                 let entry = format!("{index}.{step}");
                 let at = row.at.to_string();
                 let svtrid = row.svtrid.to_string();
@@ -75,6 +76,7 @@ async fn export(
                     return Ok(());
                 }
             }
+
             before = found.next;
             if before.is_none() {
                 return Ok(());
@@ -92,11 +94,14 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text, filter).await;
     }
+
+    // The filter has no index, so the scan runs on a blocking thread.
     let view = ctx.view.clone();
     let registrar = ctx.registrar();
     let found =
         tokio::task::spawn_blocking(move || paged_lists::journal(&view, registrar, before, ROWS, filter));
     let found = found.await.map_err(|refusal| PageError::Internal(refusal.to_string()))??;
+
     let columns = vec![
         Column::new(ctx.t("time")).narrow(),
         Column::key(ctx.t("what")),
@@ -134,6 +139,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ])
     };
     let rows = found.items.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let search = Search {
         action: "/journal".into(),
         swap: "rows",
@@ -151,6 +157,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let to = format!("/journal?q={}&before={index}.{step}", percent_encode(&text));
         card = card.footer(Inline::link(to, ctx.t("older")));
     }
+
     let to = format!("/journal?q={}&as=csv", percent_encode(&text));
     let page = Page::new("journal", ctx.t("menu-journal"))
         .subtitle(ctx.t("journal-lede"))

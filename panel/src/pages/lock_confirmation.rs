@@ -44,6 +44,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let services = &ctx.panel.services;
     let view = services.backend.view(Freshness::Linearizable).await?;
     let (name, request, _) = find(&ctx, &view)?;
+
     let minutes = if let LockChange::Unlock { minutes } = request.change { Some(minutes) } else { None };
     let sponsor = domain::by_name(&view, &name)?
         .map(|found| registrar::by_id(&view, found.sponsor))
@@ -56,6 +57,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("registry-lock-by"), by),
         Property::new(ctx.t("abuse-answer-due"), ctx.texts.date_time(request.until)),
     ];
+
     let proposed = if let LockChange::Contacts(ids) = &request.change { ids.as_slice() } else { &[] };
     for id in proposed {
         let opened =
@@ -67,6 +69,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             format!("{} <{}>", person.name, person.email),
         ));
     }
+
     let form = |word: &'static str| Form {
         id: word,
         action: ctx.url.clone(),

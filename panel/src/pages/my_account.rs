@@ -34,6 +34,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let permissions = permissions.iter().map(|may| roles::permission_label(&ctx, *may));
     let permissions = Card::new("may", ctx.t("you-may"))
         .section(Section::Paragraphs(permissions.map(Into::into).collect()));
+
     let columns = vec![
         Column::key(ctx.t("begun")),
         Column::new(ctx.t("last-used")),
@@ -55,6 +56,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let all = auth::sessions(&ctx.view, &user.name)?;
     let sessions = Table::new(ctx.t("sessions"), columns).with_rows(all.iter().map(row));
+
     let end = Form {
         action: "/me/sessions".into(),
         fields: vec![Field::hidden("all", "yes")],
@@ -68,6 +70,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .section(Section::Properties(properties))
         .section(Section::Form(logout));
     let sessions = Card::new("sessions", ctx.t("sessions")).section(sessions).section(Section::Form(end));
+
     let language = Form {
         action: "/me/language".into(),
         fields: vec![users::language_field(&ctx, &user.language)],
@@ -75,6 +78,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         ..Form::default()
     };
     let language = Card::new("preferences", ctx.t("accounts-preferences")).section(language);
+
     let found = sign_in::load(&ctx.view, &user.name)?;
     let mut page = Page::new("me", user.name.clone());
     if let Some(text) = texts.find(&format!("accounts-saved-{}", ctx.query.get("saved")), &[]) {
@@ -95,6 +99,7 @@ fn security_card(ctx: &RequestContext, user: &User, found: &SignIn) -> Card {
     let left = found.recovery_codes.len();
     let codes = ctx.t_args("accounts-codes-left", &[("n", (left as u64).into())]);
     let codes = if left < FEW_CODES { Inline::warning(codes) } else { Inline::ok(codes) };
+
     let rows: [(&str, Line, &str, &str); 4] = [
         ("password", is_set(user.password.is_some()).into(), "/me/password", "accounts-change"),
         ("accounts-email", users::email_state(ctx, &user.name, found), "/me/email", "accounts-change"),
@@ -109,6 +114,7 @@ fn security_card(ctx: &RequestContext, user: &User, found: &SignIn) -> Card {
     let rows = rows.map(|(label, state, to, action)| {
         vec![Cell::from(ctx.t(label)), state.into(), Inline::button(to, ctx.t(action)).into()]
     });
+
     let title = ctx.t("accounts-security");
     let columns = vec![
         Column::key(title.clone()),
@@ -125,6 +131,7 @@ fn passkeys_card(ctx: &RequestContext, found: &SignIn) -> Card {
     if found.passkeys.is_empty() {
         return card.section(Line::from(ctx.t("accounts-passkeys-text")));
     }
+
     let columns = vec![
         Column::key(ctx.t("accounts-passkey-name")),
         Column::new(ctx.t("privacy-field-created")).secondary(),
@@ -143,6 +150,7 @@ fn passkeys_card(ctx: &RequestContext, found: &SignIn) -> Card {
             .into(),
         ]
     };
+
     card.section(Table::new(title, columns).with_rows(found.passkeys.iter().map(row)))
 }
 

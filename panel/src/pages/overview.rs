@@ -60,11 +60,13 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
     if !ctx.has_permission(Permission::DomainRead) {
         return Ok(Vec::new());
     }
+
     let own = ctx.registrar();
     let all = paged_lists::transfers(&ctx.view, own);
     let to_answer = all
         .filter(|item| !item.as_ref().is_ok_and(|(_, domain)| own.is_some_and(|own| domain.sponsor != own)));
     let to_answer = to_answer.take(LISTED_MAX).collect::<Result<Vec<_>, _>>()?;
+
     let task = |(name, domain): (registry::DomainName, registry::domain::Domain)| {
         let transfer = *domain.pending_transfer()?;
         let readable = domains::unicode(&name);
@@ -102,10 +104,12 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
         }
     }
     tasks.extend(super::billing::balances::tasks(ctx)?);
+
     let now = ctx.texts.date_time(ctx.panel.services.backend.now());
     let mut page = Page::new("overview", ctx.t("menu-overview"))
         .subtitle(now)
         .subtitle(cluster_status::summary(ctx, &health));
+
     let mut stats = Vec::new();
     let weeks = weekly_expiries(ctx).await?;
     if ctx.has_permission(Permission::DomainRead) {
@@ -114,12 +118,14 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
     }
     stats.push(labelled_stat(ctx, "registrars", format_count(registrar::all(&ctx.view)?.len() as u64)));
     stats.push(labelled_stat(ctx, "nodes", format_count(health.members.len() as u64)));
+
     // Billing matters most to users who can't see domains.
     let money = super::billing::balances::overview_blocks(ctx)?;
     if money.is_empty() || ctx.has_permission(Permission::DomainRead) {
         page = page.block(Block::Stats(stats));
     }
     page.blocks.extend(money);
+
     let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
     Ok(with_columns(ctx, page, tasks_card(ctx, tasks), side)?.into())
 }
@@ -169,12 +175,14 @@ fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
     if !ctx.has_permission(Permission::DomainRead) {
         return Ok(page);
     }
+
     let today = daily_usage_counts::day_of(ctx.state_time());
     let days = daily_usage_counts::days(&ctx.view, ctx.registrar(), today, DAYS)?;
     let names: Vec<String> =
         (today - DAYS + 1..=today).map(|day| ctx.texts.date(daily_usage_counts::day_start(day))).collect();
     let short: Vec<String> =
         names.iter().map(|name| name.rsplit_once(' ').map_or("", |(day, _)| day).to_owned()).collect();
+
     let chart = |id: &'static str, columns: &[SeriesSpec]| {
         let series = columns.iter().map(|(class, name, below, of)| Series {
             class,
@@ -194,6 +202,7 @@ fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
         let label = ctx.t_args(&format!("{id}-label"), &[("n", sum.into())]);
         Card::new(id, ctx.t(id)).section(Chart::bars(label, &short, &series, ctx.t("show-numbers"), table))
     };
+
     let registrations = chart(
         "names-a-day",
         &[
@@ -209,12 +218,14 @@ fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
             ("mw", "were-refused", false, |usage| usage.refused),
         ],
     );
+
     Ok(page.block(Block::Columns("even", vec![registrations.into()], vec![commands.into()])))
 }
 
 async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     let id = ctx.registrar().ok_or(PageError::Forbidden)?;
     let own = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
+
     let mut tasks = transfer_tasks(ctx)?;
     let day = |at: Timestamp| ctx.texts.relative_time(ctx.state_time(), at).into();
     for until in own.certificates.iter().filter_map(|certificate| certificate.until) {
@@ -227,6 +238,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
             ));
         }
     }
+
     let messages = ctx.panel.cache.poll_head(&ctx.view, id)?.map_or(0, |waiting| waiting.count);
     if messages > 0 && crate::routes::can_open(ctx, "/messages") {
         let title = ctx.t_args("task-messages", &[("n", messages.into())]);
@@ -237,6 +249,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
         tasks.push((Timestamp::LAST, item));
     }
     tasks.extend(super::billing::balances::tasks(ctx)?);
+
     let mut page = Page::new("overview", own.profile.name.clone())
         .subtitle(ctx.texts.date_time(ctx.panel.services.backend.now()))
         .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(own.handle.clone())));
@@ -247,6 +260,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     if crate::routes::can_open(ctx, "/domains/new") {
         page = page.button(Button::new("/domains/new", ctx.t("register-names")).icon("plus").primary());
     }
+
     let mut stats = Vec::new();
     if ctx.has_permission(Permission::DomainRead) {
         let own_domains = DomainFilter { registrar: Some(own.handle.clone()), ..DomainFilter::default() };
@@ -256,6 +270,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     stats.extend(weeks.map(|weeks| expiring_soon(ctx, &weeks)));
     stats.extend(funds_stats(ctx, id)?);
     stats.push(labelled_stat(ctx, "messages", format_count(messages)));
+
     let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
     Ok(with_columns(ctx, page.block(Block::Stats(stats)), tasks_card(ctx, tasks), side)?.into())
 }

@@ -24,9 +24,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if oldest.is_empty() {
         return Ok(page.block(Alert::new(Severity::Ok, ctx.t("messages-none"))).into());
     }
+
     page = page.subtitle(
         ctx.t_args("messages-waiting", &[("n", waiting.into()), ("shown", format_count(waiting).into())]),
     );
+
     let may = ctx.has_permission(Permission::DomainWrite);
     for (at, (id, message)) in oldest.into_iter().enumerate() {
         let mut card = Card::new(format!("m{}", at + 1), ctx.texts.date_time(message.at))

@@ -51,6 +51,7 @@ pub fn price_card(
     if rows.is_empty() {
         return Ok(None);
     }
+
     let number = |id: &str| Column::number(ctx.t(id));
     let columns = vec![
         Column::key(ctx.t("price-class")),
@@ -60,6 +61,7 @@ pub fn price_card(
         number("price-restore").secondary(),
         Column::new(ctx.t("price-when")).tertiary(),
     ];
+
     let row = |row: &PriceRow| {
         let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
         let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
@@ -76,6 +78,7 @@ pub fn price_card(
             validity(ctx, row).into(),
         ]
     };
+
     let title = format!(".{}", unicode(tld_name));
     let table = Table::new(title.clone(), columns).with_rows(rows.iter().map(row));
     let mut card = Card::new(format!("prices-{tld_name}"), title).hint(ctx.t("prices-hint"));
@@ -97,6 +100,7 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
     let key = |row: &PriceRow| {
         (row.currency, *row.class != *STANDARD, row.class.clone(), row.whom.clone(), row.phase.clone())
     };
+
     let mut shown: Vec<PriceRow> = Vec::new();
     for row in begun.into_iter().rev() {
         let mut end = None;
@@ -109,6 +113,7 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
             }
             end = Some(newer.until);
         }
+
         match end {
             None => shown.push(row.clone()),
             Some(Some(end)) if row.until.is_none_or(|until| until > end) => {
@@ -117,6 +122,7 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
             Some(_) => {}
         }
     }
+
     shown.extend(later.into_iter().cloned());
     shown.sort_by_key(|row| (key(row), row.from.filter(|from| *from > now)));
     shown
@@ -129,6 +135,7 @@ fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>
             |buyer| promotion.whom.is_empty() || promotion.whom.iter().any(|whom| applies_to(buyer, whom));
         promotion.until > ctx.state_time() && buyer.is_none_or(includes)
     };
+
     let row = |promotion: &Promotion| {
         let name = Line::from(Inline::Strong(promotion.name.to_string()));
         let visible = promotion.whom.iter().filter(|whom| buyer.is_none_or(|buyer| applies_to(buyer, whom)));
@@ -151,6 +158,7 @@ fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>
             ctx.t_args("from-until", &days).into(),
         ]
     };
+
     let rows: Vec<_> = policy.promotion.iter().filter(is_open).map(row).collect();
     let mut columns = vec![Column::key(ctx.t("promotion"))];
     columns.extend(["price-of", "promotion-on", "price-when"].map(|id| Column::new(ctx.t(id))));

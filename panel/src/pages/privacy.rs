@@ -134,10 +134,12 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
     if records.is_empty() {
         return page.block(Alert::new(Severity::Info, ctx.t("privacy-nothing")));
     }
+
     let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count() as u64;
     page = page.subtitle(
         ctx.t_args("privacy-found", &[("n", (records.len() as u64).into()), ("erasable", erasable.into())]),
     );
+
     let hidden = || -> Vec<_> {
         ["emails", "contacts", "reason"].map(|name| Field::hidden(name, ctx.form.get(name))).into()
     };
@@ -151,6 +153,7 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
         let erase = form("/privacy/erase", hidden(), ctx.t("privacy-erase"));
         actions = actions.section(Form { destructive: true, hint: ctx.t("privacy-erase-hint"), ..erase });
     }
+
     page = page.block(actions);
     records.iter().enumerate().fold(page, |page, (at, record)| page.block(record_card(ctx, at, record)))
 }
@@ -202,6 +205,7 @@ pub async fn registrant(ctx: RequestContext) -> PageResult {
         let Some(on) = Timestamp::parse(ctx.form.get("on")) else {
             return Ok(PageResponse::form_error(start_page(&ctx)?, ctx.t("date-unreadable")));
         };
+
         let name = ctx.form.get("name");
         let request = ShowRegistrantHistory {
             name: name.into(),
@@ -212,6 +216,7 @@ pub async fn registrant(ctx: RequestContext) -> PageResult {
             Ok(all) => all,
             Err(error) => return form_error(&ctx, error),
         };
+
         let title =
             ctx.t_args("privacy-history-of", &[("name", name.into()), ("date", ctx.texts.date(on).into())]);
         let mut page = Page::new("privacy", title)
@@ -226,6 +231,7 @@ pub async fn registrant(ctx: RequestContext) -> PageResult {
             .fold(page, |page, (at, one)| page.block(holding_card(&ctx, at, one)))
             .into())
     };
+
     stepped_up(&ctx, "/privacy", work).await
 }
 

@@ -125,9 +125,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "json" {
         return json_response(&ctx, &tld_name, &versions, &years);
     }
+
     let requested = ctx.query.non_empty("from");
     let chosen = requested.and_then(|from| versions.iter().find(|version| version.from == from));
     let Some(version) = chosen.or(versions.first()) else { return Err(PageError::NotFound) };
+
     let title = ctx.t_args("policy-title", &[("zone", unicode(&tld_name).into())]);
     let day = |at| ctx.texts.date(at);
     let since = match version.dates {
@@ -141,6 +143,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .wide()
         .subtitle(since)
         .button(Button::new(format!("{path}?as=json"), ctx.t("policy-json")).icon("down"));
+
     for card in [
         public_fields_card(&ctx, &version.policy),
         verification_card(&ctx, &version.policy),
@@ -154,6 +157,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     for year in verification_years(&ctx, &tld_name)? {
         page = page.block(cases_card(&ctx, &year));
     }
+
     if versions.len() > 1 {
         let columns = vec![Column::key(ctx.t("policy-from")), Column::new(ctx.t("policy-until"))];
         let row = |version: &PolicyVersion| {
@@ -185,6 +189,7 @@ fn verification_card(ctx: &RequestContext, policy: &PublishedPolicy) -> Card {
     let Some(rules) = &policy.verification else {
         return card.section(Line::from(ctx.t("policy-verify-none")));
     };
+
     let columns = vec![
         Column::key(ctx.t("policy-level")),
         Column::new(ctx.t("policy-want")),
@@ -197,6 +202,7 @@ fn verification_card(ctx: &RequestContext, policy: &PublishedPolicy) -> Card {
             ctx.t(&format!("meanwhile-{}", level.names)).into(),
         ]
     };
+
     let asked_on = rules.asked_on.iter().map(|word| ctx.t(&format!("asked-on-{word}")));
     let kinds = rules.facts.iter().map(|word| ctx.t(&format!("fact-{}", word.replace('_', "-"))));
     let days = |n: u16| ctx.t_args("days", &[("n", i64::from(n).into())]);
@@ -212,6 +218,7 @@ fn verification_card(ctx: &RequestContext, policy: &PublishedPolicy) -> Card {
     if policy.needs_phone {
         properties.push(Property::new(ctx.t("phone"), ctx.t("policy-phone")));
     }
+
     let table = Table::new(ctx.t("policy-verification"), columns).with_rows(rules.levels.iter().map(row));
     card.section(table).section(Section::Properties(properties))
 }
@@ -222,6 +229,7 @@ fn legal_bases_card(ctx: &RequestContext, policy: &PublishedPolicy) -> Card {
     if policy.disclosure.is_empty() {
         return card.section(Line::from(ctx.t("policy-disclosure-none")));
     }
+
     let columns = vec![
         Column::key(ctx.t("desk-who")),
         Column::new(ctx.t("ask-ground")),
@@ -238,6 +246,7 @@ fn legal_bases_card(ctx: &RequestContext, policy: &PublishedPolicy) -> Card {
             ctx.t(&format!("tell-{}", row.tell.as_str())).into(),
         ]
     };
+
     let table = Table::new(title, columns).with_rows(policy.disclosure.iter().map(row));
     card.section(table)
         .section(Line::from(ctx.t("policy-clock")))
@@ -263,6 +272,7 @@ fn year_card(ctx: &RequestContext, year: u32, stats: &DisclosureStats) -> Card {
             suppress_small(ctx, *number).into(),
         ]
     };
+
     let mut properties = vec![Property::new(ctx.t("policy-late"), suppress_small(ctx, stats.late))];
     properties
         .extend(stats.median_hours.map(|hours| Property::new(ctx.t("policy-median"), format_count(hours))));

@@ -29,6 +29,7 @@ fn form_page(ctx: &RequestContext, invalid: &str) -> Page {
     } else {
         ctx.t_args(&format!("contact-form-{invalid}-invalid"), &limit)
     };
+
     let domain = ctx.form.non_empty("domain").unwrap_or_else(|| ctx.query.get("domain").to_owned());
     let field =
         |name: &'static str, label: &str| Field::new(name, ctx.t(label), ctx.form.get(name)).required();
@@ -43,6 +44,7 @@ fn form_page(ctx: &RequestContext, invalid: &str) -> Page {
             .kind(FieldKind::TextArea(8))
             .hint(ctx.t_args("contact-form-text-hint", &limit)),
     ];
+
     let form = Form {
         action: "/message".into(),
         fields: fields.into_iter().map(|field| field.error_if_named(invalid, &error)).collect(),
@@ -63,6 +65,7 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     if !view::domain(&ctx.view, &ctx.panel.cache, &name)?.is_some_and(|domain| domain.has_contact_form) {
         return invalid("domain");
     }
+
     let message = Message {
         sender: ctx.form.get("sender").into(),
         email: ctx.form.get("email").into(),
@@ -71,16 +74,20 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     if let Some(field) = message.invalid_field() {
         return invalid(field);
     }
+
+    // Only valid messages count towards the limit, so correcting the form costs nothing.
     let throttle = &ctx.panel.memory.message_throttle;
     if !throttle.admit(ctx.peer) {
         return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
     }
+
     let repository = ctx.panel.repository(&ctx.view)?;
     let random = (u64::from_be_bytes(ctx.panel.random_bytes()), ctx.panel.random_bytes());
     let command = message.seal(sealing_context(&ctx, &repository), &name, random).map_err(seal_error)?;
     if submit(&ctx, Command::RegistrantMessage(Box::new(command))).await?.is_err() {
         return invalid("domain");
     }
+
     let sent = ctx.t_args("contact-form-sent", &[("name", unicode(&name).into())]);
     Ok(Page::new("", ctx.t("contact-form-sent-title")).wide().subtitle(sent).into())
 }

@@ -37,6 +37,7 @@ pub async fn blocks(
     } else {
         names
     });
+
     if ctx.has_permission(Permission::AccountRead) {
         let to = if ctx.is_staff() { format!("/registrars/{handle}/account") } else { "/account".to_owned() };
         for (currency, account) in paged_lists::accounts(&ctx.view, id)? {
@@ -47,14 +48,17 @@ pub async fn blocks(
             stats.push(Stat { unit: currency.to_string(), ..stat });
         }
     }
+
     if !ctx.has_permission(Permission::EppRead) {
         return Ok((vec![Block::Stats(stats)], None));
     }
+
     let ((sessions, unreachable), alert) =
         tokio::join!(ctx.panel.services.control.epp_sessions(id), login_alert(ctx, id, &registrar.handle));
     let open = format_count(sessions.iter().map(|some| u64::from(some.count)).sum());
     let limit = ctx.t_args("support-sessions-limit", &[("n", i64::from(registrar.sessions_max).into())]);
     stats.push(Stat::new(ctx.t("epp-sessions"), open, limit).link("#sessions"));
+
     let days =
         daily_usage_counts::days(&ctx.view, Some(id), daily_usage_counts::day_of(ctx.state_time()), 7)?;
     let (refused, all) =
@@ -64,6 +68,7 @@ pub async fn blocks(
         Stat::new(ctx.t("support-refused"), format_count(refused), text)
             .link(format!("/epp?registrar={handle}")),
     );
+
     let blocks = alert.map(Block::Alert).into_iter().chain([Block::Stats(stats)]).collect();
     Ok((blocks, Some(sessions_card(ctx, &handle, &sessions, &unreachable))))
 }
@@ -73,6 +78,7 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
     if !ctx.has_permission(Permission::EppRead) {
         return None;
     }
+
     let query = CommandQuery {
         registrar: Some(id.0),
         words: vec!["command:login".into()],
@@ -85,6 +91,7 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
     if !last.is_refused() || now.0 - last.at > RECENT_MS {
         return None;
     }
+
     let args = [
         ("when", ctx.texts.relative_time(now, Timestamp(last.at)).into()),
         ("address", last.address.as_str().into()),
@@ -107,6 +114,7 @@ fn sessions_card(ctx: &RequestContext, handle: &str, sessions: &[EppSessions], u
     if sessions.is_empty() {
         return card.section(Line::from(Inline::Muted(ctx.t("support-sessions-none"))));
     }
+
     let columns = vec![
         Column::key(ctx.t("epp-client-address")),
         Column::new(ctx.t("node")).secondary(),

@@ -36,6 +36,7 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
     let address = profile.address.as_ref();
     let street = address.map(|address| address.street.join("\n"));
     let part = |of: fn(&PostalAddress) -> Option<String>| address.and_then(of);
+
     let data = vec![
         input(ctx, "name", "full-name", Some(&profile.name)).required(),
         text("iana", "iana-id", &iana),
@@ -53,6 +54,7 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         input(ctx, "sessions", "epp-sessions", Some(&registrar.sessions_max.to_string())),
         reason_field(ctx, "data"),
     ];
+
     let form = |word: &str, fields| {
         let action = format!("{to}/{word}");
         let button = ctx.t("see-the-plan");
@@ -63,6 +65,7 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         text("group", "price-group-name", &registrar.billing.group).hint(ctx.t("price-group-hint")),
         reason_field(ctx, "billing"),
     ];
+
     let mut page = Page::new(
         "registrars",
         ctx.t_args("registrar-edit-title", &[("name", profile.name.as_str().into())]),
@@ -128,6 +131,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
             return Ok(PageResponse::form_error(page(&ctx, &registrar), error));
         }
     };
+
     let address = form.non_empty("city").map(|city| PostalAddress {
         street: form.lines("street"),
         city,
@@ -149,6 +153,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
         sessions_max: sessions.filter(|max| *max != registrar.sessions_max),
         ..UpdateRegistrar::default()
     };
+
     propose(&ctx, update, &registrar).await
 }
 

@@ -74,12 +74,14 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
             .breadcrumb("/registrars", ctx.t("menu-registrars"))
             .breadcrumb(registrars::path(&registrar.handle), registrar.profile.name.as_str());
     }
+
     let cards =
         connection_card(ctx, registrar).await.into_iter().chain([registrars::access_card(ctx, registrar)]);
     let left: Vec<Block> = cards.map(Block::Card).collect();
     if !ctx.has_permission(Permission::RegistrarAccess) {
         return left.into_iter().fold(page, Page::block);
     }
+
     let with_reason = |id: &'static str, mut fields: Vec<Field>| {
         let reason = || Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).in_form(id).required();
         fields.extend(ctx.is_staff().then(reason));
@@ -90,19 +92,23 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         let fields = with_reason(button, fields);
         Section::Form(Form { action, fields, button: ctx.t(button), ..Form::default() })
     };
+
     let pem = Field::new("certificate", ctx.t("certificate-pem"), ctx.form.get("certificate"));
     let add = form(
         vec![pem.kind(FieldKind::TextArea(5)).hint(ctx.t("certificate-hint")).required()],
         "certificate-add",
     );
+
     let networks = registrar.allow_from.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
     let networks = if ctx.form.has("networks") { ctx.form.get("networks").to_owned() } else { networks };
     let networks = Field::new("networks", ctx.t("allowed-from"), networks).kind(FieldKind::TextArea(4));
     let allow = form(vec![networks.hint(ctx.t("allowed-from-hint"))], "networks-save");
+
     let mut right: Vec<Block> = vec![
         Card::new("add", ctx.t("certificate-next")).section(add).into(),
         Card::new("from", ctx.t("allowed-from")).section(allow).into(),
     ];
+
     if registrar.certificates.len() > 1 {
         let choice = registrar.certificates.iter().map(|c| {
             let hex = registry::types::ds_and_dnskey::hex(&c.fingerprint);
@@ -116,6 +122,7 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
                 .into(),
         );
     }
+
     let password = Form {
         action: match ctx.is_staff() {
             true => format!("{}/password", registrars::path(&registrar.handle)),
@@ -152,6 +159,7 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
         let parse = |text: String| text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
         let new = ctx.form.words("networks").into_iter().map(parse).collect::<Result<Vec<_>, _>>();
         let new = new.map_err(|_| ctx.t("network-unreadable"))?;
+
         let old = &registrar.allow_from;
         let without = |all: &[IpNet], others: &[IpNet]| -> Vec<String> {
             all.iter().filter(|network| !others.contains(network)).map(ToString::to_string).collect()
@@ -161,6 +169,7 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
             (update.allow_from, update.disallow_from) = (without(&new, old), without(old, &new));
         }
     }
+
     Ok(update)
 }
 

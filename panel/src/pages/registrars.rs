@@ -47,6 +47,7 @@ fn status(ctx: &RequestContext, registrar: &Registrar) -> Inline {
 pub async fn list(ctx: RequestContext) -> PageResult {
     let mut all = registrar::all(&ctx.view)?;
     all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
+
     let sees_money = ctx.has_permission(Permission::AccountRead);
     let mut columns = vec![
         Column::key(ctx.t("registrar")),
@@ -57,6 +58,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("with-us-since")).tertiary(),
     ];
     columns.extend(sees_money.then(|| Column::number(ctx.t("balance")).secondary()));
+
     let row = |(id, registrar): &(RegistrarId, Registrar)| {
         let waiting = ctx.panel.cache.poll_head(&ctx.view, *id)?.map_or(0, |waiting| waiting.count);
         let domains = registry::audit::daily_usage_counts::domain_count(&ctx.view, Some(id.0))?;
@@ -75,6 +77,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Ok::<_, PageError>(cells)
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let title = ctx.t("menu-registrars");
     let mut page = Page::new("registrars", title.clone());
     if crate::routes::can_open(&ctx, "/registrars/new") {
@@ -87,6 +90,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
     let tenant = ctx.tenant()?;
     let (id, registrar) = found.filter(|(id, _)| tenant.covers(*id)).ok_or(PageError::NotFound)?;
+
     let texts = ctx.texts;
     let since = texts.t_args("with-us-since-date", &[("date", texts.date(registrar.created).into())]);
     let mut page = Page::new("registrars", registrar.profile.name.clone())
@@ -108,6 +112,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let note = if ctx.is_staff() { suspension.note.as_str() } else { "" };
         page = page.block(Alert::new(Severity::Error, Line::from(Inline::Strong(since)).and(note)));
     }
+
     let (activity, sessions) = super::registrar_activity::blocks(&ctx, id, &registrar).await?;
     page.blocks.extend(activity);
     let history_page = history(&ctx.view, ObjectKind::Registrar, &registrar.handle, None, 8)?;
@@ -115,6 +120,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries));
     let cards = [Some(access_card(&ctx, &registrar)), sessions, Some(profile_card(&ctx, &registrar.profile))];
     let mut left: Vec<Block> = cards.into_iter().flatten().chain([history_page]).map(Block::Card).collect();
+
     let mut right = Vec::new();
     if ctx.has_permission(Permission::UserRead) {
         right.push(super::users::registrar_card(&ctx, id, &registrar.handle)?.into());
@@ -129,6 +135,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let text = ctx.t("registrar-delete-text");
         right.push(delete_card(&ctx, &path(&registrar.handle), title, text).into());
     }
+
     Ok(page.block(Block::Columns("aside", left, right)).into())
 }
 
@@ -168,10 +175,12 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
         vec![Cell::from(Inline::Code(format!("{short}…"))), ends.into()]
     };
     let table = Table::new(ctx.t("certificates"), columns).with_rows(registrar.certificates.iter().map(row));
+
     let networks: Line = match registrar.allow_from.is_empty() {
         true => Inline::Muted(ctx.t("from-anywhere")).into(),
         false => Inline::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into(),
     };
+
     let mut card = Card::new("access", ctx.t("menu-access"));
     let to = super::registrar_epp_access::path(ctx, registrar);
     if !ctx.url.starts_with(&to) && ctx.has_permission(Permission::RegistrarAccess) {

@@ -60,6 +60,7 @@ pub async fn summary(ctx: &RequestContext, name: &DomainName) -> Result<Line, Pa
 pub async fn list(ctx: RequestContext) -> PageResult {
     let all =
         ListRegistryLocks { after: ctx.query.non_empty("after") }.run(&ctx.operation_context()?).await?;
+
     let columns = vec![
         Column::key(ctx.t("abuse-domain")),
         Column::new(ctx.t("abuse-registrar")).tertiary(),
@@ -74,6 +75,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             lock.request.as_ref().map(|request| change_text(&ctx, &request.change, request.minutes)).into(),
         ]
     };
+
     let mut card = match all.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("registry-lock-none"))),
         false => {
@@ -96,9 +98,12 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
     let NameLocation::Registrable { tld, .. } = tld::locate(&ctx.view, &name)? else {
         return Err(PageError::NotFound);
     };
+
+    // Another registrar's domain is reported as missing, not as forbidden.
     if !ctx.tenant()?.covers(found.sponsor) {
         return Err(PageError::NotFound);
     }
+
     let lock = find(ctx, &name).await?;
     let fee = registry_lock::yearly_fee(&ctx.view, &tld.policy, found.sponsor)?;
     let fee = fee.map_or_else(|| ctx.t("registry-lock-free"), |fee| group_digits(&fee.to_string()));
@@ -114,6 +119,7 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
         );
     }
     let facts = Card::new("lock", ctx.t("abuse-details")).section(Section::Properties(properties));
+
     let mut page = Page::new("locks", ctx.t("registry-lock"))
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .breadcrumb(domains::path(name.as_str()), domains::unicode(&name))
@@ -126,6 +132,7 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
         ];
         page = page.block(Alert::new(Severity::Info, ctx.t_args("registry-lock-waits", &args)));
     }
+
     let offered = offered(ctx, lock.as_ref());
     if offered.is_empty() {
         return Ok((name, page.block(facts)));
@@ -166,6 +173,7 @@ fn action_card(ctx: &RequestContext, name: &DomainName, word: &'static str) -> C
         "override" => Some(field("reason", ctx.form.get("reason"))),
         _ => None,
     });
+
     let button = ctx.t(&format!("registry-lock-do-{word}"));
     let hint = ctx.t(&format!("registry-lock-about-{word}"));
     let is_primary = matches!(word, "request" | "unlock");
@@ -190,6 +198,7 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     let language = Some(ctx.texts.tag().to_owned());
     let word = ctx.form.get("do");
     let shown = view::unicode_name(&name).into_owned();
+
     let prepared = match word {
         "cancel" => return preview::execute(&ctx, CancelLockRequest { name }, &to, form).await,
         "relock" => return preview::execute(&ctx, RelockDomain { name }, &to, form).await,
@@ -205,6 +214,7 @@ pub async fn act(ctx: RequestContext) -> PageResult {
         },
         _ => return Err(PageError::NotFound),
     };
+
     let button = ctx.t(&format!("registry-lock-do-{word}"));
     let dialog = Dialog::new(format!("{button}: {shown}"), button, to);
     let about =

@@ -43,6 +43,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::new(ctx.t("state")),
         Column::new(ctx.t("since-when")).tertiary(),
     ];
+
     let row = |(name, account): (String, RequesterAccount)| {
         let state = match account.closed {
             Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("requester-closed")),
@@ -57,12 +58,14 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             ctx.texts.date(account.closed.unwrap_or(account.opened)).into(),
         ]
     };
+
     let table = Table::new(ctx.t("requesters"), columns)
         .with_rows(disclosure::list_accounts(&ctx.view)?.into_iter().map(row));
     let card = match table.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("requesters-none"))),
         false => Card::untitled().section(table),
     };
+
     let mut page = page(&ctx, ctx.t("requesters")).subtitle(ctx.t("requesters-lede")).block(card);
     if may_change {
         page = page.button(Button::new(NEW_PATH, ctx.t("requester-new")).icon("plus").primary());

@@ -26,6 +26,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
             Column::new(ctx.t("since-when")).tertiary(),
         ]
     };
+
     let mut table = Table::new(ctx.t("menu-reserved"), columns());
     let mut truncation_notices = Vec::new();
     for (tld_name, tld) in &tlds {
@@ -44,6 +45,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
                 ));
                 break;
             }
+
             let (label, LabelEntry { kind, since, note, .. }) = row?;
             let kind = kind
                 .map_or("class", |kind| if kind == ReservationType::Token { "token" } else { kind.as_str() });
@@ -56,6 +58,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
             ]);
         }
     }
+
     let mut card = truncation_notices.into_iter().map(Line::from).fold(Card::untitled(), Card::section);
     card =
         if table.is_empty() { card.section(Line::from(ctx.t("reserved-none"))) } else { card.section(table) };
@@ -63,6 +66,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if !ctx.has_permission(Permission::RulesDraft) {
         return Ok(page.block(card));
     }
+
     let choice =
         |all: &[&str]| all.iter().map(|word| ((*word).to_owned(), ctx.t(&format!("mark-{word}")))).collect();
     let form = Form {

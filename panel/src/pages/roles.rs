@@ -66,6 +66,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ])
     };
     let rows = auth::roles(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let title = ctx.t("roles");
     let mut page = Page::new("people", title.clone())
         .breadcrumb("/people", ctx.t("menu-people"))
@@ -95,6 +96,7 @@ fn form(ctx: &RequestContext, role: Option<(&str, Role)>) -> Result<Form, PageEr
                 .kind(FieldKind::Select(audience.into())),
         );
     }
+
     let is_applicable = |permission: &&Permission| {
         role.is_none_or(|(_, role)| role.is_staff()) || permission.is_for_registrars()
     };
@@ -105,6 +107,7 @@ fn form(ctx: &RequestContext, role: Option<(&str, Role)>) -> Result<Form, PageEr
             .map(|permission| checkbox(ctx, *permission, has.contains(permission))),
     );
     fields.push(Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required());
+
     Ok(Form {
         action: role.map_or_else(|| "/roles/new".into(), |(name, _)| path(name)),
         fields,

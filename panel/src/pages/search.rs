@@ -34,6 +34,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if let Some(to) = find_exact(&ctx, text)? {
         return Ok(PageResponse::Redirect(to));
     }
+
     let (links, only) = find_by_prefix(&ctx, text)?;
     let people = search_people::card(&ctx, text).await?;
     if let Some(to) = only.filter(|_| people.is_none()) {
@@ -43,6 +44,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
         return Ok(PageResponse::Redirect(to));
     }
+
     let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
     if is_empty {
         let mut line = Line::from(ctx.t("search-nothing"));
@@ -58,6 +60,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         }
         page = page.block(Alert::new(Severity::Info, line));
     }
+
     page.blocks.extend(people.map(Block::Card));
     if !links.is_empty() {
         page = page.block(Card::new("hits", ctx.t("search-hits")).section(Section::Paragraphs(links)));
@@ -122,18 +125,21 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
             return Ok(Some(domains::path(above.as_str())));
         }
     }
+
     if ctx.has_permission(Permission::ContactRead)
         && let Some((_, contact)) = contact::find_effective(&ctx.view, text)?
         && tenant.covers(contact.sponsor)
     {
         return Ok(Some(format!("/contacts/{}", contact.handle)));
     }
+
     if ctx.has_permission(Permission::RegistrarRead)
         && let Some((id, registrar)) = registrar::by_handle(&ctx.view, text)?
         && tenant.covers(id)
     {
         return Ok(Some(format!("/registrars/{}", registrar.handle)));
     }
+
     if ctx.has_permission(Permission::AccountRead)
         && let Some(number) = InvoiceNumber::parse(text)
             .or_else(|| billing::PaymentReference::find_all(text).first()?.invoice())
@@ -141,12 +147,14 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
     {
         return Ok(Some(invoices::path(number)));
     }
+
     if ctx.has_permission(Permission::UserRead)
         && let Some(user) = auth::user_by_name(&ctx.view, text)?
         && (ctx.is_staff() || user.registrar == ctx.registrar())
     {
         return Ok(Some(format!("/people/{}", user.name)));
     }
+
     Ok(None)
 }
 
@@ -160,6 +168,7 @@ fn find_staff_items(
     if text.is_empty() || !ctx.is_staff() {
         return Ok(found);
     }
+
     let has = |words: &str| words.to_lowercase().contains(&text);
     if crate::routes::can_open(ctx, "/approvals") {
         let all = approval::newest(&ctx.view, None, APPROVALS_SCANNED)?;
@@ -169,12 +178,14 @@ fn find_staff_items(
                 .map(|(number, a)| (format!("/approvals/{number}"), approvals::title(ctx, a), "approval")),
         );
     }
+
     if crate::routes::can_open(ctx, "/drafts") {
         let all = tld::drafts(&ctx.view)?.into_iter().filter(|(_, draft)| has(&draft.title));
         found.extend(
             all.take(HITS_MAX).map(|(number, draft)| (format!("/drafts/{number}"), draft.title, "draft")),
         );
     }
+
     if ctx.has_permission(Permission::RegistrarRead) {
         let address = text.parse::<IpAddr>().ok();
         let is_match = |registrar: &registrar::Registrar| {
@@ -192,6 +203,7 @@ fn find_staff_items(
                 .map(|(_, r)| (format!("/registrars/{}", r.handle), r.profile.name, "registrar")),
         );
     }
+
     Ok(found)
 }
 
@@ -216,12 +228,14 @@ fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option
             hosts.items.iter().map(|host| (format!("/hosts/{}", host.name), host.name.to_string(), "host")),
         );
     }
+
     if ctx.has_permission(Permission::ContactRead) && !text.is_empty() {
         let contacts = paged_lists::contacts(&ctx.view, own, text, None, HITS_MAX)?;
         let contacts = contacts.items.into_iter();
         found.extend(contacts.map(|one| (format!("/contacts/{}", one.handle), one.handle, "contact")));
     }
     found.extend(find_staff_items(ctx, text)?);
+
     let only = (found.len() == 1).then(|| found[0].0.clone());
     let line = |(to, name, kind): (String, String, &str)| {
         Line::from(Inline::object_link(to, name)).and(Inline::Muted(ctx.t(&format!("kind-{kind}"))))

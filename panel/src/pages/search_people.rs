@@ -56,9 +56,11 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
             Err(error) => return Err(error.into()),
         }
     }
+
     if found.is_empty() {
         return Ok(None);
     }
+
     let columns = vec![
         Column::key(ctx.t("handle")),
         Column::new(ctx.t(if ctx.is_staff() { "registrar" } else { "full-name" })),
@@ -73,6 +75,7 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
             domains.into(),
         ]);
     }
+
     let notes = [
         is_partial.then(|| ctx.t("search-people-more")),
         ctx.is_staff().then(|| ctx.t("search-people-audited")),

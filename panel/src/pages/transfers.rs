@@ -87,6 +87,7 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
         Ok::<_, PageError>((found, next))
     });
     let (found, next) = search.await.map_err(|error| PageError::Internal(error.to_string()))??;
+
     let columns = vec![
         Column::key(ctx.t("name")),
         Column::new(ctx.t("from")).secondary(),
@@ -110,6 +111,7 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
             ctx.texts.date_time(transfer.action).into(),
         ]
     };
+
     let mut card = match found.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("transfer-past-none"))),
         false => Card::untitled()
@@ -146,11 +148,13 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
         ])
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let mut card = Card::new("waiting", ctx.t("transfers-waiting")).hint(ctx.t("transfers-hint"));
     card = match rows.is_empty() {
         true => card.section(Line::from(ctx.t("transfers-none"))),
         false => card.section(Table::new(ctx.t("transfers-waiting"), columns).with_rows(rows)),
     };
+
     let mut page = frame(ctx, false);
     if let Some(refusal) = refusal {
         page = page.block(preview::refusal_alert(ctx, refusal));
@@ -158,6 +162,7 @@ fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageErr
     if ctx.registrar().is_none() || !ctx.has_permission(Permission::DomainWrite) {
         return Ok(page.block(card));
     }
+
     let form = Form {
         action: "/transfers".into(),
         fields: vec![

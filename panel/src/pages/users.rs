@@ -62,6 +62,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
     let rows =
         auth::users_of_tenant(&ctx.view, ctx.registrar())?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let title = ctx.t("menu-people");
     let mut page = Page::new("people", title.clone()).subtitle(ctx.t("people-lede"));
     if crate::routes::can_open(&ctx, "/roles") {
@@ -153,6 +154,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("privacy-field-created"), ctx.texts.date_time(user.created)),
     ];
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
+
     let history_page = history(&ctx.view, ObjectKind::User, &user.name, None, 10)?;
     let mut left: Vec<Block> =
         invitation_card(&ctx, &user.name).await?.map(Block::Card).into_iter().collect();
@@ -160,6 +162,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     left.push(
         Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries)).into(),
     );
+
     let is_managed = ctx.has_permission(Permission::UserManage) && user.removed.is_none();
     let right = if is_managed { forms(&ctx, &user, &found)? } else { Vec::new() };
     let page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));
@@ -174,12 +177,14 @@ async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card
     if !ctx.has_permission(Permission::UserManage) {
         return Ok(None);
     }
+
     let card = Card::new("invitation", ctx.t("accounts-invitation"));
     let Some(secret_path) = invitation.path else {
         return Ok(Some(
             card.section(Line::from(ctx.t_args("accounts-invitation-only-mailed", &[("name", name.into())]))),
         ));
     };
+
     let text =
         if invitation.is_mailed { "accounts-invitation-mailed" } else { "accounts-invitation-pass-on" };
     let link = match ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now()) {
@@ -189,6 +194,7 @@ async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card
         }
         false => Inline::button(format!("{}/invitation", path(name)), ctx.t("accounts-show-link")),
     };
+
     let expiry =
         ctx.t_args("accounts-link-expires", &[("date", ctx.texts.date_time(invitation.until.0).into())]);
     let lines = vec![ctx.t_args(text, &[("name", name.into())]).into(), link.into()];
@@ -208,9 +214,11 @@ fn forms(ctx: &RequestContext, user: &User, found: &SignIn) -> Result<Vec<Block>
         destructive: word == "remove",
         ..Form::default()
     };
+
     let role = Field::new("role", ctx.t("role"), auth::role_name(&ctx.view, user.role)?);
     let role = role.kind(roles::options(ctx, user.registrar.is_none())?);
     let mut cards = vec![Card::new("role", ctx.t("role")).section(form("role", Some(role), "person-role"))];
+
     let is_other = ctx.current_user()?.user.name != user.name;
     let is_invited = found.link(UserLinkKind::Invitation).is_some();
     if is_other {
@@ -225,12 +233,14 @@ fn forms(ctx: &RequestContext, user: &User, found: &SignIn) -> Result<Vec<Block>
                 .section(form("secrets", email, title)),
         );
     }
+
     if is_other && ctx.is_staff() && !is_invited {
         let email = Field::new("email", ctx.t("accounts-email"), "").kind(FieldKind::Input("email"));
         let form =
             form("email", Some(email.hint(ctx.t("accounts-email-change-hint"))), "accounts-change-email");
         cards.push(Card::new("email", ctx.t("accounts-change-email")).section(form));
     }
+
     cards.push(Card::new("remove", ctx.t("person-remove")).section(form("remove", None, "person-remove")));
     Ok(cards.into_iter().map(Block::Card).collect())
 }
@@ -264,6 +274,7 @@ fn new_page(ctx: &RequestContext, employer: Option<&str>) -> Result<Page, PageEr
         language_field(ctx, ctx.form.get("language")),
     ];
     fields.extend(reason_field(ctx));
+
     let (back, text) = match employer.filter(|_| ctx.is_staff()) {
         Some(handle) => (super::registrars::path(handle), handle.to_owned()),
         None => ("/people".into(), ctx.t("menu-people")),

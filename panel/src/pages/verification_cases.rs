@@ -56,6 +56,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if !is_enabled(&ctx) {
         return Err(PageError::NotFound);
     }
+
     let all = verification::list(&ctx.view, ctx.registrar(), None, ROWS)?;
     let tomorrow = ctx.state_time().plus_ms(DAY_MS);
     let leaves =
@@ -64,6 +65,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let waiting = all.iter().filter(|item| item.needs_staff()).count() as u64;
     let [leaving, waiting] = [("cases-leaving", leaving), ("cases-waiting", waiting)]
         .map(|(id, n)| ctx.t_args(id, &[("n", n.into())]));
+
     let columns = vec![
         Column::key(ctx.t("owner")),
         Column::new(ctx.t("state")),
@@ -83,6 +85,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             format!(".{}", item.tld).into(),
         ]
     };
+
     let title = ctx.t("menu-verification");
     let card = match all.is_empty() {
         true => Card::untitled().section(Line::from(ctx.t("cases-none"))),
@@ -110,6 +113,7 @@ pub fn contact_cards(ctx: &RequestContext, id: ContactId, contact: &Contact) -> 
     if !is_enabled(ctx) || !ctx.has_permission(Permission::VerificationRead) {
         return Ok(Vec::new());
     }
+
     let registrant = verification::state(&ctx.view, id, contact)?;
     let mut properties: Vec<Property> = registrant
         .claims
@@ -126,6 +130,7 @@ pub fn contact_cards(ctx: &RequestContext, id: ContactId, contact: &Contact) -> 
                 .starts_group(),
         );
     }
+
     let mut cards =
         vec![Card::new("verification", ctx.t("menu-verification")).section(Section::Properties(properties))];
     if ctx.is_staff() && ctx.has_permission(Permission::VerificationJudge) {
@@ -194,6 +199,7 @@ pub fn domain_card(
     if policy.verify.is_empty() || !ctx.has_permission(Permission::VerificationRead) {
         return Ok(None);
     }
+
     let registrant = domain.registrant.map(|id| contact::handle_of(&ctx.view, id)).transpose()?;
     let link = registrant.map(|handle| Inline::link(contacts::path(&handle), handle));
     let state: Line = match domain.verification {
@@ -214,6 +220,7 @@ pub fn domain_card(
         }
         None => Inline::ok(ctx.t("name-free")).into(),
     };
+
     let mut card = Card::new("verification", ctx.t("menu-verification")).section(state.and(link));
     if ctx.is_staff() && ctx.has_permission(Permission::VerificationJudge) && domain.registrant.is_some() {
         let levels =

@@ -26,6 +26,8 @@ use std::cmp::Reverse;
 pub async fn list(ctx: RequestContext) -> PageResult {
     let mut all = billing::receivables(&ctx.view)?;
     let now = ctx.state_time();
+
+    // Overdue accounts come first, then those with open invoices. Amounts are compared only within a currency.
     all.sort_by_key(|one| {
         let overdue = one.overdue(now);
         let open = one.open();
@@ -34,6 +36,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(&ctx, &all);
     }
+
     let mut page = Page::new("balances", ctx.t("menu-balances")).subtitle(ctx.t("billing-balances-lede"));
     page = page.button(Button::new("/balances?as=csv", ctx.t("export")).icon("down"));
     page = page.button(
@@ -42,6 +45,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if all.is_empty() {
         return Ok(page.block(Card::untitled().section(Line::from(ctx.t("billing-no-accounts")))).into());
     }
+
     page.blocks.extend(totals(&ctx, &all)?);
     let columns = vec![
         Column::key(ctx.t("registrar")),
@@ -52,6 +56,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::number(ctx.t("funds")).tertiary(),
     ];
     let mut table = Table::new(ctx.t("menu-balances"), columns);
+
     for one in &all {
         let Some(found) = registrar::by_id(&ctx.view, one.registrar)? else { continue };
         let to = format!("{}/account?in={}", registrars::path(&found.handle), one.currency);
@@ -70,6 +75,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             money(one.account.available()).into(),
         ]);
     }
+
     Ok(page.block(Card::new("balances", String::new()).section(table)).into())
 }
 
@@ -125,6 +131,7 @@ pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageErr
     if !can_open(ctx, "/invoices") {
         return Ok(tasks);
     }
+
     let mut add = |id: &str, to: &str, count: usize| {
         let title =
             Inline::link(to, ctx.t_args(&format!("billing-task-{id}"), &[("n", count.into())])).into();
@@ -133,6 +140,7 @@ pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageErr
             TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text, when: Line::default() };
         tasks.extend((count > 0).then_some((now, item)));
     };
+
     let unpaid = billing::unpaid_invoices(&ctx.view)?;
     let tenant = ctx.tenant()?;
     let own = unpaid.iter().filter(|(invoice, _)| tenant.covers(invoice.registrar));
@@ -141,6 +149,7 @@ pub fn tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageErr
         "/invoices?kind=unpaid",
         own.filter(|(one, open)| one.status(*open, now) == InvoiceStatus::Overdue).count(),
     );
+
     if can_open(ctx, "/close-month") {
         add("unassigned", "/payments", billing::unassigned_count(&ctx.view)?);
         add("close", "/close-month", billing::months_to_invoice(&ctx.view)?.len());

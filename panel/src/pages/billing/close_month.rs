@@ -82,6 +82,7 @@ fn waiting(
     let rate = |(code, rate): (&String, &String)| {
         Some((Currency::parse(code)?, Decimal::parse(rate)?.millionths()?))
     };
+
     let mut lines = Vec::new();
     let mut currencies = Vec::new();
     for blocked in
@@ -104,6 +105,7 @@ fn waiting(
             Line::from(Inline::Strong(handle)).and(Inline::link(to, ctx.t(&format!("billing-missing-{id}")))),
         );
     }
+
     let card = Card::new("waiting", ctx.t("billing-waiting")).hint(ctx.t("billing-waiting-hint"));
     Ok(((!lines.is_empty()).then(|| card.section(Section::Paragraphs(lines))), currencies))
 }
@@ -114,6 +116,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let Some(month) = wanted.or(months.first().copied()) else {
         return Ok(page(&ctx, None).block(Alert::new(Severity::Ok, ctx.t("billing-close-nothing"))).into());
     };
+
     let mut page = page(&ctx, Some(month)).subtitle(ctx.t("billing-close-lede"));
     if months.len() > 1 {
         let tab = |one: &Month| Tab {
@@ -123,11 +126,13 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         };
         page.tabs = (ctx.t("billing-month"), months.iter().map(tab).collect());
     }
+
     if view::seller(&ctx.view)?.is_none() {
         return Ok(page
             .block(Alert::new(Severity::Warn, Inline::link("/seller", ctx.t("billing-missing-seller"))))
             .into());
     }
+
     let request = request(month, &ctx.query, true);
     let draft = match request.clone().execute(&ctx.operation_context()?).await {
         Ok(draft) => draft,
@@ -135,6 +140,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let (waiting, currencies) = waiting(&ctx, month, &request)?;
     page.blocks.extend(waiting.map(Block::Card));
+
     let rates = ctx.query.get("rates");
     let hidden = Field::hidden("month", month.to_string());
     if !currencies.is_empty() || !rates.is_empty() {
@@ -152,9 +158,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             ..Form::default()
         }));
     }
+
     if draft.invoices.is_empty() {
         return Ok(page.into());
     }
+
     let title = ctx.t("billing-drafts");
     let form = Form {
         action: "/close-month".into(),
@@ -174,6 +182,8 @@ pub async fn close(ctx: RequestContext) -> PageResult {
     let month = Month::parse(ctx.form.get("month")).ok_or(PageError::NotFound)?;
     let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
     let mut page = page(&ctx, Some(month));
+
+    // The drafts may have changed since the user reviewed them.
     if let Ok(draft) = request(month, &ctx.form, true).execute(&ctx.operation_context()?).await
         && !draft.invoices.is_empty()
         && fingerprint(&draft) != ctx.form.get("reviewed")
@@ -181,11 +191,13 @@ pub async fn close(ctx: RequestContext) -> PageResult {
         let page = page.button(Button::new(format!("/close-month?month={month}"), ctx.t("billing-review")));
         return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
     }
+
     let MonthClosed { invoices, held } =
         match request(month, &ctx.form, false).execute(&ctx.operation_context()?).await {
             Ok(closed) => closed,
             Err(error) => return error_page(&ctx, page, error),
         };
+
     page =
         page.block(Alert::new(Severity::Ok, ctx.t_args("billing-issued", &[("n", invoices.len().into())])));
     if !held.is_empty() {

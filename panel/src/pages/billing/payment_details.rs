@@ -26,6 +26,7 @@ pub fn card(
     let code = |id: &str, text: String| Property::new(ctx.t(id), Inline::Code(text));
     let mut properties =
         Vec::from_iter(amount.map(|units| Property::new(ctx.t("amount"), format_money(currency, units))));
+
     let seller = view::seller(&ctx.view)?;
     let Some((seller, account)) =
         seller.as_ref().and_then(|seller| Some((seller, seller.bank_account(currency)?)))
@@ -34,6 +35,7 @@ pub fn card(
         let text = ctx.t_args("billing-no-bank-account", &[("currency", currency.to_string().into())]);
         return Ok(card.section(Line::from(text)).section(Section::Properties(properties)));
     };
+
     properties.push(Property::new(ctx.t("billing-account-holder"), seller.name.as_str()));
     properties.push(code(
         if account.is_iban() { "billing-iban" } else { "billing-account-number" },
@@ -42,6 +44,7 @@ pub fn card(
     properties.extend(account.bic.clone().map(|bic| code("billing-bic", bic)));
     properties.extend(account.bank.as_deref().map(|bank| Property::new(ctx.t("billing-bank"), bank)));
     properties.push(code("billing-payment-reference", reference.printed()));
+
     let payload = finance::epc_payload(seller, currency, amount, reference);
     let qr_code = payload.and_then(|payload| QrCode::new(&payload, ctx.t("billing-qr-code")));
     let mut card = card.section(Section::Properties(properties));

@@ -153,12 +153,14 @@ pub async fn import(ctx: RequestContext) -> PageResult {
     let invalid = |form, error: &dyn ToString| {
         Ok(PageResponse::form_error(form, refusal_messages::to_sentence(&error.to_string())))
     };
+
     let statement = match file_upload::content(&ctx.form, "file").map(|bytes| finance::statement_text(&bytes))
     {
         Some(Ok(text)) => text,
         Some(Err(error)) => return invalid(form, &error),
         None => return Ok(PageResponse::form_error(form, ctx.t("billing-import-no-file"))),
     };
+
     let request = ImportStatement { statement, currency: ctx.form.non_empty("currency"), dry_run: true };
     let dialog = Dialog::new(ctx.t("billing-import"), ctx.t("billing-import-button"), "/payments");
     let (result, prepared) = match request.plan(&ctx.operation_context()?).await {
@@ -170,9 +172,11 @@ pub async fn import(ctx: RequestContext) -> PageResult {
         }
         Err(error) => return preview::show(&ctx, Err(error), dialog, Some(form)).await,
     };
+
     if storage::codec::encode(&prepared.command).len() > COMMAND_BYTES_MAX {
         return Ok(PageResponse::form_error(form, ctx.t("billing-import-too-long")));
     }
+
     Ok(match preview::build(&ctx, Ok(prepared), dialog).await? {
         Ok(mut page) => {
             let title = ctx.t("billing-new-transactions");
@@ -225,6 +229,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     let mut page = Page::new("payments", title)
         .breadcrumb("/payments", ctx.t("menu-payments"))
         .subtitle(status(ctx, one));
+
     let text = |id: &str, text: &Option<String>| {
         Some(Property::new(ctx.t(id), text.clone().filter(|text| !text.is_empty())?))
     };
@@ -237,6 +242,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
         page = page.block(Alert::new(Severity::Warn, ctx.t("billing-duplicate-text")));
     }
     page = page.block(Card::untitled().section(Section::Properties(properties)));
+
     let is_open = one.status != "posted" && ctx.has_permission(Permission::AccountCredit);
     let Some(money) = Money::parse(&one.amount).filter(|_| is_open) else { return Ok(page) };
     let target = Field::new("target", ctx.t("billing-assign-to"), ctx.form.get("target"));
@@ -253,6 +259,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
         ..Form::default()
     };
     page = page.block(Card::new("assign", ctx.t("billing-assign")).section(form));
+
     if one.status != "ignored" {
         let action = format!("{}/ignore", path(number));
         let hint = ctx.t("billing-ignore-hint");

@@ -42,6 +42,7 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
     let since = latest.filter(|(from, _)| from.0 > Timestamp(0)).map(|(from, _)| from.0.date());
     let times = [("", "billing-vat-with-invoice"), ("yes", "billing-vat-with-payment")]
         .map(|(value, id)| (value.into(), ctx.t(id)));
+
     let mut fields = vec![
         input("name", "billing-legal-name", &seller.name).required(),
         optional("company_id", "seller-company", seller.company_id.as_ref()),
@@ -65,9 +66,11 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
             .hint(ctx.t("billing-invoice-day-hint")),
         input("payment_days", "seller-payment-days", &seller.payment_days.to_string()),
     ];
+
     let mut page = Page::new("balances", ctx.t("billing-seller"))
         .breadcrumb("/balances", ctx.t("menu-balances"))
         .subtitle(ctx.t("billing-seller-lede"));
+
     let (all, chosen) = currencies(ctx, seller)?;
     if let Some(currency) = chosen {
         let account =
@@ -83,6 +86,7 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
             input("threshold", "seller-alone", threshold.trim()).hint(ctx.t("billing-threshold-hint")),
         ]);
     }
+
     if all.len() > 1 {
         let tab = |one: &Currency| Tab {
             href: format!("/seller?in={one}"),
@@ -91,6 +95,7 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
         };
         page.tabs = (ctx.t("currency"), all.iter().map(tab).collect());
     }
+
     let action = chosen.map_or("/seller".into(), |currency| format!("/seller?in={currency}"));
     let back = Some(Button::new("/balances", ctx.t("back")));
     Ok(page.block(preview::form_card(Form {
@@ -111,6 +116,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let form = &ctx.form;
     let page = page(&ctx, &old)?;
     let chosen = currencies(&ctx, &old)?.1;
+
     let days =
         (ctx.number("invoice_day", "seller-invoice-day"), ctx.number("payment_days", "seller-payment-days"));
     let (invoice_day, payment_days) = match days {
@@ -123,6 +129,8 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     else {
         return Ok(PageResponse::form_error(page, ctx.t("date-unreadable")));
     };
+
+    // The form holds one VAT rate and one currency's account, so the others are kept from the stored seller.
     let SetSeller { mut rates, mut alone, mut bank_accounts, .. } = old;
     let same_day = rates.iter().position(|(known, _)| known.0.date() == from.date());
     let from = same_day.map_or(DateTime(from), |at| rates.remove(at).0);
@@ -131,6 +139,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
             .map(|rate| (from, rate.replace(',', ".").trim_end_matches([' ', '%']).to_owned())),
     );
     rates.sort_by_key(|(from, _)| from.0);
+
     if let Some(currency) = chosen {
         let accounts = bank_accounts.get_or_insert_default();
         accounts.retain(|account| account.currency != currency.as_str());
@@ -148,6 +157,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
             units => alone.extend(units.flatten().map(|units| Money { units, currency }.to_string())),
         }
     }
+
     let code = |name| form.non_empty(name).map(|text| text.replace(' ', "").to_ascii_uppercase());
     let seller = SetSeller {
         name: form.get("name").into(),
@@ -165,6 +175,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
         currency: code("currency"),
         bank_accounts,
     };
+
     preview::propose(&ctx, seller, Dialog::new(ctx.t("billing-seller"), ctx.t("save"), "/seller"), Some(page))
         .await
 }

@@ -35,6 +35,7 @@ pub async fn card(
         Cause::Case(number) => Inline::Text(title(ctx, number)),
         other => Inline::Text(label(ctx, "cause", &other.as_str().replace('_', "-"))),
     };
+
     let mut properties = Vec::new();
     for same in causes.chunk_by(|a, b| a.0 == b.0) {
         let mut line = Line::default();
@@ -44,11 +45,13 @@ pub async fn card(
         }
         properties.push(Property::new(same[0].0.as_str().into(), line));
     }
+
     let mut card = Card::new("restrictions", ctx.t("abuse-restrictions"));
     card = match properties.is_empty() {
         true => card.section(Line::from(Inline::Muted(ctx.t("abuse-no-restrictions")))),
         false => card.section(Section::Properties(properties)),
     };
+
     let has_more = cases.len() > CASES_MAX;
     cases.truncate(CASES_MAX);
     let mut lines: Vec<Line> = Vec::new();
@@ -58,6 +61,7 @@ pub async fn card(
     }
     lines.extend(has_more.then(|| Inline::link(format!("/cases?domain={name}"), ctx.t("abuse-more")).into()));
     lines.push(registry_lock::summary(ctx, name).await?);
+
     if may_act(ctx) {
         card = card.header_end(Inline::link(format!("/cases/new?names={name}"), ctx.t("abuse-new")));
     }

@@ -101,6 +101,7 @@ pub async fn open(mut ctx: RequestContext) -> PageResult {
         Ok(received) => received,
         Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
     };
+
     let names = listed_names(ctx.form.get("names"));
     let measure = ctx.form.non_empty("measure");
     let request = OpenDomainCase {
@@ -114,6 +115,7 @@ pub async fn open(mut ctx: RequestContext) -> PageResult {
         options: MeasureOptions { shrink: Some(review::shrink_choice(&ctx)), ..MeasureOptions::default() },
         ..OpenDomainCase::default()
     };
+
     let dialog = Dialog::new(ctx.t("abuse-new"), ctx.t("abuse-open"), "/cases").back("/cases/new");
     let prepared = request.prepare(&ctx.operation_context()?).await;
     review::show(
@@ -165,6 +167,7 @@ fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
         }
         _ => {}
     }
+
     let picked =
         ctx.form.non_empty("names").unwrap_or_else(|| ctx.form.all("pick").collect::<Vec<_>>().join("\n"));
     if !matches!(word, "add" | "deadline" | "close") {
@@ -174,6 +177,7 @@ fn action_page(ctx: &RequestContext, number: u64, word: &str) -> Page {
     if word != "add" {
         fields.push(area("text", "abuse-message", 4).hint(ctx.t("abuse-message-hint")));
     }
+
     let page = Page::new("cases", label(ctx, "do", word))
         .breadcrumb("/cases", ctx.t("menu-cases"))
         .breadcrumb(path(number), title(ctx, number))
@@ -204,6 +208,7 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
     let (number, word) = chosen(&ctx)?;
     let form = action_page(&ctx, number, word);
     let context = ctx.operation_context()?;
+
     let (options, due) = match upload
         .and_then(|()| measure_options(&ctx))
         .and_then(|options| Ok((options, time(&ctx, "due")?)))
@@ -211,6 +216,7 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
         Ok(parsed) => parsed,
         Err(message) => return Ok(PageResponse::form_error(form, message)),
     };
+
     let names = listed_names(ctx.form.get("names"));
     let text = ctx.form.non_empty("text");
     let added = if word == "add" { names.clone() } else { Vec::new() };
@@ -230,6 +236,7 @@ pub async fn act(mut ctx: RequestContext) -> PageResult {
         }
         _ => TakeMeasure { number, measure: word.into(), names, text, options }.prepare(&context).await,
     };
+
     let button = label(&ctx, "do", word);
     let dialog = Dialog::new(format!("{}: {button}", title(&ctx, number)), button, path(number));
     let dialog = dialog.destructive(matches!(word, "hold" | "redirect" | "transfer" | "delete"));

@@ -76,6 +76,7 @@ fn table(ctx: &RequestContext, all: &[DomainCaseView]) -> Table {
         Column::new(ctx.t("abuse-due")).secondary(),
         Column::new(ctx.t("abuse-source")).tertiary(),
     ];
+
     let row = |case: &DomainCaseView| {
         let others = case.domains.saturating_sub(1) as u64;
         let more = (others > 0).then(|| Inline::Muted(ctx.t_args("abuse-and-more", &[("n", others.into())])));
@@ -90,6 +91,7 @@ fn table(ctx: &RequestContext, all: &[DomainCaseView]) -> Table {
             source(ctx, case).into(),
         ]
     };
+
     Table::new(ctx.t("menu-cases"), columns).with_rows(all.iter().map(row))
 }
 

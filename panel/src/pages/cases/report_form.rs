@@ -34,6 +34,7 @@ fn page(ctx: &RequestContext, invalid: &str, error: &str) -> Page {
             .autocomplete("email")
             .hint(ctx.t("abuse-report-email-hint")),
     ];
+
     let form = Form {
         action: "/abuse".into(),
         fields: fields.map(|field| field.error_if_named(invalid, error)).into(),
@@ -56,6 +57,7 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     let lines = listed_names(ctx.form.get("urls"));
     let text = ctx.form.get("text");
     let invalid = |field: &'static str| Ok(Err((field, ctx.t(&format!("abuse-report-{field}-invalid")))));
+
     if !(1..=LINES_MAX).contains(&lines.len()) {
         return invalid("urls");
     }
@@ -64,12 +66,14 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
         let word = defang(&word.chars().take(100).collect::<String>());
         return Ok(Err(("urls", ctx.t_args("abuse-report-unknown", &[("name", word.into())]))));
     }
+
     let Some(category) = Category::parse(ctx.form.get("category")).filter(|it| it.is_abuse()) else {
         return invalid("category");
     };
     if text.is_empty() || text.chars().count() > CASE_TEXT_MAX {
         return invalid("text");
     }
+
     let name = ctx.form.get("name").to_owned();
     let email = ctx.form.get("email").to_owned();
     // a name is kept only together with an address
@@ -77,12 +81,14 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     if !is_anonymous && !is_email(&registry::view::ascii_email(&email)) {
         return invalid("email");
     }
+
     let services = &ctx.panel.services;
     let person = Person { name, email, language: ctx.texts.tag().into() };
     let reporter = match (!is_anonymous).then(|| services.seal_reporter(&person)).transpose() {
         Err(error) if error.reason == "name" => return invalid("name"),
         sealed => sealed?,
     };
+
     let names = found.names;
     let evidence = services.seal_evidence(text, found.urls)?;
     let reference = String::new();
@@ -103,10 +109,13 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         Ok(report) => report,
         Err((field, error)) => return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, field, &error)))),
     };
+
+    // Only valid reports count towards the limit, so correcting the form costs nothing.
     let throttle = &ctx.panel.memory.abuse_throttle;
     if !throttle.admit(ctx.peer) {
         return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
     }
+
     let next = if report.reporter.is_some() { "abuse-report-mailed" } else { "abuse-report-keep" };
     let number = match ctx.submit(Command::DomainCaseOpen(Box::new(report)), Actor::System).await? {
         Ok(Reply::CaseOpened { number }) => number,
@@ -119,6 +128,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
             return Ok(PageResponse::InvalidForm(Box::new(form)));
         }
     };
+
     let receipt = Card::new("receipt", ctx.t("abuse-report-receipt"))
         .section(Section::Lead(Inline::Strong(title(&ctx, number)).into()))
         .section(Line::from(ctx.t(next)));

@@ -37,16 +37,19 @@ pub(super) async fn show(
     if approves && !stops.is_empty() {
         dialog = dialog.acknowledge(ctx.t("abuse-shrink-approve"));
     }
+
     let mut page = match preview::build(ctx, prepared, dialog).await? {
         Ok(page) => page,
         Err(alert) => return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert)))),
     };
+
     if !approves && !stops.is_empty() {
         page.blocks.insert(0, approval_card(ctx).into());
     }
     for stop in &stops {
         page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, stop)));
     }
+
     let unknown = ReportedDomains::resolve(&ctx.view, listed)?.unknown;
     if !unknown.is_empty() {
         let text = ctx.t_args("abuse-unknown", &[("n", (unknown.len() as u64).into())]);

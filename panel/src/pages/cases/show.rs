@@ -42,6 +42,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let case = &details.case;
     let is_open = case.outcome.is_none();
     let acts = is_open && may_act(ctx);
+
     let mut page = Page::new("cases", title(ctx, number))
         .breadcrumb("/cases", ctx.t("menu-cases"))
         .subtitle(status(ctx, case))
@@ -50,6 +51,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if acts {
         page.buttons = vec![button("refer"), button("hold").destructive(), button("close")];
     }
+
     let mut left: Vec<Block> = vec![domains_card(ctx, &details, acts).into()];
     if !details.urls.is_empty() {
         let urls = details.urls.iter().map(|url| Line::from(Inline::Code(url.clone()))).collect();
@@ -61,6 +63,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         );
     }
     left.push(history_card(ctx, &details.history).into());
+
     let mut facts = Card::new("details", ctx.t("abuse-details")).section(properties(ctx, &details));
     if acts {
         facts = facts.section(Section::Buttons(vec![button("add"), button("deadline")]));
@@ -68,6 +71,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let mut right: Vec<Block> = vec![facts.into()];
     let answers = is_open && !ctx.is_staff() && ctx.has_permission(Permission::DomainWrite);
     right.extend((acts || answers).then(|| comment_card(ctx, number).into()));
+
     Ok(page.block(Block::Columns("aside", left, right)))
 }
 
@@ -100,6 +104,7 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         Column::new(ctx.t("abuse-measures")),
     ];
     columns.extend(picks.then(|| Column::new(ctx.t("abuse-select")).narrow()));
+
     let row = |it: &CaseDomainView| {
         let name = view::unicode_name(&it.name).into_owned();
         let measures =
@@ -119,11 +124,13 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         cells.extend(picks.then(|| pick.into()));
         cells
     };
+
     let table = Table::new(ctx.t("abuse-domains"), columns).with_rows(details.domains.iter().map(row));
     let card = Card::new("domains", ctx.t("abuse-domains")).section(table);
     if !acts {
         return card;
     }
+
     card.section(Form {
         id: "measure",
         action: format!("{}/choose", path(details.case.number)),

@@ -46,6 +46,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         button: ctx.t("abuse-filter"),
         ..Form::default()
     };
+
     let download = format!(
         "/cases/statistics.csv?from={}&to={}&tld={}",
         all.from,
@@ -61,6 +62,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             .block(Card::untitled().section(filter).section(Line::from(ctx.t("abuse-none"))))
             .into());
     }
+
     let categories =
         table(&ctx, "abuse-category", &all.categories, |row| label(&ctx, "category", &row.category));
     let registrars = table(&ctx, "abuse-registrar", &all.registrars, |row| row.registrar.clone());
@@ -79,6 +81,7 @@ fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
     let mut months: Vec<String> =
         months.take_while(|month| Some(*month) <= last).map(|month| month.to_string()).collect();
     months.drain(..months.len().saturating_sub(BARS_MAX));
+
     let series = |class, name: String, counts: fn(&str) -> bool| {
         let sum = |month: &String| {
             all.rows
@@ -94,6 +97,7 @@ fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
         series("m2", ctx.t("abuse-other-abuse"), |word| word != "phishing" && is_abuse(word)),
         series("m3", ctx.t("abuse-orders"), |word| !is_abuse(word)),
     ];
+
     let total: u64 = all.months.iter().map(|row| row.domains).sum();
     let numbers = table(ctx, "abuse-month", &all.months, |row| row.month.clone()).compact();
     Chart::bars(
@@ -122,6 +126,7 @@ fn table(
         Column::number(label(ctx, "measure", "hold")).secondary(),
         Column::number(ctx.t("abuse-median")),
     ];
+
     let row = |row: &CaseStatisticsRow| {
         let median = row
             .median_action_minutes
@@ -134,5 +139,6 @@ fn table(
             .chain([median.map(|ms| ctx.texts.duration(ms)).unwrap_or_default()]);
         texts.map(Cell::from).collect::<Vec<_>>()
     };
+
     Table::new(ctx.t(id), columns).with_rows(rows.iter().map(row))
 }

@@ -140,6 +140,7 @@ pub(super) async fn prepare(
         |statuses: &[Status]| statuses.iter().map(|status| status.as_str().to_owned()).collect::<Vec<_>>();
     let text = name.to_string();
     let reason = unchanged.reason.clone();
+
     let update = match action {
         DomainAction::Hold => UpdateDomain { add: words(&[hold_status(ctx)]), ..unchanged },
         DomainAction::Release => UpdateDomain { remove: words(&[hold_status(ctx)]), ..unchanged },
@@ -172,6 +173,7 @@ pub(super) async fn prepare(
             return Ok(SetAuthInfo { name: text, authinfo, reason }.prepare(&context).await);
         }
     };
+
     Ok(update.prepare(&context).await)
 }
 
@@ -300,6 +302,7 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
     let input = |name: &str, default: String| {
         if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default }
     };
+
     let mut fields = match action {
         DomainAction::Renew => {
             let years =
@@ -354,6 +357,7 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
         }
         _ => Vec::new(),
     };
+
     if ctx.is_staff() {
         let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
         fields.push(reason.hint(ctx.t("reason-hint")).required());

@@ -48,6 +48,7 @@ fn check_availability(
     let by = ctx.current_user()?.user.actor("");
     let not = |status| Availability { is_available: false, status, first_year: None, is_standard: true };
     let idle = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
+
     match check::availability(&ctx.view, &ctx.panel.cache, &by, name) {
         Ok(None) => {}
         Ok(Some(Refusal::Exists { .. })) => {
@@ -66,6 +67,7 @@ fn check_availability(
         }
         Err(stop) => return Err(stop.into()),
     }
+
     let client = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
     let one = |command| price::FeeQuery { command, period: None, phase: None };
     let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
@@ -75,6 +77,7 @@ fn check_availability(
         (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })
     };
     let [first_year, renewal] = [0, 1].map(|at| prices.currency.and_then(|currency| sum(at, currency)));
+
     let renewal_note = renewal.map(|money| {
         Inline::Muted(ctx.t_args("renewal-costs", &[("amount", group_digits(&money.to_string()).into())]))
     });
@@ -99,6 +102,7 @@ fn availability_table(
         Column::number(ctx.t("first-year")),
     ];
     let mut table = Table::new(ctx.t("answer"), columns);
+
     for (all, id) in [(free, "names-free"), (taken, "names-taken")] {
         if all.is_empty() {
             continue;
@@ -106,6 +110,7 @@ fn availability_table(
         let title = ctx.t_args(id, &[("n", (all.len() as u64).into())]);
         let head = vec![Cell::default(), Cell::from(Inline::Strong(title)), Cell::default(), Cell::default()];
         table.push(Row::from(head).class("day"));
+
         for (name, stored, offer) in all {
             let was_chosen = ctx.form.all("pick").any(|pick| pick == *stored);
             let is_chosen = if keeps_picks { was_chosen } else { offer.is_standard };

@@ -49,6 +49,7 @@ fn page(ctx: &RequestContext) -> Page {
     let choice =
         allowed_actions(ctx).map(|(_, word)| (word.to_owned(), ctx.t(&format!("many-{word}")))).collect();
     let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
+
     let mut fields = vec![
         Field::new("names", ctx.t("names"), names)
             .kind(FieldKind::TextArea(6))
@@ -56,6 +57,7 @@ fn page(ctx: &RequestContext) -> Page {
             .required(),
         Field::new("act", ctx.t("many-what"), sent("act")).kind(FieldKind::Select(choice)),
     ];
+
     if ctx.has_permission(Permission::DomainWrite) {
         let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), sent(name));
         fields.push(input("years", "renew-for").kind(FieldKind::Select(years)).only_for("renew"));
@@ -65,10 +67,12 @@ fn page(ctx: &RequestContext) -> Page {
         let contacts = [input("owner", "owner")].into_iter().chain(roles);
         fields.extend(contacts.map(|field| field.hint(ctx.t("many-contacts-hint")).only_for("contacts")));
     }
+
     if ctx.is_staff() {
         let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
         fields.push(reason.hint(ctx.t("reason-hint")).required());
     }
+
     let form = Form {
         action: "/bulk".into(),
         fields,
@@ -92,6 +96,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         let page = page(&ctx);
         Ok(PageResponse::form_error(page, message))
     };
+
     let Some((action, word)) = allowed_actions(&ctx).find(|(_, word)| *word == ctx.form.get("act")) else {
         return refused(ctx.t("many-what").into());
     };
@@ -103,6 +108,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     if let Some(message) = find_missing_details(&ctx, action) {
         return refused(message.into());
     }
+
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     let mut commands = Vec::new();
     let mut missing = Vec::new();
@@ -112,14 +118,18 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
             missing.push(typed.clone());
             continue;
         };
+
+        // All domains get the same name servers, so missing hosts are created only once.
         if action == DomainAction::SetNameServers && steps.is_empty() {
             steps = actions::host_steps(&latest, &name, &domain).await?;
         }
         commands.push((typed.clone(), actions::prepare(&latest, action, &name, &domain).await??.command));
     }
+
     if let Some(alert) = bulk_preview::check_steps(&latest, &steps, ctx.form.get("reason"))? {
         return Ok(PageResponse::InvalidForm(Box::new(page(&ctx).alert(alert))));
     }
+
     let n = [("n", (names.len() as u64).into())];
     let batch = BulkProposal {
         title: ctx.t_args(&format!("many-{word}-title"), &n),

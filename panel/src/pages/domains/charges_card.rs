@@ -24,6 +24,7 @@ pub fn card(
     if !ctx.has_permission(Permission::AccountRead) {
         return Ok(None);
     }
+
     let mut rows = Vec::new();
     for entry in changes {
         if rows.len() >= ROWS {
@@ -33,10 +34,12 @@ pub fn card(
             rows.push(row(ctx, entry, &posted)?);
         }
     }
+
     let refund = delete_refund(ctx, domain);
     if rows.is_empty() && refund.is_none() {
         return Ok(None);
     }
+
     let mut card = Card::new("money", ctx.t("domain-money"));
     if let Some(refund) = refund {
         card = card.section(Section::Properties(vec![Property::new(ctx.t("delete-gives-back"), refund)]));

@@ -76,6 +76,7 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
     let names = if checked.is_empty() { ctx.form.get("names") } else { checked_text.as_str() };
     let hint = ctx.t_args("register-names-hint", &[("n", bulk_preview::NAMES_MAX.into())]);
     let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
+
     let mut fields = vec![
         Field::new("names", ctx.t("register-domains"), names)
             .kind(FieldKind::TextArea(2))
@@ -85,6 +86,7 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
         Field::new("check", ctx.t("register-check"), "yes").kind(FieldKind::Submit),
         input("years", "register-for").kind(FieldKind::Select(years)),
     ];
+
     if ctx.is_staff() {
         let options = super::super::registrars::options(ctx, ctx.t("register-choose-registrar"))?;
         fields.push(
@@ -94,6 +96,7 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
         );
         fields.push(input("reason", "reason").hint(ctx.t("reason-hint")).required());
     }
+
     fields.push(
         input("servers", "name-servers")
             .kind(FieldKind::TextArea(2))
@@ -102,6 +105,7 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
     if has_contacts(ctx, checked)? {
         fields.extend(contact_fields(ctx)?);
     }
+
     let form = Form {
         id: FORM,
         action: "/domains/new".into(),
@@ -110,6 +114,7 @@ fn page(ctx: &RequestContext, checked: &[(String, String)], keeps_picks: bool) -
         hint: ctx.t("nothing-changes-yet"),
         ..Form::default()
     };
+
     let mut page =
         Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
     if !checked.is_empty() {
@@ -187,6 +192,7 @@ async fn details(
     if ctx.is_staff() && buyer(ctx)?.is_none() {
         return Ok(Err(ctx.t_args("register-field-missing", &[("field", ctx.t("registrar").into())]).into()));
     }
+
     let mut registrant = ctx.form.non_empty("owner");
     let mut before = Vec::new();
     if has_contacts(ctx, names)? {
@@ -207,15 +213,19 @@ async fn details(
             }
         }
     }
+
     let mut uses_objects = false;
     for (_, stored) in names {
         uses_objects |= tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.hosts == HostModel::Objects);
     }
     let missing = if uses_objects { new_hosts::missing(ctx, &servers)? } else { Vec::new() };
+
+    // A subordinate host can be created only after its domain, and a bulk action has no steps after its commands.
     let has_own_host = |(_, name): &&(String, String)| missing.iter().any(|server| server.is_below(name));
     if let Some((name, _)) = names.iter().find(has_own_host).filter(|_| names.len() > 1) {
         return Ok(Err(ctx.t_args("register-alone-first", &[("name", name.as_str().into())]).into()));
     }
+
     let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
     let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
     before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);
@@ -228,6 +238,7 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
     let tld = tld_of(ctx, stored)?;
     let required = tld.as_ref().map(|tld| required_contacts(ctx, tld)).transpose()?.flatten();
     let are_objects = tld.is_none_or(|tld| tld.policy.hosts == HostModel::Objects);
+
     let mut contacts = Vec::new();
     for (role, field) in ROLES.into_iter().filter(|_| required.is_some()) {
         let mut handles = ctx.form.words(field);
@@ -236,6 +247,7 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
         }
         contacts.extend(handles.into_iter().map(|handle| ContactLink { role: role.into(), handle }));
     }
+
     let servers = details.servers.iter().filter(|server| !details.later.contains(server));
     Ok(CreateDomain {
         name: stored.to_owned(),
@@ -259,6 +271,7 @@ pub async fn register(ctx: RequestContext) -> PageResult {
         Ok(typed) => typed,
         Err(message) => return Ok(PageResponse::form_error(page(&ctx, &[], false)?, message)),
     };
+
     // the checkboxes count only while the names are those that were checked
     let has_picks = ctx.form.has("checked") && ctx.form.words("checked") == ctx.form.words("names");
     let has_bare_label =
@@ -266,12 +279,14 @@ pub async fn register(ctx: RequestContext) -> PageResult {
     if ctx.form.has("check") || has_bare_label {
         return Ok(page(&ctx, &typed, has_picks)?.into());
     }
+
     let form = page(&ctx, if has_picks { typed.as_slice() } else { &[] }, true)?;
     let is_picked = |(_, stored): &(String, String)| !has_picks || picks.lines().any(|pick| pick == stored);
     let names: Names = typed.into_iter().filter(is_picked).collect();
     if names.is_empty() {
         return Ok(PageResponse::form_error(form, ctx.t("register-none-chosen")));
     }
+
     match details(&ctx, &names).await? {
         Ok(details) => review(&ctx, &names, details, form).await,
         Err(message) => Ok(PageResponse::form_error(form, message)),
@@ -290,6 +305,7 @@ async fn review(
     let count = [("n", names.len().into())];
     let button = ctx.t_args("register-button", &count);
     let before = Step::all(ctx, details.before.clone());
+
     if let [(name, stored)] = names {
         let mut after = new_hosts::create_commands(ctx, details.later.clone(), sponsor(ctx)).await?;
         if !after.is_empty() {
@@ -302,6 +318,7 @@ async fn review(
             Dialog::new(title, button, path(stored)).back(back).with_steps(before, Step::all(ctx, after));
         return preview::propose(ctx, create_request(ctx, stored, &details)?, dialog, Some(form)).await;
     }
+
     let reason = ctx.form.get("reason").to_owned();
     let mut commands = Vec::new();
     if let Some(alert) = bulk_preview::check_steps(ctx, &before, &reason)? {
@@ -317,6 +334,7 @@ async fn review(
             }
         }
     }
+
     let title = ctx.t_args("register-many-title", &count);
     let batch =
         BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };

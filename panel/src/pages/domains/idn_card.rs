@@ -21,6 +21,7 @@ pub fn card(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Option
             Line::from(table.tag().to_owned()).and(Inline::Muted(version)),
         ));
     }
+
     let tenant = ctx.tenant()?;
     for variant in idn::registered_variants(&ctx.view, tld, name)? {
         let shown = match domain::by_name(&ctx.view, &variant)? {
@@ -31,6 +32,7 @@ pub fn card(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Option
         };
         properties.push(Property::new(ctx.t("idn-variant"), shown));
     }
+
     Ok((!properties.is_empty())
         .then(|| Card::new("idn", ctx.t("idn-title")).section(Section::Properties(properties))))
 }

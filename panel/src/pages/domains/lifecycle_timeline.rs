@@ -33,14 +33,17 @@ pub fn stages(ctx: &RequestContext, domain: &Domain, policy: &Policy) -> Vec<Dra
     };
     let until = |at| texts.t_args("until", &[("date", texts.date_time(at).into())]);
     let text = |id: &str| texts.t(&format!("life-{id}-text"));
+
     let mut all = vec![stage("registered", texts.date(domain.created), String::new(), Some(100))];
     if let Some(at) = domain.transferred {
         all.push(stage("transferred", texts.date(at), String::new(), Some(100)));
     }
+
     let redeemed = |until: Timestamp| until.plus_ms(-days_ms(policy.redemption_days));
     let free = |at: Timestamp| stage("free", texts.date(at), text("free"), None);
     let pending_delete = |from: Timestamp| stage("leaving", texts.date(from), text("leaving"), None);
     let restorable = |from: Timestamp| stage("restorable", texts.date(from), text("restorable"), None);
+
     match &domain.stage {
         DomainStage::PendingCreate(pending) => {
             let waited = Some(percent_elapsed(domain.created, pending.until, now));
@@ -99,6 +102,7 @@ pub fn stages(ctx: &RequestContext, domain: &Domain, policy: &Policy) -> Vec<Dra
             all.push(free(*end));
         }
     }
+
     all
 }
 
@@ -116,6 +120,7 @@ pub fn upcoming_events(
         (at, TodoItem { severity, shape, title, text, when: ctx.texts.relative_time(now, at).into() })
     };
     let neutral = |id, at| task(id, Severity::Neutral, Shape::Ring, at);
+
     let mut all = Vec::new();
     if let Some(case) = case.filter(|case| case.review.is_none() && !case.is_throttled) {
         let id = if case.is_suspended() { "lapsed" } else { "unverified" };
@@ -128,6 +133,7 @@ pub fn upcoming_events(
     if let Some(grace) = domain.open_graces(now).next_back() {
         all.push(neutral("refund", grace.until));
     }
+
     match &domain.stage {
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
             all.push(neutral("renewed", domain.expiry));
@@ -146,6 +152,7 @@ pub fn upcoming_events(
         }
         DomainStage::PendingDelete { until, .. } => all.push(neutral("free", *until)),
     }
+
     all.sort_by_key(|(at, _)| *at);
     all.into_iter().map(|(_, item)| item).collect()
 }

@@ -116,12 +116,14 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text, filter).await;
     }
+
     let after = ctx.query.non_empty("from");
     let found = match domains(&ctx.view, &ctx.panel.cache, &filter, after.as_deref(), ROWS) {
         Ok(found) => Ok(found),
         Err(RuleError::Refused(refusal)) => Err(refusal),
         Err(stop) => return Err(stop.into()),
     };
+
     let url = |more: &str| format!("/domains?q={}{more}", percent_encode(&text));
     let search = Search {
         action: "/domains".into(),
@@ -131,6 +133,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         hint: ctx.t("domains-filter-hint").into(),
         button: ctx.t("find"),
     };
+
     let mut card = Card::untitled().section(search);
     match found {
         Ok(DomainPage { domains, next }) => {
@@ -167,6 +170,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             card = card.section(alert.line);
         }
     }
+
     let mut page = Page::new("domains", ctx.t("menu-domains"))
         .button(Button::new(url("&as=csv"), ctx.t("export")).icon("down"));
     if can_open(&ctx, "/bulk") {
@@ -175,6 +179,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if can_open(&ctx, "/domains/new") {
         page = page.button(Button::new("/domains/new", ctx.t("register-names")).icon("plus").primary());
     }
+
     let tab = |(filter, id): &(&str, &str)| Tab {
         href: format!("/domains?q={}", percent_encode(filter)),
         text: ctx.t(id),
@@ -200,6 +205,7 @@ fn table(ctx: &RequestContext, caption: String, domains: &[DomainItem]) -> Table
     if can_select {
         columns.insert(0, Column::new(ctx.t("choose")).untitled());
     }
+
     let now = ctx.panel.services.backend.now();
     let row = |item: &DomainItem| {
         let state = status(ctx, &item.statuses);
@@ -223,6 +229,7 @@ fn table(ctx: &RequestContext, caption: String, domains: &[DomainItem]) -> Table
         }
         cells
     };
+
     Table::new(caption, columns).with_rows(domains.iter().map(row))
 }
 
@@ -247,6 +254,7 @@ async fn export(ctx: RequestContext, text: String, filter: DomainFilter) -> Page
                         return Ok(());
                     }
                 }
+
                 from = next;
                 if from.is_none() {
                     return Ok(());

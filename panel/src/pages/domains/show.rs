@@ -64,12 +64,14 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let Some(public) = view::domain(&ctx.view, &ctx.panel.cache, &name)? else {
         return Err(PageError::NotFound);
     };
+
     let mut page = Page::new("domains", unicode_name.clone())
         .heading(Inline::Domain(label.into(), tld_name.into()))
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .subtitle(status(&ctx, &public.statuses))
         .subtitle(Line::from("ROID").and(Inline::Code(info.roid.clone())));
     page.buttons = actions::buttons(&ctx, &name, &domain).await;
+
     let lifecycle_card = Card::new("life", ctx.t("life-cycle"))
         .hint(ctx.t_args("life-hint", &[("zone", tld_name.into())]))
         .section(Section::Lifecycle(lifecycle_timeline::stages(&ctx, &domain, &tld.policy)));
@@ -77,6 +79,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let next = Card::new("next", ctx.t("next-title")).section(Section::Todo(
         lifecycle_timeline::upcoming_events(&ctx, &domain, &tld.policy, case.as_ref()),
     ));
+
     let (entries, more) = visible_history(&ctx, &name, &domain, None, ENTRIES)?;
     let latest = &entries[..entries.len().min(LATEST)];
     let mut history_card = Card::new("history", ctx.t("history")).hint(ctx.t("history-hint"));
@@ -84,6 +87,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         history_card = history_card
             .header_end(Inline::link(format!("{}/history", path(name.as_str())), ctx.t("all-entries")));
     }
+
     let mut left =
         vec![details_card(&ctx, &info).into(), history_card.section(history_table(&ctx, latest)).into()];
     let mut right =
@@ -112,6 +116,7 @@ fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
         Property::new(ctx.t("created"), texts.date_time(domain.created)),
         Property::new(ctx.t("expiry"), texts.date_time(domain.expiry)),
     ];
+
     let contact = |handle: &str| match crate::routes::can_open(ctx, "/contacts") {
         true => Inline::link(format!("/contacts/{handle}"), handle),
         false => Inline::Text(handle.to_owned()),
@@ -122,6 +127,7 @@ fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
     for (role, handle) in &info.contacts {
         properties.push(Property::new(ctx.t(&format!("contact-{role}")), contact(handle)));
     }
+
     let servers: Line = if hosts.is_empty() {
         Inline::Muted(ctx.t("no-name-servers")).into()
     } else {
@@ -132,6 +138,7 @@ fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
         let subordinates = info.subordinates.iter().take(20).map(ToString::to_string).collect();
         properties.push(Property::new(ctx.t("hosts-below"), Inline::Codes(subordinates)));
     }
+
     let keys: Vec<String> =
         domain.ds.iter().map(|ds| format!("{} {} {}", ds.key_tag, ds.algorithm, ds.digest_type)).collect();
     let signed: Line = if keys.is_empty() {
@@ -140,12 +147,14 @@ fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
         Line::from(ctx.t("signed")).and(Inline::Codes(keys))
     };
     properties.push(Property::new(ctx.t("dnssec"), signed));
+
     let code = if domain.authinfo.is_some_and(|set| set.is_valid_at(ctx.state_time())) {
         "code-set"
     } else {
         "code-unset"
     };
     properties.push(Property::new(ctx.t("transfer-code"), ctx.t(code)));
+
     let meaning = |word: &&str| {
         let meaning = texts.find(&format!("status-{}", word.to_lowercase()), &[]).unwrap_or_default();
         vec![Cell::from(Inline::Code((*word).to_owned())), meaning.into()]
@@ -177,6 +186,7 @@ fn public_services_card(
         }
         None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("dns-no")),
     };
+
     let severity = if matches!(domain.stage, DomainStage::Active) { Severity::Ok } else { Severity::Warn };
     let shape = if severity == Severity::Ok { Shape::Dot } else { Shape::Triangle };
     let rdap = Inline::Status(severity, shape, statuses.first().copied().unwrap_or_default().to_owned());
@@ -185,6 +195,7 @@ fn public_services_card(
         DasStatus::Registered => "das-registered",
         _ => "das-other",
     };
+
     let properties = vec![
         Property::new("DNS".into(), dns),
         Property::new("RDAP".into(), rdap.clone()),
@@ -246,6 +257,7 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
         Column::key(ctx.t("what")),
         Column::new(ctx.t("who")).secondary(),
     ];
+
     let row = |entry: &HistoryEntry| {
         let author = actor_label(ctx, &entry.by);
         let id = match entry.change_kind {
@@ -255,6 +267,7 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
             ChangeKind::Changed => format!("did-{}", entry.command.replace('_', "-")),
         };
         let title = ctx.texts.find(&id, &[]).unwrap_or_else(|| ctx.t("did-changed"));
+
         let mut hint =
             Line::from(ctx.t("log-entry")).and(Inline::Code(format!("{}.{}", entry.row.0, entry.row.1)));
         if !entry.reason.is_empty() {
@@ -267,6 +280,7 @@ pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
         let cell = Cell::from(Line::from(title).and(has_details.then_some(more)));
         vec![Cell::from(ctx.texts.date_time(effective_time(entry))), cell.sub(author.as_str()), author.into()]
     };
+
     Table::new(ctx.t("history"), columns).with_rows(entries.iter().map(row))
 }
 

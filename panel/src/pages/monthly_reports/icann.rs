@@ -75,6 +75,7 @@ impl Subject {
         let args = [("tld", unicode(&self.name).into()), ("month", month_name(ctx, month).into())];
         let mut page = Page::new("reports", ctx.t_args("reports-icann-title", &args))
             .breadcrumb("/reports", ctx.t("menu-reports"));
+
         if delivery::destination(&ctx.view, &self.name, Channel::IcannApi)?.is_none() {
             page = page.block(Alert::new(Severity::Info, ctx.t("reports-no-account")));
         } else if ctx.has_permission(Permission::AccountCredit)
@@ -85,10 +86,12 @@ impl Subject {
             let hint = ctx.t("reports-send-hint");
             page = page.block(preview::form_card(Form { action, button, hint, ..Form::default() }));
         }
+
         let transactions = reports::transactions_report(&ctx.view, &self.tld, month)?;
         let activity = reports::activity_report(&ctx.view, &self.tld, month)?;
         let left = self.report_card(ctx, "transactions", &shown.transactions, &transactions);
         let right = self.report_card(ctx, "activity", &shown.activity, &activity);
+
         let options =
             registrar::all(&ctx.view)?.into_iter().map(|(_, found)| (found.handle, found.profile.name));
         let registrar = Field::new("registrar", ctx.t("registrar"), ctx.form.get("registrar"))
@@ -115,6 +118,7 @@ impl Subject {
             "ready" | "queued" => Inline::Status(Severity::Info, Shape::Half, text),
             _ => Inline::warning(text),
         };
+
         let missing = report.missing.iter().map(|missing| match missing {
             MissingReportData::MonthEnd => Line::from(ctx.t("reports-missing-month")),
             MissingReportData::DnsFigures => {
@@ -126,6 +130,7 @@ impl Subject {
             )
             .into(),
         });
+
         let cells = report.rows.first().into_iter().flatten().zip(report.rows.last().into_iter().flatten());
         let rows = cells
             .skip(if kind == "transactions" { 2 } else { 0 })
@@ -136,6 +141,7 @@ impl Subject {
             title.clone(),
             vec![Column::key(ctx.t("reports-column")), Column::number(ctx.t("invoice-total"))],
         );
+
         let mut card = Card::new(kind, title).header_end(status);
         if !report.missing.is_empty() {
             card = card.section(Section::Paragraphs(missing.collect()));
@@ -189,6 +195,7 @@ impl Subject {
             });
             card = card.section(Table::new(ctx.t("reports-exemptions"), columns).with_rows(rows));
         }
+
         let last = Month::of(ctx.state_time()).previous();
         let months = std::iter::successors(Some(last), |month| Some(month.previous())).take(3);
         let months = months.map(|month| (month.to_string(), month_name(ctx, month))).collect();
@@ -240,6 +247,7 @@ impl Subject {
         } else {
             self.path()
         };
+
         match request {
             Ok(request) => {
                 preview::propose(
@@ -285,6 +293,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let month = subject.month.to_string();
     let registrar = form.get("registrar").to_owned();
     let small = |name, label| ctx.number::<u32>(name, label).map(Option::unwrap_or_default);
+
     match ctx.path.get("act") {
         "send" => subject.propose(&ctx, "reports-send", Ok(SendMonthlyReports { tld, month })).await,
         "dns" => {

@@ -28,6 +28,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             .ok_or(PageError::NotFound)?,
         None => reports::last_closed(&ctx.view)?.unwrap_or(running).clamp(first, running),
     };
+
     let is_closed = reports::is_closed(&ctx.view, month)?;
     let mut all = Vec::new();
     for (name, tld) in tlds.into_iter().filter(|(_, tld)| Month::of(tld.created) <= month) {
@@ -36,6 +37,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(&ctx, month, is_closed, &all);
     }
+
     let title = ctx.t_args("reports-title", &[("month", month_name(&ctx, month).into())]);
     let button =
         |to: Month, icon| Button::new(format!("/reports?month={to}"), month_name(&ctx, to)).icon(icon);
@@ -47,6 +49,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if !is_closed {
         page = page.block(Alert::new(Severity::Info, ctx.t("reports-running")));
     }
+
     for (name, rows) in all {
         let title = format!(".{}", unicode(&name));
         let card = Card::new(format!("figures-{name}"), title.clone())
@@ -76,6 +79,7 @@ fn table(
         number("reports-deleted").secondary(),
         number("reports-restored").tertiary(),
     ];
+
     let cells = |first: Line, it: &Figures| {
         let domains =
             if is_closed { group_digits(&it.get(Figure::Domains).to_string()) } else { "–".into() };
@@ -86,6 +90,7 @@ fn table(
             .map(|count| group_digits(&count.to_string()));
         [Cell::from(first), domains.into()].into_iter().chain(counts.map(Cell::from)).collect::<Vec<_>>()
     };
+
     let mut table = Table::new(caption, columns);
     let mut totals = Figures::default();
     let mut rows = Vec::from_iter(rows);
@@ -98,6 +103,7 @@ fn table(
         table.push(cells(name, &figures));
         totals.add_all(&figures);
     }
+
     Ok(table.total(cells(ctx.t("invoice-total").into(), &totals)))
 }
 

@@ -90,6 +90,8 @@ impl DraftEditor {
         let earlier = |key: &str| self.draft.as_ref()?.1.keys.iter().find(|own| own.key == key).cloned();
         let changed = policy.pairs().into_iter().filter_map(|(key, value)| {
             let (_, current) = now.iter().find(|(name, _)| *name == key)?;
+
+            // A key keeps the value that the draft first saw, so that a colleague's change shows as a conflict.
             let was = earlier(key).map_or_else(|| current.clone(), |own| own.was);
             (value != *current).then(|| DraftKey { key: key.to_owned(), was, value })
         });
@@ -98,6 +100,8 @@ impl DraftEditor {
             form.blocks.insert(0, Alert::new(Severity::Warn, ctx.t("draft-same")).into());
             return Ok(PageResponse::InvalidForm(Box::new(form)));
         }
+
+        // The version comes from the form, so that a draft saved since it was opened is not overwritten.
         let version = ctx.form.get("version").parse().ok();
         let of = self.draft.as_ref().map(|(number, draft)| (*number, version.unwrap_or(draft.version)));
         let save = SaveDraft {
@@ -106,6 +110,7 @@ impl DraftEditor {
             title: ctx.form.get("title").into(),
             keys,
         };
+
         let by = ctx.current_user()?.user.actor("");
         let services = &ctx.panel.services;
         let command = save.prepare(&ctx.operation_context()?).await?.command;

@@ -94,6 +94,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ])
     };
     let rows = tld::drafts(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+
     let title = ctx.t("menu-drafts");
     let card = match rows.is_empty() {
         true => Card::untitled()
@@ -124,6 +125,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let plain = || about(Page::new("drafts", draft.title.clone()));
     let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, &name, number));
+
     let policy = match merge(&tld, &draft) {
         Ok(policy) => policy,
         Err(errors) => {
@@ -131,6 +133,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             return Ok(end(alerts.fold(plain(), Page::block)).into());
         }
     };
+
     let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
     let state = draft_status(&ctx, &draft, &tld)?;
     match &state {
@@ -148,12 +151,14 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         }
         DraftStatus::Open => {}
     }
+
     let conflicts = conflicts_card(&ctx, &tld.policy, &draft);
     if !ctx.has_permission(Permission::RulesDraft) {
         return Ok(with_differences(&ctx, plain().subtitle(state.to_inline(&ctx)), &tld, replace)
             .await?
             .into());
     }
+
     let prepared = replace.clone().prepare(&ctx.operation_context()?).await;
     let dialog =
         Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(tlds::path(&name));
@@ -217,6 +222,7 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
     if changed.is_empty() {
         return None;
     }
+
     let columns = ["rule", "draft-was", "draft-theirs", "draft-yours"].map(|id| ctx.t(id));
     let [rule, was, theirs, yours] = columns;
     let columns = vec![Column::key(rule), Column::new(was), Column::new(theirs), Column::new(yours)];
@@ -228,6 +234,7 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
             Inline::Strong(key.value.clone()).into(),
         ]
     });
+
     let title = ctx.t("draft-conflict");
     let table = Table::new(title.clone(), columns).with_rows(rows);
     Some(Card::new("conflict", title).hint(ctx.t("draft-conflict-text")).section(table))

@@ -69,6 +69,7 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
     if !fields.is_empty() {
         return fields;
     }
+
     let label = match policy_keys::label(ctx, key) {
         label if key.name.ends_with("_days") => ctx.t_args("key-in-days", &[("label", label.into())]),
         label if key.name.contains("_years") => ctx.t_args("key-in-years", &[("label", label.into())]),
@@ -77,6 +78,7 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
     let options = |words: &[&str], quote: &str| {
         words.iter().map(|word| (format!("{quote}{word}{quote}"), value_label(ctx, key.name, word))).collect()
     };
+
     let (kind, value) = match policy_keys::kind(key) {
         ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value),
         ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value),
@@ -93,6 +95,7 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
             return vec![input(ctx, key.name, label, value).kind(FieldKind::TextArea(rows)).hint(hint)];
         }
     };
+
     let hint = ctx.texts.find(&format!("key-{}-hint", key.name.replace('_', "-")), &[]).unwrap_or_default();
     fields.push(input(ctx, key.name, label, value).kind(kind).hint(hint));
     fields
@@ -112,6 +115,7 @@ fn submitted(ctx: &RequestContext, name: &str) -> Option<String> {
     let form = &ctx.form;
     let key = KEYS.iter().find(|key| key.name == name)?;
     let part = |field: &str| to_toml(form.get(field));
+
     Some(match name {
         "create_years" if form.has("years_least") => {
             format!("[{}, {}]", part("years_least"), part("years_most"))
@@ -157,10 +161,12 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
         all.extend((!own.is_empty()).then(|| Field::heading(ctx.t(&format!("key-group-{group}")))));
         all.extend(own);
     }
+
     all.push(Field::heading(ctx.t("key-group-advanced")).hint(ctx.t("key-advanced-hint")));
     all.extend(advanced);
     all.push(Field::heading(ctx.t("draft-title")));
     all.extend(base.fields(ctx));
+
     let tld_path = super::tlds::path(&base.tld_name);
     let form = Form {
         action: format!("{tld_path}/rules"),

@@ -48,6 +48,7 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, Pri
             |money| group_digits(&money.currency.format_amount(money.units)),
         )
     };
+
     let row = |(kind, change): &(BuyerSegment, PriceChange)| {
         let scope = kind.registrar.as_deref().or(kind.group.as_deref());
         let what = Line::from(change.describe()).and(Inline::Muted(kind.currency.to_string()));
@@ -68,6 +69,7 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, Pri
             .into(),
         ]
     };
+
     Table::new(title, columns).with_rows(prices.iter().map(row))
 }
 

@@ -59,6 +59,7 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
         let value = ctx.form.non_empty(name).or_else(|| ctx.query.non_empty(name)).unwrap_or(default);
         Field::new(name, ctx.t(id), value)
     };
+
     let currencies = &base.policy.currencies;
     let known = currencies.first().copied();
     let chosen = ctx.form.non_empty("currency").and_then(|code| Currency::parse(&code)).or(known);
@@ -68,10 +69,12 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
         false => currency
             .kind(FieldKind::Select(currencies.iter().map(|c| (c.to_string(), c.to_string())).collect())),
     };
+
     let mut classes: Vec<String> = base.policy.price.iter().map(|row| row.class.to_string()).collect();
     classes.push(STANDARD.into());
     classes.sort_unstable();
     classes.dedup();
+
     let day = earliest_start(ctx, base);
     let class = input("class", "price-class", STANDARD.into());
     let now = chosen
@@ -85,6 +88,7 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
             .required(),
         input("whom", "price-whom", String::new()).hint(ctx.t("price-whom-hint")),
     ];
+
     for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
         let word = column.as_str();
         let price = now.and_then(|now| now[at]).map(|money| money.currency.format_amount(money.units));
@@ -93,6 +97,7 @@ fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
         );
     }
     fields.extend(base.fields(ctx));
+
     let tld_path = super::tlds::path(&base.tld_name);
     let form = Form {
         action: format!("{tld_path}/prices"),
@@ -125,6 +130,7 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line>
     let from = Timestamp::parse(ctx.form.get("from")).ok_or_else(|| ctx.t("date-unreadable"))?;
     let class = class_name(ctx);
     let scope = parse_scope(ctx.form.get("whom"));
+
     let now = prices_at(base, currency, class, &scope, from);
     let mut prices = [const { None }; 4];
     for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
@@ -144,6 +150,7 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line>
     if prices.iter().all(Option::is_none) {
         return Err(ctx.t("prices-same").into());
     }
+
     let [create, renew, transfer, restore] = prices;
     let from = Some(from).filter(|from| *from > ctx.state_time());
     Ok(PriceRow {

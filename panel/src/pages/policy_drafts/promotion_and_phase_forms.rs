@@ -74,6 +74,7 @@ fn promotion_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
         })
     });
     let classes = last.map_or_else(|| STANDARD.to_owned(), |last| last.classes.join(" "));
+
     let [from, until] = date_fields(ctx);
     let fields = vec![
         input(ctx, "name", "promotion-name", "").hint(ctx.t("promotion-name-hint")).required(),
@@ -104,6 +105,7 @@ fn parse_dates(ctx: &RequestContext) -> Option<(Timestamp, Timestamp)> {
 pub async fn add_promotion(ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
     let page = promotion_page(&ctx, &base);
+
     let Some((from, until)) = parse_dates(&ctx) else {
         return Ok(PageResponse::form_error(page, ctx.t("days-unreadable")));
     };
@@ -112,6 +114,7 @@ pub async fn add_promotion(ctx: RequestContext) -> PageResult {
     let Some(percent) = percent else {
         return Ok(PageResponse::form_error(page, ctx.t("percent-unreadable")));
     };
+
     let on = SERVICES
         .iter()
         .find(|(word, _)| *word == ctx.form.get("on"))
@@ -122,6 +125,7 @@ pub async fn add_promotion(ctx: RequestContext) -> PageResult {
             (Err(error), _) | (_, Err(error)) => return Ok(PageResponse::form_error(page, error)),
         };
     let classes = ctx.form.words("classes").into_iter().map(Into::into).collect::<Vec<Box<str>>>();
+
     let mut policy = base.policy.clone();
     policy.promotion.push(Promotion {
         name: ctx.form.get("name").into(),

@@ -19,6 +19,7 @@ pub fn card(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<
     if !ctx.is_staff() || policy.dns.servers.is_empty() {
         return Ok(card);
     }
+
     let mut secondaries = ctx.panel.services.control.secondaries();
     secondaries.retain(|secondary| secondary.zone == name.as_str());
     if !secondaries.is_empty() {
@@ -34,6 +35,7 @@ pub fn card(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<
         card =
             card.section(Table::new(ctx.t("name-servers"), columns).with_rows(secondaries.iter().map(row)));
     }
+
     Ok(card.footer(ctx.t_args("tld-shrink-check", &[("n", i64::from(policy.dns_shrink_max.0).into())])))
 }
 

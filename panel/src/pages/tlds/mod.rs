@@ -161,6 +161,7 @@ fn phases_card(ctx: &RequestContext, policy: &Policy) -> Option<Card> {
     let all = policy.phases.iter().map(phase);
     let mut all: Vec<_> = all.filter(|(_, until, _)| *until > ctx.state_time()).collect();
     all.sort();
+
     let item = |(from, until, name): (registry::Timestamp, registry::Timestamp, String)| {
         let runs = from <= ctx.state_time();
         let (severity, shape) =
@@ -205,12 +206,14 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
         true => ctx.t_args("brief-expiry-renew", &[("days", days(policy.auto_renew_grace_days))]),
         false => ctx.t_args("brief-expiry-hold", &[("days", days(policy.expired_hold_days))]),
     };
+
     let create = [
         ("least", i64::from(min).into()),
         ("most", i64::from(max).into()),
         ("days", days(policy.add_grace_days)),
     ];
     let delete = [("days", days(policy.redemption_days)), ("wait", days(policy.pending_delete_days))];
+
     let approves = policy.transfer_unanswered == tld::UnansweredTransfer::Approve;
     let transfer = match policy.transfer_pending_days {
         0 => ctx.t("tld-transfer-immediate"),
@@ -220,11 +223,13 @@ fn policy_summary(ctx: &RequestContext, policy: &Policy) -> Vec<(String, String)
         }
     };
     let adds = ctx.t_args("tld-transfer-adds", &[("n", i64::from(policy.transfer_years).into())]);
+
     let contacts = match policy.data {
         tld::DataModel::Minimum => "tld-contacts-minimum",
         tld::DataModel::Maximum => "tld-contacts-maximum",
         tld::DataModel::Registrar => "tld-contacts-registrar",
     };
+
     [
         ("brief-register", ctx.t_args("brief-register-text", &create)),
         ("menu-contacts", ctx.t(contacts)),

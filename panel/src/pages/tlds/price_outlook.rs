@@ -53,6 +53,7 @@ pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageErr
         let mut columns =
             vec![Column::key(ctx.t("price-of")).untitled(), Column::number(ctx.t("tld-price-now"))];
         columns.extend(dates.iter().map(|at| Column::number(ctx.texts.date(*at))));
+
         let row = |(service, command): (usize, PricedCommand)| {
             let cell = |(at, all): (usize, &[Option<i64>; 4])| {
                 let amount = all[service].map(|units| group_digits(&currency.format_amount(units)));
@@ -66,6 +67,7 @@ pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageErr
             let label = Cell::from(ctx.t(&format!("price-{}", command.as_str())));
             [label].into_iter().chain(prices.iter().enumerate().map(cell)).collect::<Vec<_>>()
         };
+
         let title = ctx.t_args("tld-prices", &[("currency", currency.to_string().into())]);
         let table =
             Table::new(title.clone(), columns).with_rows(PricedCommand::ALL.into_iter().enumerate().map(row));
@@ -74,5 +76,6 @@ pub fn cards(ctx: &RequestContext, policy: &Policy) -> Result<Vec<Card>, PageErr
             .section(table)
             .footer(Inline::link("/prices", ctx.t("tld-all-prices")))
     };
+
     Ok(policy.currencies.iter().map(card).collect())
 }
