@@ -122,8 +122,10 @@ pub struct ExemptionView {
 
 fn report_view(
     view: &View,
-    (tld, month): (&DomainName, Month),
-    (word, kind): (&str, DeliveryKind),
+    tld: &DomainName,
+    month: Month,
+    word: &str,
+    kind: DeliveryKind,
     report: &IcannReport,
 ) -> Result<MonthlyReportView, ApiError> {
     let csv = report.csv();
@@ -168,14 +170,18 @@ impl Query for ShowMonthlyReports {
             Ok(MonthlyReportsView {
                 transactions: report_view(
                     view,
-                    (&name, month),
-                    ("transactions", DeliveryKind::TransactionsReport),
+                    &name,
+                    month,
+                    "transactions",
+                    DeliveryKind::TransactionsReport,
                     &transactions,
                 )?,
                 activity: report_view(
                     view,
-                    (&name, month),
-                    ("activity", DeliveryKind::ActivityReport),
+                    &name,
+                    month,
+                    "activity",
+                    DeliveryKind::ActivityReport,
                     &activity,
                 )?,
                 dns: dns.collect(),

@@ -225,7 +225,7 @@ impl Query for ShowRegistryLock {
         let view = context.view().await?;
         let (name, lock) = find(context, &view, &self.name)?;
         let sees_contacts = context.ensure_permission(&view, Permission::DomainWrite).is_ok();
-        lock_view(context, &view, (&name, &lock), sees_contacts)
+        lock_view(context, &view, &name, &lock, sees_contacts)
     }
 }
 
@@ -239,7 +239,7 @@ impl Query for ListRegistryLocks {
         for row in registry_lock::all(&view, after) {
             let (name, lock) = row?;
             if own.is_none() || own == domain::by_name(&view, &name)?.map(|found| found.sponsor) {
-                all.push(lock_view(context, &view, (&name, &lock), false)?);
+                all.push(lock_view(context, &view, &name, &lock, false)?);
             }
             if all.len() == LOCKS_LISTED_MAX {
                 break;
@@ -252,7 +252,8 @@ impl Query for ListRegistryLocks {
 fn lock_view(
     context: &Context,
     view: &View,
-    (name, lock): (&DomainName, &RegistryLock),
+    name: &DomainName,
+    lock: &RegistryLock,
     sees_contacts: bool,
 ) -> Result<RegistryLockView, ApiError> {
     let people = |ids: &[u64]| -> Result<Vec<String>, ApiError> {

@@ -283,9 +283,9 @@ impl CertificateCommand {
                     PendingUserCertificate::prepare(&config, &name).map_err(add_remove_renew_node::failed)?;
                 let add_certificate = Some(issue.certificate().to_owned());
                 let change = UpdateUser { name, add_certificate, ..UpdateUser::default() };
-                let here = (issue.data_dir(), issue.nodes());
                 let submitted = Submission::from_result(
-                    add_remove_renew_node::call_any_node(target, here, &change).await,
+                    add_remove_renew_node::call_any_node(target, &issue.data_dir(), issue.nodes(), &change)
+                        .await,
                 )?;
                 let directory = issue.complete().map_err(add_remove_renew_node::failed)?;
                 let secrets = GeneratedSecrets { directory: Some(&directory), ..GeneratedSecrets::default() };

@@ -57,11 +57,26 @@ pub(super) struct Findings {
     names: BTreeMap<ContactId, String>,
 }
 
+/// Why a record is kept, and for how long.
+#[derive(Clone, Copy)]
+struct Retention {
+    /// `None` if the record can be erased now.
+    reason: Option<&'static str>,
+    until: Option<Timestamp>,
+}
+
+impl Retention {
+    fn open_ended(reason: &'static str) -> Retention {
+        Retention { reason: Some(reason), until: None }
+    }
+}
+
 impl Findings {
     fn add(
         &mut self,
-        (kind, id): (&str, &str),
-        (retention_reason, retained_until): (Option<&str>, Option<Timestamp>),
+        kind: &str,
+        id: &str,
+        retention: Retention,
         fields: Vec<PersonalField>,
     ) -> Result<(), ApiError> {
         if self.records.len() == RECORDS_MAX {
@@ -69,8 +84,8 @@ impl Findings {
                 format!("more than {RECORDS_MAX} records have this address; name contacts by their handles");
             return Err(ApiError::bad_request("too_many_records", message));
         }
-        let retention_reason = retention_reason.map(str::to_owned);
-        let retained_until = retained_until.map(DateTime);
+        let retention_reason = retention.reason.map(str::to_owned);
+        let retained_until = retention.until.map(DateTime);
         self.records.push(SubjectRecord {
             kind: kind.into(),
             id: id.into(),
@@ -135,8 +150,16 @@ impl Subject {
             if !self.has_address(&data.email) && !self.handles.contains(&fold_handle(&contact.handle)) {
                 // a registrar can enter any address, so an unconfirmed one gives no right to the rest
                 if let Some(email) = pending.filter(|email| self.has_address(email)) {
-                    let kept = (Some("pending"), contact.pending_email.as_ref().map(|new| new.until));
-                    found.add(("contact", &contact.handle), kept, vec![field("unconfirmed_email", email)])?;
+                    let retention = Retention {
+                        reason: Some("pending"),
+                        until: contact.pending_email.as_ref().map(|new| new.until),
+                    };
+                    found.add(
+                        "contact",
+                        &contact.handle,
+                        retention,
+                        vec![field("unconfirmed_email", email)],
+                    )?;
                 }
                 continue;
             }
@@ -146,7 +169,8 @@ impl Subject {
             fields.extend(self.contact_details(view, id, &contact)?);
 
             let in_use = contact_use(view, id, &contact)?;
-            found.add(("contact", &contact.handle), (in_use.map(InUse::as_str), None), fields)?;
+            let retention = Retention { reason: in_use.map(InUse::as_str), until: None };
+            found.add("contact", &contact.handle, retention, fields)?;
             if in_use.is_none() {
                 found.erase.contacts.push((id, contact.row));
                 found.erase.handles.push(contact.handle.clone());
@@ -216,8 +240,9 @@ impl Subject {
             }
             let hold = legal_hold(view, key.0)?;
             let fields = [contact_fields(&data), vec![field("replaced", version.ended)]].concat();
-            let kept = (hold.map(InUse::as_str), Some(version.kept_until(settings)));
-            found.add(("former_contact", &version.handle), kept, fields)?;
+            let retention =
+                Retention { reason: hold.map(InUse::as_str), until: Some(version.kept_until(settings)) };
+            found.add("former_contact", &version.handle, retention, fields)?;
             if hold.is_none() {
                 found.erase.versions.push(key);
                 found.erase.handles.push(version.handle.clone());
@@ -239,7 +264,8 @@ impl Subject {
         for row in view.range(&DISCLOSURE, ..) {
             let (number, request) = row?;
             let id = number.to_string();
-            let kept = (Some("accountability"), request.documents_kept_until());
+            let retention =
+                Retention { reason: Some("accountability"), until: request.documents_kept_until() };
             if let Some(own) = self.application(&request)?.filter(|it| self.has_address(&it.email)) {
                 let fields = vec![
                     field("name", own.name),
@@ -248,7 +274,7 @@ impl Subject {
                     field("text", own.reason),
                     field("created", request.submitted),
                 ];
-                found.add(("disclosure_request", &id), kept, fields)?;
+                found.add("disclosure_request", &id, retention, fields)?;
             }
 
             let is_registrant = request.registrant().is_some_and(|id| found.names.contains_key(&id));
@@ -256,8 +282,9 @@ impl Subject {
                 let text: String =
                     disclosure::open(self.keys(), (&request.code, DocumentKind::Objection), sealed)?;
                 found.add(
-                    ("objection", &id),
-                    kept,
+                    "objection",
+                    &id,
+                    retention,
                     vec![field("domain", &request.name), field("text", text)],
                 )?;
             }
@@ -267,7 +294,7 @@ impl Subject {
             let owner = disclosure::open_account(self.keys(), &name, &account.owner)?;
             if self.has_address(&owner.email) {
                 let fields = vec![field("name", owner.name), field("email", owner.email)];
-                found.add(("requester_account", &name), (Some("accountability"), None), fields)?;
+                found.add("requester_account", &name, Retention::open_ended("accountability"), fields)?;
             }
         }
 
@@ -288,7 +315,12 @@ impl Subject {
             if let Some(mut fields) = case.reporter.map_or(Ok(None), |id| self.person(view, id))? {
                 fields.push(field("created", case.received));
                 fields.extend(case.domains.iter().map(|domain| field("domain", &domain.name)));
-                found.add(("abuse_report", &number.to_string()), (Some("accountability"), None), fields)?;
+                found.add(
+                    "abuse_report",
+                    &number.to_string(),
+                    Retention::open_ended("accountability"),
+                    fields,
+                )?;
             }
         }
 
@@ -296,7 +328,7 @@ impl Subject {
             let (name, lock) = row?;
             for id in lock.contacts {
                 if let Some(fields) = self.person(view, id)? {
-                    found.add(("lock_contact", name.as_str()), (Some("domain"), None), fields)?;
+                    found.add("lock_contact", name.as_str(), Retention::open_ended("domain"), fields)?;
                 }
             }
         }
@@ -307,7 +339,7 @@ impl Subject {
             if let Some(own) = message.filter(|message| self.has_address(&message.email)) {
                 let fields =
                     vec![field("name", own.sender), field("email", own.email), field("text", own.text)];
-                found.add(("message", &number.to_string()), (Some("delivery"), None), fields)?;
+                found.add("message", &number.to_string(), Retention::open_ended("delivery"), fields)?;
             }
         }
 
@@ -326,7 +358,7 @@ impl Subject {
                 fields.extend(address.filter(|address| self.has_address(address)).map(|it| field(label, it)));
             }
             if !fields.is_empty() {
-                found.add(("user", &name), (Some("user"), None), fields)?;
+                found.add("user", &name, Retention::open_ended("user"), fields)?;
             }
         }
         Ok(())
@@ -357,7 +389,7 @@ fn former_domains(view: &View, found: &mut Findings) -> Result<(), ApiError> {
         let handle = found.handles.get(&id).cloned().unwrap_or_default();
         let fields: Vec<_> = names.iter().take(DOMAINS_MAX).map(|name| field("domain", name)).collect();
         if !fields.is_empty() {
-            found.add(("former_domains", &handle), (Some("journal"), None), fields)?;
+            found.add("former_domains", &handle, Retention::open_ended("journal"), fields)?;
         }
     }
 

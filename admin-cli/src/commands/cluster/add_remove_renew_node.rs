@@ -105,8 +105,8 @@ impl AddNodeArgs {
             cluster_id: pending.cluster_id().to_owned(),
             at_least: pending.highest_node_id(),
         };
-        let here = (pending.data_dir(), pending.nodes());
-        let NodeAllocated { id, contacts } = call_any_node(target, here, &allocate).await?;
+        let NodeAllocated { id, contacts } =
+            call_any_node(target, &pending.data_dir(), pending.nodes(), &allocate).await?;
 
         let created = pending.complete(id, contacts).map_err(failed)?;
         CommandOutput::new(
@@ -124,7 +124,7 @@ impl RenewCertificateArgs {
             cluster_id: renewal.cluster_id().to_owned(),
             certificate: renewal.fingerprint().to_owned(),
         };
-        call_any_node(target, (renewal.data_dir(), renewal.nodes()), &certify).await?;
+        call_any_node(target, &renewal.data_dir(), renewal.nodes(), &certify).await?;
         let created = renewal.complete().map_err(failed)?;
         CommandOutput::new(&RenewReport { id: created.id, written: &created.written }, created.to_string())
     }
@@ -147,10 +147,11 @@ pub fn failed(e: ProvisionError) -> CliError {
 /// Trying the next one is safe: a node that could not be reached has done nothing.
 pub async fn call_any_node<O: Operation>(
     target: &TargetNode,
-    (here, nodes): (PathBuf, impl Iterator<Item = u64>),
+    here: &Path,
+    nodes: impl Iterator<Item = u64>,
     operation: &O,
 ) -> Result<O::Reply, CliError> {
-    let clients = target.clients_at(&here, nodes)?;
+    let clients = target.clients_at(here, nodes)?;
     let mut unreachable = None;
     for client in clients {
         match client.call(operation).await {

@@ -68,7 +68,8 @@ impl ImportSource {
         let index = &self.index;
         let mut seen = HashSet::new();
         self.source.read::<CliError>(kinds, |ParsedRecord { location, kind, object }| {
-            let (Ok(mut object), mut notes) = (object, Vec::new()) else { return Ok(()) };
+            let Ok(mut object) = object else { return Ok(()) };
+            let mut notes = Vec::new();
             if !self.files.normalize(&mut object, &mut notes) || !index.is_selected(&self.files, &object) {
                 return Ok(());
             }

@@ -18,7 +18,8 @@ const ROWS_MAX: usize = 1000;
 pub(super) fn find(
     view: &View,
     tld: &DomainName,
-    (old, new): (&Policy, &Policy),
+    old: &Policy,
+    new: &Policy,
     tables: &TableSet,
 ) -> Result<Vec<PolicyChange>, ApiError> {
     let has_new_tables = old.idn != new.idn;

@@ -255,8 +255,9 @@ fn compare(
     for (label, is) in &entries {
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
+    let (tld_name, new) = policy.parts();
     let PolicyDescription { changes, warnings } =
-        describe_policy(view, policy.parts(), labels, &tables.set, at)?;
+        describe_policy(view, tld_name, new, labels, &tables.set, at)?;
     let warnings = [notices, tables.notices, warnings].concat();
 
     let data = file.policy.data;
@@ -307,7 +308,7 @@ pub(crate) fn describe(
     view: &View,
     command: &Command,
 ) -> Result<PolicyDescription, ApiError> {
-    let (policy, labels) = match command {
+    let ((name, policy), labels) = match command {
         Command::TldCreate(create) => ((&*create.name, &create.policy), ListDiff::default()),
         Command::PolicySet(set) => ((&*set.tld, &set.policy), ListDiff::default()),
         Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
@@ -315,16 +316,18 @@ pub(crate) fn describe(
     };
     // a draft may name a table that was never uploaded
     let stored: Vec<_> =
-        policy.1.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
+        policy.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
     let tables = idn::table_set(view, &stored).unwrap_or_default();
-    let mut description = describe_policy(view, policy, labels, &tables, context.services().backend.now())?;
-    description.warnings.extend(change_warnings::missing_mail(context, policy.1));
+    let mut description =
+        describe_policy(view, name, policy, labels, &tables, context.services().backend.now())?;
+    description.warnings.extend(change_warnings::missing_mail(context, policy));
     Ok(description)
 }
 
 fn describe_policy(
     view: &View,
-    (zone, new): (&str, &Policy),
+    zone: &str,
+    new: &Policy,
     labels: ListDiff,
     tables: &TableSet,
     at: Timestamp,
@@ -344,7 +347,7 @@ fn describe_policy(
         change_warnings::publication(view, &zone, old, new)?,
     ];
 
-    let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, (old, new), tables)).transpose()?;
+    let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, old, new, tables)).transpose()?;
     let changes = [
         diff::with_affected_domains(view, &zone, old, new, at)?,
         labels.changes(),
