@@ -74,7 +74,8 @@ impl DepositOrder {
         let header = operations::deposit_header(
             &self.view,
             &id.tld,
-            (id.deposit_id(tld.id), self.revision),
+            id.deposit_id(tld.id),
+            self.revision,
             scope,
             &services,
         )?;
@@ -161,10 +162,12 @@ impl DepositOrder {
         let repository =
             tld::repository_settings::load(&self.view).map_err(crate::jobs::JobError::from)?.name;
         let view = &self.view;
-        let keys = (&*self.keys, repository.as_str());
+        let keys = &*self.keys;
+        let repository = repository.as_str();
         let (counts, result) = thread::scope(|threads| {
-            let writer =
-                threads.spawn(move || operations::write_deposit(view, header, scope, keys, Box::new(out)));
+            let writer = threads.spawn(move || {
+                operations::write_deposit(view, header, scope, keys, repository, Box::new(out))
+            });
             let result = read(&mut reader);
             drop(reader);
             (writer.join(), result)

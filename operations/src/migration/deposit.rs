@@ -53,7 +53,8 @@ pub enum DepositScope {
 pub fn deposit_header(
     view: &View,
     name: &DomainName,
-    (id, resend): (String, u16),
+    id: String,
+    resend: u16,
     scope: DepositScope,
     services: &DepositServices,
 ) -> Result<DepositHeader, ApiError> {
@@ -115,7 +116,8 @@ pub fn write_deposit(
     view: &View,
     header: &DepositHeader,
     scope: DepositScope,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     out: Box<dyn Write + Send>,
 ) -> Result<BTreeMap<RecordKind, u64>, ApiError> {
     let failed = |error: SourceError| ApiError::new(ApiErrorKind::Internal, "internal", error.message);

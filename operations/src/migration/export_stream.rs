@@ -72,7 +72,7 @@ impl Stream for ExportRegistry {
                     let scope =
                         if self.contacts { DepositScope::Full } else { DepositScope::WithoutContacts };
                     deposit =
-                        Some(deposit_header(&view, &names[0], (unique_id(random, at), 0), scope, &services)?);
+                        Some(deposit_header(&view, &names[0], unique_id(random, at), 0, scope, &services)?);
                 }
 
                 let keys = self.contacts.then_some((&*keys, repository));
