@@ -9,6 +9,7 @@ use crate::{
 };
 use clap::Subcommand;
 use config::{command_hint, export_keys, import_keys};
+use data_encoding::HEXLOWER;
 use operations::{EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
@@ -107,7 +108,7 @@ fn export(target: &TargetNode, file: PathBuf) -> Result<CommandOutput, CliError>
         export_keys(&dir, &file).map_err(|e| CliError::Failed(e.to_string()))?.into_iter().collect();
     let mut text = format!("{} holds now:\n", file.display());
     for (epoch, fingerprint) in &epochs {
-        let _ = writeln!(text, "  epoch {epoch}  {}", hexadecimal(fingerprint));
+        let _ = writeln!(text, "  epoch {epoch}  {}", HEXLOWER.encode_display(fingerprint));
     }
     text.push_str(
         "Whoever has this file can read every contact: keep it apart from other backups, and safe.",
@@ -126,10 +127,6 @@ fn import(target: &TargetNode, file: &std::path::Path) -> Result<CommandOutput, 
         added => format!("node {id} holds the keys of epochs {} now", comma_separated(added)),
     };
     CommandOutput::new(&KeyImportReport { added: done.added, present: done.present }, text)
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 fn comma_separated(numbers: &[impl ToString]) -> String {

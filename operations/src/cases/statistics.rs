@@ -3,7 +3,7 @@
 use crate::{ApiError, Context, Query, context::scan};
 use clap::Args;
 use registry::{
-    CommandField, Timestamp,
+    CommandField, MINUTE_MS, Timestamp,
     cases::{CaseOutcome, MeasureKind, statistics, statistics::CaseCounts},
     registrar, tld,
     types::time::Month,
@@ -125,7 +125,7 @@ fn sums(all: &[(Group, CaseCounts)], places: &[usize]) -> Vec<CaseStatisticsRow>
 
 fn row([month, category, registrar]: Group, parts: &[&CaseCounts]) -> CaseStatisticsRow {
     let mut times: Vec<u64> =
-        parts.iter().flat_map(|it| &it.action_ms).map(|ms| ms.unsigned_abs() / 60_000).collect();
+        parts.iter().flat_map(|it| &it.action_ms).map(|ms| (ms / MINUTE_MS).unsigned_abs()).collect();
     times.sort_unstable();
     let cases: std::collections::BTreeSet<&u64> = parts.iter().flat_map(|it| &it.cases).collect();
     let measure = |kind: &MeasureKind| {

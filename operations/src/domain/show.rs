@@ -136,6 +136,6 @@ fn ds_view(ds: &ds_and_dnskey::Ds) -> DsRecord {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,
         digest_type: ds.digest_type,
-        digest: ds.digest.iter().map(|byte| format!("{byte:02X}")).collect(),
+        digest: ds.digest_hex(),
     }
 }

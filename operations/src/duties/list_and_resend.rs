@@ -3,6 +3,7 @@
 use super::DestinationView;
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, tld::create_show_delete::find_tld};
 use clap::{Args, ValueEnum};
+use data_encoding::HEXLOWER;
 use registry::{
     Command, DomainName, Timestamp,
     delivery::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty},
@@ -134,7 +135,7 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
     let file = |file: delivery::DeliveredFile| DepositFileView {
         name: file.name,
         bytes: file.bytes,
-        sha256: file.sha256.iter().map(|byte| format!("{byte:02x}")).collect(),
+        sha256: HEXLOWER.encode(&file.sha256),
     };
 
     DutyView {

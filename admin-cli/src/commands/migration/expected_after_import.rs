@@ -7,7 +7,7 @@ use super::{
 };
 use escrow::{DomainRecord, HostRecord, ObjectRecord, RecordMeta, RecordTime, ReservedRecord, RgpRecord};
 use operations::ImportEffect::{Assumed, Changed, Deleted, Ignored, Renewed};
-use registry::{Timestamp, billing::STANDARD, tld::NOTE_MAX};
+use registry::{DAY_MS, Timestamp, billing::STANDARD, tld::NOTE_MAX};
 
 const STAGES: [&str; 3] = ["redemptionPeriod", "pendingRestore", "pendingDelete"];
 
@@ -163,7 +163,7 @@ impl ExpectedState<'_> {
         }
 
         if let Some(expiry) = source.expiry.filter(|expiry| *expiry <= self.now && stage.is_none()) {
-            let hold_ms = i64::from(tld.expired_hold_days) * 86_400_000;
+            let hold_ms = i64::from(tld.expired_hold_days) * DAY_MS;
             if tld.renews_at_expiry && stored.expiry == self.renewed(expiry) {
                 source.expiry = stored.expiry;
                 let is_renewal = |grace: &RgpRecord| grace.status == "autoRenewPeriod";

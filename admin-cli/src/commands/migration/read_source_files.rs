@@ -8,6 +8,7 @@ use super::{
 };
 use crate::output::output_and_error::CliError;
 use admin::Client;
+use data_encoding::HEXUPPER;
 use delivery::ryde;
 use escrow::{
     DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, ParsedRecord, RecordKind,
@@ -131,7 +132,7 @@ impl ImportSource {
         let options =
             format!("{zone:?} {registrar:?} {without_contacts} {repair} {add_registrars} {contact_prefix:?}");
         context.update(options.as_bytes());
-        Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02X}")).collect())
+        Ok(HEXUPPER.encode(context.finish().as_ref()))
     }
 
     /// The open import of the same files, with one of these values of `--add-registrars`.

@@ -2,7 +2,7 @@
 
 use crate::ApiError;
 use registry::{
-    DomainName, Timestamp,
+    DAY_MS, DomainName, Timestamp,
     billing::{Currency, Discount, Money, Promotion},
     tld::{self, BuyerSegment, ChangeScope, KEYS, Policy, PolicyKey, PriceChange, PriceComparison},
 };
@@ -179,7 +179,7 @@ fn price_change(kind: &BuyerSegment, change: &PriceChange, old: &Policy, now: Ti
     let who = who.map(|who| format!(", {who}")).unwrap_or_default();
     let (column, rest) = what.split_at(change.column.as_str().len());
 
-    let days = (change.from.0 - now.0) / 86_400_000;
+    let days = (change.from.0 - now.0) / DAY_MS;
     let from = change.from.to_string().replace(".000Z", "Z");
     let when = match (change.from == now, change.notice_days(old)) {
         (true, Some(needed @ 1..)) => format!("at once ({needed} days needed)"),

@@ -12,6 +12,7 @@ use crate::{
     ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
     context::scan, migration::import_dry_run::adoption_hint, read_policy,
 };
+use data_encoding::HEXLOWER;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, Timestamp,
     engine::{apply, feature_level, journal::JournalKey},
@@ -414,6 +415,6 @@ fn plan_number(
     entries: &[(String, ListEntry)],
 ) -> String {
     let digest = digest(&SHA256, &codec::encode(&(zone, row, &file.roid_suffix, &file.policy, entries)));
-    let digits: Vec<_> = digest.as_ref().iter().take(4).map(|byte| format!("{byte:02x}")).collect();
-    format!("{}-{}", digits[..2].concat(), digits[2..].concat())
+    let digits = HEXLOWER.encode(&digest.as_ref()[..4]);
+    format!("{}-{}", &digits[..4], &digits[4..])
 }
