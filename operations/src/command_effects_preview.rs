@@ -346,7 +346,7 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
         bank_accounts,
     } = seller;
 
-    writeln!(f, "let one user post up to {} alone", format_amounts(&approval_threshold.0))?;
+    writeln!(f, "let one user post up to {} without approval", format_amounts(&approval_threshold.0))?;
     writeln!(f, "issue invoices as {name}, {}", format_address(address))?;
     let [vat_id, company_id] = [vat_id, company_id].map(|id| id.as_deref().unwrap_or("none"));
     writeln!(f, "state the VAT number {vat_id} and the company number {company_id}")?;

@@ -166,7 +166,7 @@ impl Context {
             Outcome::Internal => Err(ApiError::new(
                 ApiErrorKind::Internal,
                 "internal",
-                format!("the command {svtrid} met a defect of the registry; nothing was done"),
+                format!("the command {svtrid} hit an internal error; nothing was done"),
             )),
         }
     }

@@ -82,7 +82,7 @@ impl Prepared {
     /// `actor` with the reason of this command.
     pub(crate) fn issuer(&self, actor: &Actor) -> Result<Actor, ApiError> {
         if self.requires_reason && self.reason.trim().is_empty() {
-            let message = "say why: the journal keeps the reason, and the registrar is told";
+            let message = "a reason is required: it is recorded in the journal and sent to the registrar";
             return Err(ApiError::bad_request("reason", message));
         }
         with_valid_reason(actor, &self.reason)
@@ -137,7 +137,7 @@ impl SubmittedCommand {
     /// The error for a reply that belongs to another kind of command, which is a bug.
     pub(crate) fn unexpected(&self) -> ApiError {
         let SubmittedCommand { svtrid, reply, .. } = self;
-        let message = format!("{svtrid} was done, with the answer of another command: {reply:?}");
+        let message = format!("{svtrid} was done, but returned an unexpected response: {reply:?}");
         ApiError::new(ApiErrorKind::Internal, "internal", message)
     }
 }

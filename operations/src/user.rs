@@ -241,7 +241,7 @@ fn find_role(view: &View, text: &str) -> Result<Role, ApiError> {
     match auth::role_by_name(view, text)? {
         Some(role) => Ok(role),
         None => {
-            let reason = format!("{text:?} is no role; there are {}", known()?.join(", "));
+            let reason = format!("{text:?} is not a role; choose from {}", known()?.join(", "));
             Err(ApiError::bad_request("role", reason))
         }
     }

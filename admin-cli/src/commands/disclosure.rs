@@ -163,7 +163,7 @@ fn render_decision(number: u64, decided: &DisclosureDecided) -> Result<CommandOu
         "proposed" => command_hint::complete(&format!(
             "waits for another user to read and approve it: `namingo-admin disclosure show {number}`"
         )),
-        "granted" => "the data is given; the requester gets a mail".to_owned(),
+        "granted" => "the data is disclosed; the requester gets a mail".to_owned(),
         _ => "refused; the requester gets a mail".to_owned(),
     };
     CommandOutput::new(decided, format!("request {number}: {what} (svTRID {})", decided.svtrid))

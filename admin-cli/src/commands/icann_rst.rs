@@ -217,7 +217,7 @@ impl IdnArgs {
         let read = |path: &PathBuf| input::read_text(path, input::SMALL_FILE_MAX);
         let labels = |path: &PathBuf| {
             let message = format!(
-                "{}: this is no file of ICANN's test labels, with tag and allocatableLabels",
+                "{}: this is not a file of ICANN's test labels, with tag and allocatableLabels",
                 path.display()
             );
             rst::IdnLabels::parse(&read(path)?).ok_or(CliError::Usage(message))

@@ -31,7 +31,7 @@ impl EscrowArgs {
     pub fn is_wanted(&self, cases: &[String]) -> Result<bool, CliError> {
         match cases.iter().find(|case| case.starts_with("rde-") != self.deposit.is_some()) {
             Some(case) if self.deposit.is_some() => {
-                Err(CliError::Usage(format!("{case} is no case for --deposit")))
+                Err(CliError::Usage(format!("{case} can't be run with --deposit")))
             }
             Some(case) => Err(CliError::Usage(format!("{case} needs a deposit: name it with --deposit"))),
             None => Ok(self.deposit.is_some()),

@@ -69,7 +69,7 @@ impl MailCommand {
                 let done = client.call(&request).await?;
                 CommandOutput::new(
                     &done,
-                    format!("{} has taken the mail; see whether it arrives", done.server),
+                    format!("{} accepted the email; check that it arrives", done.server),
                 )
             }
             MailCommand::Bounce { message_id, status } => {

@@ -204,7 +204,7 @@ impl UserCommand {
             UserCommand::Update(request) => update(target, &request, "is changed").await,
             UserCommand::Remove(request) => CommandOutput::receipt(
                 &target.client()?.call(&request).await?,
-                &format!("{} may do nothing any more", request.name),
+                &format!("{} no longer has access", request.name),
             ),
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;

@@ -272,7 +272,7 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
             "{check_failure}. The last good zone stays in service.\n  Correct it, then: namingo-admin zone discard {name}"
         ),
         ZoneState::Unpublished if check_failure.is_empty() => {
-            "it is put together for the first time.".to_owned()
+            "it is being built for the first time.".to_owned()
         }
         ZoneState::Unpublished => {
             format!("{check_failure}: `namingo-admin tld export {name}` shows the key.")

@@ -103,7 +103,7 @@ async fn a_fee_waiver_posts_only_the_list_price() {
     };
     node.request::<ApplyPolicy>(json!({"file": file, "lists": {}, "plan": plan.number, "reason": ""})).await;
     let ran = run_on(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", ""]).await;
-    assert!(ran.err.contains("say why"), "{}", ran.err);
+    assert!(ran.err.contains("a reason is required"), "{}", ran.err);
     run_ok(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", "prize"]).await;
     run_ok(&node, &["domain", "renew", "a.example", "--free", "outage"]).await;
     run_ok(&node, &["domain", "renew", "a.example", "--reason", "order"]).await;

@@ -52,9 +52,9 @@ async fn a_policy_is_exported_planned_and_applied() {
     );
     assert!(output.out.ends_with(&format!("--plan {number}\n")), "{}", output.out);
     let out = run_ok(&node, &["tld", "apply", "example.toml", "--plan", number]).await;
-    assert!(out.starts_with(".example: the new policy holds (svTRID 1-"), "{out}");
+    assert!(out.starts_with(".example: the new policy is in effect (svTRID 1-"), "{out}");
     let out = run_ok(&node, &["tld", "plan", "example.toml"]).await;
-    assert!(out.ends_with("\nThe file says what holds already: there is nothing to apply.\n"), "{out}");
+    assert!(out.ends_with("\nThe file matches the current policy: there is nothing to apply.\n"), "{out}");
 }
 
 #[tokio::test]

@@ -69,7 +69,7 @@ impl Workflow for FindOutcome {
             JournalSearch::Found(row) => respond(view, Some(*row)),
             JournalSearch::Absent => respond(view, None),
             JournalSearch::Cancelled => {
-                Err(ApiError::new(ApiErrorKind::Unavailable, "given_up", "nobody waits for the answer"))
+                Err(ApiError::new(ApiErrorKind::Unavailable, "given_up", "the search was cancelled"))
             }
         };
         searches.run(view, work).await
@@ -280,7 +280,7 @@ impl SearchLimiter {
     ) -> Result<T, ApiError> {
         let permit = Arc::clone(&self.0).try_acquire_owned().map_err(|_| {
             let message =
-                "this node is searching the journal for somebody else; ask again later, or another node";
+                "this node is busy with another journal search; try again later, or use another node";
             ApiError::new(ApiErrorKind::Unavailable, "busy", message)
         })?;
         let cancelled = Arc::new(AtomicBool::new(false));
@@ -297,7 +297,7 @@ impl SearchLimiter {
 fn parse_cursor(text: &str) -> Result<JournalKey, ApiError> {
     let (index, step) = text.split_once('-').unwrap_or((text, "0"));
     let read = || Some((index.parse().ok()?, step.parse().ok()?));
-    let form = format!("{text:?} is no place in the journal, such as 51234 or 51234-1");
+    let form = format!("{text:?} is not a position in the journal, such as 51234 or 51234-1");
     read().ok_or_else(|| ApiError::bad_request("before", form))
 }
 

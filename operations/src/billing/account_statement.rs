@@ -41,7 +41,7 @@ impl Query for ShowStatement {
             for booked in entries(view, registrar, currency, from).take(PAGE) {
                 let booked = booked?;
                 if booked.entry.registrar != registrar || booked.entry.money.currency != currency {
-                    return Err(ApiError::bad_request("entry", "the page begins in another account"));
+                    return Err(ApiError::bad_request("entry", "the cursor belongs to another account"));
                 }
                 page.next = booked.entry.previous.map(|key| key.to_string());
                 page.entries.push(entry_view(view, &mut invoices, booked)?);

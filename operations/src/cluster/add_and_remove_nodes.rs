@@ -242,10 +242,7 @@ fn ensure_removable(known: &ClusterMembership, id: u64, accept: bool) -> Result<
         1 => "one voter: its disk is then the only one that counts".to_owned(),
         even => format!("{even} voters, of which {} must run for anything to be written", even / 2 + 1),
     };
-    refused(
-        "needs_yes",
-        format!("that leaves {consequence}. Say it with --yes if it is meant, and add another voter soon"),
-    )
+    refused("needs_yes", format!("that leaves {consequence}. Confirm with --yes, and add another voter soon"))
 }
 
 #[cfg(test)]

@@ -118,8 +118,10 @@ impl Mutation for ProposeDisclosure {
         let fields = parse_claims(&self.fields)?;
         let reason = self.reason.trim();
         if reason.is_empty() || reason.chars().count() > disclosure::REASON_MAX {
-            let why =
-                format!("say why, in {} characters at most: the requester reads it", disclosure::REASON_MAX);
+            let why = format!(
+                "give a reason of at most {} characters: the requester reads it",
+                disclosure::REASON_MAX
+            );
             return Err(ApiError::bad_request("reason", why));
         }
 

@@ -98,7 +98,7 @@ impl Workflow for SendImportBatch {
             Outcome::Superseded | Outcome::Expired => Err(ApiError::new(
                 ApiErrorKind::Unavailable,
                 "expired",
-                "the part came too late; nothing was done, try again",
+                "the batch expired; nothing was done, try again",
             )),
             Outcome::Done(_) | Outcome::Internal => Err(internal_error()),
         }

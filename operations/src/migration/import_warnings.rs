@@ -27,7 +27,11 @@ pub(crate) fn for_item(
     Ok(match (item, stored) {
         (ImportItem::Registrar(registrar), _) => applicable([
             (registrar.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
-            (registrar.suspended.is_some(), Changed, "is readonly or terminated: it comes suspended"),
+            (
+                registrar.suspended.is_some(),
+                Changed,
+                "is readonly or terminated: it is imported as suspended",
+            ),
         ]),
         (ImportItem::Label(label), _) => for_label(view, label, at)?,
         (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at),
@@ -203,7 +207,7 @@ fn for_periods(domain: &ImportedDomain, stored: &Domain, at: Timestamp) -> Vec<N
         (
             stored.open_graces(at).next().is_some(),
             Kept,
-            "is in a grace period: a delete takes the years back, but refunds no money",
+            "is in a grace period: deleting it removes the added years, without a refund",
         ),
     ])
 }

@@ -60,7 +60,8 @@ impl ShowDataSubject {
         if self.emails.len() + self.contacts.len() == 0
             || !self.emails.iter().all(|email| is_email(&registry::view::ascii_email(email)))
         {
-            let message = "enter the person's e-mail address, such as ada@example.com, or a contact's handle";
+            let message =
+                "enter the data subject's e-mail address, such as ada@example.com, or a contact's handle";
             return Err(ApiError::bad_request("email", message));
         }
         let subject = Subject::new(context.clone(), &self.emails, &self.contacts, with_history);
@@ -86,7 +87,7 @@ impl Mutation for EraseDataSubject {
         if erase.contacts.is_empty() && erase.versions.is_empty() {
             return Err(ApiError::bad_request(
                 "nothing_to_erase",
-                "none of this person's data can be erased now",
+                "none of this data subject's data can be erased now",
             ));
         }
         erase.handles.sort_unstable();

@@ -187,7 +187,10 @@ async fn approver_sees_the_new_threshold() {
     let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
     assert_eq!(
         plan.effects[..2],
-        ["let one user post up to 900.00 EUR alone", "issue invoices as Registry, 1 Quay, Ede, NL"]
+        [
+            "let one user post up to 900.00 EUR without approval",
+            "issue invoices as Registry, 1 Quay, Ede, NL"
+        ]
     );
 }
 

@@ -91,7 +91,7 @@ fn lists_skipped_and_repaired_values() {
     let name = text.split("registrar create dollar --name ").nth(1).unwrap().lines().next().unwrap();
     let echoed = Command::new("sh").arg("-c").arg(format!("printf %s {name}")).output().unwrap();
     assert_eq!(String::from_utf8(echoed.stdout).unwrap(), "Names for $5 $(date)");
-    assert_has(&text, &["the registrar closed: is readonly or terminated: it comes suspended"]);
+    assert_has(&text, &["the registrar closed: is readonly or terminated: it is imported as suspended"]);
 
     let report = fixture.json(0, "import run files --mend --add-registrars --reason test");
     for (effect, words, name) in [

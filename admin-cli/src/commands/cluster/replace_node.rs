@@ -130,7 +130,7 @@ impl ReplaceNodeArgs {
                 None => return Err(problem),
                 Some(_) if Instant::now() < until => sleep(RETRY_DELAY).await,
                 Some(_) => {
-                    let reason = "nobody leads, so no node can be replaced: start a majority of the voters, or see \"The \
+                    let reason = "there is no leader, so no node can be replaced: start a majority of the voters, or see \"The \
                                majority is gone for good\" in docs/how-to/disaster-recovery.md";
                     return Err(CallError::Failed(ApiError::new(
                         ApiErrorKind::Unavailable,

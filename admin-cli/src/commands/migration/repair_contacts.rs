@@ -38,11 +38,11 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
         changed.push(match has_local {
             true => note(
                 Ignored,
-                "has other letters than ASCII in its international address: only the local one is imported",
+                "has non-ASCII characters in its international address: only the local one is imported",
             ),
             false => note(
                 Changed,
-                "has other letters than ASCII in its international address: it becomes the local one",
+                "has non-ASCII characters in its international address: it becomes the local one",
             ),
         });
         contact.postal.retain(|postal| !has_local || !is_foreign(postal));

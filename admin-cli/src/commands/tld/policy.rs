@@ -198,7 +198,7 @@ impl ApplyArgs {
                 Ok(CommandOutput::new(&applied, text)?.with_success(false))
             }
             PolicyApplied::Done { svtrid, plan } => {
-                let what = if plan.is_new { "the TLD is created" } else { "the new policy holds" };
+                let what = if plan.is_new { "the TLD is created" } else { "the new policy is in effect" };
                 CommandOutput::new(
                     &applied,
                     format!(
@@ -256,7 +256,7 @@ fn title(plan: &PolicyPlan) -> String {
 /// The changes, and the command that applies them.
 fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     if plan.changes.is_empty() && !plan.is_new {
-        return "\nThe file says what holds already: there is nothing to apply.\n".to_owned();
+        return "\nThe file matches the current policy: there is nothing to apply.\n".to_owned();
     }
     let mut about: String = plan.contacts.iter().map(|notice| format!("Contacts: {notice}\n")).collect();
     about += &render_warnings(&plan.thoughts);

@@ -74,7 +74,7 @@ impl Workflow for ApplyPolicy {
             return Ok(PolicyApplied::Moved(draft.plan));
         }
         if draft.plan.changes.is_empty() && !draft.plan.is_new {
-            let message = "the file says what holds already; there is nothing to apply";
+            let message = "the file matches the current policy; there is nothing to apply";
             return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
         }
 
