@@ -210,7 +210,7 @@ fn a_table_that_each_flush_rewrites_has_at_most_two_copies_in_the_file() {
 }
 
 #[test]
-fn the_file_is_converted_at_level_3_and_not_before() {
+fn the_file_is_converted_at_the_upgrade_and_not_before() {
     let mut old = World::new(4);
     old.raise_level(2);
     old.write_randomly(10, 0, &[&STORED]);

@@ -192,8 +192,8 @@ fn a_contact_that_outlasts_its_tlds_takes_no_weak_code() {
 }
 
 #[test]
-fn the_estimate_and_the_new_defaults_wait_for_level_3() {
-    let fixture = Fixture::at_first_level();
+fn the_estimate_and_the_new_defaults_wait_for_the_upgrade() {
+    let fixture = Fixture::at_level(1);
     let refusal = |command| {
         feature_level::refusal_for(&fixture.view(), &fixture.request(&operator(), command)).unwrap()
     };

@@ -322,8 +322,8 @@ fn a_check_predicts_a_create_that_is_not_sold() {
 }
 
 #[test]
-fn a_premium_name_that_costs_nothing_needs_no_fee_from_level_3_on() {
-    let fixture = Fixture::at_second_level();
+fn a_premium_name_that_costs_nothing_needs_no_fee_after_the_upgrade() {
+    let fixture = Fixture::at_level(2);
     let free = r#"{ currency = "EUR", class = "gift", create = "0.00", renew = "standard", transfer = "standard", restore = "standard" },"#;
     fixture.done(&operator(), sell(&fixture, &PRICES.replace("price = [", &format!("price = [{free}"))));
     open(&fixture, "alpha", "EUR");

@@ -138,8 +138,8 @@ fn a_name_with_own_records_is_reserved() {
 }
 
 #[test]
-fn the_new_settings_wait_for_feature_level_3() {
-    let fixture = Fixture::at_second_level();
+fn the_new_settings_wait_for_the_upgrade() {
+    let fixture = Fixture::at_level(2);
     for policy in [with_records(&["_psl TXT x"]), Policy { cds: CdsPolicy::Update, ..Policy::default() }] {
         let request = fixture.request(&operator(), set_policy(&fixture, "example", policy));
         assert!(feature_level::refusal_for(&fixture.view(), &request).unwrap().is_some());

@@ -80,21 +80,17 @@ impl Fixture {
         fixture
     }
 
-    /// The same at feature level 1: a cluster of version 0.1.0 whose operator has not run `cluster upgrade` yet.
-    pub fn at_first_level() -> Fixture {
+    /// The same at an earlier feature level: a cluster whose operator has not run `cluster upgrade` yet.
+    pub fn at_level(level: u8) -> Fixture {
         let fixture = Fixture::empty();
         for (by, command) in
             bootstrap_commands().into_iter().filter(|(_, command)| !matches!(command, Command::LevelRaise(_)))
         {
             fixture.done(&by, command);
         }
-        fixture
-    }
-
-    /// The same at feature level 2, that of version 0.2.0.
-    pub fn at_second_level() -> Fixture {
-        let fixture = Fixture::at_first_level();
-        fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
+        if level > feature_level::FIRST {
+            fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: level }));
+        }
         fixture
     }
 

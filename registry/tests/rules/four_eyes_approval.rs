@@ -166,7 +166,7 @@ fn adding_to_a_case_needs_approval_and_helping_the_registrant_does_not() {
 #[test]
 fn waiving_the_fee_avoids_no_approval() {
     let fixture = selling(Fixture::new());
-    let old = selling(Fixture::at_second_level());
+    let old = selling(Fixture::at_level(2));
     let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let free =
         create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(terms);
@@ -260,8 +260,8 @@ fn sole_administrator_never_waits() {
 }
 
 #[test]
-fn stricter_rules_wait_for_level_3() {
-    let fixture = selling(Fixture::at_second_level());
+fn stricter_rules_wait_for_the_upgrade() {
+    let fixture = selling(Fixture::at_level(2));
     for command in rule_changes().into_iter().chain([post("50.00 EUR"), post("50.00 EUR")]) {
         fixture.done(&staff("ada"), command);
     }

@@ -442,7 +442,7 @@ fn zone_is_not_published_during_an_import() {
 }
 
 #[test]
-fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_from_level_3_on() {
+fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_after_the_upgrade() {
     let stages = |fixture: Fixture| {
         fixture.done(&operator(), begin(&["example"]));
         let unknown = ImportedDomain { is_deleted: true, ..imported_domain("a.example") };
@@ -461,7 +461,7 @@ fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_from_
         DomainStage::PendingDelete { until: updated.plus_ms(5 * DAY), deleted_by: begun() },
         DomainStage::Redemption { until: updated.plus_ms(30 * DAY), deleted_by: begun() },
     ];
-    assert_eq!(stages(Fixture::at_second_level()), before);
+    assert_eq!(stages(Fixture::at_level(2)), before);
 }
 
 #[test]

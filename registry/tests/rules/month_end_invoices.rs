@@ -307,10 +307,7 @@ fn an_invoice_waits_for_the_rate_and_the_number_of_the_seller() {
         assert_eq!(newest_entry(&fixture).entry.kind, LedgerEntryKind::Payment, "no advance invoice");
         assert_eq!(taxed(&fixture), expected);
     }
-    assert_eq!(
-        taxed(&on_credit(Fixture::at_first_level(), without_vat)),
-        Err(MissingInvoiceData::FeatureLevel)
-    );
+    assert_eq!(taxed(&on_credit(Fixture::at_level(1), without_vat)), Err(MissingInvoiceData::FeatureLevel));
 }
 
 #[test]
@@ -342,7 +339,7 @@ fn a_vat_number_has_the_form_of_its_country() {
 
 #[test]
 fn a_credit_note_has_the_refund_and_lowers_what_is_to_be_paid() {
-    for (fixture, payable) in [(Fixture::new(), 726), (Fixture::at_first_level(), 852)] {
+    for (fixture, payable) in [(Fixture::new(), 726), (Fixture::at_level(1), 852)] {
         let fixture = on_credit(fixture, seller());
         let old = buy(&fixture, "a.example");
         end_month(&fixture);
@@ -359,7 +356,7 @@ fn a_credit_note_has_the_refund_and_lowers_what_is_to_be_paid() {
 
 #[test]
 fn a_payment_for_what_is_not_invoiced_yet_is_taxed() {
-    for (fixture, left) in [(Fixture::new(), "88.00"), (Fixture::at_first_level(), "90.08")] {
+    for (fixture, left) in [(Fixture::new(), "88.00"), (Fixture::at_level(1), "90.08")] {
         let fixture = on_credit(fixture, Seller { vat_at: VatAt::Payment, ..seller() });
         buy(&fixture, "a.example");
         pay(&fixture, "121.00");
@@ -370,7 +367,7 @@ fn a_payment_for_what_is_not_invoiced_yet_is_taxed() {
 
 #[test]
 fn fees_without_a_service_are_refunded_by_hand() {
-    let fixture = on_credit(Fixture::at_first_level(), seller());
+    let fixture = on_credit(Fixture::at_level(1), seller());
     let fees = r#"agp_free = 0
         early_access = { from = 2026-01-01T00:00:00Z, hours = 24, EUR = ["30.00"], USD = ["30.00"] }"#;
     fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{fees}")));
@@ -393,7 +390,7 @@ fn fees_without_a_service_are_refunded_by_hand() {
 
 #[test]
 fn wrong_refund_is_reversed_once() {
-    let fixture = on_credit(Fixture::at_first_level(), seller());
+    let fixture = on_credit(Fixture::at_level(1), seller());
     let charge = buy(&fixture, "a.example").entry.charge;
     let mistake = Some(adjust(&fixture, "5.00", charge).unwrap().key);
     assert_eq!(adjust(&fixture, "-5.00", mistake).err(), Some("money_invalid"));

@@ -137,7 +137,7 @@ fn a_statement_is_posted_once_however_often_it_is_imported() {
 
 #[test]
 fn a_recent_manual_payment_is_a_possible_duplicate_even_from_before_the_upgrade() {
-    let fixture = on_credit(Fixture::at_second_level(), seller());
+    let fixture = on_credit(Fixture::at_level(2), seller());
     for (day, amount) in [("2026-02-19", "1.00"), ("2026-02-21", "2.00")] {
         fixture.set(Timestamp::parse(day).unwrap());
         pay(&fixture, amount);
@@ -233,8 +233,8 @@ fn an_empty_month_never_waits() {
 }
 
 #[test]
-fn an_invoice_is_mailed_from_feature_level_3() {
-    for (fixture, is_mailed) in [(Fixture::new(), true), (Fixture::at_second_level(), false)] {
+fn an_invoice_is_mailed_after_the_upgrade() {
+    for (fixture, is_mailed) in [(Fixture::new(), true), (Fixture::at_level(2), false)] {
         let fixture = on_credit(fixture, seller());
         let email = Some(Some("billing@alpha.example".into()));
         let update = RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() };

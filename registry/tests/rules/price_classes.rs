@@ -47,7 +47,7 @@ fn move_to(class: &str) -> Command {
 fn a_promotion_discounts_premium_years_only_if_it_names_their_class() {
     let prices = PRICES.replace("create = \"500.00\"", "create = \"standard\"");
     for (fixture, classes, total) in [
-        (Fixture::at_first_level(), r#"["standard"]"#, 5000),
+        (Fixture::at_level(1), r#"["standard"]"#, 5000),
         (Fixture::new(), r#"["standard"]"#, 500 + 9 * 50_000),
         (Fixture::new(), r#"["standard", "gold"]"#, 5000),
     ] {
@@ -96,8 +96,8 @@ fn new_class_has_prices_and_is_never_more_expensive() {
 }
 
 #[test]
-fn a_change_of_class_waits_for_level_2() {
-    let fixture = Fixture::at_first_level();
+fn a_change_of_class_waits_for_the_upgrade() {
+    let fixture = Fixture::at_level(1);
     let refusal = feature_level::refusal_for(
         &fixture.view(),
         &fixture.request(&operator_with_reason("agreed"), move_to("standard")),

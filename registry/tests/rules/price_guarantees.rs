@@ -22,7 +22,7 @@ const JUNE: &str = "2026-06-01T00:00:00Z";
 
 /// Level 1 accepts the command that `prepare` returns. Level 2 refuses it with these words.
 fn assert_newly_refused(words: &str, prepare: impl Fn(&Fixture) -> Command) {
-    let first = Fixture::at_first_level();
+    let first = Fixture::at_level(1);
     let second = Fixture::new();
     first.done(&operator_with_reason("board"), prepare(&first));
     let refusal = second.refused(&operator_with_reason("board"), prepare(&second));
@@ -109,7 +109,7 @@ fn a_name_that_does_not_renew_itself_keeps_a_currency_with_its_prices() {
 fn the_contract_sets_the_least_notice() {
     let short = icann(NO_NOTICE) + PRICES;
     assert_policy_refused(&short, "at least 30 for create and 180 for renew");
-    let fixture = Fixture::at_first_level();
+    let fixture = Fixture::at_level(1);
     fixture.done(&operator(), sell(&fixture, &short));
     fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
     let doubled = sell(&fixture, &icann(&PRICES.replace("9.50", "19.00")));
@@ -141,7 +141,7 @@ fn under_contract_a_discount_of_renewals_is_short_and_for_all() {
     for wrong in [&long, &promotion(r#"on = ["renew"], until = "+9d", registrars = ["alpha"]"#)] {
         assert_policy_refused(wrong, "offer spring, a discount of renewals, to all");
     }
-    let fixture = Fixture::at_first_level();
+    let fixture = Fixture::at_level(1);
     fixture.done(&operator(), sell(&fixture, &long));
     fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 2 }));
     for right in [long, promotion(r#"on = ["renew"], until = "+180d""#), promotion(r#"until = "+999d""#)] {

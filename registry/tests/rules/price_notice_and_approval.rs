@@ -321,11 +321,11 @@ fn a_token_is_compared_with_the_prices_of_its_labels() {
 }
 
 #[test]
-fn below_level_3_a_fee_waiver_is_worth_the_full_price() {
+fn before_the_upgrade_a_fee_waiver_is_worth_the_full_price() {
     let early = r#"early_access = { from = 2026-01-01T00:00:00Z, hours = 24, USD = ["40.00"] }"#;
     let only_dollars = PRICES.replace(r#""EUR", class"#, r#""USD", class"#);
     for (prices, name) in [(format!("{PRICES}{early}"), "a.example"), (only_dollars, "ruby.example")] {
-        let fixture = Fixture::at_second_level();
+        let fixture = Fixture::at_level(2);
         fixture.done(&operator(), sell(&fixture, &prices));
         open(&fixture, "alpha", "USD");
         let [ada, bob] = ["ada", "bob"].map(|name| add(name, Role::Administrator));

@@ -183,11 +183,11 @@ fn a_check_of_other_data_or_no_check_registers_nothing() {
 }
 
 #[test]
-fn the_number_is_sealed_and_needs_feature_level_3() {
+fn the_number_is_sealed_and_needs_the_upgrade() {
     let command =
         create_contact(contact_of("ada", &person("NL", Some((IdentityKind::Personal, "987654321")))));
     assert!(!codec::encode(&command).windows(9).any(|bytes| bytes == b"987654321"));
-    let fixture = Fixture::at_second_level();
+    let fixture = Fixture::at_level(2);
     let refusal = feature_level::refusal_for(&fixture.view(), &fixture.request(&ALPHA, command)).unwrap();
     assert_eq!(refusal, Some(Refusal::LevelNeeded { needed: 3, level: 2 }));
 }

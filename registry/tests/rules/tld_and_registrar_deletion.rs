@@ -138,9 +138,9 @@ fn registrar_in_use_is_not_deleted() {
 }
 
 #[test]
-fn deletion_needs_approval_and_level_3() {
+fn deletion_needs_approval_and_the_upgrade() {
     let fixture = Fixture::new();
-    let old = Fixture::at_second_level();
+    let old = Fixture::at_level(2);
     for name in ["ada", "bob"] {
         fixture.done(&operator(), add(name, Role::Administrator));
     }

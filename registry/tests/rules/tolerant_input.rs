@@ -36,8 +36,8 @@ fn raise(fixture: &Fixture) {
 }
 
 #[test]
-fn whole_years_as_months_wait_for_level_3() {
-    let fixture = Fixture::at_second_level();
+fn whole_years_as_months_wait_for_the_upgrade() {
+    let fixture = Fixture::at_level(2);
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let renew = DomainRenew { name: "a.example".into(), from: "2027-01-01".into(), period: months(24) };
     let commands = [
@@ -60,7 +60,7 @@ fn whole_years_as_months_wait_for_level_3() {
 
 #[test]
 fn one_year_is_the_usual_period_of_a_transfer_that_adds_none() {
-    let fixture = Fixture::at_second_level();
+    let fixture = Fixture::at_level(2);
     let policy = Policy {
         transfer_years: 0,
         transfer_years_max: 0,
@@ -80,8 +80,8 @@ fn one_year_is_the_usual_period_of_a_transfer_that_adds_none() {
 }
 
 #[test]
-fn an_urgent_change_of_ds_records_waits_for_level_3() {
-    let fixture = Fixture::at_second_level();
+fn an_urgent_change_of_ds_records_waits_for_the_upgrade() {
+    let fixture = Fixture::at_level(2);
     fixture.done(&ALPHA, create(domain("a.example")));
     let add = SecDns { ds: vec![ds(1)], ..SecDns::default() };
     let secdns = Some(SecDnsUpdate { urgent: true, add, ..SecDnsUpdate::default() });
@@ -93,8 +93,8 @@ fn an_urgent_change_of_ds_records_waits_for_level_3() {
 }
 
 #[test]
-fn status_tolerance_waits_for_level_3() {
-    let fixture = Fixture::at_second_level();
+fn status_tolerance_waits_for_the_upgrade() {
+    let fixture = Fixture::at_level(2);
     let waits = || {
         feature_level::refusal_for(&fixture.view(), &fixture.request(&operator(), tolerance(true))).unwrap()
     };

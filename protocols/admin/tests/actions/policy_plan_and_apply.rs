@@ -390,7 +390,7 @@ async fn reports_all_conflicts_with_the_state_at_their_rows() {
 }
 
 #[tokio::test]
-async fn a_file_without_the_keys_of_level_3_changes_none_of_them() {
+async fn a_file_without_the_later_keys_changes_none_of_them() {
     let node = start().await;
     let value = |file: &str| {
         let line = file.lines().find(|line| line.starts_with("authinfo_bits")).unwrap();

@@ -171,7 +171,7 @@ pub fn updates() -> Vec<Case> {
     };
     let secdns = |change: SecDnsUpdate| DomainUpdate { secdns: Some(change), ..base() };
     let urgent = || secdns(SecDnsUpdate { urgent: true, ..SecDnsUpdate::default() });
-    let released = Fixture::at_second_level().with_contacts();
+    let released = Fixture::at_level(2).with_contacts();
     released.done(&ALPHA, create(thick("a.test")));
     let signed = || SecDns { ds: vec![ds(1)], ..SecDns::default() };
     let weak = NewAuthInfo::for_import(&keys(), [1; 16], "secret").unwrap();
