@@ -7,6 +7,7 @@
 mod admin_api;
 mod cli;
 mod cluster_toml;
+mod feature_levels;
 mod limits;
 mod metrics;
 mod permissions;
