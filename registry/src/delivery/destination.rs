@@ -98,6 +98,7 @@ pub struct ApiEndpoint {
     pub user: String,
 }
 
+/// The text is stored in the journal: never reword it.
 impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -149,6 +149,7 @@ impl DeliveryId {
     }
 }
 
+/// The text is stored in the journal: never reword it.
 impl fmt::Display for DeliveryId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} of {} for {}", self.kind.as_str(), self.tld, self.kind.period_name(self.period))

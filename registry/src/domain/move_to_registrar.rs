@@ -121,6 +121,12 @@ fn ensure_renewable(
 ) -> Result<(), RuleError> {
     let tld = tld::for_domain(db, name)?;
     let Some(no) = renewal_obstacle(db, &tld, domain.class.as_deref(), to, at)? else { return Ok(()) };
-    let reason = format!("can't renew {name}: {no}. Add the price, or move this domain elsewhere first");
+    let Refusal::NotForSale { class, years, currency } = no else { return Err(no.into()) };
+
+    // The reason is stored in the journal, so it must not follow the wording of `NotForSale`.
+    let reason = format!(
+        "can't renew {name}: there is no price in {currency} for this: class {class}, years {years}. Add the \
+         price, or move this domain elsewhere first"
+    );
     Err(Refusal::RegistrarInvalid { field: registrar::handle_of(db, to)?, reason }.into())
 }

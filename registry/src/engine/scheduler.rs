@@ -141,6 +141,7 @@ impl Key for TaskTarget {
     }
 }
 
+/// The text is stored in the journal: never reword it.
 impl fmt::Display for TaskTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

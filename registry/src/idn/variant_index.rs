@@ -17,6 +17,7 @@ pub struct VariantIndex {
 }
 
 /// Tables make two ASCII texts variants of each other. Every ASCII domain would then need an index row.
+/// The text is stored in the journal: never reword it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} and {1:?} would be variants of each other")]
 pub struct AsciiVariants(String, String);

@@ -54,6 +54,7 @@ impl From<Origin> for Cause {
     }
 }
 
+/// The text is stored in the journal: never reword it.
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -63,7 +63,7 @@ const TYPES: [(&str, u16, &[Field], &str); 10] = {
     ]
 };
 
-/// Why a line is not a record that the zone can have.
+/// Why a line is not a record that the zone can have. The text is stored in the journal: never reword it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
     #[error("write it as NAME [TTL] [IN] TYPE DATA, with at most {LINE_MAX} printable ASCII characters")]
@@ -84,7 +84,7 @@ pub enum RecordError {
     Data(&'static str),
     #[error("a string has at most 255 bytes; split it into several")]
     LongString,
-    #[error("{0}")]
+    #[error("{}", stored_ds_text(.0))]
     Ds(DsError),
     #[error("a digest of this type has {0} bytes")]
     DigestLength(usize),
@@ -104,6 +104,16 @@ pub enum RecordError {
     DsMisplaced,
     #[error("a wildcard directly below the zone would make unregistered names resolve")]
     Wildcard,
+}
+
+/// The error as the journal has always worded it.
+fn stored_ds_text(error: &DsError) -> String {
+    match error {
+        DsError::DigestLength { digest, expected } => {
+            format!("the digest has {} octets, its type wants {expected}", digest.len())
+        }
+        other => other.to_string(),
+    }
 }
 
 /// A parsed record.

@@ -37,7 +37,7 @@ impl ZoneCheckFailure {
     }
 }
 
-/// What is wrong.
+/// What is wrong. The text is stored in the journal: never reword it.
 impl fmt::Display for ZoneCheckFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

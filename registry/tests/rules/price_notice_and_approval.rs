@@ -103,7 +103,10 @@ fn a_name_moves_only_to_a_registrar_that_can_renew_it() {
     assert_eq!(fixture.refused(&operator_with_reason("sold"), to_beta()), not_sold);
     let all = RegistrarMoveAll { from: "alpha".into(), to: "beta".into() };
     let early = refusal_of(all.check_prices(&fixture.view()));
-    assert!(early.to_string().contains(&format!("can't renew ruby.example: {not_sold}")), "{early}");
+    // The journal stores this text, so it must never change.
+    let reason = "can't renew ruby.example: there is no price in USD for this: class gold, years 1. Add the price, \
+                  or move this domain elsewhere first";
+    assert_eq!(early, Refusal::RegistrarInvalid { field: "beta".into(), reason: reason.into() });
     fixture.done(&operator_with_reason("sold"), move_all("alpha", "beta"));
     assert_eq!(fixture.refused(&operator_with_reason("sold"), move_all("alpha", "beta")), early);
     open(&fixture, "beta", "EUR");
