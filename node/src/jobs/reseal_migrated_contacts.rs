@@ -30,7 +30,7 @@ impl Jobs {
                 let view = store.view();
                 let Some(oldest) = reseal_contacts::oldest_waiting(&view, &keys)? else { return Ok(None) };
                 is_leader
-                    .then(|| reseal_contacts::next_command(&view, &keys, (oldest, newest), random))
+                    .then(|| reseal_contacts::next_command(&view, &keys, oldest, newest, random))
                     .transpose()
                     .map(Some)
             });

@@ -92,7 +92,8 @@ impl LogArchiver {
 }
 
 /// An entry without a command is no heartbeat: it is a new leader or member, which may lack the entries before it.
-fn is_heartbeat((_, entry): &LoggedEntry) -> bool {
+fn is_heartbeat(logged: &LoggedEntry) -> bool {
+    let (_, entry) = logged;
     entry
         .as_ref()
         .is_some_and(|entry| matches!(entry.request.command, Command::Heartbeat | Command::Checkpoint))

@@ -106,7 +106,7 @@ pub(crate) fn write_cluster_files(
     sync_dir(&dir)?;
 
     let dir = create_private_dir(&paths::admin_dir(staging))?;
-    write_pair(&dir, (paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY), &admin)?;
+    write_pair(&dir, paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, &admin)?;
     write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
     sync_dir(&dir)?;
 
@@ -141,7 +141,7 @@ pub(crate) fn write_certificates(
     let address = [epp.ip()];
     let addresses = if epp.ip().is_unspecified() { &[][..] } else { &address[..] };
     let epp = authority.issue(&CertificatePurpose::Epp { names: &["localhost".to_owned()], addresses })?;
-    write_pair(dir, (paths::EPP_CERTIFICATE, paths::EPP_KEY), &epp)
+    write_pair(dir, paths::EPP_CERTIFICATE, paths::EPP_KEY, &epp)
 }
 
 /// Writes the certificate that a node presents to its peers and to administrators.
@@ -155,7 +155,7 @@ pub(crate) fn write_node_certificate(
         [&addresses.raft, &addresses.admin].into_iter().filter_map(NodeAddress::ip).collect();
     addresses.dedup();
     let node = authority.issue(&CertificatePurpose::Node { subject, addresses: &addresses })?;
-    write_pair(dir, (paths::NODE_CERTIFICATE, paths::NODE_KEY), &node)
+    write_pair(dir, paths::NODE_CERTIFICATE, paths::NODE_KEY, &node)
 }
 
 pub(crate) fn hex(bytes: &[u8]) -> String {
@@ -168,11 +168,7 @@ pub(crate) fn random_bytes<const N: usize>() -> Result<[u8; N], InitError> {
     Ok(bytes)
 }
 
-pub(crate) fn write_pair(
-    dir: &Path,
-    (certificate, key): (&str, &str),
-    pem: &PemPair,
-) -> Result<(), InitError> {
+pub(crate) fn write_pair(dir: &Path, certificate: &str, key: &str, pem: &PemPair) -> Result<(), InitError> {
     write_new(&dir.join(certificate), pem.certificate.as_bytes(), PUBLIC)?;
     write_new(&dir.join(key), pem.key.as_bytes(), PRIVATE)
 }

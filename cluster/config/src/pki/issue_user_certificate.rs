@@ -53,7 +53,7 @@ impl PendingUserCertificate {
             identity: PeerIdentity::Admin(user.into()),
         };
         let pem = authority.issue(&CertificatePurpose::Admin(&subject)).map_err(InitError::from)?;
-        write_pair(&dir, (paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY), &pem)?;
+        write_pair(&dir, paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, &pem)?;
 
         let ca = paths::ca_dir(&file.data_dir()).join(paths::CA_CERTIFICATE);
         let ca = crate::bounded_read::read_bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;

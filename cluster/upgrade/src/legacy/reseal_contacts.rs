@@ -52,7 +52,8 @@ pub fn oldest_waiting(view: &View, keys: &Keys) -> Result<Option<ContactId>, Rul
 pub fn next_command(
     view: &View,
     keys: &Keys,
-    (oldest, newest): (ContactId, ContactId),
+    oldest: ContactId,
+    newest: ContactId,
     mut random: impl FnMut() -> [u8; NONCE_BYTES],
 ) -> Result<Reseal, RuleError> {
     let repository = repository_settings::load(view)?;

@@ -101,12 +101,12 @@ impl Canvas {
     }
 
     /// A text that ends at `x`. It gets smaller if it is wider than `room`.
-    pub fn text_right(&mut self, (x, room): (f32, f32), y: f32, style: Style, text: &str) {
+    pub fn text_right(&mut self, x: f32, room: f32, y: f32, style: Style, text: &str) {
         let style = Style { size: style.size * (room / self.width(text, style)).min(1.0), ..style };
         self.text(x - self.width(text, style), y, style, text);
     }
 
-    pub fn rule(&mut self, (left, right): (f32, f32), y: f32, gray: u8) {
+    pub fn rule(&mut self, left: f32, right: f32, y: f32, gray: u8) {
         self.pages[self.page].push(Mark::Boxes { boxes: vec![[left, y, right - left, 0.5]], gray });
     }
 

@@ -39,6 +39,16 @@ const STRONG: Style = Style { is_bold: true, ..BODY };
 const MUTED: Style = Style { gray: 95, ..BODY };
 const SMALL: Style = Style { size: 8.0, ..MUTED };
 
+/// The seller or the buyer, as the head of an invoice shows them.
+struct Party<'a> {
+    /// The message ID of the heading.
+    role: &'a str,
+    name: &'a str,
+    address: &'a PostalAddress,
+    /// Tax and company numbers, each with the message ID of its label.
+    numbers: &'a [(&'a str, &'a Option<String>)],
+}
+
 /// Each of these is a defect of this program.
 #[derive(Debug, thiserror::Error)]
 pub enum PdfError {
@@ -118,7 +128,7 @@ impl Writer<'_> {
         is_full
     }
 
-    fn paragraph(&mut self, (left, right): (f32, f32), style: Style, text: &str) {
+    fn paragraph(&mut self, left: f32, right: f32, style: Style, text: &str) {
         for line in self.canvas.wrap(text, style, right - left) {
             self.canvas.text(left, self.y, style, &line);
             self.y += LINE;
@@ -127,7 +137,7 @@ impl Writer<'_> {
 
     fn property(&mut self, right: f32, id: &str, value: &str) {
         self.canvas.text(LEFT, self.y, MUTED, &self.t(id));
-        self.paragraph((LEFT + 125.0, right), BODY, value);
+        self.paragraph(LEFT + 125.0, right, BODY, value);
     }
 
     fn head(&mut self, title: &str) {
@@ -151,45 +161,40 @@ impl Writer<'_> {
 
         let top = self.y + 1.5 * LINE;
         let numbers = [("vat-id", &seller.vat_id), ("company-id", &seller.company_id)];
-        let left =
-            self.party((LEFT, MIDDLE - 16.0, top), ("seller", &seller.name, &seller.address), &numbers);
-        let right = self.party(
-            (MIDDLE, RIGHT, top),
-            ("buyer", &buyer.name, &buyer.address),
-            &[("vat-id", &buyer.vat_id)],
-        );
+        let seller =
+            Party { role: "seller", name: &seller.name, address: &seller.address, numbers: &numbers };
+        let numbers = [("vat-id", &buyer.vat_id)];
+        let buyer = Party { role: "buyer", name: &buyer.name, address: &buyer.address, numbers: &numbers };
+        let left = self.party(LEFT, MIDDLE - 16.0, top, &seller);
+        let right = self.party(MIDDLE, RIGHT, top, &buyer);
         self.y = left.max(right) + 2.0 * LINE;
     }
 
     /// Returns where it ends.
-    fn party(
-        &mut self,
-        (left, right, top): (f32, f32, f32),
-        (role, name, address): (&str, &str, &PostalAddress),
-        numbers: &[(&str, &Option<String>)],
-    ) -> f32 {
+    fn party(&mut self, left: f32, right: f32, top: f32, party: &Party<'_>) -> f32 {
+        let Party { role, name, address, numbers } = *party;
         self.y = top;
-        self.paragraph((left, right), SMALL, &self.t(role));
-        self.paragraph((left, right), STRONG, name);
+        self.paragraph(left, right, SMALL, &self.t(role));
+        self.paragraph(left, right, STRONG, name);
         let place = [address.postal_code.as_deref(), Some(&address.city), address.state.as_deref()];
         let mut lines = address.street.clone();
         lines.extend([place.into_iter().flatten().collect::<Vec<_>>().join(" "), address.country.clone()]);
         lines.extend(
             numbers.iter().filter_map(|(id, number)| Some(format!("{} {}", self.t(id), number.as_ref()?))),
         );
-        lines.iter().for_each(|line| self.paragraph((left, right), BODY, line));
+        lines.iter().for_each(|line| self.paragraph(left, right, BODY, line));
         self.y
     }
 
     fn row(&mut self, style: Style, lines: &[String], cells: [String; 4]) {
-        for (column, cell) in COLUMNS.into_iter().zip(cells) {
-            self.canvas.text_right(column, self.y, style, &cell);
+        for ((x, room), cell) in COLUMNS.into_iter().zip(cells) {
+            self.canvas.text_right(x, room, self.y, style, &cell);
         }
         for line in lines {
             self.canvas.text(LEFT, self.y, style, line);
             self.y += LINE;
         }
-        self.canvas.rule((LEFT, RIGHT), self.y - 8.0, if style.gray > 0 { 0 } else { 215 });
+        self.canvas.rule(LEFT, RIGHT, self.y - 8.0, if style.gray > 0 { 0 } else { 215 });
         self.y += 6.0;
     }
 
@@ -248,8 +253,8 @@ impl Writer<'_> {
         self.y += 4.0;
         self.make_room(rows.len() as f32 * (LINE + 3.0) + 3.0 * LINE);
         for (style, label, value) in rows {
-            self.canvas.text_right((RIGHT - 110.0, 300.0), self.y, style, &label);
-            self.canvas.text_right((RIGHT, 100.0), self.y, style, &value);
+            self.canvas.text_right(RIGHT - 110.0, 300.0, self.y, style, &label);
+            self.canvas.text_right(RIGHT, 100.0, self.y, style, &value);
             self.y += LINE + 3.0;
         }
         self.y += LINE;
@@ -259,7 +264,7 @@ impl Writer<'_> {
             TaxTreatment::ReverseCharge => "reverse-charge",
             TaxTreatment::Outside => "not-taxable",
         };
-        self.paragraph((LEFT, RIGHT), BODY, &self.t(note));
+        self.paragraph(LEFT, RIGHT, BODY, &self.t(note));
         self.y += LINE;
     }
 
@@ -267,27 +272,23 @@ impl Writer<'_> {
         let Invoice { seller, currency, payable, number, .. } = self.invoice;
         if *payable == 0 {
             self.make_room(LINE);
-            self.paragraph(
-                (LEFT, RIGHT),
-                BODY,
-                &self.t(if number.is_credit { "credited" } else { "settled" }),
-            );
+            self.paragraph(LEFT, RIGHT, BODY, &self.t(if number.is_credit { "credited" } else { "settled" }));
             return Ok(());
         }
 
         self.make_room(11.0 * LINE);
-        self.canvas.rule((LEFT, RIGHT), self.y - 8.0, 0);
+        self.canvas.rule(LEFT, RIGHT, self.y - 8.0, 0);
         self.y += LINE;
 
         let reference = PaymentReference::Invoice(*number);
         let right = RIGHT - QR_SIDE - 24.0;
         if let Some(payload) = epc_payload(seller, *currency, Some(*payable), reference) {
             self.canvas.qr_code(RIGHT - QR_SIDE, self.y - 8.0, QR_SIDE, &payload)?;
-            self.canvas.text_right((RIGHT, QR_SIDE), self.y + QR_SIDE + 10.0, SMALL, &self.t("scan"));
+            self.canvas.text_right(RIGHT, QR_SIDE, self.y + QR_SIDE + 10.0, SMALL, &self.t("scan"));
         }
 
         let args = [("amount", self.money(*payable).into()), ("date", self.date(self.invoice.due()).into())];
-        self.paragraph((LEFT, right), STRONG, &self.t_args("pay-by", &args));
+        self.paragraph(LEFT, right, STRONG, &self.t_args("pay-by", &args));
         self.y += 4.0;
         if let Some(account) = seller.bank_account(*currency) {
             self.property(right, "holder", &seller.name);
@@ -309,7 +310,7 @@ impl Writer<'_> {
             self.canvas.page = page;
             let count = self.t_args("page", &[("page", (page + 1).into()), ("pages", pages.into())]);
             self.canvas.text(LEFT, HEIGHT - 44.0, SMALL, title);
-            self.canvas.text_right((RIGHT, 150.0), HEIGHT - 44.0, SMALL, &count);
+            self.canvas.text_right(RIGHT, 150.0, HEIGHT - 44.0, SMALL, &count);
         }
     }
 }

@@ -73,7 +73,7 @@ pub fn parse(text: &str, currency: Option<Currency>) -> Result<BankStatement, St
             pending += 1;
             continue;
         }
-        let line = parse_row(&row, currency, (has_amount, has_direction));
+        let line = parse_row(&row, currency, has_amount, has_direction);
         statement
             .lines
             .push(line.map_err(|error| StatementError::Line { line: row.line, problem: error.to_string() })?);
@@ -94,7 +94,8 @@ fn is_any(words: &[&str], text: &str) -> bool {
 fn parse_row(
     row: &TableRow,
     default: Option<Currency>,
-    (has_amount, has_direction): (bool, bool),
+    has_amount: bool,
+    has_direction: bool,
 ) -> Result<StatementLine, RowError> {
     let currency = row.value("currency").map_or(default, |code| Currency::parse(&code.to_ascii_uppercase()));
     let currency = currency.ok_or(RowError::Currency)?;

@@ -172,10 +172,6 @@ impl ReplayContext<'_> {
         let news = PollMessage::DomainAutoRenewed { name: name.to_string(), expiry };
         self.notify(old.origin.sponsor, &Message { at: old.expiry, news })?;
         self.changed("expiry", old.expiry.to_string());
-        Ok(self.write_journal(
-            ("auto_renew", name.to_string()),
-            Some(old.expiry),
-            Outcome::Done(Reply::Ok),
-        )?)
+        Ok(self.write_journal("auto_renew", name.to_string(), Some(old.expiry), Outcome::Done(Reply::Ok))?)
     }
 }

@@ -112,8 +112,8 @@ impl Replay {
             Err(RuleError::Storage(error)) => return Err(error.into()),
         };
 
-        if let Some(subject) = subject {
-            context.write_journal(subject, None, outcome)?;
+        if let Some((command, object)) = subject {
+            context.write_journal(command, object, None, outcome)?;
             self.issued.insert(entry.svtrid, entry.issued);
         }
         Ok(())
@@ -184,7 +184,8 @@ impl ReplayContext<'_> {
 
     fn write_journal(
         &mut self,
-        (command, object): (&str, String),
+        command: &str,
+        object: String,
         due: Option<Timestamp>,
         outcome: Outcome,
     ) -> Result<(), StorageError> {

@@ -288,7 +288,7 @@ impl Verifier<'_> {
 
             match object(kind, element, Diagnostics::default().at(location)) {
                 Ok(record) => {
-                    self.objects.add(&record, (self.expected, self.verdict.watermark), &mut self.findings);
+                    self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
                 }
                 Err(error) if is_valid => self.findings.invalid(location, error),
                 Err(_) => {}
@@ -407,11 +407,7 @@ impl Verifier<'_> {
                 self.count(&namespace);
                 match parsed.object {
                     Ok(record) => {
-                        self.objects.add(
-                            &record,
-                            (self.expected, self.verdict.watermark),
-                            &mut self.findings,
-                        );
+                        self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
                     }
                     Err(error) => {
                         self.findings.fatal(4, "RDE_INVALID_CSV", || format!("{}: {error}", parsed.location));

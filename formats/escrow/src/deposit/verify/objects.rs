@@ -100,9 +100,6 @@ pub(super) struct ObjectChecks {
     pub with_host_attributes: Sample,
 }
 
-/// What is expected, and the watermark.
-type Setting<'a> = (&'a DepositExpectations, Option<RecordTime>);
-
 impl ObjectChecks {
     pub fn set_xml_done(&mut self) {
         if self.in_xml.is_none() {
@@ -122,7 +119,7 @@ impl ObjectChecks {
         self.is_defined(self.hasher.hash_one((space, id)))
     }
 
-    fn define(&mut self, space: Space, id: &str, (case, error): (u8, &'static str), findings: &mut Findings) {
+    fn define(&mut self, space: Space, id: &str, case: u8, error: &'static str, findings: &mut Findings) {
         let hash = self.hasher.hash_one((space, id));
         if self.in_xml.as_ref().is_some_and(|all| all.contains(&hash)) {
             findings
@@ -132,7 +129,7 @@ impl ObjectChecks {
         }
     }
 
-    fn refer(&mut self, (space, id): (Space, &str), (case, error): (u8, &'static str), from: &str) {
+    fn refer(&mut self, space: Space, id: &str, case: u8, error: &'static str, from: &str) {
         let hash = self.hasher.hash_one((space, id));
         if !self.is_defined(hash) {
             let message = || (case, format!("{from} refers to {id}, which is not in the deposit"));
@@ -140,15 +137,21 @@ impl ObjectChecks {
         }
     }
 
-    pub fn add(&mut self, object: &ObjectRecord, setting: Setting<'_>, findings: &mut Findings) {
+    pub fn add(
+        &mut self,
+        object: &ObjectRecord,
+        expected: &DepositExpectations,
+        watermark: Option<RecordTime>,
+        findings: &mut Findings,
+    ) {
         let name = object.name();
         match object {
-            ObjectRecord::Domain(domain) => self.domain(&name, domain, setting, findings),
-            ObjectRecord::Host(host) => self.host(&name, host, setting.0, findings),
-            ObjectRecord::Contact(contact) => self.contact(contact, setting.0, findings),
+            ObjectRecord::Domain(domain) => self.domain(&name, domain, expected, watermark, findings),
+            ObjectRecord::Host(host) => self.host(&name, host, expected, findings),
+            ObjectRecord::Contact(contact) => self.contact(contact, expected, findings),
             ObjectRecord::Registrar(registrar) => self.registrar(registrar, findings),
             ObjectRecord::Reserved(_) => {
-                self.define(Space::Reserved, &name, (12, "RDE_NNDN_HAS_NON_UNIQUE_NAME"), findings);
+                self.define(Space::Reserved, &name, 12, "RDE_NNDN_HAS_NON_UNIQUE_NAME", findings);
                 self.ensure_one_of_both(Space::Domain, &name, findings);
             }
         }
@@ -156,7 +159,7 @@ impl ObjectChecks {
 
     /// Notes that a domain or an NNDN names an IDN table.
     pub fn refer_to_idn_table(&mut self, id: &str, from: &str) {
-        self.refer((Space::IdnTable, id), (11, "RDE_IDN_OBJECT_MISSING"), from);
+        self.refer(Space::IdnTable, id, 11, "RDE_IDN_OBJECT_MISSING", from);
     }
 
     fn ensure_one_of_both(&self, other: Space, name: &str, findings: &mut Findings) {
@@ -169,13 +172,14 @@ impl ObjectChecks {
 
     fn common(
         &mut self,
-        (name, meta): (&str, &RecordMeta),
+        name: &str,
+        meta: &RecordMeta,
         errors: &CommonErrors,
         expected: &DepositExpectations,
         findings: &mut Findings,
     ) {
         let roid = meta.roid.as_deref().unwrap_or_default();
-        self.define(Space::Roid, roid, (errors.case, errors.repeated_roid), findings);
+        self.define(Space::Roid, roid, errors.case, errors.repeated_roid, findings);
         if !roid.rsplit_once('-').is_some_and(|(_, suffix)| (expected.is_repository_id)(suffix)) {
             let message =
                 || format!("the ROID {roid:?} of the {} {name} has no registered repository ID", errors.noun);
@@ -191,7 +195,7 @@ impl ObjectChecks {
             transfer.map(|it| &it.acting),
         ];
         for (id, error) in registrars.into_iter().zip(errors.registrars) {
-            id.into_iter().for_each(|id| self.refer((Space::Registrar, id), (errors.case, error), name));
+            id.into_iter().for_each(|id| self.refer(Space::Registrar, id, errors.case, error, name));
         }
     }
 
@@ -199,12 +203,13 @@ impl ObjectChecks {
         &mut self,
         name: &str,
         domain: &DomainRecord,
-        (expected, watermark): Setting<'_>,
+        expected: &DepositExpectations,
+        watermark: Option<RecordTime>,
         findings: &mut Findings,
     ) {
-        self.define(Space::Domain, name, (7, "RDE_DOMAIN_HAS_NON_UNIQUE_NAME"), findings);
+        self.define(Space::Domain, name, 7, "RDE_DOMAIN_HAS_NON_UNIQUE_NAME", findings);
         self.ensure_one_of_both(Space::Reserved, name, findings);
-        self.common((name, &domain.past), &DOMAIN, expected, findings);
+        self.common(name, &domain.past, &DOMAIN, expected, findings);
         sample(&mut self.parents, name.split_once('.').map_or("", |(_, parent)| parent), name);
 
         let statuses = || domain.past.statuses.iter().chain(&domain.past.computed);
@@ -228,15 +233,15 @@ impl ObjectChecks {
         }
 
         match &domain.registrant {
-            Some(id) => self.refer((Space::Contact, id), (7, "RDE_DOMAIN_HAS_INVALID_REGISTRANT"), name),
+            Some(id) => self.refer(Space::Contact, id, 7, "RDE_DOMAIN_HAS_INVALID_REGISTRANT", name),
             None => self.without_registrant.add(name),
         }
         for (_, id) in &domain.contacts {
-            self.refer((Space::Contact, id), (7, "RDE_DOMAIN_HAS_MISSING_CONTACT"), name);
+            self.refer(Space::Contact, id, 7, "RDE_DOMAIN_HAS_MISSING_CONTACT", name);
         }
         for host in domain.hosts.iter().filter(|_| !expected.is_thin) {
             let host = host.trim_end_matches('.').to_ascii_lowercase();
-            self.refer((Space::Host, &host), (7, "RDE_DOMAIN_HAS_MISSING_NAMESERVER"), name);
+            self.refer(Space::Host, &host, 7, "RDE_DOMAIN_HAS_MISSING_NAMESERVER", name);
         }
         if let Some(idn) = &domain.idn {
             self.refer_to_idn_table(&idn.table, name);
@@ -257,8 +262,8 @@ impl ObjectChecks {
         expected: &DepositExpectations,
         findings: &mut Findings,
     ) {
-        self.define(Space::Host, name, (8, "RDE_HOST_HAS_NON_UNIQUE_NAME"), findings);
-        self.common((name, &host.past), &HOST, expected, findings);
+        self.define(Space::Host, name, 8, "RDE_HOST_HAS_NON_UNIQUE_NAME", findings);
+        self.common(name, &host.past, &HOST, expected, findings);
 
         if !is_dns_name(name) {
             findings.add(8, "RDE_HOST_HAS_INVALID_NAME", || format!("{name} is no valid name"));
@@ -282,8 +287,8 @@ impl ObjectChecks {
 
     fn contact(&mut self, contact: &ContactRecord, expected: &DepositExpectations, findings: &mut Findings) {
         let id = &contact.id;
-        self.define(Space::Contact, id, (9, "RDE_CONTACT_HAS_NON_UNIQUE_ID"), findings);
-        self.common((id, &contact.past), &CONTACT, expected, findings);
+        self.define(Space::Contact, id, 9, "RDE_CONTACT_HAS_NON_UNIQUE_ID", findings);
+        self.common(id, &contact.past, &CONTACT, expected, findings);
         let local = contact.postal.iter().filter(|postal| postal.is_local).count();
         let has_countries =
             contact.postal.iter().all(|postal| (expected.is_country)(&postal.address.country));
@@ -303,7 +308,7 @@ impl ObjectChecks {
 
     fn registrar(&mut self, registrar: &RegistrarRecord, findings: &mut Findings) {
         let id = &registrar.id;
-        self.define(Space::Registrar, id, (10, "RDE_REGISTRAR_HAS_NON_UNIQUE_ID"), findings);
+        self.define(Space::Registrar, id, 10, "RDE_REGISTRAR_HAS_NON_UNIQUE_ID", findings);
         let error = match registrar.iana_id {
             None => "RDE_REGISTRAR_HAS_MISSING_GURID",
             Some(0) => "RDE_REGISTRAR_HAS_INVALID_GURID",
@@ -325,20 +330,16 @@ impl ObjectChecks {
         for (_, sample) in
             self.parents.iter().filter(|(parent, _)| *parent != tld && !parent.ends_with(&suffix))
         {
-            sample.report(findings, (7, "RDE_DOMAIN_HAS_INVALID_NAME"), &format!("is not below {tld}"));
+            sample.report(findings, 7, "RDE_DOMAIN_HAS_INVALID_NAME", &format!("is not below {tld}"));
         }
         if let Some(sample) = self.hosts_without_address.get(tld) {
-            sample.report(
-                findings,
-                (8, "RDE_HOST_HAS_MISSING_IP_ADDRESS"),
-                "is in the TLD and has no address",
-            );
+            sample.report(findings, 8, "RDE_HOST_HAS_MISSING_IP_ADDRESS", "is in the TLD and has no address");
         }
     }
 }
 
 impl Sample {
-    pub fn report(&self, findings: &mut Findings, (case, error): (u8, &'static str), text: &str) {
+    pub fn report(&self, findings: &mut Findings, case: u8, error: &'static str, text: &str) {
         if self.count > 0 {
             findings.add(case, error, || format!("{} {text}", self.first)).count += self.count - 1;
         }

@@ -155,17 +155,19 @@ impl Verifier<'_> {
         if model == DepositDataModel::Maximum {
             objects.without_registrant.report(
                 findings,
-                (7, "RDE_DOMAIN_HAS_MISSING_REGISTRANT"),
+                7,
+                "RDE_DOMAIN_HAS_MISSING_REGISTRANT",
                 "has no registrant",
             );
         }
         if has_hosts {
-            let error = (7, "RDE_DOMAIN_HAS_UNEXPECTED_HOST_ATTRIBUTES");
-            objects.with_host_attributes.report(findings, error, "has host attributes");
+            let error = "RDE_DOMAIN_HAS_UNEXPECTED_HOST_ATTRIBUTES";
+            objects.with_host_attributes.report(findings, 7, error, "has host attributes");
         } else {
             objects.with_host_objects.report(
                 findings,
-                (7, "RDE_DOMAIN_HAS_UNEXPECTED_HOST_OBJECTS"),
+                7,
+                "RDE_DOMAIN_HAS_UNEXPECTED_HOST_OBJECTS",
                 "has host objects",
             );
         }
