@@ -15,7 +15,8 @@ use std::{future::Future, net::SocketAddr, path::Path, sync::Arc};
 pub async fn serve_admin(
     bundle: &NodeBundle,
     socket_dir: Option<&Path>,
-    (address, metrics): (SocketAddr, net::Metrics),
+    address: SocketAddr,
+    metrics: net::Metrics,
     services: Arc<Services>,
     shutdown: Shutdown,
 ) -> Result<impl Future<Output = ()> + use<>, FatalError> {

@@ -205,8 +205,14 @@ impl Servers {
 
         let certificates = Certificates::load(file, node, &deps.node_metrics)?;
         open_rdap(&mut open, &certificates, &deps, shutdown).await?;
-        let renewer = (node, partitions, &deps.job_registry);
-        certificates.start_renewals(&mut open, file, renewer, &deps.challenges, shutdown)?;
+        let context = certificates::RenewalContext {
+            file,
+            node,
+            partitions,
+            jobs: &deps.job_registry,
+            exchange: &deps.challenges,
+        };
+        certificates.start_renewals(&mut open, &context, shutdown)?;
         if let Some(hangups) = deps.hangups {
             let reload = Reloader { file: file.clone(), node, certificates: certificates.clone() };
             open.spawn(reload.run(hangups, shutdown.clone()));

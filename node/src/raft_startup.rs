@@ -44,7 +44,8 @@ pub async fn start(
     demo: DevMode,
     data: &NodeData,
     faults: &FaultInjector,
-    (metrics, threads): (&NodeMetrics, &runtime::Handle),
+    metrics: &NodeMetrics,
+    threads: &runtime::Handle,
 ) -> Result<RaftNode, FatalError> {
     let metrics = metrics.clone();
     if demo.has_history() && !data.is_initialized()? {
@@ -119,7 +120,8 @@ pub fn serve_peers(
     bundle: &NodeBundle,
     cluster: &RaftNode,
     faults: &FaultInjector,
-    (metrics, threads): (&net::Metrics, &runtime::Handle),
+    metrics: &net::Metrics,
+    threads: &runtime::Handle,
 ) -> NodeResult {
     let tls = config::pki::tls::server_config(bundle)?;
     let node_of = Arc::new(|certificate: &rustls::pki_types::CertificateDer<'_>| {

@@ -54,7 +54,7 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> 
     open_files_and_huge_pages::prepare(&file.limits);
     let threads = tokio_runtimes::serve()?;
     let consensus = tokio_runtimes::consensus()?;
-    let result = threads.block_on(serve((&file, &bundle), socket_dir, demo, consensus.handle(), None));
+    let result = threads.block_on(serve(&file, &bundle, socket_dir, demo, consensus.handle(), None));
     tokio_runtimes::shutdown(threads);
     tokio_runtimes::shutdown(consensus);
     result?.finish()
@@ -90,7 +90,8 @@ pub fn register_metrics() -> (Registry, NodeMetrics, net::Metrics) {
 /// Publishes the node's addresses and when its certificates expire. A partition also publishes its TLDs.
 fn publish_node_info(
     cluster: &RaftNode,
-    (section, partition): (&NodeSection, Option<&PartitionMember>),
+    section: &NodeSection,
+    partition: Option<&PartitionMember>,
     bundle: &NodeBundle,
     metrics: &NodeMetrics,
 ) {
@@ -167,7 +168,8 @@ fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(
 /// # Errors
 /// As [`run`].
 pub async fn serve(
-    (file, bundle): (&ClusterFile, &NodeBundle),
+    file: &ClusterFile,
+    bundle: &NodeBundle,
     socket_dir: Option<&Path>,
     demo: DevMode,
     raft_threads: &runtime::Handle,
@@ -179,7 +181,7 @@ pub async fn serve(
     let (error_sender, mut errors) = mpsc::unbounded_channel();
 
     // Bind the ports for peers and operators first, so that a second process for the same node ends here.
-    let peer_listener = raft_startup::listen(section.addresses.raft.listen_address()).await?;
+    let peers = raft_startup::listen(section.addresses.raft.listen_address()).await?;
     public_servers::preflight(file, bundle.node).await?;
     let mail_settings = mail_settings_and_job::settings(file)?;
     let data = NodeData::open(bundle, MemoryLimits::from_config(file), &node_metrics, error_sender)?;
@@ -187,17 +189,26 @@ pub async fn serve(
         ensure_bootstrap_address(file, bundle)?;
     }
     let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
+
     let injector = FaultInjector::default();
     let cluster =
-        raft_startup::start(file, bundle, demo, &data, &injector, (&node_metrics, raft_threads)).await?;
-    publish_node_info(&cluster, (section, partition), bundle, &node_metrics);
+        raft_startup::start(file, bundle, demo, &data, &injector, &node_metrics, raft_threads).await?;
+    publish_node_info(&cluster, section, partition, bundle, &node_metrics);
     let mut tasks = JoinSet::new();
     tasks.spawn(cluster.serve_reads());
-    let for_peers = (&service_metrics, raft_threads);
-    raft_startup::serve_peers(&mut tasks, peer_listener, bundle, &cluster, &injector, for_peers)?;
+    raft_startup::serve_peers(
+        &mut tasks,
+        peers,
+        bundle,
+        &cluster,
+        &injector,
+        &service_metrics,
+        raft_threads,
+    )?;
+
     let command_log = open_command_log(bundle, section.addresses.epp.is_some());
     let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
-    jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
+    jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());
     if demo != DevMode::Off {
         tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir()));
     }
@@ -206,12 +217,17 @@ pub async fn serve(
     let shared = partition.and_then(|member| member.challenges.clone());
     let challenges = shared.unwrap_or_else(|| ChallengeExchange::new(file, bundle.node));
     peer_request_dispatch::register_handler(&jobs, &drills, challenges.clone(), command_log.clone());
+
     let (trigger, shutdown) = net::shutdown();
-    let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
-    let services =
-        build_services((file, bundle), &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
-    tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
+    let parts =
+        ServiceParts { backups, drills, watch: &watch, mail: &mail_settings, command_log: &command_log };
+    let services = build_services(file, bundle, &jobs, parts);
+    let address = section.addresses.admin.listen_address();
+    let admin =
+        serve_admin(bundle, socket_dir, address, service_metrics.clone(), services.clone(), shutdown.clone());
+    tasks.spawn(admin.await?);
+
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
         let readiness = jobs.readiness.clone();
@@ -242,6 +258,7 @@ pub async fn serve(
         OptionFuture::from(partition.map(|member| member.follow(&cluster))).await;
         Err(servers.wait_for_failure().await)
     };
+
     let result = tokio::select! {
         biased;
         result = stop_signal::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks, stop) => result.map(|()| AfterStop::Exit),
@@ -251,6 +268,7 @@ pub async fn serve(
     if let (Some(member), Err(reason)) = (partition, &result) {
         member.table.fail(member.index, reason);
     }
+
     stop_serving(&jobs, &trigger, open).await;
     let closed = step_down_and_close(&cluster, tasks, data).await;
     result.and_then(|then| closed.map(|()| then))
@@ -299,14 +317,23 @@ fn build_jobs(
     })
 }
 
+/// The parts of a node that [`build_services`] needs besides its jobs.
+struct ServiceParts<'a> {
+    backups: Arc<BackupService>,
+    drills: Arc<DrillRunner>,
+    watch: &'a Arc<dns::SecondaryMonitor>,
+    mail: &'a Option<::mail::MailSettings>,
+    command_log: &'a Option<CommandLog>,
+}
+
 /// What the administration API and the control panel work with.
 fn build_services(
-    (file, bundle): (&ClusterFile, &NodeBundle),
+    file: &ClusterFile,
+    bundle: &NodeBundle,
     jobs: &Jobs,
-    (backups, drills): (Arc<BackupService>, Arc<DrillRunner>),
-    watch: &Arc<dns::SecondaryMonitor>,
-    (mail, command_log): (&Option<::mail::MailSettings>, &Option<CommandLog>),
+    parts: ServiceParts<'_>,
 ) -> Arc<Services> {
+    let ServiceParts { backups, drills, watch, mail, command_log } = parts;
     let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
     let keys = key_ring.keys().clone();
     let repository = bundle.manifest.repository.name.clone();

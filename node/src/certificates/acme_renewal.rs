@@ -41,16 +41,24 @@ pub fn client(file: &ClusterFile, node: u64) -> Result<Option<Client>, FatalErro
     Client::new(settings).map(Some).map_err(FatalError::new)
 }
 
+/// What the renewal jobs of a node share.
+pub struct RenewalContext<'a> {
+    pub file: &'a ClusterFile,
+    pub node: u64,
+    pub partitions: &'a Partitions<RaftNode>,
+    pub jobs: &'a JobRegistry,
+    pub exchange: &'a ChallengeExchange,
+}
+
 impl Certificates {
     /// Starts a job for each certificate that comes from the ACME server.
     pub fn start_renewals(
         &self,
         tasks: &mut JoinSet<()>,
-        file: &ClusterFile,
-        (node, partitions, jobs): (u64, &Partitions<RaftNode>, &JobRegistry),
-        exchange: &ChallengeExchange,
+        context: &RenewalContext<'_>,
         shutdown: &Shutdown,
     ) -> Result<(), FatalError> {
+        let RenewalContext { file, node, partitions, jobs, exchange } = *context;
         let Some((client, config)) = client(file, node)?.map(Arc::new).zip(file.acme.as_ref()) else {
             return Ok(());
         };

@@ -6,6 +6,7 @@ mod acme_renewal;
 mod reload;
 
 pub use acme_challenges::ChallengeExchange;
+pub use acme_renewal::RenewalContext;
 pub use acme_renewal::client as acme_client;
 pub use reload::{Reloader, listen_for_sighup};
 

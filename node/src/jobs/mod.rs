@@ -78,7 +78,9 @@ impl Jobs {
     pub fn start(
         &self,
         tasks: &mut JoinSet<()>,
-        (file, bundle, demo): (&ClusterFile, &NodeBundle, DevMode),
+        file: &ClusterFile,
+        bundle: &NodeBundle,
+        demo: DevMode,
         command_log: Option<command_log::CommandLog>,
         mail: Option<mail::MailSettings>,
     ) {

@@ -94,7 +94,7 @@ async fn serve(
         let span = tracing::error_span!("partition", name = section.name);
         // Opening a state file blocks, after a crash for a long time.
         members.spawn_blocking(move || {
-            let run = || span.in_scope(|| run_member(&member, (cluster, &bundle?), sockets, demo));
+            let run = || span.in_scope(|| run_member(&member, cluster, &bundle?, sockets, demo));
             let ended =
                 catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|_| Err(FatalError::new("it panicked")));
             ended.inspect_err(|reason| member.table.fail(index, reason))
@@ -116,7 +116,8 @@ async fn serve(
 /// Runs one partition's node on this thread until it stops.
 fn run_member(
     member: &PartitionMember,
-    (mut file, bundle): (ClusterFile, &NodeBundle),
+    mut file: ClusterFile,
+    bundle: &NodeBundle,
     socket_dir: Option<PathBuf>,
     demo: DevMode,
 ) -> Result<AfterStop, FatalError> {
@@ -129,7 +130,7 @@ fn run_member(
     let socket_dir = socket_dir.map(create).transpose()?;
     let consensus = tokio_runtimes::consensus()?;
     let node =
-        start_and_stop::serve((&file, bundle), socket_dir.as_deref(), demo, consensus.handle(), Some(member));
+        start_and_stop::serve(&file, bundle, socket_dir.as_deref(), demo, consensus.handle(), Some(member));
     let result = Handle::current().block_on(node);
     tokio_runtimes::shutdown(consensus);
     result
