@@ -42,7 +42,7 @@ impl Principal for Caller {
                     auth::user_by_certificate(view, fingerprint, at)?.filter(|user| user.name == **name);
                 let reason = || {
                     forbidden(format!(
-                        "this certificate of {name} is not accepted: it was revoked or has expired"
+                        "this certificate of {name} is not accepted: it was withdrawn or has expired"
                     ))
                 };
                 found.ok_or_else(reason).map(Some)
