@@ -42,7 +42,7 @@ impl ContactCopy {
     /// the losing registrar stays behind: its statuses, authInfo, references of proofs, and an unconfirmed e-mail address.
     ///
     /// # Errors
-    /// [`RuleError::Superseded`] if the data has changed or the handle is taken; [`RuleError::Due`].
+    /// [`RuleError::Superseded`] if the data has changed or the handle is taken; [`RuleError::Overdue`].
     pub(crate) fn create(
         &self,
         ctx: &mut RuleContext<'_>,

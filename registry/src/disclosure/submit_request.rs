@@ -111,7 +111,7 @@ impl Rule for DisclosureSubmit {
 }
 
 /// # Errors
-/// [`Refusal::TooManyRequests`]; [`RuleError::Due`], since a request that was never confirmed does not count any more.
+/// [`Refusal::TooManyRequests`]; [`RuleError::Overdue`], since a request that was never confirmed does not count any more.
 fn ensure_below_limit(ctx: &RuleContext<'_>, requester: &Requester) -> Result<(), RuleError> {
     let max = match requester {
         Requester::Individual(_) => repository_settings::load(ctx)?.settings.open_requests,

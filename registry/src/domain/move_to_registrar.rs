@@ -64,7 +64,7 @@ impl Rule for DomainMove {
 /// task failed because of a bug stays, so that it does not block the others.
 ///
 /// # Errors
-/// [`RuleError::Due`], before anything is moved; a domain has no price for the new sponsor.
+/// [`RuleError::Overdue`], before anything is moved; a domain has no price for the new sponsor.
 pub(crate) fn move_batch(
     ctx: &mut RuleContext<'_>,
     from: RegistrarId,

@@ -249,7 +249,7 @@ fn add(tx: &mut Tx, row: &TaskKey) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// Fails with [`RuleError::Due`] if any task is overdue. Commands that change what a task does call this first.
+/// Fails with [`RuleError::Overdue`] if any task is overdue. Commands that change what a task does call this first.
 pub(crate) fn ensure_none_overdue(ctx: &RuleContext<'_>) -> Result<(), RuleError> {
     for row in overdue(ctx, ctx.at)? {
         let (.., object) = row?;
@@ -260,7 +260,7 @@ pub(crate) fn ensure_none_overdue(ctx: &RuleContext<'_>) -> Result<(), RuleError
     Ok(())
 }
 
-/// Fails with [`RuleError::Due`] unless every task before this one has run. For tasks that share something with others,
+/// Fails with [`RuleError::Overdue`] unless every task before this one has run. For tasks that share something with others,
 /// such as a daily limit.
 pub(crate) fn ensure_none_before(
     ctx: &RuleContext<'_>,

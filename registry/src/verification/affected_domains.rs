@@ -88,7 +88,7 @@ pub(super) fn affected(
 /// Like [`affected`], for a rule.
 ///
 /// # Errors
-/// [`RuleError::Due`] if an overdue task of a domain must run first.
+/// [`RuleError::Overdue`] if an overdue task of a domain must run first.
 pub(super) fn current_affected(
     ctx: &RuleContext<'_>,
     key: &CaseKey,
@@ -200,7 +200,7 @@ pub(crate) fn next_date(
 /// Checks that the case of a domain's registrant has no overdue task.
 ///
 /// # Errors
-/// [`RuleError::Due`].
+/// [`RuleError::Overdue`].
 pub(crate) fn ensure_current(
     ctx: &RuleContext<'_>,
     name: &DomainName,

@@ -113,7 +113,7 @@ impl Trigger {
 /// the caller writes.
 ///
 /// # Errors
-/// The registrant gets no further domain until it is verified; [`RuleError::Due`].
+/// The registrant gets no further domain until it is verified; [`RuleError::Overdue`].
 pub(crate) fn request_verification(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -245,7 +245,7 @@ pub(crate) fn on_registrant_change(
 /// A domain is renewed, by its registrar or automatically. Old verifications expire, if the TLD limits their age.
 ///
 /// # Errors
-/// [`RuleError::Due`].
+/// [`RuleError::Overdue`].
 pub(crate) fn on_renew(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -286,7 +286,7 @@ pub(crate) fn on_renew(
 /// A domain has a new registrar, which is notified of its registrant's verification state. The case stays.
 ///
 /// # Errors
-/// [`RuleError::Due`].
+/// [`RuleError::Overdue`].
 pub(crate) fn on_transfer(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -313,7 +313,7 @@ pub(crate) fn on_transfer(
 /// and dates, so a transfer gains no time. The registrant gets a new mail, since earlier links confirm the original.
 ///
 /// # Errors
-/// [`RuleError::Due`].
+/// [`RuleError::Overdue`].
 pub(crate) fn on_contact_copy(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
