@@ -1,7 +1,7 @@
 //! The clocks of a node: the machine's clock and the registry's. They differ only in `dev`: if its clock is
 //! frozen, and while it plays the history of a new registry.
 
-use registry::{Timestamp, engine::backend_trait::Clock, tld::repository_settings};
+use registry::{DAY_MS, Timestamp, engine::backend_trait::Clock, tld::repository_settings};
 use std::{
     sync::{
         Arc, OnceLock,
@@ -26,7 +26,7 @@ pub fn now() -> Timestamp {
 
 /// Sets the registry's clock to the beginning of the history. Call it only for a node without any data.
 pub fn start_in_past() {
-    PAST_MS.store(now().0 - HISTORY_DAYS * 86_400_000, Ordering::Release);
+    PAST_MS.store(now().0 - HISTORY_DAYS * DAY_MS, Ordering::Release);
 }
 
 pub fn is_in_past() -> bool {

@@ -2,6 +2,7 @@
 
 use crate::BackupError;
 use config::{ConfiguredRole, InitializedCluster, Rebootstrap, SealingKeys};
+use data_encoding::HEXLOWER;
 use registry::{
     Actor, Command, Outcome, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     cluster::{
@@ -143,7 +144,7 @@ pub(crate) fn ensure_keys_present(
 ) -> Result<(), BackupError> {
     let available = keys.fingerprints();
     for (epoch, fingerprint) in needed {
-        let found = available.get(epoch).map(|bytes| crate::checksum::hex(bytes));
+        let found = available.get(epoch).map(|bytes| HEXLOWER.encode(bytes));
         if found.as_ref() != Some(fingerprint) {
             let instead =
                 found.map_or_else(|| "there is none".to_owned(), |found| format!("there is {found}"));

@@ -1,7 +1,8 @@
 //! A small file in a cluster's folder that says whether the cluster is a live registry or a held copy, and since when.
 //! [`crate::select_cluster`] needs it to tell a registry's successor from a copy.
 
-use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, checksum};
+use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest};
+use data_encoding::HEXLOWER;
 use registry::{Timestamp, cluster::restore_hold, crypto::keys};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -26,7 +27,7 @@ impl ClusterMarker {
     pub fn new(view: &View, node_keys: &[[u8; 8]]) -> Result<ClusterMarker, BackupError> {
         let mut keys: BTreeSet<String> =
             keys::all(view)?.iter().map(|(_, key)| key.fingerprint.to_string()).collect();
-        keys.extend(node_keys.iter().map(|fingerprint| checksum::hex(fingerprint)));
+        keys.extend(node_keys.iter().map(|fingerprint| HEXLOWER.encode(fingerprint)));
         Ok(ClusterMarker {
             is_held: restore_hold::since(view)?.is_some(),
             since_ms: view.header().state_time,

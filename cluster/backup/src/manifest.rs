@@ -2,6 +2,7 @@
 //! complete.
 
 use crate::{BackupError, BackupLocation, checksum};
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -72,7 +73,7 @@ impl BackupManifest {
             time: Timestamp(header.state_time).to_string(),
             digest: format!("{:032x}", header.digest),
             keys,
-            header: checksum::hex(&codec::encode_record(header)),
+            header: HEXLOWER.encode(&codec::encode_record(header)),
             parts: Vec::new(),
         }
     }
@@ -99,7 +100,7 @@ impl BackupManifest {
     pub(crate) fn header(&self, location: &BackupLocation) -> Result<StateHeader, BackupError> {
         let damaged =
             || BackupError::damaged(&format!("{location}/{}", self.file()), "its header can't be read");
-        let header = checksum::parse_hex(&self.header).ok_or_else(damaged)?;
+        let header = HEXLOWER_PERMISSIVE.decode(self.header.as_bytes()).map_err(|_| damaged())?;
         codec::decode_record(&header).map_err(|_| damaged())
     }
 

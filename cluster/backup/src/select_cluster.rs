@@ -11,11 +11,11 @@
 //! ```
 
 use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker, log_archive};
-use registry::Timestamp;
+use registry::{MINUTE_MS, Timestamp};
 use std::{collections::BTreeSet, fmt};
 
 /// The archives of two running clusters end at most this far apart, because an idle one uploads rarely.
-const RUNNING_MS: i64 = 15 * 60_000;
+const RUNNING_MS: i64 = 15 * MINUTE_MS;
 
 /// What is known about the wanted cluster.
 #[derive(Clone, Copy, Debug, Default)]

@@ -11,7 +11,7 @@ const WARM_UP: Duration = Duration::from_secs(1);
 /// How long a fault lasts.
 const FAULT_MS: u64 = 5_000;
 /// How far a clock jumps.
-const JUMP_MS: u64 = 3_600_000;
+const JUMP_MS: u64 = registry::HOUR_MS.unsigned_abs();
 /// How long any step may take, such as a start on a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(120);
 /// The free disk space that a test restore needs, as a multiple of the backup's size. The restored state is larger than

@@ -50,7 +50,7 @@ pub(super) async fn read(
 fn decode(bytes: &[u8], first: u64) -> Result<Vec<LoggedEntry>, DecodeError> {
     let (content, hash) =
         bytes.split_at_checked(bytes.len().wrapping_sub(checksum::BYTES)).ok_or(DecodeError::Truncated)?;
-    if checksum::sha256_hex(content) != checksum::hex(hash) {
+    if checksum::sha256(content).as_ref() != hash {
         return Err(DecodeError::ChecksumMismatch);
     }
     let mut rest = content.strip_prefix(FORMAT_LINE).ok_or(DecodeError::UnknownFormat)?;

@@ -4,6 +4,7 @@
 //! history.
 
 use crate::{BundleError, ConfiguredRole, NodeAddress, pki::certificate_identity::is_cluster_id};
+use data_encoding::HEXLOWER_PERMISSIVE;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, net::SocketAddr, path::Path};
 
@@ -92,9 +93,7 @@ impl BootstrapManifest {
     /// SHA-256 of the first administrator's certificate.
     pub fn operator_certificate(&self) -> Option<[u8; 32]> {
         let text = self.operator.as_ref()?;
-        let byte = |at| u8::from_str_radix(text.get(at..at + 2)?, 16).ok();
-        let bytes: Vec<u8> = (0..text.len()).step_by(2).map(byte).collect::<Option<_>>()?;
-        bytes.try_into().ok()
+        HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok()?.try_into().ok()
     }
 
     pub fn voters(&self) -> impl Iterator<Item = u64> {

@@ -14,6 +14,7 @@ use crate::{
         sealing_keys::SECRET_LEN,
     },
 };
+use data_encoding::HEXLOWER;
 use ring::rand::{SecureRandom, SystemRandom};
 use std::{
     collections::BTreeMap,
@@ -57,7 +58,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
     }
 
     let manifest = new_manifest(file)?;
-    let staging = StagingDir::open(&data_dir, &hex(&random_bytes::<8>()?))?;
+    let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
     let mut keys = SealingKeys::default();
     keys.insert(1, random_bytes::<SECRET_LEN>()?);
     write_cluster_files(staging.dir(), &manifest, &BTreeMap::new(), &keys)?;
@@ -73,7 +74,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
 }
 
 fn new_manifest(file: &ClusterFile) -> Result<BootstrapManifest, InitError> {
-    let cluster_id = hex(&random_bytes::<16>()?);
+    let cluster_id = HEXLOWER.encode(&random_bytes::<16>()?);
     let node = file
         .nodes
         .iter()
@@ -156,10 +157,6 @@ pub(crate) fn write_node_certificate(
     addresses.dedup();
     let node = authority.issue(&CertificatePurpose::Node { subject, addresses: &addresses })?;
     write_pair(dir, paths::NODE_CERTIFICATE, paths::NODE_KEY, &node)
-}
-
-pub(crate) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 pub(crate) fn random_bytes<const N: usize>() -> Result<[u8; N], InitError> {

@@ -8,12 +8,13 @@ use crate::{
     BootstrapManifest, ClusterFile, ConfigError, ConfiguredRole, InitError, InitializedCluster, JoinManifest,
     NodeAddress, NodeSpec, ProvisionError, SealingKeys,
     bootstrap::{
-        init::{hex, random_bytes, write_cluster_files},
+        init::{random_bytes, write_cluster_files},
         staging_dir::{StagingDir, create_private_dir, sync_dir},
     },
     config::file::edit_node_sections::{FileDraft, renumbered, without_sections},
     paths,
 };
+use data_encoding::HEXLOWER;
 use std::{
     collections::BTreeMap,
     fs,
@@ -42,7 +43,7 @@ impl Rebootstrap {
         let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
         let data_dir = file.data_dir();
         ensure_absent(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
-        let staging = StagingDir::open(&data_dir, &hex(&random_bytes::<8>()?))?;
+        let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
         create_private_dir(&staging.dir().join(DATA))?;
         Ok(Rebootstrap { file, text, staging, skipped: Vec::new(), is_dry_run: false })
     }
@@ -162,7 +163,7 @@ fn manifests(
     let (bootstrap_nodes, others): (BTreeMap<u64, NodeSpec>, BTreeMap<u64, NodeSpec>) =
         all.partition(|(id, _)| *id == first);
     let manifest = BootstrapManifest {
-        cluster_id: hex(&random_bytes::<16>()?),
+        cluster_id: HEXLOWER.encode(&random_bytes::<16>()?),
         cluster_name: file.name.clone(),
         operator: None,
         repository: file.repository.clone(),

@@ -1,6 +1,7 @@
 //! A certificate and its key as PEM text.
 
-use crate::{InitError, bootstrap::init::hex};
+use crate::InitError;
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::fmt;
@@ -17,7 +18,7 @@ impl PemPair {
     pub fn fingerprint(&self) -> Result<String, InitError> {
         let der = CertificateDer::from_pem_slice(self.certificate.as_bytes())
             .map_err(|e| InitError::Internal(e.to_string()))?;
-        Ok(hex(digest(&SHA256, &der).as_ref()))
+        Ok(HEXLOWER.encode(digest(&SHA256, &der).as_ref()))
     }
 }
 

@@ -7,11 +7,12 @@ use crate::{
     BundleError, CertificateSubject, ClusterFile, InitError, PeerIdentity, ProvisionError, TlsCredentials,
     bootstrap::{
         add_node::load_authority,
-        init::{hex, write_node_certificate},
+        init::write_node_certificate,
         staging_dir::{PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
     },
     paths,
 };
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use std::{
     fmt,
@@ -66,7 +67,7 @@ impl CertificateRenewal {
             [paths::NODE_CERTIFICATE, paths::NODE_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
         let credentials = TlsCredentials::load(&certificate, &key, &ca)?;
 
-        let fingerprint = hex(digest(&SHA256, credentials.certificate()).as_ref());
+        let fingerprint = HEXLOWER.encode(digest(&SHA256, credentials.certificate()).as_ref());
         Ok(CertificateRenewal { file, id, cluster_id: manifest.cluster_id, staging, fingerprint })
     }
 

@@ -7,8 +7,9 @@ use crate::{
     fingerprint, paths,
     pki::sealing_keys::{SECRET_LEN, ensure_private},
 };
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt::Write, path::Path};
+use std::{collections::BTreeMap, path::Path};
 use zeroize::{Zeroize, Zeroizing};
 
 const HEAD: &str =
@@ -54,8 +55,8 @@ pub fn export_keys(node_dir: &Path, file: &Path) -> Result<BTreeMap<u32, [u8; 8]
         return Err(BundleError::new(&node_dir.join(paths::KEYS), "has no sealing keys to export"));
     }
     let exported = |secret: &[u8; SECRET_LEN]| ExportedKey {
-        fingerprint: hex(&fingerprint(secret)),
-        secret: hex(secret),
+        fingerprint: HEXLOWER.encode(&fingerprint(secret)),
+        secret: HEXLOWER.encode(secret),
     };
     let epoch = keys.by_epoch().iter().map(|(epoch, secret)| (*epoch, exported(secret))).collect();
     let content = KeyFile { cluster_id: manifest.cluster_id, epoch };
@@ -88,8 +89,8 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
             None => imported.added.push(*epoch),
             Some(same) if same == secret => imported.present.push(*epoch),
             Some(other) => {
-                let ours = hex(&fingerprint(other));
-                let theirs = hex(&fingerprint(secret));
+                let ours = HEXLOWER.encode(&fingerprint(other));
+                let theirs = HEXLOWER.encode(&fingerprint(secret));
                 let reason = format!(
                     "has a different key for epoch {epoch} ({theirs}) than the node ({ours}); `namingo-admin keys list` \
                      on a running node shows which one is right"
@@ -137,7 +138,7 @@ fn secrets(file: &Path, content: &KeyFile) -> Result<SealingKeys, BundleError> {
         let secret = parse_secret(&exported.secret).filter(|_| *epoch > 0);
         let damaged = || BundleError::new(file, format!("epoch {epoch} is damaged; take another copy"));
         let secret = secret.ok_or_else(damaged)?;
-        if hex(&fingerprint(&secret)) != exported.fingerprint {
+        if HEXLOWER.encode(&fingerprint(&secret)) != exported.fingerprint {
             return Err(damaged());
         }
         keys.insert(*epoch, secret);
@@ -145,20 +146,11 @@ fn secrets(file: &Path, content: &KeyFile) -> Result<SealingKeys, BundleError> {
     Ok(keys)
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::with_capacity(bytes.len() * 2), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
-}
-
 fn parse_secret(text: &str) -> Option<[u8; SECRET_LEN]> {
-    if text.len() != SECRET_LEN * 2 || !text.is_ascii() {
+    if text.len() != SECRET_LEN * 2 {
         return None;
     }
     let mut bytes = [0; SECRET_LEN];
-    for (byte, digits) in bytes.iter_mut().zip(text.as_bytes().chunks(2)) {
-        *byte = u8::from_str_radix(std::str::from_utf8(digits).ok()?, 16).ok()?;
-    }
+    HEXLOWER_PERMISSIVE.decode_mut(text.as_bytes(), &mut bytes).ok()?;
     Some(bytes)
 }

@@ -5,6 +5,7 @@ use super::{
     convert_objects::{self, for_each},
     table_formats as old,
 };
+use data_encoding::HEXLOWER_PERMISSIVE;
 use registry::{
     DomainName, Outcome, RegistrarId, Timestamp,
     contact::ContactPrevious,
@@ -289,8 +290,7 @@ fn address(line: &str) -> Option<PostalAddress> {
 
 /// `None` for the text "none".
 fn fingerprint(hex: &str) -> Option<[u8; 32]> {
-    let bytes = (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok());
-    bytes.collect::<Option<Vec<u8>>>()?.try_into().ok()
+    HEXLOWER_PERMISSIVE.decode(hex.as_bytes()).ok()?.try_into().ok()
 }
 
 fn previous_label_entry(changes: &old::Changes) -> Result<old::LabelEntry, StorageError> {

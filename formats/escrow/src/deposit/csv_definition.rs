@@ -7,6 +7,7 @@ use crate::{
     list_input_files::file_name,
     read_notices_and_counts::sanitize,
 };
+use data_encoding::HEXUPPER;
 use ring::digest::{Context, SHA256};
 use std::{fmt::Write, io::Read, sync::Arc};
 
@@ -196,8 +197,5 @@ pub(super) fn crc32(input: &InputFile) -> std::io::Result<String> {
 fn sha256(input: &InputFile) -> std::io::Result<String> {
     let mut sum = Context::new(&SHA256);
     for_each_chunk(input, |chunk| sum.update(chunk))?;
-    Ok(sum.finish().as_ref().iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02X}");
-        text
-    }))
+    Ok(HEXUPPER.encode(sum.finish().as_ref()))
 }

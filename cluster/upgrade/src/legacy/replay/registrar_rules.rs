@@ -6,13 +6,13 @@ use crate::legacy::{
     refusal_formats::Refusal,
     table_formats::{Actor, Message, POLL, REGISTRAR, Registrar, Reply},
 };
+use data_encoding::HEXLOWER;
 use registry::{
     RegistrarId,
     crypto::seal::Sealed,
     engine::tables::{POLL_QUEUE, REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED},
     poll::queue::PollQueue,
     registrar::{PostalAddress, Suspension, fold_handle},
-    types::ds_and_dnskey::hex,
 };
 use storage::Read;
 
@@ -166,7 +166,7 @@ fn fields(registrar: &Registrar) -> [(&'static str, String); 13] {
         ("phone", profile.phone),
         ("fax", profile.fax),
         ("email", profile.email),
-        ("certificate", registrar.certificate.map(|fingerprint| hex(&fingerprint).to_lowercase())),
+        ("certificate", registrar.certificate.map(|fingerprint| HEXLOWER.encode(&fingerprint))),
         ("sessions_max", Some(registrar.sessions_max.to_string())),
     ];
     fields.map(|(field, value)| (field, value.unwrap_or_else(|| "none".into())))
