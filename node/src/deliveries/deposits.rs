@@ -240,28 +240,28 @@ impl Depositor {
         Ok(true)
     }
 
-    /// Uploads and stages the files. `Some`: the server has files of this revision from elsewhere, such as the cluster
-    /// from which this one was restored, and that revision is free.
+    /// Uploads the files under temporary names, records them as staged, and returns `None`.
+    ///
+    /// If the server already has this revision or a later one, uploads nothing and returns the next free revision.
     async fn upload(&self, spooled: &Spooled, server: &Server) -> Result<Option<u16>, DeliveryError> {
         let directory = server.directory(&spooled.folder);
         let PackedDeposit { name, files, report, warnings } = &spooled.deposit;
         let listing = directory.list().await?;
-        let own = |file: &str| {
-            let stem = file.strip_suffix(".ryde").or_else(|| file.strip_suffix(".sig"))?;
-            DepositName::parse(stem).filter(|other| (&other.tld, &other.kind) == (&name.tld, &name.kind))
-        };
-        let taken = listing.keys().filter_map(|file| own(file)).filter(|other| other.date == name.date);
-        if let Some(taken) = taken.map(|other| other.revision).max().filter(|taken| *taken >= name.revision) {
-            return Ok(Some(u16::try_from(taken.saturating_add(1)).unwrap_or(u16::MAX)));
+
+        // Another cluster may have delivered for this day, such as the one from which this one was restored.
+        // The revision is part of the deposit's content, so the caller has to pack it again.
+        if let Some(latest) = latest_revision(&listing, name)
+            && latest >= name.revision
+        {
+            return Ok(Some(u16::try_from(latest.saturating_add(1)).unwrap_or(u16::MAX)));
         }
-        // a former leader that wakes up must not remove its successor's files
-        let is_obsolete = |file: &&str| {
-            let parts = file.strip_suffix(".part").and_then(|rest| rest.rsplit_once('.'));
-            let found =
-                parts.and_then(|(file, attempt)| Some((own(file)?.date, attempt.parse::<u32>().ok()?)));
-            found.is_some_and(|found| found < (name.date.clone(), spooled.attempt))
-        };
-        let obsolete: Vec<&str> = listing.keys().map(String::as_str).filter(is_obsolete).collect();
+
+        // Remove only the files of earlier attempts: a former leader that wakes up must not remove its successor's.
+        let obsolete: Vec<&str> = listing
+            .keys()
+            .map(String::as_str)
+            .filter(|file| is_from_earlier_attempt(file, name, spooled.attempt))
+            .collect();
         let uploads: Vec<Upload<'_>> = files
             .iter()
             .map(|file| Upload {
@@ -271,6 +271,8 @@ impl Depositor {
             })
             .collect();
         self.while_leading(async { Ok(directory.upload(&obsolete, &uploads).await?) }, true).await?;
+
+        // Stage only after the upload is complete: from then on, any leader may give the files their final names.
         let files = files.iter().map(|it| DeliveredFile {
             name: it.name.clone(),
             bytes: it.bytes,
@@ -328,6 +330,32 @@ impl Depositor {
 
 fn temporary(name: &str, attempt: u32) -> String {
     format!("{name}.{attempt}.part")
+}
+
+/// Parses a final file name, if it has the TLD and the kind of `deposit`.
+fn parse_in_series(file: &str, deposit: &DepositName) -> Option<DepositName> {
+    let stem = file.strip_suffix(".ryde").or_else(|| file.strip_suffix(".sig"))?;
+    DepositName::parse(stem).filter(|other| other.tld == deposit.tld && other.kind == deposit.kind)
+}
+
+/// The highest revision that the server has under a final name, for the TLD, kind and date of `deposit`.
+fn latest_revision(listing: &Listing, deposit: &DepositName) -> Option<u32> {
+    listing
+        .keys()
+        .filter_map(|file| parse_in_series(file, deposit))
+        .filter(|other| other.date == deposit.date)
+        .map(|other| other.revision)
+        .max()
+}
+
+/// Whether `file` is a [`temporary`] file for the TLD and kind of `deposit`, from an earlier day or from an earlier
+/// attempt on the same day.
+fn is_from_earlier_attempt(file: &str, deposit: &DepositName, attempt: u32) -> bool {
+    let Some((name, number)) = file.strip_suffix(".part").and_then(|rest| rest.rsplit_once('.')) else {
+        return false;
+    };
+    let Some(other) = parse_in_series(name, deposit) else { return false };
+    number.parse::<u32>().is_ok_and(|number| (&other.date, number) < (&deposit.date, attempt))
 }
 
 /// The renames that are still to do. `None`: a file is there under neither name.
