@@ -102,13 +102,13 @@ impl NodeMetrics {
 
         registry.register_with_unit(
             "namingo_backup_time",
-            "Up to when the registry is backed up, as Unix time, by its last whole state or by the log behind it; known to who leads",
+            "Up to when the registry is backed up, as Unix time, by its last whole state or by the log behind it; only the leader reports it",
             Unit::Seconds,
             self.backups.clone(),
         );
         registry.register(
             "namingo_backup_failing",
-            "Whether the last try to back up the whole state or the log, or to prune old backups, failed (1) or not (0); known to who leads",
+            "Whether the last try to back up the whole state or the log, or to prune old backups, failed (1) or not (0); only the leader reports it",
             self.backups_failing.clone(),
         );
         registry.register_with_unit(
@@ -282,7 +282,7 @@ impl Collector for RaftCollector {
             ),
             (
                 "namingo_das_fingerprints",
-                "Names, marked labels and zones that are found in memory, 0 while the state file is read for them",
+                "Domains, reserved labels and TLDs that are found in memory, 0 while the state file is read for them",
                 das_index.keys as u64,
             ),
             ("namingo_das_fingerprint_bytes", "The memory that they take", das_index.bytes as u64),
@@ -296,7 +296,7 @@ impl Collector for RaftCollector {
         encode_clock_offsets(&mut encoder, &s.offsets)?;
         encode_refused_writes(&mut encoder, writes.refused)?;
         encode_fast_failovers(&mut encoder, fast_failovers)?;
-        let help = "Lines of the log that were lost: whoever reads it stood still";
+        let help = "Log lines that were dropped because their reader stalled";
         encode_dropped_lines(&mut encoder, help, log_lines_lost)?;
 
         let help = "State time: how fresh this node's answers are, as Unix time";

@@ -386,7 +386,7 @@ fn open_command_log(bundle: &NodeBundle, serves_epp: bool) -> Option<CommandLog>
     let opened = serves_epp.then(|| CommandLog::open(&dir, command_log::RetentionLimits::default()))?;
     opened
         .inspect_err(
-            |reason| tracing::warn!(%reason, dir = %dir.display(), "no commands are kept for the panel"),
+            |reason| tracing::warn!(%reason, dir = %dir.display(), "the command log could not be opened"),
         )
         .ok()
 }

@@ -92,7 +92,11 @@ impl RestoreTarget {
             let allocate = NodeAllocate { role: role_of(role), at_least: highest };
             match commands.execute(Command::NodeAllocate(allocate))? {
                 Reply::NodeAllocated { id } => drop(numbers.insert(old, id)),
-                other => return Err(BackupError::state(format!("a node's number came to {other:?}"))),
+                other => {
+                    return Err(BackupError::state(format!(
+                        "unexpected reply when allocating a node ID: {other:?}"
+                    )));
+                }
             }
         }
 

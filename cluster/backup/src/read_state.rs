@@ -20,7 +20,7 @@ pub(crate) async fn read_part(
     let known = &manifest.parts[number - 1];
     let bytes = location.get(&file).await?;
     if bytes.len() as u64 != known.octets {
-        let reason = format!("it has {} octets instead of {}", bytes.len(), known.octets);
+        let reason = format!("it has {} bytes instead of {}", bytes.len(), known.octets);
         return Err(BackupError::damaged(&named, reason));
     }
     if checksum::sha256_hex(&bytes) != known.sha256 {

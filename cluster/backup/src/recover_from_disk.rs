@@ -79,7 +79,11 @@ impl StoppedNode {
 
         let bundle = NodeBundle::load(dir, id)?;
         if let Ok(reason) = config::bounded_read::read_text(&dir.join(paths::QUARANTINE_MARKER)) {
-            return Err(BackupError::Refused(format!("{} is no basis: {}", dir.display(), reason.trim())));
+            return Err(BackupError::Refused(format!(
+                "{} can't be used for recovery: {}",
+                dir.display(),
+                reason.trim()
+            )));
         }
 
         let data = dir.join(&bundle.manifest.repository.name);
@@ -176,7 +180,7 @@ pub fn recover(
     let bootstrapped = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
 
     if !is_dry_run {
-        let reason = format!("its data went on in cluster {}\n", bootstrapped.cluster.cluster_id);
+        let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);
         fs::write(&marker, reason).map_err(unwritable)?;
     }
 

@@ -219,7 +219,7 @@ impl ReadCounter {
             return Ok(());
         }
         let reason =
-            format!("more than {TOKEN_BYTES_MAX} octets without an end: is a quote or a tag not closed?");
+            format!("more than {TOKEN_BYTES_MAX} bytes without an end: is a quote or a tag not closed?");
         Err(io::Error::other(reason))
     }
 }

@@ -122,7 +122,7 @@ impl BackupService {
                 Ok(LogArchiver::begin(location, node, first))
             }
             Err(damage @ BackupError::Damaged { .. }) => {
-                tracing::error!(%damage, "the archived log goes on behind the damage, with a new backup");
+                tracing::error!(%damage, "the archived log is damaged; archiving continues with a new backup");
                 let archive = LogArchiver::begin(location, node, store.applied());
                 self.state().gaps += 1;
                 Ok(archive)

@@ -68,7 +68,7 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
         return Err(FatalError::with_context(
             options.data_dir.display(),
             format!(
-                "holds a registry of {} voters and {} edges, asked for were {} and {}; start it with \
+                "holds a registry of {} voters and {} edges, but you requested {} and {}; start it with \
                  --nodes {} --edges {}, or name another --data-dir",
                 count(ConfiguredRole::Voter),
                 count(ConfiguredRole::Edge),

@@ -96,7 +96,7 @@ impl Rebootstrap {
     /// The node that gets the data: its number in the file, and its address for peers.
     pub fn first_voter(&self) -> (u64, NodeAddress) {
         let voter = self.file.nodes.iter().find(|(_, node)| node.role == ConfiguredRole::Voter);
-        let (id, node) = voter.expect("a file that founds a cluster has a voter");
+        let (id, node) = voter.expect("a file that bootstraps a cluster has a voter");
         (*id, node.addresses.raft.clone())
     }
 

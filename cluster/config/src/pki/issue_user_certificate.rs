@@ -33,7 +33,7 @@ impl PendingUserCertificate {
         let file = ClusterFile::load(config)?;
         if !is_admin_name(user) {
             let reason = format!(
-                "makes no certificate for {user:?}: names have lower-case letters, digits, inner hyphens"
+                "can't issue a certificate for {user:?}: names have lower-case letters, digits, inner hyphens"
             );
             return Err(BundleError::new(config, reason).into());
         }

@@ -82,7 +82,11 @@ impl Jobs {
 
         let stats = self.run_pass(&goal, progress).await?;
         if stats.changed > 0 {
-            tracing::info!(epoch = goal.current, objects = stats.changed, "sealed anew or unset");
+            tracing::info!(
+                epoch = goal.current,
+                objects = stats.changed,
+                "re-encrypted data or unset authInfo"
+            );
             return Ok(false);
         }
         if stats.failures > 0 {

@@ -152,7 +152,7 @@ impl Batch {
     }
 
     fn record_failure(&mut self, what: &str, error: SealError) {
-        tracing::error!(%error, "{what} can't be sealed anew");
+        tracing::error!(%error, "{what} can't be re-encrypted");
         self.failures += 1;
     }
 }
@@ -269,7 +269,7 @@ fn scan_users(
             Ok((password, code_secret)) => {
                 batch.users.push(ResealedUser { name, row: found.row, password, totp_secret: code_secret });
             }
-            Err(error) => batch.record_failure(&format!("what lets {name} log in"), error),
+            Err(error) => batch.record_failure(&format!("the credentials of {name}"), error),
         }
     }
 
@@ -374,7 +374,7 @@ fn scan_requests(
                 Ok(documents) => {
                     batch.requests.push(ResealedDisclosure { number, old: request.documents, documents });
                 }
-                Err(error) => batch.record_failure(&format!("the papers of request {number}"), error),
+                Err(error) => batch.record_failure(&format!("the documents of request {number}"), error),
             }
         }
 

@@ -9,9 +9,9 @@ use std::fmt::{self, Display, Formatter, Write};
 impl Display for ClusterFile {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(
-            "# The nodes that found a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
+            "# The nodes that bootstrap a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
              # certificates and keys. `namingo-node run --config cluster.toml --id 1` starts node 1. Once the cluster is\n\
-             # founded, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
+             # running, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
              [cluster]\n",
         )?;
         key(f, "name", &quoted(&self.name), "display name; also in certificates")?;
