@@ -6,6 +6,7 @@ mod cli_prints_and_reads_in_one_place;
 mod doc_links;
 mod module_cycles;
 mod mutation_script_is_current;
+mod named_feature_levels;
 mod no_orphaned_test_files;
 mod source_scanner;
 mod typed_errors;
