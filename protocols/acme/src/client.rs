@@ -63,12 +63,14 @@ impl Client {
     ) -> Result<(), AcmeError> {
         let _turn = self.ordering.lock().await;
         let mut order = Box::pin(self.new_order(&file.names)).await?;
+
         let mut authorizations = order.authorizations();
         while let Some(authorization) = authorizations.next().await {
             let mut authorization = authorization?;
             if authorization.status == AuthorizationStatus::Valid {
                 continue;
             }
+
             let name = authorization.identifier().to_string();
             let Some(mut challenge) = authorization.challenge(ChallengeType::Http01) else {
                 return Err(AcmeError::NoHttpChallenge(name));
@@ -77,11 +79,13 @@ impl Client {
             publish(Challenge { name, key_authorization }).await;
             challenge.set_ready().await?;
         }
+
         match order.poll_ready(&POLLING).await {
             Ok(OrderStatus::Ready) => {}
             Ok(_) => return Err(failed_validation(&mut order).await.unwrap_or(AcmeError::Refused)),
             Err(error) => return Err(failed_validation(&mut order).await.unwrap_or(error.into())),
         }
+
         let key = order.finalize().await?;
         file.store(&key, &order.poll_certificate(&POLLING).await?)
     }

@@ -241,6 +241,7 @@ async fn exchange_streaming(
 ) -> Result<Option<(StatusCode, Bytes)>, TransportError> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     let request = build_request(host, name, body)?;
+
     let answered = async {
         let response = with_timeout(sender.send_request(request)).await??;
         let status = response.status();
@@ -251,6 +252,7 @@ async fn exchange_streaming(
                 .map_err(TransportError::Body)?;
             return Ok(Some((status, body.to_bytes())));
         }
+
         while let Some(frame) = with_timeout(body.frame()).await? {
             if let Ok(chunk) = frame?.into_data() {
                 out(&chunk)?;
@@ -259,6 +261,7 @@ async fn exchange_streaming(
         drop(sender);
         Ok::<_, TransportError>(None)
     };
+
     tokio::pin!(answered, connection);
     tokio::select! {
         answered = &mut answered => answered,
@@ -282,6 +285,7 @@ async fn exchange(
 ) -> Result<(StatusCode, Bytes), TransportError> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     let request = build_request(host, name, body)?;
+
     let answered = async {
         let response = sender.send_request(request).await?;
         let status = response.status();
@@ -292,6 +296,7 @@ async fn exchange(
         drop(sender);
         Ok::<_, TransportError>((status, body.to_bytes()))
     };
+
     let (answered, driven) = tokio::join!(answered, connection);
     match (answered, driven) {
         // The reason why the connection broke is more useful than the fact.

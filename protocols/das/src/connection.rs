@@ -80,6 +80,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
             while self.buffer.is_ready() {
                 self.answer(Lines::Ready, &mut deadline).await?;
             }
+
             self.buffer.bytes.reserve(READ_BYTES);
             let read = self.stream.read_buf(&mut self.buffer.bytes);
             let read = match deadline.with_timeout_or_shutdown(read).await {
@@ -88,6 +89,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
                 Err(Interrupted::TimedOut) => return Err(self.context.record_close(CloseReason::Idle)),
             };
             self.buffer.after_read();
+
             if read >= READ_BYTES {
                 // Let others run if the client never stops sending.
                 yield_now().await;
@@ -136,6 +138,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
     fn compose(&mut self, current: PartitionSet, lines: Lines) -> Result<(), StorageError> {
         let Connection { context, rate_limit, buffer, out, key_buffer, views, .. } = self;
         let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
+
         let mut das = BatchLookup::new(context, views, current);
         let mut counts = StatusCounts::default();
         let mut last = None;
@@ -150,6 +153,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
                 last = Some(*status);
             })
         };
+
         out.clear();
         match lines {
             Lines::Ready => buffer.answer_batch(out, lookup),
@@ -158,6 +162,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
         if let (DasFormat::SingleDigit, Some(status)) = (context.format, last) {
             *out = response_line::digit(status).into();
         }
+
         context.record_statuses(&counts);
         Ok(())
     }

@@ -87,9 +87,11 @@ impl IcannApi {
             ReportKind::Transactions => ("registrar-transactions", "text/csv"),
             ReportKind::Activity => ("registry-functions-activity", "text/csv"),
         };
+
         let request = self.0.put(format!("{}/report/{path}/{}/{}", report.url, report.tld, report.id));
         let request = request.basic_auth(report.user, Some(report.password)).header(CONTENT_TYPE, media_type);
         let mut response = request.body(report.body.to_owned()).send().await?;
+
         let status = response.status().as_u16();
         let mut body = Vec::new();
         while body.len() <= RESPONSE_BYTES_MAX
@@ -97,6 +99,7 @@ impl IcannApi {
         {
             body.extend_from_slice(&chunk);
         }
+
         match parse_result(&String::from_utf8_lossy(&body)) {
             _ if matches!(status, 401 | 403) => Err(IcannApiError::Login(status)),
             None => Err(IcannApiError::NoResult(status)),

@@ -133,6 +133,7 @@ impl SftpDirectory<'_> {
             .into_iter()
             .map(|(name, text)| PrivateFile::create(self.work_folder.join(name), text))
             .collect::<io::Result<Vec<_>>>()?;
+
         let host = if self.host.contains(':') { format!("[{}]", self.host) } else { self.host.to_owned() };
         let mut child = Command::new("sftp")
             .args(["-F", "/dev/null", "-b", BATCH, "-i", IDENTITY, "-P", &self.port.to_string()])
@@ -147,12 +148,15 @@ impl SftpDirectory<'_> {
             .kill_on_drop(true)
             .spawn()
             .map_err(SftpError::Start)?;
+
+        // Both pipes are read while waiting, because a full pipe would block the child.
         let stdout = read_limited(child.stdout.take());
         let stderr = read_limited(child.stderr.take());
         let limit = SESSION_TIMEOUT + Duration::from_secs(upload_bytes / BYTES_PER_S_MIN);
         let ended =
             tokio::time::timeout(limit, async { tokio::try_join!(stdout, stderr, child.wait()) }).await;
         let (output, errors, status) = ended.map_err(|_| SftpError::Timeout(limit))??;
+
         match errors.trim() {
             _ if status.success() => Ok(output),
             errors

@@ -97,6 +97,7 @@ impl SecondaryMonitor {
         serials.extend(
             ServedZone::find(view, &context.repository, &catalog)?.map(|served| (None, served.serial())),
         );
+
         let mut states = self.states();
         let mut old = std::mem::take(&mut *states);
         for (provider, found) in zone::providers(view)? {
@@ -112,6 +113,7 @@ impl SecondaryMonitor {
                 }
             }
         }
+
         Ok(())
     }
 }
@@ -176,10 +178,12 @@ impl Notifier {
             self.monitor.sync_targets(view, context, now)?;
             self.revision = revision;
         }
+
         // after a restore, nobody is notified until an operator has checked the registry
         let notifies = is_leader && restore_hold::since(view)?.is_none();
         let begins_to_notify = notifies && !self.was_notifying;
         self.was_notifying = notifies;
+
         let mut due = Vec::new();
         for (target, state) in self.monitor.states().iter_mut() {
             if begins_to_notify {
@@ -196,6 +200,7 @@ impl Notifier {
             }
             due.extend(requests.into_iter().map(|request| (target.clone(), request)));
         }
+
         let mut messages = Vec::new();
         for (target, request) in due {
             let name = target
@@ -209,6 +214,7 @@ impl Notifier {
                 }
                 _ => Vec::new(),
             };
+
             let key = context.keys.ring(view)?.key_of(&target.provider);
             let id = random_id();
             if let Some(message) = notify_and_query_messages::build(id, &served.soa(), &request, key) {
@@ -219,6 +225,7 @@ impl Notifier {
                 );
             }
         }
+
         Ok(messages)
     }
 

@@ -58,6 +58,7 @@ pub(crate) fn handle(
     if request.header().qr() || request.header_counts().qdcount() > 1 {
         return Ok(Reply::Nothing);
     }
+
     let ring = context.keys.ring(view)?;
     let mut sequence = match ServerSequence::request(&ring.keys, &mut request, Time48::now()) {
         Ok(sequence) => sequence,
@@ -66,25 +67,32 @@ pub(crate) fn handle(
             return Ok(message(response_builder::tsig_error(&request, error)));
         }
     };
+
     if let Some(rcode) = edns_error(&request) {
         context.responses.count("invalid", 1);
         return Ok(message(response_builder::error(&request, sequence.as_mut(), rcode)));
     }
+
+    // Only requests signed with a provider's TSIG key are served.
     let Some(mut sequence) = sequence else { return Ok(refuse(context, &request, None, OptRcode::REFUSED)) };
     if request.header().opcode() != Opcode::QUERY {
         return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTIMP));
     }
+
     let question = request.sole_question().ok().filter(|question| question.qclass() == Class::IN);
     let Some((zone, qtype)) = question.map(|q| (q.qname().to_string(), q.qtype())) else {
         context.responses.count("invalid", 1);
         return Ok(message(response_builder::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
     };
+
+    // A zone that this provider may not transfer gets the same response as an unknown one.
     let allowed = ring.owner_of(sequence.key()).map(|provider| provider.zones.clone()).unwrap_or_default();
     let Some(served) =
         ServedZone::find(view, &context.repository, &zone)?.and_then(|all| all.limited_to(&allowed))
     else {
         return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTAUTH));
     };
+
     let scope = match (qtype, transport) {
         (Rtype::AXFR, Transport::Tcp) => TransferScope::Full,
         (Rtype::IXFR, Transport::Tcp) => match known_serial(&request) {
@@ -104,6 +112,7 @@ pub(crate) fn handle(
         }
         _ => return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::REFUSED)),
     };
+
     context.responses.count(if matches!(scope, TransferScope::Full) { "axfr" } else { "ixfr" }, 1);
     let is_full = served.is_full_transfer(view, scope)?;
     Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, allowed, scope, is_full })))

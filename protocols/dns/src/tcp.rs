@@ -35,6 +35,7 @@ pub(crate) async fn serve_connection<W, B>(
             () = shutdown.requested() => return,
         };
         let Ok(Ok(request)) = request else { return };
+
         let started = Instant::now();
         let result = respond(&mut stream, request, backend, context).await;
         context.responses.record_duration(started.elapsed());

@@ -49,6 +49,7 @@ impl TsigKeys {
         if let Some(known) = self.cache.find(view, epoch_count)? {
             return Ok(known);
         }
+
         let mut ring = KeyRing::default();
         for (provider, found) in zone::providers(view)? {
             let secret = zone::open_secret(&self.sealing, &self.repository, &provider, &found.secret);
@@ -69,6 +70,7 @@ impl TsigKeys {
                 }
             }
         }
+
         let ring = Arc::new(ring);
         self.cache.insert(view, epoch_count, ring.clone())?;
         Ok(ring)

@@ -40,11 +40,13 @@ pub(crate) async fn serve<B: Backend>(
                 continue;
             }
         };
+
         let Ok(view) = backend.view(Freshness::Local).await else { continue };
         let started = Instant::now();
         let reply = request_handler::handle(&view, context, bytes[..length].to_vec(), Transport::Udp);
         context.responses.record_duration(started.elapsed());
         drop(view);
+
         match reply {
             // the length is only for TCP
             Ok(Reply::Message(message)) => drop(socket.send_to(&message[2..], from).await),

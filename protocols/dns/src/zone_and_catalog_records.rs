@@ -112,6 +112,7 @@ impl ServedZone {
             }
             (TransferScope::Since(_), ServedZone::Catalog { .. }) => ZoneTransferKind::Full,
         };
+
         out(&self.soa())?;
         match (since, self) {
             (ZoneTransferKind::Current, _) => return Ok(()),
@@ -149,6 +150,7 @@ impl ServedZone {
                     .iter()
                     .try_for_each(&mut *out)?;
             }
+
             out(&self.soa_at(difference.to))?;
             for change in &difference.changes {
                 let added = record_conversion::subtract(&change.new, &change.old);
@@ -157,6 +159,7 @@ impl ServedZone {
                     .try_for_each(&mut *out)?;
             }
         }
+
         Ok(())
     }
 }

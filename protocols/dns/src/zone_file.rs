@@ -32,6 +32,7 @@ pub fn write(
 ) -> Result<(), ZoneFileError> {
     let Some(found) = zone::by_name(view, name)? else { return Ok(()) };
     let served = ServedZone::Zone(name.clone(), Box::new(found));
+
     let mut text = String::with_capacity(CHUNK_BYTES + 512);
     let mut soa_count = 0;
     served.for_each_record(view, TransferScope::Full, &mut |record| {
@@ -41,6 +42,7 @@ pub fn write(
             // writing into a String can't fail
             let _ = writeln!(text, "{}", record.display_zonefile(DisplayKind::Simple));
         }
+
         if text.len() < CHUNK_BYTES
             || out(std::mem::replace(&mut text, String::with_capacity(CHUNK_BYTES + 512)))
         {
@@ -48,5 +50,6 @@ pub fn write(
         }
         Err(ZoneFileError::Cancelled)
     })?;
+
     if out(text) { Ok(()) } else { Err(ZoneFileError::Cancelled) }
 }

@@ -51,10 +51,12 @@ pub(crate) async fn send<B: Backend>(
     let permits = if transfer.is_full { &context.full_transfers } else { &context.incremental_transfers };
     // the semaphores are never closed
     let _permit = permits.acquire().await.map_err(io::Error::other)?;
+
     let (messages, mut read) = mpsc::channel(QUEUED_MESSAGES);
     let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
     let repository = context.repository.clone();
     let reading = tokio::task::spawn_blocking(move || write(&view, &repository, transfer, &messages));
+
     let sending = async {
         while let Some(message) = read.recv().await {
             stream.write_all(&message).await?;
@@ -62,6 +64,7 @@ pub(crate) async fn send<B: Backend>(
         stream.flush().await
     };
     timeout(TRANSFER_TIMEOUT, sending).await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
+
     match reading.await {
         Ok(Ok(()) | Err(TransferError::Disconnected)) => Ok(()),
         Ok(Err(TransferError::Storage(fault))) => Err(io::Error::other(fault)),

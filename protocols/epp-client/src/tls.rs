@@ -65,11 +65,13 @@ pub fn tls(
     let Some(Identity { certificate, key }) = identity else {
         return Ok(Arc::new(config.with_no_client_auth()));
     };
+
     let mut chain = certificates(certificate)?;
     let file = read(key)?;
     let secret = PrivateKeyDer::from_pem_slice(&file).or_else(|cause| {
         PrivateKeyDer::try_from(file.clone()).map_err(|_| TlsSetupError::Pem { path: key.clone(), cause })
     })?;
+
     // TLS sends the client's own certificate first
     let has_key = |leaf: &CertificateDer<'static>| {
         CertifiedKey::from_der(vec![leaf.clone()], secret.clone_key(), &default_provider()).is_ok()
@@ -77,6 +79,7 @@ pub fn tls(
     if let Some(leaf) = chain.iter().position(has_key) {
         chain[..=leaf].rotate_right(1);
     }
+
     config
         .with_client_auth_cert(chain, secret)
         .map(Arc::new)

@@ -55,16 +55,19 @@ impl<B: Backend> Session<B> {
             ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
             ..CommandRecord::default()
         };
+
         if name == "login" {
             let client = self.client_info();
             record.address = client.address.to_canonical().to_string();
             record.certificate = client.certificate.map(|fingerprint| hex(&fingerprint)).unwrap_or_default();
         }
+
         let Err(error) = &response.result else { return record };
         // a schema error may repeat text from the frame; the registry's own reasons contain no personal data
         if let Some(refusal) = error.refusal {
             (record.refusal, record.reason) = (refusal.to_owned(), error.reason.clone());
         }
+
         record.sent = mask_frame(&String::from_utf8_lossy(sent), name);
         if xml.len() <= FRAME_MAX {
             let xml = String::from_utf8_lossy(xml);

@@ -136,9 +136,11 @@ impl<B: Backend> Session<B> {
             self.wait_for_copies(subject.name()).await;
             view = self.view().await?;
         }
+
         if let Some(counter) = crate::query_counts::counter_of(name, true) {
             self.backend.count(&view, counter, client.id, &[subject.name()]);
         }
+
         let response = run(&ReadContext {
             view: &view,
             service: &self.service,

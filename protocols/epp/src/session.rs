@@ -94,12 +94,14 @@ where
         writes_done: 0,
         guard: None,
     };
+
     debug!(peer = %peer.address, "connected");
     let ended = session.run(&mut frames, shutdown).await;
     let reads = !matches!(ended, Err(FrameError::Stalled));
     if let Err(cause) = ended {
         session.report_frame_error(&mut frames, &cause).await;
     }
+
     // Do this before the client can notice the end, because it may reconnect at once.
     session.guard = None;
     if reads {
@@ -155,12 +157,14 @@ impl<B: Backend> Session<B> {
             Err(Interrupted::TimedOut) => return Err(FrameError::Idle),
         };
         let Some(frame) = frame else { return Ok(true) };
+
         let started = Instant::now();
         let svtrid = self.service.svtrids.next();
         let span = TraceSpan::root(svtrid);
         let read = request_parser::parse(frame);
         let is_logged = self.service.command_log.is_some() && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
+
         let reservation = frames.release();
         let (xml, ends) = self.respond(read, svtrid, &span, started, &sent).await;
         drop(reservation);
@@ -193,6 +197,7 @@ impl<B: Backend> Session<B> {
             }
             Err(syntax) => ("invalid", String::new(), Err(EppError::from(syntax))),
         };
+
         let response = Response { result, cltrid, svtrid };
         span.record_result(name, response.code().number());
         let xml = response.to_xml();
@@ -217,6 +222,7 @@ impl<B: Backend> Session<B> {
         if let Some(word) = refusal {
             self.service.metrics.record_refusal(word);
         }
+
         let client = self.client.as_ref().map_or("-", |client| client.handle.as_str());
         let cltrid = response.cltrid.as_deref().unwrap_or("-");
         let svtrid = response.svtrid;
@@ -227,6 +233,7 @@ impl<B: Backend> Session<B> {
                 $level!(%svtrid, client, %peer, verb = name, code, refusal, cltrid, ms, "answered")
             };
         }
+
         // Reads are by far the most frequent commands and change nothing, so they appear only in the debug log. Wrong
         // authInfos are always logged. Before the login only login attempts are logged, and not all of a flood.
         // Otherwise strangers could fill the log.

@@ -149,18 +149,23 @@ impl<B: Backend> Session<B> {
             }
             Builder::Compared(build) => self.with_view(build, &request.subject, client).await?,
         };
+
+        // A command counts as an attempt even if it could not be built.
         let counter = built.as_ref().map_or_else(|_| counter_of(request.name, false), Counter::of);
         if let (Some(counter), Ok(view)) = (counter, self.backend.view(Freshness::Local).await) {
             self.backend.count(&view, counter, client.id, &[request.subject.name()]);
         }
+
         let mut command =
             built.map_err(|error| error.into_epp_error(&request.subject))?.with_terms(request.terms);
         self.attach_identity_check(&mut command).await?;
         let outcome = self.execute(command, client.actor(), svtrid).await;
         let (reply, fees) = from_outcome(outcome, &request.subject)?.split_fees();
+
         if matches!(&reply, Reply::DomainTransferred(transfer) if transfer.status.is_approval()) {
             self.wait_for_copies(request.subject.name()).await;
         }
+
         let response = self
             .add_registrant_state(request.name, request.subject.name(), client, (request.respond)(reply))
             .await;

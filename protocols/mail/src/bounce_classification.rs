@@ -81,16 +81,19 @@ pub(crate) fn missing_recipient(
 ) -> Result<String, BounceIgnored> {
     let error = normalize(error);
     let context = normalize(context);
+
     let words = || error.split([' ', '-', ';', ':', '(', ')', '#', ',', '[', ']']);
     let is_failure = |word: &&str| is_status(word) && !word.starts_with('2');
     let specific = status.filter(|status| !status.ends_with(".0.0")).or_else(|| words().find(is_failure));
     let reply = words().find(|word| is_reply_code(word));
     // Exim's 5.0.0 also stands for a 4xx reply.
     let code = specific.or(reply.filter(|reply| reply.starts_with('4'))).or(status).or(reply);
+
     // A report with 4.x.x is about a temporary error that lasted until the server gave up.
     let is_temporary = [status, code].into_iter().flatten().any(|code| !code.starts_with('5'));
     let by_code = code.filter(|code| is_no_mailbox(code));
     let missing = by_code.or_else(|| find(&MISSING, &error)).filter(|_| !is_temporary);
+
     match (missing, code) {
         (Some(missing), _) => match find(&NOT_THE_RECIPIENT, &format!("{error} {context}")) {
             Some(reason) => Err(BounceIgnored::OtherCause(reason)),

@@ -52,6 +52,7 @@ pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
     let text = message.body_text(0).unwrap_or_default().replace("\r\n", "\n");
     let (notice, copy) = text.split_at(line_where(&text, is_copy_marker).unwrap_or(text.len()));
     let explanation = explanation(notice);
+
     let diagnosis = match part(&message, "message", &["delivery-status", "global-delivery-status"]) {
         Some(fields) => {
             let fields = String::from_utf8_lossy(fields.contents()).replace("\r\n", "\n");
@@ -66,6 +67,7 @@ pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
                     BounceIgnored::NoAction
                 }));
             };
+
             let status = first_word(failed, "Status").filter(|status| is_status(status));
             // Exim gives its own errors, such as an unknown domain, only in the human-readable text.
             let error = field(failed, "Diagnostic-Code").or(explanation.map(str::to_owned));
@@ -77,6 +79,7 @@ pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
         None if is_delay(notice) => Err(BounceIgnored::NoFailure),
         None => missing_recipient(None, explanation.unwrap_or_default(), ""),
     };
+
     match diagnosis {
         Ok(status) => {
             let message_id = message_id(&message, copy).ok_or(BounceParseError::NoHeaders)?;

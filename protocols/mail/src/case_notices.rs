@@ -44,6 +44,7 @@ pub(crate) fn sections(
             }
             _ => continue,
         };
+
         args.push((
             "name",
             notice.name.as_ref().map(crate::template::domain_text).unwrap_or_default().into(),
@@ -52,6 +53,7 @@ pub(crate) fn sections(
         args.extend(notice.until.into_iter().flat_map(|until| deadline(until, language)));
         sections.push(TemplateSection { template, args });
     }
+
     Ok(sections)
 }
 

@@ -87,6 +87,7 @@ pub(crate) fn prepare(
             None => return Ok(DraftOutcome::Outdated),
         },
     };
+
     let mut attachments = Vec::new();
     if let OutboxItem::Mail(mail) = &next.item
         && let Some(invoice) = invoice_mail::invoice_of(view, mail)?
@@ -97,6 +98,7 @@ pub(crate) fn prepare(
             Err(error) => return Ok(DraftOutcome::Unreadable(error.to_string())),
         };
     }
+
     let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
     Ok(DraftOutcome::Ready(Box::new(MailDraft {
         to,
@@ -138,11 +140,13 @@ fn registrant_mail(
         let draft = crate::user_mail::draft(view, keys, &settings.pages, name, *about)?;
         return Ok(draft.map(|draft| draft.map(|(to, text)| (to, text, None))));
     }
+
     let (reader, addressed) = match outbox::open(view, keys, mail)? {
         Ok(Some(delivery)) => delivery,
         Ok(None) => return Ok(Ok(None)),
         Err(reason) => return Ok(Err(reason)),
     };
+
     let language = match &reader {
         Addressee::Registrant(data) => {
             MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country))
@@ -153,6 +157,7 @@ fn registrant_mail(
             MailLanguage::from_country(profile.address.as_ref().map_or("", |address| &address.country))
         }
     };
+
     let mut notices = Vec::new();
     for notice in addressed {
         if is_current(view, notice)? {
@@ -162,16 +167,19 @@ fn registrant_mail(
     if notices.is_empty() {
         return Ok(Ok(None));
     }
+
     let link = match link(view, keys, &notices, reader.address())? {
         Ok(link) => link.map(|link| format!("{}{link}", settings.pages)),
         Err(reason) => return Ok(Err(reason)),
     };
+
     let provider_request = match (&settings.provider, notices.as_slice(), &reader) {
         (Some(service), [notice], Addressee::Registrant(data)) if notice.kind.asks_for_verification() => {
             service.build_request(view, notice.contact, data, language.tag())?
         }
         _ => None,
     };
+
     let mut parts = sections(view, &notices, language)?;
     let registrar = common_registrar(view, &notices)?;
     parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
@@ -179,6 +187,7 @@ fn registrant_mail(
     if parts.is_empty() {
         return Ok(Ok(None));
     }
+
     Ok(Ok(Some((
         reader.address().to_owned(),
         Text { language, sections: parts, link, registrar },
@@ -200,6 +209,7 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
             ("names", u64::from(names).into()),
         ]
     };
+
     let (text, args) = match alert {
         StaffAlert::SuspensionLimit { registrant, tld: zone, names } => {
             ("alert-brake", about(registrant, zone, *names))
@@ -228,6 +238,7 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
             ("service-silent", vec![("date", day(*since, language).into())])
         }
     };
+
     Text { language, sections: vec![TemplateSection { template: text, args }], link: None, registrar: None }
 }
 
@@ -289,6 +300,7 @@ fn sections(
         {
             continue;
         }
+
         let same = || notices.iter().filter(|notice| template_name(notice) == text);
         let names: u64 = same().map(|notice| u64::from(notice.names.max(1))).sum();
         let until = same().filter_map(|notice| notice.until).min();
@@ -297,6 +309,7 @@ fn sections(
             claims = claims.union(unverified_claims(view, notice.contact)?);
         }
         let claims = claims.iter().map(|claim| language.t(&format!("claim-{claim}"))).collect();
+
         let args: Vec<TemplateArg> = vec![
             ("name", first.name.as_ref().map(crate::template::domain_text).unwrap_or_default().into()),
             ("others", names.saturating_sub(1).into()),
@@ -305,6 +318,7 @@ fn sections(
         ];
         parts.push(TemplateSection { template: text, args });
     }
+
     Ok(parts)
 }
 

@@ -92,6 +92,7 @@ pub(crate) fn compose_with(
         "" => builder.from(address.to_string()),
         name => builder.from((name.to_owned(), address.to_string())),
     };
+
     let builder = builder
         .to(to.to_string())
         .subject(one_line(headers.subject))
@@ -101,6 +102,7 @@ pub(crate) fn compose_with(
         .header("Auto-Submitted", Text::new("auto-generated"))
         .header("Content-Language", Text::new(headers.language))
         .text_body(printable(text));
+
     let builder = attachments.iter().fold(builder, |builder, file| {
         builder.attachment(file.media_type, file.name.as_str(), file.bytes.as_slice())
     });

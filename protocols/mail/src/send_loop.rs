@@ -115,6 +115,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     /// Tries one mail. Returns whether there was one.
     async fn step(&self, state: &mut QueueState) -> Result<bool, MailError> {
         self.record_result(state).await?;
+
         let now = self.queue.backend.now();
         let mut cursor = std::mem::take(&mut state.cursor);
         let pick = self.read(move |view| {
@@ -124,6 +125,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let next;
         (state.cursor, next) = pick.await?;
         let Some(next) = next else { return self.idle(state).await.map(|()| false) };
+
         let mut provider = None;
         let mut result = Ok(true);
         let outcome = match self.draft_mail(&next).await? {
@@ -142,6 +144,9 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
                 }
             }
         };
+
+        // The result is kept until it is recorded, so that a failed write is retried without sending the mail
+        // again.
         state.unrecorded = Some(MailDone {
             mail: next.key,
             result: outcome,
@@ -186,6 +191,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let sent = self.send(state, mail).await;
         state.unanswered = None;
         let is_first_try = next.tries.is_none() && state.interrupted != Some(next.key);
+
         let error = match sent {
             Ok(()) => return Ok(DeliveryResult::Sent),
             Err(DeliveryError::Refused(reason)) => {
@@ -205,6 +211,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
                 return Ok(result);
             }
         };
+
         state.cursor.put_back(next.clone());
         let cursor = outbox::load_cursor(&self.view().await?)?;
         // What is recorded may be cut short.

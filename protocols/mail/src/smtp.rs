@@ -104,6 +104,7 @@ impl SmtpServer {
             step,
             cause: SmtpCommandError::Smtp(error),
         };
+
         let helo_name = ClientId::Domain(self.helo_name.clone());
         let tls = match self.tls {
             SmtpTls::None => None,
@@ -111,11 +112,13 @@ impl SmtpServer {
                 Some(TlsParameters::new(self.host.clone()).map_err(|e| failed("TLS", e))?)
             }
         };
+
         let implicit_tls = tls.clone().filter(|_| self.tls == SmtpTls::Implicit);
         let address = (self.host.as_str(), self.port);
         let connected =
             AsyncSmtpConnection::connect_tokio1(address, None, &helo_name, implicit_tls, None).await;
         let mut stream = connected.map_err(|e| failed("connecting", e))?;
+
         if let Some(tls) = tls.filter(|_| self.tls == SmtpTls::StartTls) {
             if !stream.can_starttls() {
                 stream.abort().await;
@@ -123,6 +126,7 @@ impl SmtpServer {
             }
             stream.starttls(tls, &helo_name).await.map_err(|e| failed("STARTTLS", e))?;
         }
+
         if let Some((user, file)) = &self.login {
             let credentials = Credentials::new(user.clone(), read_password(file)?);
             let mechanisms = [Mechanism::Plain, Mechanism::Login];
@@ -131,6 +135,7 @@ impl SmtpServer {
                 return Err(failed("log-in", error));
             }
         }
+
         Ok(SmtpConnection { stream, speedup: self.speedup })
     }
 }
@@ -162,6 +167,7 @@ impl SmtpConnection {
         };
         let from = address(&mail.sender)?;
         let to = address(&mail.to)?;
+
         let takes_eight_bits = self.stream.server_info().supports_feature(Extension::EightBitMime);
         let body = MailParameter::Body(MailBodyParameter::EightBitMime);
         let body = (!mail.bytes.is_ascii() && takes_eight_bits).then_some(body);
@@ -169,9 +175,11 @@ impl SmtpConnection {
             self.abort().await;
             return Err(DeliveryError::Unavailable(error.describe("MAIL FROM")));
         }
+
         if let Err(error) = self.send_command(Rcpt::new(to, Vec::new())).await {
             return Err(self.classify_error("RCPT TO", &error).await);
         }
+
         match self.send_command(Data).await {
             Ok(Severity::PositiveIntermediate) => {}
             // This is not the answer to DATA. The server would read the message as commands.
@@ -181,6 +189,7 @@ impl SmtpConnection {
             }
             Err(error) => return Err(self.classify_error("DATA", &error).await),
         }
+
         match with_timeout(DATA_TIMEOUT / self.speedup, self.stream.message(&mail.bytes)).await {
             Ok(Severity::PositiveCompletion) => Ok(()),
             Err(error) if error.code().is_some() => Err(self.classify_error("the message", &error).await),

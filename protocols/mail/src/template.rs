@@ -146,6 +146,7 @@ impl MailContent {
         let MailContent { language, sections, .. } = self;
         let subject =
             sections.first().map(|part| language.t_args(part.template, Some("subject"), &part.args));
+
         let mut text = String::new();
         for part in sections {
             paragraphs(&mut text, &language.t_args(part.template, Some("text"), &part.args));
@@ -153,6 +154,7 @@ impl MailContent {
                 quote(&mut text, words);
             }
         }
+
         if let Some(link) = &self.link {
             // mails to users and about cases introduce their link themselves
             if !sections.iter().any(|part| ["user-", "case-"].iter().any(|it| part.template.starts_with(it)))
@@ -162,6 +164,7 @@ impl MailContent {
             // alone in its line and never broken, so that every program finds its end
             let _ = write!(text, "{link}\n\n");
         }
+
         if let Some(registrar) = &self.registrar {
             paragraphs(
                 &mut text,

@@ -23,6 +23,7 @@ pub(crate) fn draft(
 ) -> Result<Result<Option<(String, MailContent)>, SealError>, RuleError> {
     let now = view::state_time(view);
     let Some(user) = auth::active_user(view, name, now)? else { return Ok(Ok(None)) };
+
     let found = sign_in::load(view, name)?;
     let (template, link) = match about {
         UserMail::CredentialsChanged => ("user-credentials-changed", None),
@@ -35,9 +36,11 @@ pub(crate) fn draft(
             None => return Ok(Ok(None)),
         },
     };
+
     let Some(address) = link.and_then(|link| link.email.as_ref()).or(found.email.as_ref()) else {
         return Ok(Ok(None));
     };
+
     let repository = repository_settings::load(view)?.name;
     Ok(sign_in::open_email((keys, &repository), name, address).and_then(|address| {
         let path = link.map(|link| link.path(keys, name, LinkChannel::Mail)).transpose()?;

@@ -66,6 +66,7 @@ pub(crate) async fn serve_connection<W, B>(
     };
     let metrics = repositories.main_service().metrics.clone();
     let metrics = ConnectionMetrics { service: Service::Rdap, metrics };
+
     let is_http2 = client.is_http2;
     let shared = Arc::new((repositories, client));
     let service = service_fn(move |request: Request<Incoming>| {
@@ -85,6 +86,7 @@ pub(crate) async fn serve_connection<W, B>(
             Ok::<_, Infallible>(response)
         }
     });
+
     if is_http2 {
         Box::pin(net::http_connection::serve_http2_connection(stream, service, limits, &metrics, shutdown))
             .await;

@@ -111,6 +111,7 @@ pub(crate) async fn respond<B: Backend>(
     let parameters = Parameters::parse(request.uri.query())?;
     let (account_name, account) = account;
     let svtrids = &keys_of(service)?.svtrids;
+
     for _ in 0..ATTEMPTS {
         let prepared = prepare(
             &backend.view(Freshness::Linearizable).await?,
@@ -126,6 +127,7 @@ pub(crate) async fn respond<B: Backend>(
         else {
             return Ok(None);
         };
+
         service.disclosure_counts.take(account_name, backend.now())?;
         let hash = command.code;
         let command = Command::DisclosureSubmit(Box::new(command));
@@ -143,8 +145,11 @@ pub(crate) async fn respond<B: Backend>(
             }
             _ => continue,
         };
+
+        // The collection is submitted before the response is built, so that nothing is shown if that fails.
         let collect = Command::DisclosureCollect(DisclosureCollect { number, code: hash });
         backend.submit(collect, Actor::System, svtrids.next()).await?;
+
         if let Some(registrant) = &mut domain.registrant {
             registrant.disclose(data, fields);
         }
@@ -154,6 +159,7 @@ pub(crate) async fn respond<B: Backend>(
         let context = ResponseContext::new(service, request.uri.path(), Some(&view));
         return Ok(Some(context.disclosed_domain(&view, &domain, &remark)));
     }
+
     Err(RdapError::Unavailable)
 }
 
@@ -167,6 +173,7 @@ fn prepare(
 ) -> Result<Option<Prepared>, RdapError> {
     let Some(domain) = view::domain(db, &service.cache, name)? else { return Ok(None) };
     let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(name) else { return Ok(None) };
+
     let ground = parameters.get("ground").unwrap_or_default();
     let Some(terms) = tld.policy.legal_basis(account.kind, ground).filter(|terms| terms.people == 0) else {
         return Err(RdapError::Forbidden(
@@ -180,6 +187,7 @@ fn prepare(
             terms.claims()
         )));
     }
+
     let reason = parameters.get("why").filter(|why| !why.trim().is_empty()).unwrap_or("RDAP query");
     let wants_secrecy = match parameters.get("quiet") {
         None | Some("false") => false,
@@ -189,9 +197,11 @@ fn prepare(
     if reason.chars().count() > REASON_MAX {
         return Err(RequestError::Parameter("why has at most 4,000 characters.").into());
     }
+
     let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else {
         return Ok(None);
     };
+
     let repository = service.cache.repository(db)?;
     let code = CollectionCode::format(random()?);
     let keys = (&*keys_of(service)?.keys, repository.name.as_str());
@@ -206,6 +216,7 @@ fn prepare(
     };
     let (command, _) =
         request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
+
     let ((_, registrant), fields) = automatic;
     let data = contact::open(keys.0, keys.1, &registrant.handle, &registrant.sealed)?;
     Ok(Some(Prepared { command, code, domain, data, fields }))

@@ -58,11 +58,13 @@ async fn respond_rdap<B: Backend>(
     let query = accept(request);
     let selection = repositories.select(query.as_ref().ok());
     let token = bearer_token(request);
+
     let answer = match (client.rate_limit.take(1), query) {
         (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
         (Ok(()), Ok(query)) => answer(request, repositories, selection, client, &query, token).await,
         (Ok(()), Err(error)) => Err(error),
     };
+
     let wait_s = answer.as_ref().err().and_then(RdapError::retry_after_s);
     let service = repositories.main_service();
     let answer = match answer {
@@ -75,8 +77,10 @@ async fn respond_rdap<B: Backend>(
             error.to_response(&ResponseContext::new(service, request.uri.path(), view.as_ref()))
         }
     };
+
     service.responses.count(answer.label, 1);
     service.responses.record_duration(started.elapsed());
+
     let mut response = Response::new(Full::new(answer.body));
     *response.status_mut() = answer.status;
     let headers = response.headers_mut();
@@ -123,12 +127,14 @@ async fn answer<B: Backend>(
             observer(kind, query.name());
         }
     }
+
     // Only nodes with keys accept tokens, and they have one repository.
     let first = repositories.first(selection).ok_or(RdapError::Unavailable)?;
     let account = match token {
         Some(token) => Some(Box::pin(disclosure::authenticate(&first, client, token)).await?),
         None => None,
     };
+
     match query {
         Query::Search(class) => {
             return Box::pin(search::respond(request, repositories, client, *class, account.is_some())).await;
@@ -143,6 +149,8 @@ async fn answer<B: Backend>(
         }
         _ => {}
     }
+
+    // Clients read a 404 as "available", so it is sent only if every partition that may have the object answered.
     let mut failure = if selection.is_conclusive { RdapError::NotFound } else { RdapError::Unavailable };
     for (index, backend) in repositories.partitions.backends(selection) {
         match look_up(request, &Repository { backend, service: &repositories.services[index] }, query).await {

@@ -19,9 +19,11 @@ pub(crate) fn respond(
     if let Some(table) = tables.iter().find(|table| *table.file == *file) {
         return Ok(idn::source(db, table)?.map(|source| RdapResponse::complete(table.media_type(), source)));
     }
+
     if tables.is_empty() || !file.is_empty() {
         return Ok(None);
     }
+
     let mut text = format!("IDN tables of .{name}\n\n");
     for table in &tables {
         let _ = writeln!(

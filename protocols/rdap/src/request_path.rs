@@ -86,11 +86,13 @@ impl Query {
         if path.len() > PATH_MAX {
             return Err(RequestError::TooLong);
         }
+
         let path = path.trim_start_matches('/');
         let (kind, object) = match path.split_once('/') {
             Some((kind, object)) => (kind, Some(object.trim_start_matches('/'))),
             None => (path, None),
         };
+
         match (kind, object) {
             ("help", None) => Ok(Query::Help),
             ("domain", Some(object)) => Ok(Query::Domain(name(object)?)),

@@ -135,8 +135,10 @@ pub(crate) async fn respond<B: Backend>(
         None => Cursor(1, SearchPosition::default(), None),
     };
     let left = searchable.within(in_scope(repositories, &query, &parameters))?.0;
+
     client.rate_limit.take(EXTRA_QUERIES).map_err(|seconds| RdapError::TooMany { seconds })?;
     let turn = timeout(WAIT_MAX, TURN.acquire()).await.ok().and_then(Result::ok).ok_or(RdapError::Busy)?;
+
     let partitions = repositories.partitions.clone();
     let Progress { within, left } = progress.unwrap_or(Progress { within: None, left });
     let current = partitions.current();
@@ -144,6 +146,7 @@ pub(crate) async fn respond<B: Backend>(
     let index = within.or(index).filter(|index| current.contains(*index)).ok_or(RdapError::Unavailable)?;
     let Repository { backend, service } = repositories.get(index).ok_or(RdapError::Unavailable)?;
     let left = PartitionSet(left).without(index).0;
+
     let uri = request.uri.path_and_query().map_or("", |uri| uri.as_str()).to_owned();
     let view = backend.view(Freshness::Local).await?;
     let service = Arc::clone(service);
@@ -159,18 +162,22 @@ pub(crate) async fn respond<B: Backend>(
             }
             _ => true,
         });
+
         let progress = Progress { within: page.next.as_ref().map(|_| index), left };
         let next = page.next.or_else(|| (left != 0).then(SearchPosition::default));
         let next =
             next.map(|next| Cursor(page_number + 1, next, (!partitions.is_single()).then_some(progress)));
         let next = next.map(|cursor| seal_cursor(&main, &target, &cursor));
         let next = next.transpose()?.map(|cursor| format!("{}{target}&cursor={cursor}", service.base_url));
+
         let response = ResponseContext::new(&service, &uri, Some(&view)).search_page(
             class,
             &page.results,
             page_number,
             next,
         );
+
+        // Holding the turn for as long again limits searches to half of the time.
         let pause = started.elapsed();
         tokio::spawn(async move {
             tokio::time::sleep(pause).await;
@@ -186,6 +193,7 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
     if parameters.get("sort").is_some() {
         return Err(RdapError::NotImplemented);
     }
+
     let (path, keys, usage): (_, &[&str], _) = match class {
         SearchClass::Domains => {
             ("domains", &["name", "nsLdhName", "nsIp"], "Give one of name, nsLdhName and nsIp.")
@@ -195,6 +203,7 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
     };
     let given: Vec<_> = keys.iter().filter_map(|key| Some((*key, parameters.get(key)?))).collect();
     let [(key, value)] = given[..] else { return Err(RequestError::Parameter(usage).into()) };
+
     let address = || {
         let address = value.parse().map(NameServerFilter::Address);
         address.map_err(|_| RequestError::Parameter("That is not an IPv4 or IPv6 address."))
@@ -210,6 +219,7 @@ fn parse(class: SearchClass, parameters: &Parameters) -> Result<(SearchQuery, St
         (_, "fn") => SearchQuery::EntitiesByName(Pattern::parse(value)?),
         _ => SearchQuery::EntitiesByHandle(Pattern::parse(value)?),
     };
+
     Ok((query, format!("{path}?{key}={}", percent_encode(value))))
 }
 

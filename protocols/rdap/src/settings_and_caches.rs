@@ -84,16 +84,19 @@ impl RdapService {
         if !is_url(&terms_url) {
             return Err(RdapConfigError::TermsUrl);
         }
+
         let lines = terms.lines().map(str::trim).filter(|line| !line.is_empty());
         let mut terms: Vec<String> = lines.map(str::to_owned).collect();
         if terms.is_empty() {
             // RFC 9083 requires a description in every notice.
             terms.push(format!("The terms of service are at {terms_url}"));
         }
+
         let notice = Terms { text: &terms, url: &terms_url, media: terms_type(&base_url, &terms_url) };
         let terms_page = (notice.media == HTML).then(|| terms_url.clone());
         let [icann_preambles, own_preambles] =
             [true, false].map(|icann| Preambles::new(&base_url, notice, icann));
+
         let answers = metrics.responses(Service::Rdap, METRIC_LABELS);
         let registrars = RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS);
         let popular = ResponseCache::default();

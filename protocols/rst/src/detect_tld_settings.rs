@@ -181,12 +181,14 @@ impl Harness<'_> {
             Some(known) => vec![known.clone()],
             None => CONTACT_TYPES.map(|types| types.iter().map(|t| (*t).to_owned()).collect()).into(),
         };
+
         if hosts.contains(&RstHostModel::Objects) {
             for server in NAME_SERVERS {
                 // A server without host objects refuses this. The tests then use host attributes.
                 self.send(TestRegistrar::One, &object("create", "host", &elements("name", [server])))?;
             }
         }
+
         let dnssec = self.inputs.dnssec.unwrap_or(RstDnssecInterface::Ds);
         let mut forms =
             TldSettings { contacts: [None, None], contact_types: Vec::new(), hosts: hosts[0], dnssec };
@@ -194,6 +196,7 @@ impl Harness<'_> {
             forms = self.find_accepted_form(client, &forms, &hosts, &types)?;
         }
         self.tld.settings = Some(forms);
+
         if self.inputs.dnssec.is_none() && !self.is_idn_only() && !self.accepts_ds()? {
             let forms = self.tld.settings.as_mut();
             forms.expect("it was set").dnssec = RstDnssecInterface::Key;
@@ -224,6 +227,7 @@ impl Harness<'_> {
                 tries.push(forms);
             }
         }
+
         let mut last = String::new();
         for forms in tries {
             self.tld.settings = Some(forms.clone());
@@ -233,6 +237,7 @@ impl Harness<'_> {
             }
             last = format!("{} {}", response.code, response.message);
         }
+
         let what = format!("{} can register a name in .{}", self.clid(client), self.tld.name);
         Err(Failure::new("EPP_UNEXPECTED_COMMAND_FAILURE", what, last))
     }

@@ -82,6 +82,7 @@ pub fn run_escrow(inputs: EscrowInputs) -> RstReport {
         is_country: inputs.is_country,
     };
     let verify = |input| escrow::verify_deposit(input, &expected);
+
     let signature = signatures(&inputs);
     let (decryption, archive) = match inputs.decryption_key.clone() {
         _ if !ryde::is_ryde(&inputs.deposit) => (skipped(3, "this is no .ryde file"), None),
@@ -91,11 +92,13 @@ pub fn run_escrow(inputs: EscrowInputs) -> RstReport {
             (result(3, "RDE_DECRYPTION_FAILED", opened.as_ref().map(drop)), opened.ok())
         }
     };
+
     let verdict = match &archive {
         Some(archive) => verify(DepositInput::Archive(archive)),
         None if decryption.verdict == Verdict::Skipped => verify(DepositInput::File(&inputs.deposit)),
         None => DepositVerdict::default(),
     };
+
     let mut findings = vec![file_name(inputs.tlds, &inputs.deposit, &verdict), signature, decryption];
     findings.extend((4..=15).flat_map(|case| of_case(case, &verdict)));
     RstReport { findings }
@@ -108,6 +111,7 @@ fn file_name(mut tlds: Vec<String>, path: &std::path::Path, verdict: &DepositVer
     let name = name.as_ref().filter(|_| is_ryde);
     let tld = name.map(|name| &name.tld).or(verdict.tld.as_ref());
     let date = verdict.watermark.map(|watermark| watermark.to_string());
+
     let checks = [
         (is_ryde && name.is_none(), "the name is not TLD_YYYY-MM-DD_full_S1_R0.ryde"),
         (
@@ -121,6 +125,7 @@ fn file_name(mut tlds: Vec<String>, path: &std::path::Path, verdict: &DepositVer
             "the date is not the watermark's",
         ),
     ];
+
     match checks.into_iter().find(|(is_wrong, _)| *is_wrong) {
         None if !is_ryde => skipped(1, "this is no .ryde file"),
         wrong => result(1, "RDE_INVALID_FILENAME", wrong.map_or(Ok(()), |(_, text)| Err(text))),
@@ -147,6 +152,7 @@ fn of_case(case: u8, verdict: &DepositVerdict) -> Vec<Finding> {
     if !failed.is_empty() {
         return failed;
     }
+
     let models = || {
         let data = match verdict.data_model {
             Some(DepositDataModel::Maximum) => "maximum data",
@@ -158,6 +164,7 @@ fn of_case(case: u8, verdict: &DepositVerdict) -> Vec<Finding> {
     let counts = || {
         verdict.counts.iter().map(|(name, count)| format!("{count} {name}")).collect::<Vec<_>>().join(", ")
     };
+
     vec![match verdict.skipped.iter().find(|(skipped, _)| *skipped == case) {
         _ if !verdict.is_complete => skipped(case, "the deposit can't be read"),
         Some((_, reason)) => skipped(case, reason),

@@ -279,6 +279,7 @@ impl<'a> Harness<'a> {
         let login = &self.inputs.registrars[client as usize].login;
         let (server, session) = &mut self.pools[client as usize].sessions[at];
         let command = command_xml::command(content, "RST-12345");
+
         let mut send = || -> io::Result<EppResponse> {
             if session.is_none() {
                 let mut new = Session::open(server)?;
@@ -293,6 +294,7 @@ impl<'a> Harness<'a> {
             let open = session.as_mut().ok_or_else(|| io::Error::other("there is no session"))?;
             EppResponse::parse(open.exchange(&command)?)
         };
+
         let sent = send();
         let server = server.to_string();
         let registrar = login.registrar.clone();
@@ -301,6 +303,7 @@ impl<'a> Harness<'a> {
             Failure::new("EPP_LOGIN_ERROR", "an answer", format!("{server}: {e}"))
         })?;
         self.exchanges.push(Exchange { registrar, server, command, answer: response.frame.clone() });
+
         if response.code == 2400 {
             let received = format!("2400 {}", response.message);
             return Err(Failure::new("EPP_GENERIC_COMMAND_ERROR", "any code but 2400", received));

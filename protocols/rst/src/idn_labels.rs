@@ -22,6 +22,7 @@ impl IdnLabels {
         let mut labels = IdnLabels::default();
         let mut is_unallocatable = false;
         let mut outer_indent = None;
+
         for line in text.trim_start_matches('\u{FEFF}').lines() {
             let content = line.split('#').next().unwrap_or_default().trim();
             let indent = line.len() - line.trim_start().len();
@@ -46,6 +47,7 @@ impl IdnLabels {
                 _ => {}
             }
         }
+
         Some(labels).filter(|labels| !labels.tag.is_empty() && !labels.allocatable.is_empty())
     }
 

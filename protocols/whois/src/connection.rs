@@ -42,6 +42,7 @@ pub(crate) async fn serve_connection<W, B>(
         line = lines.next() => line,
         () = shutdown.requested() => return,
     };
+
     let mut unread = false;
     let WhoisResponse { text, label } = match line {
         Ok(Some(line)) => match rate_limit.take(1) {
@@ -64,12 +65,15 @@ pub(crate) async fn serve_connection<W, B>(
         }
         Err(LineError::Io(cause)) => return debug!(%cause, "a query could not be read"),
     };
+
     context.responses.count(label, 1);
     match timeout(timeouts.write, send(lines.get_mut(), text.as_bytes())).await {
         Ok(Ok(())) => {}
         Ok(Err(cause)) => return debug!(%cause, "a response could not be sent"),
         Err(_) => return context.metrics.record_close(Service::Whois, CloseReason::Stalled),
     }
+
+    // Closing a socket with unread input resets the connection, and the client could lose the response.
     if unread {
         let mut rest = lines.get_mut().take(DISCARD_MAX);
         let _ = timeout(DISCARD_TIME, tokio::io::copy(&mut rest, &mut tokio::io::sink())).await;
@@ -87,11 +91,13 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
         Ok(query) => query,
         Err(error) => return WhoisResponse::invalid(error),
     };
+
     let selection = match &query {
         Query::Any(name) | Query::Domain(name) => partitions.select_domain(name.as_str()),
         Query::NameServer(name) => partitions.select_host(name.as_str()),
         Query::Registrar(_) => partitions.select_all(),
     };
+
     let mut first = None;
     let mut is_conclusive = selection.is_conclusive;
     for (index, backend) in partitions.backends(selection) {
@@ -101,6 +107,7 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
             None => is_conclusive = false,
         }
     }
+
     if !partitions.is_single()
         && let Query::Any(name) = query
         && let Some((index, backend)) = find_external_host(partitions, &name).await
@@ -108,6 +115,7 @@ async fn lookup(partitions: &Partitions<impl Backend>, context: &WhoisContext, l
         let response = lookup_in(backend, &context.partitions[index], &Query::NameServer(name)).await;
         return response.unwrap_or_else(WhoisResponse::unavailable);
     }
+
     first.filter(|_| is_conclusive).unwrap_or_else(WhoisResponse::unavailable)
 }
 

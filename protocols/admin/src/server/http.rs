@@ -119,6 +119,7 @@ async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -
             "the operation timed out and may be partly complete; check the result before you retry",
         )),
     };
+
     let (status, body) = match result {
         Ok(body) => (StatusCode::OK, body),
         Err(error) => {
@@ -127,12 +128,14 @@ async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -
             (status_code(&error), ResponseBody::Full(Some(body.into())))
         }
     };
+
     let content_type = match body {
         ResponseBody::Full(_) => "application/json",
         ResponseBody::Streamed(_) => "text/plain; charset=utf-8",
     };
     let mut response = Response::new(body);
     *response.status_mut() = status;
+
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
     if status == StatusCode::FORBIDDEN {
@@ -167,6 +170,7 @@ async fn handle_request(
     request: Request<Incoming>,
 ) -> Result<ResponseBody, ApiError> {
     let context = Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone())).await?;
+
     let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
     if request.method() == Method::GET && name == "openapi.json" {
         return Ok(ResponseBody::Full(Some(openapi_json().into())));
@@ -177,11 +181,14 @@ async fn handle_request(
             "every operation is a POST with a JSON object; GET /v1/openapi.json describes them",
         ));
     }
+
+    // A body of unknown length may be long, so it needs a permit too where the operation allows long bodies.
     let is_short =
         request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
     let is_long = !is_short && size_limits::request_max(name) > size_limits::BODY_MAX;
     let _permit = if is_long { server.inner.long_requests.acquire().await.ok() } else { None };
     let body = read_body(request, name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
+
     Ok(match dispatch(context, name, &body).await? {
         OperationOutput::Json(json) => ResponseBody::Full(Some(json.into())),
         OperationOutput::Stream(chunks) => ResponseBody::Streamed(chunks),

@@ -69,6 +69,7 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
     let sources = SourceLimiter::new(PENDING_PER_SOURCE_MAX);
     let mut sessions = JoinSet::new();
     info!(service = "admin", %place, "listening");
+
     loop {
         let accepted = tokio::select! {
             biased;
@@ -87,12 +88,14 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
                 continue;
             }
         };
+
         let share = source.map(|address| sources.admit(address));
         if let Some(None) = share {
             server.inner.connections.metrics.record_refused(server.inner.connections.service);
             debug!(service = "admin", ?source, "connection refused: too many connections from its source");
             continue;
         }
+
         let server = server.clone();
         let authenticator = socket.authenticator();
         let shutdown = shutdown.clone();
@@ -124,10 +127,12 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
                 Ok(Err(cause)) => cause,
                 Err(late) => late.into(),
             };
+
             connections.metrics.record_close(connections.service, CloseReason::Handshake);
             debug!(service = "admin", cause = %refused, "handshake failed");
         });
     }
+
     drop(socket);
     let drained = timeout(DRAIN_TIMEOUT, async {
         while let Some(ended) = sessions.join_next().await {

@@ -48,18 +48,21 @@ pub(super) fn agreed_request(
 fn requested(name: &DomainName, apex: &Apex, needs_keys: bool) -> Result<(Vec<Ds>, Vec<DnsKey>), Finding> {
     let mut ds = apex.cds.ds();
     let keys = apex.cdnskey.keys();
+
     let algorithms = || ds.iter().map(|ds| ds.algorithm).chain(keys.iter().map(|key| key.algorithm));
     // algorithm 0 turns DNSSEC off, and must be alone (RFC 8078 section 4)
     if algorithms().any(|algorithm| algorithm == 0) {
         let is_alone = ds.len() <= 1 && keys.len() <= 1 && algorithms().all(|algorithm| algorithm == 0);
         return if is_alone { Ok((Vec::new(), Vec::new())) } else { Err(FindingKind::CdsMismatch.about("")) };
     }
+
     let has_key = |ds: &Ds, keys: &[DnsKey]| keys.iter().any(|key| refers_to(ds, &apex.zone, key));
     let has_ds = |key: &DnsKey| ds.iter().any(|ds| refers_to(ds, &apex.zone, key));
     let has_both = !ds.is_empty() && !keys.is_empty();
     if has_both && !(ds.iter().all(|ds| has_key(ds, &keys)) && keys.iter().all(has_ds)) {
         return Err(FindingKind::CdsMismatch.about(""));
     }
+
     ds.retain(|ds| ds.digest_type != SHA_1);
     let keys = if keys.is_empty() && needs_keys { apex.keys_of(&ds) } else { keys };
     let lacks_key = needs_keys && !ds.iter().all(|ds| has_key(ds, &keys));
@@ -67,6 +70,7 @@ fn requested(name: &DomainName, apex: &Apex, needs_keys: bool) -> Result<(Vec<Ds
         ds = keys.iter().map(|key| key.ds(name)).collect();
         ds.sort_unstable();
     }
+
     let is_usable = |ds: &Ds| ds.validate().is_ok() && is_supported(ds.algorithm);
     if lacks_key || !(1..=usize::from(DS_MAX)).contains(&ds.len()) || !ds.iter().all(is_usable) {
         return Err(FindingKind::CdsUnacceptable.about(""));
@@ -107,10 +111,12 @@ impl Client {
         if outside.is_empty() {
             return Ok(Some(FindingKind::CdsNoExternalServer.about("")));
         }
+
         for server in outside {
             let text = format!("_dsboot.{name}._signal.{server}");
             let missing = Some(FindingKind::CdsSignalMissing.about(&text));
             let Some(signal) = from_labels(text.split('.')) else { return Ok(missing) };
+
             for (rtype, own) in [(Rtype::CDS, &apex.cds), (Rtype::CDNSKEY, &apex.cdnskey)] {
                 let response = self.resolve(&signal, rtype).await?;
                 let found = RrSet::of(&response.answer, &signal, rtype);
@@ -124,6 +130,7 @@ impl Client {
                 }
             }
         }
+
         Ok(None)
     }
 }

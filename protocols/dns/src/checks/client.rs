@@ -211,10 +211,12 @@ impl Client {
         let _permit = self.permits.acquire().await;
         let framed = build(name, rtype, is_recursive).ok_or(QueryError::Silent)?;
         let request = Message::from_octets(framed[2..].to_vec()).map_err(|_| QueryError::Silent)?;
+
         let socket = connect(at).await.map_err(|error| match at {
             SocketAddr::V6(_) if is_unroutable(&error) => QueryError::NoRoute,
             _ => QueryError::Local(error),
         })?;
+
         for _ in 0..ATTEMPTS {
             let Ok(received) = timeout(ATTEMPT_TIMEOUT, over_udp(&socket, &request)).await else { continue };
             let mut message = received.map_err(|_| QueryError::Silent)?;
@@ -225,6 +227,7 @@ impl Client {
             }
             return Response::parse(message).ok_or(QueryError::Lame);
         }
+
         Err(QueryError::Silent)
     }
 }

@@ -89,6 +89,7 @@ impl<B: Backend> Scanner<B> {
         let wants_cds =
             target.cds == CdsPolicy::Bootstrap || (target.cds == CdsPolicy::Update && !target.ds.is_empty());
         let mut answers = self.ask_servers(target, wants_cds).await?;
+
         let mut findings = std::mem::take(&mut answers.findings);
         if target.servers.len() < target.servers_min.into() {
             findings.push(FindingKind::TooFewServers.about(&target.servers_min));
@@ -100,6 +101,7 @@ impl<B: Backend> Scanner<B> {
                 Chain::Valid | Chain::Unknown => {}
             }
         }
+
         let verdict = match self.request(target, &answers).await? {
             Ok(Some(request)) => {
                 self.apply(CdsApply { name: target.name.clone(), row: target.row, request }).await?
@@ -111,6 +113,7 @@ impl<B: Backend> Scanner<B> {
         if let CdsVerdict::Refuse(finding) = verdict {
             findings.push(finding);
         }
+
         findings.sort_unstable();
         findings.truncate(FINDINGS_MAX);
         Ok(CheckResult { findings, has_changed_ds })
@@ -167,10 +170,12 @@ impl<B: Backend> Scanner<B> {
             glue.iter().chain(&resolved).filter_map(|address| self.client.permitted(*address)).collect();
         addresses.sort_unstable();
         addresses.dedup();
+
         let mut answers = Answers::default();
         if addresses.is_empty() {
             answers.findings.push(FindingKind::NoAddress.about(server));
         }
+
         let wants_keys = !target.ds.is_empty();
         let asking: Vec<_> =
             addresses.iter().map(|at| self.client.apex(*at, &target.name, wants_keys, wants_cds)).collect();
@@ -184,6 +189,7 @@ impl<B: Backend> Scanner<B> {
                 Err(QueryError::Local(error)) => return Err(CheckError::Local(error)),
             }
         }
+
         Ok(answers)
     }
 }

@@ -51,6 +51,7 @@ impl Client {
         if let Some((addresses, _)) = cached {
             return Ok(addresses);
         }
+
         let (v4, v6) = tokio::join!(self.resolve(name, Rtype::A), self.resolve(name, Rtype::AAAA));
         let mut addresses = Vec::new();
         let mut ttl_s = CACHE_MAX_S;
@@ -61,6 +62,7 @@ impl Client {
                 Err(CheckError::ResolverSilent(_)) => self.ensure_validating().await.map(|()| Vec::new())?,
                 Err(other) => return Err(other),
             };
+
             let mut family: Vec<IpAddr> = Vec::new();
             for record in &records {
                 ttl_s = ttl_s.min(record.ttl().as_secs());
@@ -73,6 +75,7 @@ impl Client {
             family.sort_unstable();
             addresses.extend(family.into_iter().take(ADDRESSES_MAX));
         }
+
         let keep = Duration::from_secs(if addresses.is_empty() { NEGATIVE_CACHE_S } else { ttl_s }.into());
         let mut cache = lock(&self.addresses);
         if cache.len() >= CACHE_MAX {
@@ -89,6 +92,7 @@ impl Client {
         let soa =
             response.answer.iter().chain(&response.authority).find(|record| record.rtype() == Rtype::SOA);
         let apex: WireName = soa.ok_or(CheckError::ParentSilent)?.owner().to_vec();
+
         let mut names: Vec<WireName> = Vec::new();
         for record in &self.resolve(&apex, Rtype::NS).await?.answer {
             if let Data::Ns(ns) = record.data() {
@@ -96,12 +100,14 @@ impl Client {
             }
         }
         names.sort();
+
         let mut servers = Vec::new();
         for name in names.iter().take(PARENT_SERVERS_MAX) {
             servers.extend(
                 self.addresses_of(name).await?.into_iter().find_map(|address| self.permitted(address)),
             );
         }
+
         let name = wire_name(zone);
         let queries: Vec<_> = servers.iter().map(|at| self.ask(*at, &name, Rtype::DS)).collect();
         let mut answers = Vec::new();
@@ -110,6 +116,7 @@ impl Client {
             let set = RrSet::of(&response.answer, &name, Rtype::DS);
             answers.push(ParentAnswer { at: Some(*at), ds: set.ds(), ttl_s: set.ttl_s() });
         }
+
         if answers.is_empty() { Err(CheckError::ParentSilent) } else { Ok(answers) }
     }
 }

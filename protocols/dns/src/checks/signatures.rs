@@ -176,6 +176,7 @@ impl Client {
             Some(Data::Soa(data)) => data.serial().into_int(),
             _ => return Err(QueryError::Lame),
         };
+
         let mut cds = RrSet::default();
         let mut cdnskey = RrSet::default();
         let mut dnskey = RrSet::default();
@@ -185,11 +186,13 @@ impl Client {
             cds = set(&self.ask(at, &zone, Rtype::CDS).await?, Rtype::CDS);
             cdnskey = set(&self.ask(at, &zone, Rtype::CDNSKEY).await?, Rtype::CDNSKEY);
         }
+
         if wants_keys || !cds.is_empty() || !cdnskey.is_empty() {
             let response = self.ask(at, &zone, Rtype::DNSKEY).await?;
             dnskey = set(&response, Rtype::DNSKEY);
             dnskey_message = Some(response.message);
         }
+
         Ok(Apex { zone, serial, soa, dnskey, dnskey_message, cds, cdnskey })
     }
 }

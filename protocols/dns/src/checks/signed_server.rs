@@ -40,12 +40,14 @@ impl Client {
         if !keys.iter().any(|key| is_supported(key.algorithm)) {
             return Ok(check);
         }
+
         let name = check.apex.zone.clone();
         let label = format!("_check-{}", crate::notify::random_id());
         let absent =
             from_labels([label.as_str()].into_iter().chain(zone.labels())).unwrap_or_else(|| name.clone());
         let denial = self.ask(at, &absent, Rtype::A).await?;
         check.is_valid = !is_bogus(zone, &check.apex, denial.message.clone()).await;
+
         let mut responses = vec![denial, self.ask(at, &name, Rtype::NS).await?];
         for delegation in delegations {
             match self.ask(at, &wire_name(delegation), Rtype::DS).await {
@@ -54,6 +56,7 @@ impl Client {
                 Err(other) => return Err(other),
             }
         }
+
         let sets: Vec<RrSet> = responses.iter().flat_map(record_sets).collect();
         for set in [&check.apex.dnskey, &check.apex.soa].into_iter().chain(&sets) {
             match set.signed_by(&name, &keys) {

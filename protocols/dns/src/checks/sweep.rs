@@ -49,12 +49,14 @@ impl<B: Backend> Scanner<B> {
         goes_on: &(dyn Fn() -> bool + Sync),
     ) -> Result<(), CheckError> {
         self.client.ensure_validating().await?;
+
         let period = Duration::from_secs(1) / rate.max(1);
         let mut next_at = Instant::now();
         let running = JoinSet::new();
         let unfinished = BTreeMap::new();
         let changed = Vec::new();
         let mut sweep = Sweep { progress, running, unfinished, changed, stored_at: Instant::now() };
+
         loop {
             let view = self.backend.view(Freshness::Local).await?;
             let after = sweep.progress.after.clone();
@@ -64,9 +66,11 @@ impl<B: Backend> Scanner<B> {
                 if !goes_on() {
                     return Ok(());
                 }
+
                 sleep_until(next_at).await;
                 next_at = (next_at + period).max(Instant::now().checked_sub(BURST).unwrap_or(next_at));
                 self.collect(&mut sweep, DOMAINS_MAX - 1).await?;
+
                 let before = sweep.progress.after.replace(target.name.clone());
                 sweep.unfinished.insert(target.name.clone(), before);
                 let scanner = Arc::clone(self);
@@ -75,11 +79,13 @@ impl<B: Backend> Scanner<B> {
                     (target, result)
                 });
             }
+
             sweep.progress.after = Some(last);
             if !goes_on() {
                 return Ok(());
             }
         }
+
         self.collect(&mut sweep, 0).await?;
         sweep.progress.finished_s = Some(now_s());
         self.store_progress(&mut sweep).await
@@ -95,6 +101,7 @@ impl<B: Backend> Scanner<B> {
             let Some(finished) = finished else { return Ok(()) };
             let (target, result) = finished?;
             sweep.unfinished.remove(&target.name);
+
             match result {
                 Ok(result) => {
                     sweep.progress.checked += 1;
@@ -108,6 +115,7 @@ impl<B: Backend> Scanner<B> {
                 }
                 Err(other) => return Err(other),
             }
+
             if sweep.changed.len() >= REPORT_MAX || sweep.stored_at.elapsed() >= STORE_EVERY {
                 self.store_progress(sweep).await?;
             }

@@ -31,6 +31,7 @@ impl Probes {
     pub fn for_zone(view: &View, origin: &DomainName, zone: &PublishedZone) -> Result<Probes, StorageError> {
         let mut probes = Probes::default();
         let mut serial = zone.serial;
+
         for number in (zone.diff_range.0..zone.diff_range.1).rev().take(VERSIONS_MAX) {
             let found = view.get(&ZONE_DIFFERENCE, &(zone.id, number))?;
             let Some(difference) = found.filter(|difference| Some(difference.to) == serial) else { break };
@@ -40,6 +41,7 @@ impl Probes {
                 (ns || ds)
                     .then_some(Probe { name: change.name, rtype: if ns { Rtype::NS } else { Rtype::DS } })
             });
+
             for probe in changed {
                 probes.is_conclusive |= serial == zone.serial;
                 if !probes.queries.contains(&probe) {
@@ -51,6 +53,7 @@ impl Probes {
             }
             serial = Some(difference.from);
         }
+
         probes.queries.push(Probe { name: origin.clone(), rtype: Rtype::NS });
         Ok(probes)
     }

@@ -43,15 +43,18 @@ pub(super) fn build(id: u16, soa: &DnsRecord, request: &Request, key: Option<Arc
         message.header_mut().set_opcode(Opcode::NOTIFY);
         message.header_mut().set_aa(true);
     }
+
     let mut question = message.question();
     match request {
         Request::Probe(probe) => question.push((wire_name(&probe.name), probe.rtype)).ok()?,
         _ => question.push((soa.owner(), Rtype::SOA)).ok()?,
     }
+
     let mut answer = question.answer();
     if *request == (Request::Notify { with_soa: true }) {
         answer.push(soa).ok()?;
     }
+
     let mut whole = answer.additional();
     if is_notify {
         ClientTransaction::request(key?, &mut whole, Time48::now()).ok()?;
@@ -63,6 +66,7 @@ pub(super) fn build(id: u16, soa: &DnsRecord, request: &Request, key: Option<Arc
         });
         edns.ok()?;
     }
+
     Some(whole.finish().as_dgram_slice().to_vec())
 }
 

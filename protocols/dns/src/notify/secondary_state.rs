@@ -170,6 +170,7 @@ impl SecondaryState {
         } else {
             self.last_response = Some(now);
         }
+
         match (request, response) {
             (Request::Notify { .. }, Response::Timeout) => {
                 self.notify_error = Some("told of a new serial, it gives no answer".to_owned());

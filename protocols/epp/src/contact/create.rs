@@ -30,6 +30,7 @@ pub fn parse(
 ) -> Result<WriteCommand, SyntaxError> {
     let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
     let identity = extensions.opt(Ns::Identica, "create", identica::parse)?.flatten();
+
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let postal = s.many("postalInfo", 1..=2, postal)?;
@@ -39,6 +40,7 @@ pub fn parse(
         let email = s.one("email", email)?;
         let authinfo = s.one("authInfo", authinfo_element::parse)?;
         let disclose = s.opt("disclose", disclose)?;
+
         let data = ContactData {
             postal,
             voice,
@@ -48,6 +50,7 @@ pub fn parse(
             kind: extension.kind.unwrap_or_default(),
             identity,
         };
+
         let subject = CommandSubject::contact(handle.clone(), data.clone());
         let build =
             move |service: &EppService, client: &LoggedInClient, repository: &Repository, level: u8| {
@@ -59,6 +62,7 @@ pub fn parse(
                 let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
                 Ok(Command::ContactCreate(Box::new(create)))
             };
+
         Ok(WriteCommand::validated("contact:create", subject, build, response))
     })
 }

@@ -77,12 +77,14 @@ pub fn parse(
     let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
     let identity = extensions.opt(Ns::Identica, "update", identica::parse)?;
     let cltrid = cltrid.map(Into::into);
+
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let add = s.opt("add", add_or_remove)?.unwrap_or_default();
         let rem = s.opt("rem", add_or_remove)?.unwrap_or_default();
         let change =
             Change { registrant_kind: extension.kind, identity, ..s.opt("chg", change)?.unwrap_or_default() };
+
         let subject = CommandSubject::new(Ns::Contact, &*handle);
         let build = move |ctx: &ReadContext<'_>| {
             let level =
@@ -94,6 +96,7 @@ pub fn parse(
             let update = ContactUpdate { handle, add, rem, data, authinfo, proofs, cltrid };
             Ok(Command::ContactUpdate(Box::new(update)))
         };
+
         Ok(WriteCommand::compared("contact:update", subject, build, |reply| {
             // Pending until the new e-mail address is confirmed.
             let is_pending = matches!(reply, Reply::ContactUpdatePending);

@@ -60,6 +60,7 @@ async fn execute(
         })
         .await;
     };
+
     match subphase {
         Some((false, _)) => {
             return Err(EppError::new(ResultCode::ParameterMissing, "a subphase needs its phase").into());
@@ -67,21 +68,25 @@ async fn execute(
         Some((true, phase)) => return Err(Refusal::PhaseUnknown { phase }.into()),
         None => {}
     }
+
     let max = PRICES_PER_NAME * ctx.service.limits.checks_max;
     if names.len() * asks.len() > max {
         let reason = format!("at most {max} prices can be asked for in one command: names times commands");
         return Err(EppError::new(ResultCode::ParameterPolicy, reason).into());
     }
+
     let response = check_command::execute(ctx, MAPPING, names.clone(), move |ctx, name| {
         available(ctx, name, token, true)
     })
     .await?;
+
     let asker = FeeClient { registrar: ctx.client.id, currency: currency.as_deref(), token };
     let price = |name: String| {
         let prices = check_fees(ctx.view, &asker, &name, &asks)?;
         Ok::<_, RuleError>((name, prices))
     };
     let prices = map_yielding(names, price).await?;
+
     // without any currency, the extension has left the greeting since the login
     let default = ctx.service.cache.tlds(ctx.view).map_err(RuleError::from)?.first_currency();
     let fallback = currency

@@ -63,6 +63,7 @@ async fn execute(
         ctx.ensure_matches(info::authinfo_of(ctx.view, &domain, roid)?.as_ref(), secret)?;
         visibility = Visibility::Full;
     }
+
     let (hosts, with_subordinates) = hosts.split_subordinate();
     let mut found = info::info(ctx.view, &ctx.service.cache, name, domain, visibility, hosts)?;
     if with_subordinates {
@@ -71,10 +72,12 @@ async fn execute(
         found.subordinates = map_yielding(hosts, name).await?;
         found.subordinates.sort_unstable();
     }
+
     let state = match &found.registrant {
         Some(handle) => registrant_verification::registrant_state(ctx.view, ctx.client, handle)?,
         None => None,
     };
+
     let table = idn::table_of(ctx.view, &found.name).map_err(RuleError::from)?;
     let answer = idn::extend(table, response(found, ctx));
     Ok(match state {

@@ -37,10 +37,12 @@ pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBod
         let name = s.one("name", label)?;
         let period = s.opt("period", period)?;
         let authinfo = s.opt("authInfo", authinfo_element::parse)?;
+
         let subject = CommandSubject::new(Ns::Domain, &*name);
         let command = move |op, name, proof| {
             registry::Command::DomainTransfer(DomainTransfer { name, op, period, proof })
         };
+
         Ok(match op {
             None => ReadCommand::new(NAME, subject, move |ctx| query(ctx, &name, authinfo.as_ref())).into(),
             Some(TransferOp::Request) => {

@@ -75,6 +75,7 @@ pub(crate) fn extend(message: &QueuedMessage, who: String, response: ResponseBod
         _ => message.dispute_case().map(|(procedure, number)| (procedure, number.to_owned())),
     };
     let reason = message.reason().filter(|reason| reason.chars().count() <= REASON_MAX).map(str::to_owned);
+
     response.with_extension(Ns::ChangePoll, move |w| {
         let state = if change.before { "before" } else { "after" };
         let attributes = [("xmlns:changePoll", Ns::ChangePoll.uri()), ("state", state)];

@@ -124,6 +124,7 @@ pub(crate) fn extend(
         "domain:delete" => "fee:delData",
         _ => "fee:updData",
     };
+
     response.with_extension(Ns::Fee, move |w| {
         w.element(local, &[("xmlns:fee", Ns::Fee.uri())], |w| {
             w.leaf("fee:currency", fees.currency.as_str());
@@ -202,11 +203,13 @@ fn write_name(
         .map(|priced_in| format!("priced in {priced_in}"));
     let reason = prices.reason.clone().or(other_currency);
     let attributes: &[_] = if reason.is_none() && prices.is_complete() { &[] } else { &[("avail", "0")] };
+
     w.element("fee:cd", attributes, |w| {
         w.leaf("fee:objID", name);
         if let Some(reason) = reason {
             return w.leaf("fee:reason", &reason);
         }
+
         if let Some(class) = &prices.class {
             w.leaf("fee:class", class);
         }
@@ -235,6 +238,7 @@ fn write_price(
     if price.is_standard {
         attributes.push(("standard", "1"));
     }
+
     w.element("fee:command", &attributes, |w| {
         let period = query.period.or(price.years.map(in_years));
         let period = match query.command {
@@ -243,6 +247,7 @@ fn write_price(
             FeeCommand::Transfer => period.filter(|_| price.years.is_some() || price.reason.is_some()),
             _ => period.or(Some(in_years(1))),
         };
+
         write_period(w, period);
         write_lines(w, currency, &price.lines);
         if let Some(reason) = &price.reason {

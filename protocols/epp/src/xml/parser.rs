@@ -55,6 +55,7 @@ pub fn parse_document<'f>(frame: &'f [u8], limits: &XmlLimits) -> Result<Element
         return Err(SyntaxError::not_well_formed("a second byte order mark stands at the beginning"));
     }
     check_chars(text)?;
+
     let mut builder = Builder {
         limits: *limits,
         scope: NamespaceScope::default(),
@@ -65,6 +66,7 @@ pub fn parse_document<'f>(frame: &'f [u8], limits: &XmlLimits) -> Result<Element
     };
     let mut reader = Reader::from_str(text);
     reader.config_mut().check_comments = true;
+
     let mut start = 0;
     loop {
         let event = reader.read_event().map_err(|cause| SyntaxError::not_well_formed(cause.to_string()))?;

@@ -162,6 +162,7 @@ fn normalized(raw: &str) -> Result<Cow<'_, str>, SyntaxError> {
     if !raw.bytes().any(is_special) {
         return Ok(Cow::Borrowed(raw));
     }
+
     let mut value = String::with_capacity(raw.len());
     let mut rest = raw;
     while let Some(at) = rest.bytes().position(is_special) {
@@ -180,6 +181,7 @@ fn normalized(raw: &str) -> Result<Cow<'_, str>, SyntaxError> {
             rest = special.strip_prefix("\r\n").unwrap_or(&special[1..]);
         }
     }
+
     value.push_str(rest);
     Ok(Cow::Owned(value))
 }

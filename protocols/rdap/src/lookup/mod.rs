@@ -75,6 +75,7 @@ pub(crate) async fn respond<B: Backend>(
     let parameters = Parameters::parse(request.uri.query()).unwrap_or_default();
     let typed = parameters.get("q").unwrap_or_default().trim();
     let name = typed_name::parse(typed);
+
     let partitions = &repositories.partitions;
     let mut sources = Vec::new();
     let current = partitions.current();
@@ -83,6 +84,7 @@ pub(crate) async fn respond<B: Backend>(
             sources.push(Source { index, db, service: &repositories.services[index] });
         }
     }
+
     let owner = name.as_ref().and_then(|name| partitions.select_domain(name.as_str()).owner);
     let service = &*repositories.services[owner.unwrap_or(0)];
     let brand: Arc<Brand> =
@@ -90,6 +92,7 @@ pub(crate) async fn respond<B: Backend>(
     if resource == Resource::Logo {
         return logo(&brand);
     }
+
     let texts = Texts::for_request(request, &parameters);
     let mut page = Page::new(service, texts, &brand, resource, typed);
     let filled = client.rate_limit.take(1).map_err(|seconds| RdapError::TooMany { seconds }).and_then(|()| {
@@ -105,6 +108,7 @@ pub(crate) async fn respond<B: Backend>(
             None => lookup.refuse("error-invalid"),
         }
     });
+
     let wait_s = filled.as_ref().err().and_then(RdapError::retry_after_s);
     let (status, label) = filled.as_ref().err().map_or((StatusCode::OK, "found"), RdapError::kind);
     match (&filled, wait_s) {
@@ -114,8 +118,10 @@ pub(crate) async fn respond<B: Backend>(
         }
         (Err(_), None) => page.error = Some(texts.get("error-unavailable")),
     }
+
     service.responses.count(label, 1);
     service.responses.record_duration(started.elapsed());
+
     let mut response = page.response();
     *response.status_mut() = status;
     response.headers_mut().extend(wait_s.map(|seconds| (header::RETRY_AFTER, HeaderValue::from(seconds))));
@@ -211,15 +217,18 @@ impl<'a, B> Lookup<'a, B> {
         if typed.is_single_label() {
             return self.label(typed);
         }
+
         let Source { db, service, .. } = self.source(typed).ok_or(RdapError::Unavailable)?;
         let name = match service.cache.tlds(db)?.locate(typed) {
             NameLocation::Registrable { name, .. } | NameLocation::Below { domain: name, .. } => name,
             NameLocation::Tld { .. } => return self.refuse("error-tld"),
             NameLocation::Foreign => return self.refuse("error-foreign"),
         };
+
         if let Some(observer) = &service.observer {
             observer(QueryKind::Page, Some(&name));
         }
+
         let texts = self.page.texts;
         let status = self.status(&name)?;
         let domain = view::domain(db, &service.cache, &name)?;
@@ -228,6 +237,7 @@ impl<'a, B> Lookup<'a, B> {
         if (status == DasStatus::Unavailable || is_in_doubt) && domain.is_none() {
             return Err(RdapError::Unavailable);
         }
+
         let mut verdict = Verdict::new(texts, &name, status);
         if let Some(domain) = domain {
             verdict = Verdict::new(texts, &name, DasStatus::Registered);
@@ -235,6 +245,7 @@ impl<'a, B> Lookup<'a, B> {
             self.page.cards = domain_cards::all(texts, service, &domain);
             self.page.json_url = Some(format!("domain/{name}"));
         }
+
         let at = texts.date_time(view::state_time(db));
         self.page.as_of = Some(texts.with("as-of", &[("time", at.into())]));
         self.page.title = format!("{} · {}", verdict.name, verdict.label);

@@ -231,6 +231,7 @@ impl Page {
             href: Texts { language, is_chosen: true }.href(path, typed),
             is_current: language.tag() == texts.language.tag(),
         };
+
         let link = |id: &str, href: String| Link { text: texts.get(id), href };
         let forms = service.panel_url.iter().flat_map(|panel| {
             [
@@ -238,6 +239,7 @@ impl Page {
                 link("link-abuse", format!("{panel}abuse")),
             ]
         });
+
         Page {
             texts,
             title: texts.get(&format!("{id}-title")),

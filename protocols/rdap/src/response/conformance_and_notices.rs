@@ -57,6 +57,7 @@ impl Preambles {
         let plain = [&[RDAP], profiles].concat();
         let redacted = [&plain[..], &[REDACTED]].concat();
         let paged = [&redacted[..], &[PAGING]].concat();
+
         let domain = |uri: &str, conformance: &[&'static str]| {
             let mut notices = vec![terms.notice(uri)];
             if icann {
@@ -65,6 +66,7 @@ impl Preambles {
             preamble(conformance, &notices)
         };
         let help = format!("{base_url}help");
+
         Preambles {
             domain: Template::new(|uri| domain(uri, &plain)),
             redacted: Template::new(|uri| domain(uri, &redacted)),

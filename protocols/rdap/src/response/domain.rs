@@ -88,6 +88,7 @@ impl ResponseContext<'_> {
             encode_onto(out, &entity);
         }
         out.push(b']');
+
         let domain = visible.domain;
         let dated = [
             ("registration", Some(domain.created)),

@@ -86,6 +86,7 @@ fn redact(
         let name = JoinedText(["Registry ", role.label(), " ID"]);
         redactions.push(redaction(RedactedName::Type(name), Removal(".handle"), entity));
     }
+
     let kind = contact.public.preferred().map_or(PostalInfoType::Int, |postal| postal.kind);
     let items = [
         (DiscloseItem::Name(kind), NAME),
@@ -95,6 +96,7 @@ fn redact(
         (DiscloseItem::Fax, FAX),
         (DiscloseItem::Email, if has_form { EMAIL_AS_FORM } else { EMAIL }),
     ];
+
     let hidden = items.into_iter().filter(|(item, _)| !contact.shows(*item));
     for (element, method) in hidden.flat_map(|(_, elements)| elements) {
         redactions.push(redaction(name(role, element), *method, entity));

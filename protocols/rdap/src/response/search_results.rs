@@ -58,6 +58,7 @@ impl ResponseContext<'_> {
             links: Vec::from_iter(next.map(|url| self.link("next", url, JSON))),
         };
         extend(&mut body, &Paging { paging_metadata });
+
         let member = match class {
             SearchClass::Domains => "domainSearchResults",
             SearchClass::NameServers => "nameserverSearchResults",
@@ -84,6 +85,7 @@ impl ResponseContext<'_> {
             }
         }
         body.push(b']');
+
         RdapResponse::found(body)
     }
 

@@ -63,11 +63,13 @@ fn check(
                 if what == "malformed" && SYNTAX.contains(&response.code) {
                     return Ok(());
                 }
+
                 let expected = if what == "free" { ["1", "true"] } else { ["0", "false"] };
                 let found = response.root.attributes(kind.key, "avail");
                 if response.is_success() && found.len() == 1 && expected.contains(&found[0]) {
                     return Ok(());
                 }
+
                 let received = format!("{} {}, avail {found:?}", response.code, response.message);
                 Err(Failure::new(error, format!("avail={}", expected[0]), received))
             });

@@ -67,6 +67,7 @@ pub fn connection(harness: &mut Harness<'_>) -> TestResult {
             harness.skip(&format!("records of {host}"), "the service is given by address, not by name");
             continue;
         }
+
         let kinds = [("A", "EPP_MISSING_A_RECORDS", false), ("AAAA", "EPP_MISSING_AAAA_RECORDS", true)];
         for (kind, error, is_v6) in kinds {
             let has = servers.iter().any(|server| server.address.is_ipv6() == is_v6);
@@ -74,6 +75,7 @@ pub fn connection(harness: &mut Harness<'_>) -> TestResult {
             harness.row(&format!("{kind} records of {host}"), |_| if has { Ok(()) } else { Err(missing()) });
         }
     }
+
     for server in harness.servers() {
         let row =
             |harness: &mut Harness<'_>, what: &str, error: &str, version, ciphers: &[u16], is_right: bool| {
@@ -89,11 +91,13 @@ pub fn connection(harness: &mut Harness<'_>) -> TestResult {
                     }
                 });
             };
+
         row(harness, "TLS 1.2", "EPP_TLS_REQUIRED_PROTOCOL_NOT_SUPPORTED", TLS_1_2, &STRONG_CIPHERS, true);
         let both = [&STRONG_CIPHERS[..], &WEAK_CIPHERS].concat();
         row(harness, "TLS 1.1", "EPP_TLS_FORBIDDEN_PROTOCOL_SUPPORTED", TLS_1_1, &both, false);
         row(harness, "weak ciphers", "EPP_TLS_BAD_CIPHER", TLS_1_2, &WEAK_CIPHERS, false);
     }
+
     Ok(())
 }
 

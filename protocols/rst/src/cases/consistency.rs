@@ -26,6 +26,7 @@ pub fn statuses(
 ) {
     let key = elements(if kind == "contact" { "id" } else { "name" }, [name]);
     let mut set: BTreeSet<String> = BTreeSet::new();
+
     harness.rows(
         test_table,
         &[],
@@ -41,6 +42,7 @@ pub fn statuses(
                     set.remove(status)
                 };
             }
+
             let info = harness.info(client, kind, name)?.root;
             let mut found = info.attributes("status", "s");
             found.retain(|status| !COMPUTED.contains(status));
@@ -62,6 +64,7 @@ pub fn integrity(harness: &mut Harness<'_>) -> TestResult {
         domain.servers = format!("<ns>{}</ns>", servers(hosts, &[(&host, Vec::new())]));
     }
     harness.accepted(client, "EPP_UNEXPECTED_COMMAND_FAILURE", &domain.create())?;
+
     match contact {
         None => harness.skip("delete of a linked contact", "this registry has no contacts"),
         Some(contact) => {
@@ -71,6 +74,7 @@ pub fn integrity(harness: &mut Harness<'_>) -> TestResult {
             });
         }
     }
+
     if hosts == RstHostModel::Attributes {
         harness.skip("delete of a linked host", "this registry has no host objects");
         return Ok(());
@@ -87,9 +91,11 @@ pub fn consistency(harness: &mut Harness<'_>) -> TestResult {
         harness.skip("the same info at every address", "the service has one address");
         return Ok(());
     }
+
     let name = harness.register(TestRegistrar::One)?;
     let info = object("info", "domain", &elements("name", [&*name]));
     let mut first = None;
+
     for at in 0..harness.addresses() {
         harness.row(&format!("info at address {}", at + 1), |harness| {
             let response = harness.send_to(TestRegistrar::One, at, &info)?;

@@ -89,9 +89,11 @@ impl Harness<'_> {
             let optional = CONTACT_ELEMENTS.contains(&element);
             !cells.get(element).is_empty() && (!optional || self.accepts_element(element))
         };
+
         for (element, word) in DIRECT.into_iter().filter(|(element, _)| is_sent(element)) {
             expect_values(&error(word), element, &data.texts(element), &[cells.get(element)])?;
         }
+
         if !cells.get("postalInfoType").is_empty() {
             // The contact may also have postal data of the other type.
             let kind = self.postal_type(cells);
@@ -113,12 +115,14 @@ impl Harness<'_> {
                 expect_values(&error("STREET"), "street", &lines, &[cells.get("street1")])?;
             }
         }
+
         for (phone, word) in [("voice", "VOICE_EXT"), ("fax", "FAX_EXT")] {
             let sent = cells.get(&format!("{phone}Ext"));
             if !sent.is_empty() && self.accepts_element(&format!("{phone}:ext")) {
                 expect_values(&error(word), phone, &data.attributes(phone, "x"), &[sent])?;
             }
         }
+
         Ok(())
     }
 

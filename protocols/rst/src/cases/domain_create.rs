@@ -60,6 +60,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
         let hosts = harness.settings().hosts;
         let interface = harness.settings().dnssec;
         let is_thick = harness.settings().contacts[client as usize].is_some();
+
         let skip = move |cells: &Cells| {
             // Later rows say 'attributes' only because their cell is blank. They are not about glue and have no ns1.
             let glue = cells.get("hostModel") == "attributes" && !cells.get("ns1").is_empty();
@@ -71,6 +72,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
             }
             other_interface(interface, cells)
         };
+
         harness.rows(&test_table, &[("$TLD", &zone), ("$PREFIX", "rst-epp-14-")], skip, |harness, cells| {
             let (domain, registrant) = domain_for_row(harness, client, cells);
             let secdns = secdns("create", &dnssec(interface, cells));
@@ -80,6 +82,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
             }
             Ok(())
         });
+
         additional_requirements(harness, client)?;
     }
     Ok(())
@@ -99,6 +102,7 @@ fn domain_for_row(
         | "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_MISSING_REGISTRANT" => cells.get("registrant").to_owned(),
         _ => contact_id.clone(),
     });
+
     let names: Vec<_> = ["ns1", "ns2"].into_iter().filter(|ns| !cells.get(ns).is_empty()).collect();
     let addresses = |ns: &str| {
         let versions = [("v4", format!("{ns}ipv4")), ("v6", format!("{ns}ipv6"))];
@@ -106,6 +110,7 @@ fn domain_for_row(
         all.into_iter().filter(|(_, address)| !address.is_empty()).collect()
     };
     let all: Vec<_> = names.iter().map(|ns| (cells.get(ns), addresses(ns))).collect();
+
     let linked = registrant.as_ref().zip(contact_id.as_ref());
     let domain = TestDomain {
         period: format!("<period unit=\"{}\">{}</period>", cells.get("periodUnit"), cells.get("period")),
@@ -129,6 +134,7 @@ fn expect_domain(
         expect_values(PROPERTIES, element, &info.texts(element), &[clid])?;
     }
     expect_values(PROPERTIES, "registrant", &info.texts("registrant"), registrant.as_slice())?;
+
     let names = |mut names: Vec<String>| {
         names.iter_mut().for_each(|name| name.make_ascii_lowercase());
         names.sort();
@@ -138,6 +144,7 @@ fn expect_domain(
     let sent = ["ns1", "ns2"].map(|ns| cells.get(ns).to_owned()).into_iter().filter(|name| !name.is_empty());
     let found = info.texts(element).into_iter().map(str::to_owned);
     expect_values(PROPERTIES, element, &[&names(found.collect())], &[&names(sent.collect())])?;
+
     let created = info.text("crDate").unwrap_or_default();
     let expiry = info.text("exDate").unwrap_or_default();
     let years = cells.get("period").parse().unwrap_or(0);
@@ -145,6 +152,7 @@ fn expect_domain(
         let expected = format!("exDate: {years} years after {created}");
         return Err(Failure::new(PROPERTIES, expected, format!("exDate: {expiry}")));
     }
+
     expect_dnssec(PROPERTIES, harness.settings().dnssec, info, cells)
 }
 
@@ -200,6 +208,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
     let right = harness.domain(client, &name);
     let hosts = harness.settings().hosts;
     let contact_id = harness.settings().contacts[client as usize].clone();
+
     let all = NAME_SERVERS.map(|name| (name, Vec::new()));
     let (other, error) = match hosts {
         RstHostModel::Objects => {
@@ -213,6 +222,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
         let servers = format!("<ns>{}</ns>", servers(other, &all));
         harness.refused(client, error, &TestDomain { servers, ..right.clone() }.create())
     });
+
     if hosts == RstHostModel::Objects {
         harness.row("a host that does not exist", |harness| {
             let unknown = format!("ns1.{}.icann", harness.rng.letters(18));
@@ -221,6 +231,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
             harness.refused(client, error, &TestDomain { servers, ..right.clone() }.create())
         });
     }
+
     if contact_id.is_some() {
         harness.row("no registrant", |harness| {
             let error = "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_NO_REGISTRANT_FOR_THICK_REGISTRY";
@@ -234,6 +245,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
             harness.refused(client, error, &TestDomain { contacts, ..right.clone() }.create())
         });
     }
+
     if harness.offers(SECURE_AUTHINFO) {
         harness.row("an empty authInfo", |harness| {
             let create = TestDomain { authinfo: String::new(), ..right.clone() }.create();
@@ -242,6 +254,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
     } else {
         harness.skip("an empty authInfo", "the greeting does not announce RFC 9154");
     }
+
     let registered = harness.register(client)?;
     harness.row("the repository id", |harness| {
         let info = harness.info(client, "domain", &registered)?;

@@ -29,6 +29,7 @@ pub fn renew(harness: &mut Harness<'_>) -> TestResult {
         let content = format!("<curExpDate>{day}</curExpDate><period unit=\"{unit}\">{period}</period>");
         object("renew", "domain", &(elements("name", [&*domain]) + &content))
     };
+
     let invalid = "EPP_RENEW_SERVER_ACCEPTS_INVALID_PERIOD";
     let refused = [
         (
@@ -43,6 +44,7 @@ pub fn renew(harness: &mut Harness<'_>) -> TestResult {
     for (what, error, frame) in refused {
         harness.row(what, |harness| harness.refused(TestRegistrar::One, error, &frame));
     }
+
     harness.row("two years", |harness| {
         harness.accepted(TestRegistrar::One, "EPP_UNEXPECTED_COMMAND_FAILURE", &renew(&day, "y", "2"))?;
         let info = harness.info(TestRegistrar::One, "domain", &domain)?.root;
@@ -77,6 +79,7 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
     let name = elements("name", [&*domain]);
     let before = harness.info(losing, "domain", &domain)?.root;
     let expiry = before.text("exDate").unwrap_or_default().to_owned();
+
     let secret = harness.rng.letters(32);
     let authinfo = |pw: &str| format!("<authInfo>{}</authInfo>", elements("pw", [pw]));
     let set = |pw: &str| object("update", "domain", &format!("{name}<chg>{}</chg>", authinfo(pw)));
@@ -90,6 +93,7 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
     harness.row("a strong authInfo", |harness| {
         harness.accepted(losing, "EPP_TRANSFER_SERVER_REJECTS_SECURE_AUTHINFO", &set(&secret)).map(drop)
     });
+
     let request = |years: u8, pw: &str| {
         op("request", "domain", &format!("{name}<period unit=\"y\">{years}</period>{}", authinfo(pw)))
     };
@@ -100,6 +104,7 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
     harness.row("a request past ten years", |harness| {
         harness.refused(gaining, "EPP_TRANSFER_SERVER_ACCEPTS_INVALID_PERIOD", &request(10, &secret))
     });
+
     harness.row("a correct request", |harness| {
         harness.accepted(gaining, "EPP_DOMAIN_TRANSFER_REQUEST_FAILED", &request(1, &secret))?;
         eventually(|| {
@@ -112,11 +117,13 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
             )
         })
     });
+
     harness.row(decision, |harness| {
         harness.accepted(losing, "EPP_UNEXPECTED_COMMAND_FAILURE", &op(decision, "domain", &name))?;
         if decision == "approve" {
             return eventually(|| is_transferred(harness, gaining, &domain, &expiry));
         }
+
         let info = harness.info(losing, "domain", &domain)?.root;
         let error = "EPP_TRANSFER_SERVER_PROCESSED_REJECTED_TRANSFER";
         expect_values(error, "clID", &info.texts("clID"), &[harness.clid(losing)])?;
@@ -124,6 +131,7 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
         statuses.retain(|status| *status == "pendingTransfer");
         expect_values("EPP_TRANSFER_INFO_RESPONSE_MISSING_OR_INVALID_STATUS_CODE", "status", &statuses, &[])
     });
+
     if decision == "approve" && harness.offers(SECURE_AUTHINFO) {
         harness.row("the old authInfo no longer works", |harness| {
             let info = object("info", "domain", &(name.clone() + &authinfo(&secret)));
@@ -164,6 +172,7 @@ fn eventually(mut check: impl FnMut() -> TestResult) -> TestResult {
 pub fn delete(harness: &mut Harness<'_>) -> TestResult {
     let domain = harness.register(TestRegistrar::One)?;
     let name = elements("name", [&*domain]);
+
     let below = format!("ns1.{domain}");
     let has_hosts = harness.settings().hosts == RstHostModel::Objects;
     if has_hosts {
@@ -181,6 +190,7 @@ pub fn delete(harness: &mut Harness<'_>) -> TestResult {
             harness.expect(TestRegistrar::One, Expected::Codes(&[2303]), error, &info).map(drop)
         });
     }
+
     harness.row("delete, then info", |harness| {
         let delete = object("delete", "domain", &name);
         let deleted = harness.accepted(TestRegistrar::One, "EPP_UNEXPECTED_COMMAND_FAILURE", &delete)?;
@@ -194,6 +204,7 @@ pub fn delete(harness: &mut Harness<'_>) -> TestResult {
                 &object("info", "domain", &name),
             );
         }
+
         let response = harness.send(TestRegistrar::One, &object("info", "domain", &name))?;
         if response.code == 2303 {
             return Ok(());

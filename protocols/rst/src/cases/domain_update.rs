@@ -49,6 +49,7 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
     let skip = |cells: &Cells| {
         (cells.get("hostModel") == other).then(|| format!("this registry has no host {other}"))
     };
+
     let test_table = TestDataTable::parse(include_str!("../../data/epp-16-ns-data.csv"));
     let mut set: Vec<String> = NAME_SERVERS.map(str::to_owned).into();
     harness.rows(&test_table, &[("$DOMAIN", domain)], skip, |harness, cells| {
@@ -61,6 +62,7 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
         if harness.run_row_command(client, cells, &change(domain, &content))?.is_none() {
             return Ok(());
         }
+
         let host = host.to_ascii_lowercase();
         if action == "add" {
             set.push(host);
@@ -68,6 +70,7 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
             set.retain(|known| *known != host);
         }
         set.sort();
+
         let info = harness.info(client, "domain", domain)?.root;
         let mut found: Vec<String> = info.texts(element).into_iter().map(str::to_ascii_lowercase).collect();
         found.sort();
@@ -111,6 +114,7 @@ fn data(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) {
             if harness.run_row_command(client, cells, &update)?.is_none() {
                 return Ok(());
             }
+
             let info = harness.info(client, "domain", domain)?.root;
             if action == "add" {
                 return expect_dnssec(
@@ -131,6 +135,7 @@ fn registrant(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) ->
         harness.skip("another registrant", "this registry has no contacts");
         return Ok(());
     }
+
     let new = harness.contact(client)?;
     let with = |id: &str| change(domain, &format!("<chg>{}</chg>", elements("registrant", [id])));
     harness.row("another registrant", |harness| {
@@ -143,6 +148,7 @@ fn registrant(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) ->
             &[&new],
         )
     });
+
     harness.row("a registrant that does not exist", |harness| {
         let unknown = harness.rng.letters(16);
         harness.refused(

@@ -50,9 +50,11 @@ pub fn greeting(harness: &mut Harness<'_>) -> TestResult {
         };
         menus.push(Session::open(&server).map_err(error)?.parsed_greeting().clone());
     }
+
     for (what, check) in CHECKS {
         harness.row(what, |_| menus.iter().try_for_each(check));
     }
+
     let missing = |error: &str, uri: &str| {
         let has = menus.iter().all(|root| root.texts("extURI").contains(&uri));
         if has { Ok(()) } else { Err(Failure::new(error, uri, "not in the greeting")) }
@@ -68,6 +70,7 @@ pub fn greeting(harness: &mut Harness<'_>) -> TestResult {
     for uri in RECOMMENDED {
         harness.row(uri, |_| missing("EPP_GREETING_RECOMMENDED_EXTENSION_MISSING", uri));
     }
+
     Ok(())
 }
 

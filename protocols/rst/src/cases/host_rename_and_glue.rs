@@ -18,11 +18,13 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
     if !harness.host_case() {
         return Ok(());
     }
+
     let zone = harness.tld.name.clone();
     let reserved = harness.reserved()?;
     let reserved = reserved.first().cloned().unwrap_or_default();
     let mut host = format!("ns0.epp-23.rst.{}.icann", harness.rng.letters(18));
     harness.host(TestRegistrar::One, &host)?;
+
     let test_table = TestDataTable::parse(include_str!("../../data/epp-23-data.csv"));
     harness.rows(
         &test_table,
@@ -41,12 +43,14 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
             Ok(())
         },
     );
+
     let used = format!("ns1.epp-23.rst.{}.icann", harness.rng.letters(18));
     harness.host(TestRegistrar::One, &used)?;
     let name = harness.name();
     let servers = format!("<ns>{}</ns>", servers(RstHostModel::Objects, &[(&used, Vec::new())]));
     let domain = TestDomain { servers, ..harness.domain(TestRegistrar::Two, &name) };
     harness.accepted(TestRegistrar::Two, "EPP_UNEXPECTED_COMMAND_FAILURE", &domain.create())?;
+
     harness.row("a host that another registrar's domain uses", |harness| {
         let new = format!("ns2.epp-23.rst.{}.icann", harness.rng.letters(18));
         let error = "EPP_HOST_RENAME_SERVER_INCORRECTLY_ACCEPTS_RENAME";
@@ -72,6 +76,7 @@ pub fn subordinate_of_other_registrar(harness: &mut Harness<'_>) -> TestResult {
     if !harness.host_case() {
         return Ok(());
     }
+
     let domain = harness.register(TestRegistrar::One)?;
     harness.row("with an address", |harness| {
         let content = elements("name", [&*format!("ns1.{domain}")]) + ADDRESS;
@@ -81,6 +86,7 @@ pub fn subordinate_of_other_registrar(harness: &mut Harness<'_>) -> TestResult {
             &object("create", "host", &content),
         )
     });
+
     harness.row("without an address", |harness| {
         let Some(name) = create_subordinate(harness, &domain, "")? else { return Ok(()) };
         let info = harness.info(TestRegistrar::One, "host", &name)?.root;

@@ -65,6 +65,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
     if !harness.host_case() {
         return Ok(());
     }
+
     let zone = harness.tld.name.clone();
     let test_table = TestDataTable::parse(include_str!("../../data/epp-11-data.csv"));
     harness.rows(
@@ -84,6 +85,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
             {
                 return Ok(());
             }
+
             let info = harness.info(TestRegistrar::One, "host", name)?.root;
             expect_values(
                 PROPERTIES,
@@ -122,10 +124,12 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     if !harness.host_case() {
         return Ok(());
     }
+
     let host = harness.internal_host(TestRegistrar::One)?;
     let error = "EPP_HOST_UPDATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
     let test_table = TestDataTable::parse(include_str!("../../data/epp-13-status-data.csv"));
     statuses(harness, &test_table, TestRegistrar::One, "host", &host, error);
+
     let test_table = TestDataTable::parse(include_str!("../../data/epp-13-addr-data.csv"));
     harness.rows(
         &test_table,

@@ -49,6 +49,7 @@ fn with_variants(harness: &mut Harness<'_>, tag: &str, allocatable: &Allocatable
     if !is_registered {
         return Ok(());
     }
+
     for (variant, is_allocatable) in &allocatable.variants {
         if *is_allocatable && harness.inputs.idn.allocates_variants && is_for_sale(harness, variant) {
             harness.row(&format!("{tag}: {variant} is only for the owner of {label}"), |harness| {
@@ -63,6 +64,7 @@ fn with_variants(harness: &mut Harness<'_>, tag: &str, allocatable: &Allocatable
             })
         });
     }
+
     delete(harness, label)
 }
 

@@ -20,6 +20,7 @@ pub fn login(harness: &mut Harness<'_>) -> TestResult {
     let Some(server) = harness.servers().into_iter().next() else { return Ok(()) };
     let stranger = Login { registrar: harness.rng.letters(12), ..one.login.clone() };
     let guess = Login { password: harness.rng.letters(12), ..one.login.clone() };
+
     let refused = |harness: &mut Harness<'_>, what: &str, tls: &Arc<ClientConfig>, login: &Login| {
         harness.row(what, |_| match try_login(&server, tls, login) {
             // A server may also refuse the certificate during the handshake.
@@ -31,8 +32,10 @@ pub fn login(harness: &mut Harness<'_>) -> TestResult {
             }
         });
     };
+
     refused(harness, "an unknown registrar", &one.tls, &stranger);
     refused(harness, "a wrong password", &one.tls, &guess);
+
     if one.has_certificate {
         refused(harness, "no certificate", &server.tls, &one.login);
     } else {
@@ -43,6 +46,7 @@ pub fn login(harness: &mut Harness<'_>) -> TestResult {
     } else {
         harness.skip("the other registrar's certificate", "only if both registrars have a certificate");
     }
+
     for client in [TestRegistrar::One, TestRegistrar::Two] {
         let registrar = &harness.inputs.registrars[client as usize];
         harness.row(&format!("{} with correct credentials", registrar.login.registrar), |_| {

@@ -75,19 +75,23 @@ pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
 pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstReport {
     let mut harness = Harness::new(inputs, on_finding);
     let is_wanted = |id: &str| inputs.cases.is_empty() || inputs.cases.iter().any(|case| case == id);
+
     harness.case("epp-01", connection_and_tls::connect_all);
     if harness.addresses() == 0 {
         return harness.finish();
     }
+
     for (id, case) in SERVICE.into_iter().filter(|(id, _)| is_wanted(id)) {
         harness.case(id, case);
     }
+
     for zone in &inputs.tlds {
         let ascii_cases = PER_TLD.into_iter().filter(|_| !inputs.idn.only.contains(zone));
         let cases: Vec<_> = ascii_cases.chain(IDN).filter(|(id, _)| is_wanted(id)).collect();
         if cases.is_empty() {
             continue;
         }
+
         harness.case("forms", |harness| {
             let result = harness.discover_settings(zone);
             if result.is_err() {
@@ -102,5 +106,6 @@ pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstRepor
         }
         harness.tld = TldUnderTest::default();
     }
+
     harness.finish()
 }

@@ -69,8 +69,10 @@ pub fn request(server: &Server, method: &str, base_url: &str, path: &str) -> io:
     let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
     let mut stream =
         StreamOwned::new(ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?, tcp);
+
     let fields = format!("Host: {host}\r\nAccept: application/rdap+json\r\nConnection: close");
     stream.write_all(format!("{method} /{prefix}{path} HTTP/1.1\r\n{fields}\r\n\r\n").as_bytes())?;
+
     let mut bytes = Vec::new();
     let mut buffer = [0; 8192];
     loop {
@@ -85,6 +87,7 @@ pub fn request(server: &Server, method: &str, base_url: &str, path: &str) -> io:
             return Err(io::Error::other("the response takes more than 15 s or 4 MiB"));
         }
     }
+
     let end = bytes
         .windows(4)
         .position(|four| four == b"\r\n\r\n")

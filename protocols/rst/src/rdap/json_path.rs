@@ -7,6 +7,7 @@ use serde_json::Value;
 pub fn select<'v>(root: &'v Value, path: &str) -> Option<Vec<&'v Value>> {
     let mut nodes = vec![root];
     let mut rest = path.strip_prefix(['$', '@'])?;
+
     while !rest.is_empty() {
         let items: Vec<&Value> = nodes.iter().copied().flat_map(super::profile::list).collect();
         let selected: Vec<&'v Value>;
@@ -35,5 +36,6 @@ pub fn select<'v>(root: &'v Value, path: &str) -> Option<Vec<&'v Value>> {
         }
         nodes = selected;
     }
+
     Some(nodes)
 }

@@ -63,6 +63,7 @@ pub fn run_rdap(inputs: &RdapInputs) -> RstReport {
         (Class::NameServer, "nameserver", &name_servers, ["rdap-02", "rdap-06"], "NAMESERVER"),
         (Class::Registrar, "entity", &entities, ["rdap-03", "rdap-07"], "ENTITY"),
     ];
+
     let mut paths = Vec::new();
     for (class, kind, names, [get, head], word) in objects {
         if names.is_empty() {
@@ -77,10 +78,12 @@ pub fn run_rdap(inputs: &RdapInputs) -> RstReport {
             paths.push(path);
         }
     }
+
     run.get("rdap-04", "help", Class::Help, "RDAP_HELP_RESPONSE_VALIDATION_FAILED");
     run.missing_objects();
     run.tls();
     run.consistency(&paths);
+
     run.report.findings.sort_by_key(|finding| finding.case);
     run.report
 }
@@ -200,6 +203,7 @@ impl Run<'_> {
         let inputs = self.inputs;
         let random = format!("{:032x}", inputs.seed);
         let all = [&STRONG_CIPHERS[..], &WEAK_CIPHERS[..]].concat();
+
         for server in &inputs.servers {
             self.row("rdap-91", format!("the certificate at {}", server.address), || {
                 http::request(server, "HEAD", &inputs.base_url, "help").map(drop).map_err(|cause| {
@@ -210,6 +214,7 @@ impl Run<'_> {
                     Failure::new(&name, "a trusted certificate", cause.to_string())
                 })
             });
+
             for (what, error, version, ciphers, is_right) in [
                 ("TLS 1.2", "RDAP_TLS_REQUIRED_PROTOCOL_NOT_SUPPORTED", TLS_1_2, &STRONG_CIPHERS[..], true),
                 ("TLS 1.1", "RDAP_TLS_FORBIDDEN_PROTOCOL_SUPPORTED", TLS_1_1, &all[..], false),
@@ -238,6 +243,7 @@ impl Run<'_> {
                     .ok_or_else(|| Failure::new("RDAP_TLS_DNS_RESOLUTION_ERROR", "one or more", "none"))
             });
         }
+
         for path in paths {
             self.row("rdap-92", format!("{path} at all addresses"), || {
                 let mut first = None;
@@ -276,6 +282,7 @@ fn canonical(value: Value) -> Value {
         "nameservers",
         "redacted",
     ];
+
     match value {
         Value::Array(items) => items
             .into_iter()

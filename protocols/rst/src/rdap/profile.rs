@@ -77,6 +77,7 @@ impl Document<'_> {
         let mut document = Document { root, uri, lacking: Vec::new() };
         document.preamble(class);
         document.members("", root);
+
         let asked = uri.rsplit('/').next().unwrap_or_default();
         match class {
             Class::Domain => document.domain(asked),
@@ -98,6 +99,7 @@ impl Document<'_> {
                 document.need(root["errorCode"] == 404 && has_texts, "errorCode, title and description");
             }
         }
+
         document.lacking.dedup();
         document.lacking
     }
@@ -176,6 +178,7 @@ impl Document<'_> {
             _ => (true, ""),
         };
         self.need(is_valid, what);
+
         list(value).for_each(|item| self.members("", item));
         value.as_object().into_iter().flatten().for_each(|(name, member)| self.members(name, member));
     }
@@ -192,6 +195,7 @@ impl Document<'_> {
     fn domain(&mut self, asked: &str) {
         let root = self.root;
         let uri = self.uri;
+
         self.need(root["objectClassName"] == "domain", "the class domain");
         self.need(text(&root["ldhName"]).eq_ignore_ascii_case(asked), "the name that was asked for");
         self.need(!asked.contains("xn--") || root["unicodeName"].is_string(), "unicodeName");
@@ -199,6 +203,7 @@ impl Document<'_> {
         self.need(root["status"][0].is_string(), "a status");
         self.event("registration");
         self.event("expiration");
+
         for [title, description, rel, href] in NOTICES {
             let is_link = |link: &Value| link["rel"] == rel && link["href"] == href && link["value"] == uri;
             let is_notice = |notice: &Value| {
@@ -208,6 +213,7 @@ impl Document<'_> {
             };
             self.need(list(&root["notices"]).any(is_notice), &format!("the notice {title}"));
         }
+
         let dnssec = &root["secureDNS"];
         let has_data = dnssec["dsData"][0].is_object() || dnssec["keyData"][0].is_object();
         self.need(
@@ -219,6 +225,7 @@ impl Document<'_> {
                 && ds["digest"].is_string()
         };
         self.need(list(&dnssec["dsData"]).all(is_complete), "complete dsData");
+
         let registrars: Vec<&Value> =
             list(&root["entities"]).filter(|entity| has_role(entity, "registrar")).collect();
         self.need(registrars.len() == 1, "exactly one registrar");
@@ -226,6 +233,7 @@ impl Document<'_> {
             self.registrar(registrar);
             self.sponsor(registrar, asked);
         }
+
         list(&root["entities"])
             .filter(|entity| has_role(entity, "registrant"))
             .for_each(|entity| self.registrant(entity));
@@ -256,11 +264,13 @@ impl Document<'_> {
             list(&registrar["entities"]).any(is_abuse),
             "the registrar's abuse contact with tel and email",
         );
+
         let is_about = |link: &Value| link["rel"] == "about" && text(&link["value"]).starts_with("https://");
         self.need(
             list(&registrar["links"]).any(is_about),
             "an about link with the registrar's RDAP base URL",
         );
+
         let is_reserved =
             text(&registrar["handle"]).parse::<u32>().is_ok_and(|id| (9994..=9999).contains(&id));
         let is_related = |link: &Value| {

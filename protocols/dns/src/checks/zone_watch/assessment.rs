@@ -36,12 +36,14 @@ pub(super) fn assess(
     let mut parent_ds: Vec<Ds> = parent.iter().flat_map(|answer| answer.ds.clone()).collect();
     parent_ds.sort_unstable();
     parent_ds.dedup();
+
     let checks = || servers.iter().filter_map(|(_, _, check)| check.as_ref());
     let signed: Vec<&Apex> =
         checks().map(|check| &check.apex).filter(|apex| !apex.dnskey.is_empty()).collect();
     let keys = signed.first().map(|apex| keys(zone, apex, &parent_ds)).unwrap_or_default();
     let signatures = signed.iter().take(1).flat_map(|apex| &apex.soa.signatures);
     let stage = SigningStage::of(&keys, signatures.map(|signature| signature.algorithm().to_int()));
+
     for server in servers {
         problems.extend(server_problems(zone, server, &parent, expiry_warning_s));
     }
@@ -55,6 +57,7 @@ pub(super) fn assess(
     }
     let unsupported = keys.iter().map(|key| key.ds.algorithm).filter(|algorithm| !is_supported(*algorithm));
     problems.extend(unsupported.map(|algorithm| ProblemKind::AlgorithmUnsupported.about(&algorithm)));
+
     let has_signer = servers.iter().any(|(role, ..)| *role != Role::Public);
     if signed.is_empty() && parent_ds.is_empty() && !has_signer {
         // nobody wants this zone signed
@@ -62,8 +65,10 @@ pub(super) fn assess(
     }
     problems.sort_unstable();
     problems.dedup();
+
     let is_everywhere = !signed.is_empty() && signed.len() == servers.len();
     remember(zone, servers, &parent, stage, is_everywhere);
+
     // a DS record must wait until every server that answers has its key
     let is_agreed = signed.len() == checks().count()
         && signed.windows(2).all(|pair| pair[0].cds.ds() == pair[1].cds.ds());
@@ -106,6 +111,7 @@ fn server_problems(
         let kind = if *role == Role::Signer { ProblemKind::SignerDown } else { ProblemKind::ServerDown };
         return vec![kind.about(at)];
     };
+
     // if signatures are invalid anyway, a matching key is enough to clear the DS records
     let is_mismatch = |answer: &ParentAnswer| match apex.chain(&answer.ds) {
         _ if answer.ds.is_empty() => false,
@@ -115,6 +121,7 @@ fn server_problems(
     };
     let is_expiring = expiration.is_some_and(|at| u64::from(at) < now_s() + u64::from(expiry_warning_s));
     let is_behind = zone.memory.signer_serial.is_some_and(|serial| is_later(serial, apex.serial));
+
     let found = [
         (parent.iter().any(is_mismatch), ProblemKind::DsMismatch),
         (!*is_valid, ProblemKind::SignatureInvalid),

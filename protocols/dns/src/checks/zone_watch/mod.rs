@@ -101,6 +101,7 @@ impl ZoneWatch {
         let mut zones = Vec::new();
         for (name, tld) in tld::all(view)? {
             let Some(published) = zone::by_name(view, &name)? else { continue };
+
             let mut servers = Vec::new();
             for (_, provider) in providers.iter().filter(|(_, provider)| provider.serves(&name)) {
                 let signs = provider.secondaries.iter().any(|server| server.behind_signer);
@@ -110,21 +111,25 @@ impl ZoneWatch {
                     provider.secondaries.iter().map(|server| (role(server.behind_signer), server.at)),
                 );
             }
+
             let mut own_parent = None;
             if let Some(above) = name.parent()
                 && let Some(parent) = zone::by_name(view, &above)?
             {
                 own_parent = Some((zone::records(view, &above, &parent, &name)?.ds, parent.dns.ttl_s.ds));
             }
+
             let mut memory =
                 lock(&self.zones).get(&name).map(|(_, memory)| memory.clone()).unwrap_or_default();
             let sample = zone::delegations_after(view, &name, &published, memory.sampled.as_ref(), SAMPLE)?;
             memory.sampled = sample.last().cloned();
+
             let follows_cds = own_parent.is_some() && tld.policy.parent_ds == ParentDs::Cds;
             let row = tld.row;
             let dns = published.dns;
             zones.push(WatchedZone { name, row, dns, servers, sample, own_parent, follows_cds, memory });
         }
+
         lock(&self.zones).retain(|name, _| zones.iter().any(|zone| zone.name == *name));
         Ok(zones)
     }
@@ -168,6 +173,7 @@ impl ZoneWatch {
                 }
             }
         }
+
         let is_public = |at: SocketAddr| servers.contains(&(Role::Public, at));
         let mut unique: BTreeMap<SocketAddr, Role> = BTreeMap::new();
         for (role, at) in servers.iter().copied() {
@@ -177,6 +183,7 @@ impl ZoneWatch {
                 role
             });
         }
+
         let checks: Vec<_> =
             unique.keys().map(|at| self.client.check_server(*at, &zone.name, &zone.sample)).collect();
         let mut observations = Vec::new();
@@ -191,6 +198,7 @@ impl ZoneWatch {
                 (role, result) => observations.push((role, *at, result.ok())),
             }
         }
+
         observations.sort_by_key(|(role, at, _)| (*role, *at));
         observations
     }
