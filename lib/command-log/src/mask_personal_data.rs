@@ -54,12 +54,14 @@ fn mask(frame: &str, command: &str, also_visible: &[&str]) -> String {
     let mut out = String::with_capacity(frame.len());
     let mut element = "";
     let mut rest = frame;
+
     while !rest.is_empty() {
         let (text, after) = rest.split_at(rest.find('<').unwrap_or(rest.len()));
         let is_visible = VISIBLE_ELEMENTS.contains(&element)
             || also_visible.contains(&element)
             || (is_domain_or_host && VISIBLE_DOMAIN_ELEMENTS.contains(&element));
         out.push_str(if is_visible || text.trim().is_empty() { text } else { HIDDEN });
+
         // a comment or a CDATA section may contain anything, even text that looks like an element
         let special =
             [("<!--", "-->"), ("<![CDATA[", "]]>")].into_iter().find(|(begin, _)| after.starts_with(begin));
@@ -68,12 +70,14 @@ fn mask(frame: &str, command: &str, also_visible: &[&str]) -> String {
             rest = after.find(end).map_or("", |at| &after[at + end.len()..]);
             continue;
         }
+
         let Some(end) = end_of_tag(after) else { break };
         let tag = &after[..end];
         element = if tag.starts_with("</") || tag.ends_with("/>") { "" } else { local_name(tag) };
         push_tag(&mut out, tag);
         rest = &after[end..];
     }
+
     out
 }
 

@@ -162,6 +162,7 @@ impl Writer {
                 Err(RecvTimeoutError::Timeout) => self.flush(),
                 Err(RecvTimeoutError::Disconnected) => break,
             };
+
             if let Err(reason) = &done
                 && !is_failing
             {
@@ -172,6 +173,7 @@ impl Writer {
                 self.current = None;
             }
         }
+
         // the process is ending
         let _ = self.flush();
     }

@@ -65,6 +65,7 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
     let mut found = CommandMatches::default();
     let mut read = 0;
     let max = query.most.clamp(1, RESULTS_MAX);
+
     for path in list_files(dir)?.into_iter().rev() {
         let text = match fs::read(&path) {
             Ok(text) => text,
@@ -73,12 +74,14 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
             Err(reason) => return Err(reason),
         };
         read += text.len() as u64;
+
         for line in text.split(|byte| *byte == b'\n').rev() {
             // the last line may be incomplete
             let Ok(mut record) = serde_json::from_slice::<CommandRecord>(line) else { continue };
             if !query.matches(&record) {
                 continue;
             }
+
             if !query.frames {
                 record.sent.clear();
                 record.response.clear();
@@ -89,11 +92,13 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
                 return Ok(found);
             }
         }
+
         if read > READ_MAX {
             found.is_partial = true;
             break;
         }
     }
+
     Ok(found)
 }
 

@@ -118,6 +118,7 @@ impl Job {
             if now >= deadline {
                 break (format!("timed out: no progress for {:?}", self.spec.deadline), true);
             }
+
             match timeout_at(deadline.min(now + POLL_INTERVAL), &mut work).await {
                 Ok(Ok(Ok(value))) => {
                     self.record.succeeded();
@@ -129,12 +130,14 @@ impl Job {
             }
             self.refresh();
         };
+
         self.was_interrupted |= was_interrupted;
         // Losing the leadership in the middle of a run is not the job's failure.
         if !was_interrupted && !self.refresh() {
             tracing::debug!(job = %self.record.name, error, "the job ended on this node");
             return None;
         }
+
         let factor = 1 << self.record.state().consecutive_failures.min(20);
         self.pause = self.spec.retry.saturating_mul(factor).min(self.spec.retry_max);
         self.record.failed(&error);

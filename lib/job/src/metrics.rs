@@ -35,6 +35,7 @@ impl Collector for JobRegistry {
                 ConstGauge::new(value(job)).encode(family.encode_family(&[("name", label(&job.name))])?)?;
             }
         }
+
         let help = "Runs of a job that failed, panicked or timed out";
         let mut family =
             encoder.encode_descriptor("namingo_job_failures", help, None, MetricType::Counter)?;
@@ -42,6 +43,7 @@ impl Collector for JobRegistry {
             ConstCounter::new(job.total_failures)
                 .encode(family.encode_family(&[("name", label(&job.name))])?)?;
         }
+
         // Only overdue jobs, because each text makes a new time series.
         let help = "Always 1; the label has the last error of an overdue job";
         let mut family =
@@ -51,6 +53,7 @@ impl Collector for JobRegistry {
             let labels = [("name", label(&job.name)), ("error", label(&error.text))];
             ConstGauge::new(1_i64).encode(family.encode_family(&labels)?)?;
         }
+
         Ok(())
     }
 }

@@ -75,11 +75,13 @@ pub async fn serve_connection<W, S, B>(
         .max_buf_size(limits.head_bytes)
         .max_headers(limits.headers);
     let mut connection = pin!(http.serve_connection(stream, service));
+
     let mut deadline = ConnectionDeadline::new(shutdown, limits.max_age);
     let interruption = match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
         Ok(ended) => return metrics.record_end(&ended),
         Err(interruption) => interruption,
     };
+
     connection.as_mut().graceful_shutdown();
     match timeout(limits.close_timeout, connection).await {
         Ok(ended) => metrics.record_end(&ended),
@@ -116,18 +118,21 @@ pub async fn serve_http2_connection<W, S, B>(
         *touched.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
         service.call(request)
     });
+
     let stream = TokioIo::new(WriteTimeout::new(stream, limits.write_timeout));
     let mut http = http2::Builder::new(TokioExecutor::new());
     http.timer(TokioTimer::new())
         .max_concurrent_streams(STREAMS_MAX)
         .max_header_list_size(u32::try_from(limits.head_bytes).unwrap_or(u32::MAX));
     let mut connection = pin!(http.serve_connection(stream, service));
+
     let mut deadline = ConnectionDeadline::new(shutdown, limits.head_timeout);
     loop {
         let interruption = match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
             Ok(ended) => return metrics.record_end(&ended),
             Err(interruption) => interruption,
         };
+
         let idle = last_request.lock().unwrap_or_else(PoisonError::into_inner).elapsed();
         let left =
             limits.head_timeout.saturating_sub(idle).min(limits.max_age.saturating_sub(started.elapsed()));
@@ -136,6 +141,7 @@ pub async fn serve_http2_connection<W, S, B>(
         }
         deadline.reset(left);
     }
+
     connection.as_mut().graceful_shutdown();
     match timeout(limits.close_timeout, connection).await {
         Ok(ended) => metrics.record_end(&ended),

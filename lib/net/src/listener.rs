@@ -251,6 +251,7 @@ impl Listener {
         let mut signal = shutdown.clone();
         let mut requested = pin!(signal.requested());
         info!(service = name, address = %self.address, "listening");
+
         let mut acceptor = Acceptor::new(self);
         loop {
             let accepted = tokio::select! {
@@ -258,6 +259,7 @@ impl Listener {
                 () = &mut requested => break,
                 accepted = acceptor.next() => accepted,
             };
+
             // Not awaited: the end of each connection would wake this task.
             while let Some(ended) = sessions.try_join_next() {
                 report(name, ended);
@@ -270,6 +272,7 @@ impl Listener {
                 }
             };
             backoff.reset();
+
             let opened = open.opened();
             let connection = Arc::clone(&shared);
             let Listener { limits: ListenerLimits { handshake, .. }, service, ref metrics, .. } =
@@ -277,6 +280,7 @@ impl Listener {
             let metrics = metrics.clone();
             let shutdown = shutdown.clone();
             let admission = acceptor.admission.clone();
+
             sessions.spawn(async move {
                 let _guard = (permit, opened);
                 let Some((tcp, address, _permits)) =
@@ -294,6 +298,8 @@ impl Listener {
                 }
             });
         }
+
+        // The socket closes first, so that new clients are refused instead of waiting through the drain.
         let drain = acceptor.listener.limits.drain;
         drop(acceptor);
         finish(name, sessions, drain).await;
@@ -351,6 +357,7 @@ impl Incoming {
         if let Some(permits) = self.admitted {
             return Some((self.tcp, proxy, permits));
         }
+
         let client = match timeout(limit, proxy_protocol::read_client_address(&mut self.tcp, proxy)).await {
             Ok(Ok(client)) => client,
             Ok(Err(cause)) => {
@@ -363,6 +370,7 @@ impl Incoming {
                 return None;
             }
         };
+
         let permits = admission.admit(client.ip());
         if permits.is_none() {
             metrics.record_refused(service);

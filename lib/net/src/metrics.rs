@@ -150,6 +150,7 @@ impl Metrics {
             cut_connections: Family::default(),
             waited_connections: Family::default(),
         };
+
         registry.register("namingo_queries", "Queries answered", metrics.queries.clone());
         registry.register_with_unit(
             "namingo_query",
@@ -157,6 +158,7 @@ impl Metrics {
             Unit::Seconds,
             metrics.query_seconds.clone(),
         );
+
         registry.register("namingo_epp_commands", "EPP commands answered", metrics.commands.clone());
         registry.register_with_unit(
             "namingo_epp_command",
@@ -169,6 +171,7 @@ impl Metrics {
             "EPP commands that a rule of the registry refused",
             metrics.refusals.clone(),
         );
+
         registry.register("namingo_connections", "Open connections", metrics.connections.clone());
         registry.register(
             "namingo_connections_refused",
@@ -185,6 +188,7 @@ impl Metrics {
             "Connections that had to wait because the connection limit was reached",
             metrics.waited_connections.clone(),
         );
+
         metrics.init_connection_counters();
         metrics
     }

@@ -244,6 +244,7 @@ impl<B> Partitions<B> {
             Route::Unserved => return Selection::default(),
             Route::Foreign => return self.select_all(),
         };
+
         let current = self.current();
         let mut selection = Selection {
             owner: Some(owner),
@@ -253,6 +254,7 @@ impl<B> Partitions<B> {
         if routes.may_have_unknown_tld(name.as_bytes()) {
             selection.is_conclusive = current == self.all();
         }
+
         // The TLD com.xx may also be a domain of xx, which delegates it.
         if routes.is_tld(name)
             && let Some((_, parent)) = name.split_once('.')
@@ -261,6 +263,7 @@ impl<B> Partitions<B> {
             selection.others = selection.others.with(other).without(owner);
             selection.is_conclusive &= current.contains(other);
         }
+
         selection
     }
 
