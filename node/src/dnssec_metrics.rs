@@ -50,19 +50,19 @@ impl Collector for DnssecCollector {
         }
 
         let help = "Whether a signed zone has this problem (1) or not (0), as this node sees it: namingo-admin zone status";
-        encode_family(&mut encoder, ("namingo_dnssec_problem", help, None), problems)?;
+        encode_family(&mut encoder, "namingo_dnssec_problem", help, None, problems)?;
         let help = "Whether a zone is unsigned, stable or in this kind of rollover (1) or not (0)";
-        encode_family(&mut encoder, ("namingo_dnssec_stage", help, None), stages)?;
-        encode_family(&mut encoder, ("namingo_dnssec_keys", "How many keys a zone publishes", None), keys)?;
+        encode_family(&mut encoder, "namingo_dnssec_stage", help, None, stages)?;
+        encode_family(&mut encoder, "namingo_dnssec_keys", "How many keys a zone publishes", None, keys)?;
         let help = "When the first of the checked signatures of a zone expires, in Unix time";
-        encode_family(&mut encoder, ("namingo_dnssec_signature_expiry", help, Some(&Unit::Seconds)), expiry)?;
+        encode_family(&mut encoder, "namingo_dnssec_signature_expiry", help, Some(&Unit::Seconds), expiry)?;
         let help = "Whether the parent must change a zone's DS records (1) or not (0)";
-        encode_family(&mut encoder, ("namingo_dnssec_ds_change_needed", help, None), actions)?;
+        encode_family(&mut encoder, "namingo_dnssec_ds_change_needed", help, None, actions)?;
 
         let scan = zone::scan_progress(&self.store.view()).map_err(|_| fmt::Error)?.unwrap_or_default();
         let counts = [("ok", scan.checked.saturating_sub(scan.faulty)), ("faulty", scan.faulty)];
         let counts = counts.map(|(result, count)| (vec![("result", result.to_owned())], count as f64));
         let help = "How many domains the running or last delegation scan has checked";
-        encode_family(&mut encoder, ("namingo_delegation_scan_domains", help, None), counts.into())
+        encode_family(&mut encoder, "namingo_delegation_scan_domains", help, None, counts.into())
     }
 }

@@ -32,6 +32,6 @@ impl Collector for PendingCreateCollector {
         let counts =
             counts.map(|(deadline, count)| (vec![("deadline", deadline.to_owned())], f64::from(count)));
         let help = "How many domains wait for the approval of staff, up to 10,000";
-        encode_family(&mut encoder, ("namingo_pending_creates", help, None), counts.into())
+        encode_family(&mut encoder, "namingo_pending_creates", help, None, counts.into())
     }
 }

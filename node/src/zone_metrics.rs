@@ -38,27 +38,33 @@ impl Collector for ZoneCollector {
         let help = "The serial under which a zone is published";
         encode_family(
             &mut encoder,
-            ("namingo_zone_serial", help, None),
+            "namingo_zone_serial",
+            help,
+            None,
             each(|z| z.serial.unwrap_or_default().into()),
         )?;
         let help =
             "Whether a check has stopped the publication of a zone (1) or not (0): namingo-admin zone status";
         encode_family(
             &mut encoder,
-            ("namingo_zone_held", help, None),
+            "namingo_zone_held",
+            help,
+            None,
             each(|z| f64::from(u8::from(z.held.is_some()))),
         )?;
         let help = "Whether the operator has frozen a zone (1) or not (0)";
         encode_family(
             &mut encoder,
-            ("namingo_zone_frozen", help, None),
+            "namingo_zone_frozen",
+            help,
+            None,
             each(|z| f64::from(u8::from(z.frozen))),
         )?;
 
         let is_on_hold = restore_hold::since(&self.store.view()).map_err(|_| fmt::Error)?.is_some();
         let help = "Whether zones, mail and backups are on hold since a restore (1) or not (0): namingo-admin restore-hold status";
         let samples = vec![(Labels::new(), f64::from(u8::from(is_on_hold)))];
-        encode_family(&mut encoder, ("namingo_jobs_held", help, None), samples)?;
+        encode_family(&mut encoder, "namingo_jobs_held", help, None, samples)?;
 
         let secondaries = self.watch.statuses();
         let each = |value: fn(&SecondaryStatus) -> f64| {
@@ -66,10 +72,10 @@ impl Collector for ZoneCollector {
         };
         let help = "For how long a provider's server has lacked the newest zone, as this node sees it";
         let lag = each(|secondary| secondary.behind.map_or(0.0, |behind| behind.as_secs_f64()));
-        encode_family(&mut encoder, ("namingo_secondary_lag", help, Some(&Unit::Seconds)), lag)?;
+        encode_family(&mut encoder, "namingo_secondary_lag", help, Some(&Unit::Seconds), lag)?;
         let help = "Whether a provider's server refuses what this node says or is silent (1) or not (0)";
         let failing = each(|secondary| f64::from(u8::from(secondary.error.is_some())));
-        encode_family(&mut encoder, ("namingo_secondary_failing", help, None), failing)
+        encode_family(&mut encoder, "namingo_secondary_failing", help, None, failing)
     }
 }
 
@@ -83,7 +89,9 @@ fn labels(secondary: &SecondaryStatus) -> Labels {
 
 pub fn encode_family(
     encoder: &mut DescriptorEncoder<'_>,
-    (name, help, unit): (&str, &str, Option<&Unit>),
+    name: &str,
+    help: &str,
+    unit: Option<&Unit>,
     values: Vec<(Labels, f64)>,
 ) -> fmt::Result {
     let mut family = encoder.encode_descriptor(name, help, unit, MetricType::Gauge)?;

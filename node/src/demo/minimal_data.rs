@@ -66,7 +66,7 @@ pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
     }
     for (name, secret) in USERS {
         let registrar = REGISTRARS.iter().map(|(handle, _)| *handle).find(|handle| *handle == name);
-        commands.push(user(seeder, (name, secret), registrar)?);
+        commands.push(user(seeder, name, secret, registrar)?);
     }
     let dns = dns_domain(seeder);
     commands.extend([domain(dns.clone(), Vec::new(), None, Some("alpha")), host(&dns, 1), host(&dns, 2)]);
@@ -172,7 +172,8 @@ pub fn registrar(
 /// Creates an administrator of the registry, or the owner of a registrar, with the password `NAME-secret`.
 pub fn user(
     seeder: &Seeder<'_>,
-    (name, totp): DemoUser,
+    name: &str,
+    totp: &[u8; TOTP_SECRET_LEN],
     registrar: Option<&str>,
 ) -> Result<Command, JobError> {
     let keys = seeder.keys();

@@ -91,7 +91,8 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
         actors.extend(registrar::by_handle(&seeder.view(), handle)?.map(|(id, _)| Actor::Registrar(id)));
     }
 
-    let owner = minimal_data::user(seeder, MAIN_USER, Some(MAIN_REGISTRAR))?;
+    let (name, totp) = MAIN_USER;
+    let owner = minimal_data::user(seeder, name, totp, Some(MAIN_REGISTRAR))?;
     seeder.execute(owner, Actor::System).await?;
     Ok(actors)
 }

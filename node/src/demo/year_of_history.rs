@@ -136,7 +136,7 @@ impl History<'_> {
                     let subject = format!("{} {}", order.1.name(), order.1.object());
                     return Err(JobError::Refused(Box::new(refusal)).context(subject));
                 }
-                result => self.record(order, result, (now, days_ago))?,
+                (outcome, svtrid, elapsed) => self.record(order, outcome, svtrid, elapsed, now, days_ago)?,
             }
         }
         Ok(())
@@ -300,10 +300,14 @@ impl History<'_> {
     /// Counts a command as an EPP server would, and keeps the recent ones for the command log.
     fn record(
         &mut self,
-        (registrar, command): &Order,
-        (outcome, svtrid, elapsed): (Outcome, String, Duration),
-        (now, days_ago): (Timestamp, i64),
+        order: &Order,
+        outcome: Outcome,
+        svtrid: String,
+        elapsed: Duration,
+        now: Timestamp,
+        days_ago: i64,
     ) -> Result<(), JobError> {
+        let (registrar, command) = order;
         let (code, refusal, reason) = match outcome {
             Outcome::Done(_) => {
                 let is_pending = matches!(command, Command::DomainTransfer(_) | Command::DomainDelete(_));

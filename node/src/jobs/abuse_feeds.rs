@@ -130,13 +130,14 @@ impl Jobs {
         );
 
         let category = Category::parse(&config.category).unwrap_or(Category::Other);
-        self.report_matches((name, category), &matches, progress).await?;
+        self.report_matches(name, category, &matches, progress).await?;
         Ok(matches.has_more)
     }
 
     async fn report_matches(
         &self,
-        (feed, category): (&str, Category),
+        feed: &str,
+        category: Category,
         matches: &FeedMatches,
         progress: &JobProgress,
     ) -> Result<(), JobError> {
