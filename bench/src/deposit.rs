@@ -50,17 +50,20 @@ impl Settings {
         let agent = EscrowAgent::start("default").ok_or("sshd, sftp and gpg are needed")?;
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
+
         let files = tempfile::tempdir()?;
         import::write_files(files.path(), self.names, true)?;
         admin(&dev, "tld create moved --roid-suffix MOVED", &[])?;
         admin(&dev, "import run --reason measurement", &[files.path().display().to_string()])?;
         admin(&dev, "import finish 1 --reason measurement", &[])?;
+
         let leader = dev.at(TargetNodes::Leader).addresses(EPP).await?;
         let pid = leader.first().and_then(|at| process_stats::listener(at.port())).ok_or("no leader")?;
         let accounts = create_registrars::ensure(&self.accounts, &dev.data_dir)?;
         let writers = Epp::new(leader, accounts, false, &EppWorkload::Create)?;
         writers.create_fixtures().await?;
         let writers = Arc::new(writers);
+
         let nobody = Processes::default();
         let plan = LoadPlan {
             connections: 8,
@@ -75,11 +78,13 @@ impl Settings {
                 &load::run(writers.clone(), &plan, &nobody).await?,
             ))
         };
+
         let mut idle = Vec::new();
         let mut busy = Vec::new();
         for _ in 0..IDLE_SLICES {
             idle.push(slice().await?);
         }
+
         let memory = process_stats::memory(pid);
         let started = Instant::now();
         admin(&dev, "duty set escrow moved", &agent.options())?;
@@ -96,9 +101,11 @@ impl Settings {
         };
         let (duty, peak) = process_stats::memory_during(pid, depositing).await;
         let duty = duty?;
+
         for _ in 0..IDLE_SLICES {
             idle.push(slice().await?);
         }
+
         let time = |value: &Value| value.as_str().and_then(registry::Timestamp::parse).map_or(0, |at| at.0);
         let names = self.names;
         let took_ms = time(&duty["receipt"]["at"]) - time(&duty["watermark"]);
@@ -108,6 +115,7 @@ impl Settings {
             memory >> 20,
             peak >> 20
         );
+
         let rows = vec![
             ReportRow::median("create, idle", &idle),
             ReportRow::median("create, during the deposit", &busy),

@@ -85,6 +85,7 @@ impl DevCluster {
             .arg("--data-dir")
             .arg(data_dir);
         command.args(partitions.map(|count| format!("--partitions={count}")));
+
         let started = Instant::now();
         let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("log"))?;
         let endpoints = Endpoints::new(port_offset, nodes, TargetNodes::All);
@@ -95,6 +96,7 @@ impl DevCluster {
             }
             sleep(POLL_INTERVAL).await;
         }
+
         let took = started.elapsed();
         Ok(DevCluster { program, endpoints, data_dir: data_dir.to_owned(), took })
     }

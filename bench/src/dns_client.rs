@@ -60,9 +60,11 @@ pub fn transfer(at: SocketAddr, zone: &str, key: Arc<Key>) -> io::Result<ZoneTra
     let mut request = question.additional();
     let mut signatures =
         ClientSequence::request(key, &mut request, Time48::now()).map_err(io::Error::other)?;
+
     let mut stream = TcpStream::connect(at)?;
     stream.write_all(request.finish().as_stream_slice())?;
     let mut stream = BufReader::with_capacity(READ_BYTES, stream);
+
     let mut bytes = 0;
     let mut records = 0;
     let mut ends = 0;
@@ -73,16 +75,19 @@ pub fn transfer(at: SocketAddr, zone: &str, key: Arc<Key>) -> io::Result<ZoneTra
         let mut message = vec![0; u16::from_be_bytes(length).into()];
         stream.read_exact(&mut message)?;
         bytes += (length.len() + message.len()) as u64;
+
         let mut message = Message::from_octets(message).map_err(io::Error::other)?;
         signatures.answer(&mut message, Time48::now()).map_err(io::Error::other)?;
         if !message.no_error() {
             return Err(io::Error::other(format!("{at} answers {}", message.header().rcode())));
         }
+
         for record in message.answer().map_err(io::Error::other)? {
             records += 1;
             ends += u8::from(record.map_err(io::Error::other)?.rtype() == Rtype::SOA);
         }
     }
+
     signatures.done().map_err(io::Error::other)?;
     Ok(ZoneTransferStats { seconds: started.elapsed().as_secs_f64(), octets: bytes, records })
 }

@@ -69,15 +69,19 @@ impl Settings {
         if installed.is_empty() {
             return Err("no name server is installed: apt-get install nsd knot bind9".into());
         }
+
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, NODES, self.home.port_offset).await?;
         let mut servers = start(&installed, &dev)?;
+
         let measured = self.measure(&dev, &servers).await;
         // the reason why a name did not come
         servers.iter_mut().try_for_each(NameServer::ensure_running)?;
         let measured = measured?;
+
         drop(servers);
         dev.stop()?;
+
         let servers = installed.iter().zip(&measured);
         let report = Report {
             creates: self.creates,
@@ -101,11 +105,13 @@ impl Settings {
         epp.create_fixtures().await?;
         let mut session = epp.session(0).await?;
         let mut create = epp.create_frame(0);
+
         let mut times: Vec<Samples> = servers.iter().map(|_| Samples::default()).collect();
         let run = epp::run();
         let mut waiting = Waiting::new();
         let mut due = interval(Duration::from_millis(self.every_ms));
         due.set_missed_tick_behavior(MissedTickBehavior::Delay);
+
         for number in 0..=self.creates {
             due.tick().await;
             let label = created(run, number.into());
@@ -114,6 +120,7 @@ impl Settings {
             if code != 1000 {
                 return Err(format!("a create was answered {code}").into());
             }
+
             let name = format!("{}.{}", String::from_utf8_lossy(&label), epp.tld());
             for (endpoints, server) in servers.iter().enumerate() {
                 waiting.spawn(wait(endpoints, server.name, server.at, name.clone(), answered));
@@ -124,6 +131,7 @@ impl Settings {
                 }
             }
         }
+
         while let Some(found) = waiting.join_next().await {
             let (endpoints, time) = found??;
             times[endpoints].push(time);

@@ -79,6 +79,7 @@ impl Members {
     pub async fn start(dir: Option<PathBuf>) -> Result<Members, Box<dyn Error>> {
         let installed = Command::new("etcd").arg("--version").output();
         installed.map_err(|e| format!("etcd can't be run ({e}): apt-get install etcd-server"))?;
+
         let mut builder = tempfile::Builder::new();
         builder.prefix("namingo-bench-etcd");
         let dir = dir.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
@@ -86,6 +87,7 @@ impl Members {
         let clients = free_addresses()?;
         let cluster: Vec<String> =
             peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
+
         let mut programs = Vec::new();
         for (n, (peer, client)) in peers.iter().zip(&clients).enumerate() {
             let mut command = Command::new("etcd");
@@ -100,6 +102,7 @@ impl Members {
                 .arg(dir.path().join(format!("m{n}")));
             programs.push(ChildProcess::start(&mut command, &dir.path().join(format!("m{n}.log")))?);
         }
+
         let mut members = Members { programs, clients, _dir: dir };
         members.ready().await?;
         Ok(members)

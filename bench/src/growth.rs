@@ -81,9 +81,11 @@ impl Settings {
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
         let accounts = create_registrars::ensure(&Accounts { registrars: self.registrars }, &folder)?;
         let creates = real_registry::prepare(&dev, accounts, self.objects).await?;
+
         let term = dev.endpoints.term().await?;
         let steps = self.grow(&dev, &creates).await?;
         let (first, last) = steps.first().zip(steps.last()).ok_or("the registry has these names already")?;
+
         let ratio = last.rate / first.rate;
         let elections = format!("{} elections", dev.endpoints.term().await? - term);
         let notes = vec![real_registry::verify(&folder, &creates).await?, elections];
@@ -92,8 +94,10 @@ impl Settings {
             let process = process_stats::listener(dev.endpoints.node(node, METRICS)?.port());
             peak_memory_bytes.push(Processes::of(process).peak_memory());
         }
+
         dev.stop()?;
         let disk = DiskUsage::measure(&folder.join("node-1/main"))?;
+
         let nodes = self.nodes;
         let connections = self.connections;
         let about = creates.description();
@@ -116,6 +120,7 @@ impl Settings {
         let processes = dev.processes();
         let existing = self.names - missing.len() as u64;
         let cpu = || processes.time().ok_or("a node has ended");
+
         let mut steps = Vec::new();
         let mut from = existing;
         for to in step_ends(existing, self.names, self.step) {
@@ -124,6 +129,7 @@ impl Settings {
             let cpu_before = cpu()?;
             let count = labels.len() as f64;
             pool.register(labels).await?;
+
             let step = Step {
                 from,
                 to,
@@ -135,6 +141,7 @@ impl Settings {
             steps.push(step);
             from = to;
         }
+
         Ok(steps)
     }
 }

@@ -64,6 +64,7 @@ impl Settings {
         let view = registry_with(self.tables.read()?)?;
         // both A-labels have 63 bytes; each ß may be written as ss, which gives more than 2^50 variants
         let labels = [("no variants", longest('ä')), ("over 10^15 variants", longest('ß'))];
+
         let mut times = [Duration::ZERO; 2];
         for _ in 0..self.checks / TURN {
             for ((_, name), time) in labels.iter().zip(&mut times) {
@@ -76,6 +77,7 @@ impl Settings {
                 *time += start.elapsed();
             }
         }
+
         println!("{:<22} {:>9}  name", "", "us/check");
         for ((what, name), time) in labels.iter().zip(times) {
             println!(
@@ -102,6 +104,7 @@ fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> 
         RepositoryCreate { name, roid_suffix, documentation_addresses: false, still_clock: false };
     let mut commands =
         vec![Command::RepositoryCreate(repository), Command::LevelRaise(LevelRaise { to: NEWEST })];
+
     let mut policy = Policy::default();
     for (file, source) in tables {
         policy.idn.push(IdnTableRef::new(&file, &source));
@@ -113,6 +116,7 @@ fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> 
         roid_suffix: "SHOP".into(),
         policy,
     })));
+
     let at = Timestamp(1);
     let svtrids = SvTridGenerator::new(1, 1);
     let backend = Standalone::new(Arc::new(Store::memory(tables::ALL)), Arc::new(move || at));
@@ -122,5 +126,6 @@ fn registry_with(tables: Vec<(String, String)>) -> Result<View, Box<dyn Error>> 
             return Err(refusal.to_string().into());
         }
     }
+
     Ok(backend.store().view())
 }

@@ -51,6 +51,7 @@ impl Settings {
         let files = tempfile::tempdir()?;
         write_files(files.path(), self.names, self.contacts)?;
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
+
         let admin = |words: &[&str]| -> Result<Command, Box<dyn Error>> {
             let mut command = Command::new(child_process::sibling_binary("namingo-admin")?);
             command.arg("--data-dir").arg(&dev.data_dir).args(words);
@@ -63,10 +64,12 @@ impl Settings {
         {
             return Err("the zone could not be created".into());
         }
+
         let mut import = admin(&["--json", "import", "run", "--reason", "measurement"])?
             .arg(files.path())
             .stdout(Stdio::piped())
             .spawn()?;
+
         let population = Population { names: 1000, zipf: None, free: 0.0 };
         let public = PublicTarget::new(
             dev.at(TargetNodes::Follower).addresses(DAS).await?,
@@ -81,10 +84,12 @@ impl Settings {
             rate: Some(self.queries),
             threads: Some(1),
         };
+
         let mut slices = Vec::new();
         while import.try_wait()?.is_none() {
             slices.push(das.slice(&plan).await?);
         }
+
         let response = import.wait_with_output()?;
         let brought: serde_json::Value = serde_json::from_slice(&response.stdout)?;
         let objects = brought["brought"].as_f64();
@@ -92,6 +97,7 @@ impl Settings {
         let (objects, seconds) = objects.zip(seconds).ok_or("the import did not say how long it took")?;
         #[allow(clippy::cast_precision_loss, reason = "a rate needs no more digits")]
         let names = self.names as f64 / seconds;
+
         println!("{objects} objects in {seconds:.1} s: {names:.0} names a second over {} nodes", self.nodes);
         let rows = vec![ReportRow::median("DAS beside the import".to_owned(), &slices)];
         report::print(&[ReportTable::compared("Queries meanwhile".to_owned(), rows)], self.json)?;
@@ -108,12 +114,14 @@ pub fn write_files(folder: &Path, names: u64, has_contacts: bool) -> Result<(), 
     writeln!(contacts, "id,registrar,roid,created,int_name,int_street1,int_city,int_country,voice,email")?;
     let mut hosts = file("hosts.csv")?;
     writeln!(hosts, "name,registrar,roid\nns1.hoster.invalid,alpha,H1-OLD\nns2.hoster.invalid,alpha,H2-OLD")?;
+
     let contact = |id: u64| {
         format!(
             "c-{id},alpha,C{id}-OLD,2020-01-01,Ada Example,1 Road,Riga,LV,+371.25550000,ada{id}@example.com"
         )
     };
     writeln!(contacts, "{}", contact(0))?;
+
     for n in 1..=names {
         let registrant = if has_contacts { n } else { 0 };
         if has_contacts {
@@ -125,5 +133,6 @@ pub fn write_files(folder: &Path, names: u64, has_contacts: bool) -> Result<(), 
                  ns2.hoster.invalid"
         )?;
     }
+
     Ok([domains, contacts, hosts].into_iter().try_for_each(|mut file| file.flush())?)
 }

@@ -144,6 +144,7 @@ fn main() -> ExitCode {
     if let Some(dir) = programs {
         child_process::PROGRAMS.get_or_init(|| dir);
     }
+
     let done = match what {
         Benchmark::Log(settings) => log_fsync::run(&settings),
         Benchmark::Epp(load) => on_one_thread(load.run()),
@@ -170,6 +171,7 @@ fn main() -> ExitCode {
         Benchmark::Prices(settings) => on_one_thread(settings.run()),
         Benchmark::Variants(settings) => settings.run(),
     };
+
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(e) => {

@@ -71,8 +71,10 @@ impl Settings {
         let seeds = Seeds { names: self.population.names, thick: false, own: false };
         seed(&dev.endpoints, seeds, accounts.clone()).await?;
         epp::create_fixtures(dev.endpoints.node(1, EPP)?, crowd).await?;
+
         let others = self.others(&dev, other).await?;
         let crowds = self.noisy_loads(&dev, crowd).await?;
+
         let mut felt = vec![Rows::new(); others.len()];
         let mut sent = Rows::new();
         for slice in 1..=self.slices {
@@ -87,6 +89,7 @@ impl Settings {
                 eprintln!("slice {slice} of {}: {}", self.slices, crowd.name());
             }
         }
+
         let medians = |rows: &Rows| rows.iter().map(|(what, rows)| ReportRow::median(what, rows)).collect();
         let beside = format!("{} sessions of one registrar", self.sessions);
         let mut tables: Vec<ReportTable> = others
@@ -97,6 +100,7 @@ impl Settings {
             })
             .collect();
         tables.push(ReportTable::plain(format!("What {beside} got done"), medians(&sent)));
+
         report::print(&tables, self.json)?;
         dev.stop()
     }

@@ -52,6 +52,7 @@ pub async fn seed(
     let status = address(dev, STATUS)?;
     let das = address(dev, DAS)?;
     let labels: Vec<_> = (0..seeds.names).map(label).collect();
+
     for (number, tld) in (1..=partitions).zip(tlds(partitions, seeds.thick)) {
         let port_offset = dev.endpoints.port_offset + PORT_STEP * (number - 1);
         let voters = Endpoints::new(port_offset, dev.endpoints.nodes, TargetNodes::All);
@@ -61,6 +62,7 @@ pub async fn seed(
                 && http_client::get(status, &path).await.is_ok_and(|(code, _)| code == 200)
         })
         .await?;
+
         let data_dir =
             if number == 1 { dev.data_dir.clone() } else { dev.data_dir.join(format!("partition-{number}")) };
         seed_tld(&voters, tld, seeds, create_registrars::ensure(accounts, &data_dir)?).await?;
@@ -69,6 +71,7 @@ pub async fn seed(
         })
         .await?;
     }
+
     Ok(())
 }
 

@@ -106,6 +106,7 @@ impl Settings {
         };
         let asking = plan(self.connections, None);
         let writing = plan(WRITERS, Some(self.creates));
+
         let mut idle = Vec::new();
         let mut busy = Vec::new();
         let mut written = Vec::new();
@@ -118,6 +119,7 @@ impl Settings {
             written.push(ReportRow::new("create", &wrote?));
             eprintln!("slice {slice} of {}: {}", self.slices, service.name());
         }
+
         let name = service.name();
         let rows = vec![
             ReportRow::median(format!("{name}, idle"), &idle),

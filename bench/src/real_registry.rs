@@ -93,6 +93,7 @@ pub async fn verify(data_dir: &Path, creates: &RealCreates) -> Result<String, Bo
         sleep(POLL_INTERVAL).await;
     };
     let waited = started.elapsed().as_secs_f64();
+
     if names <= EXPORTED_MAX {
         let zone = admin(data_dir, &["zone", "export", REAL_TLD], "")?;
         let records: Vec<&str> = zone.lines().filter(|line| line.starts_with(&sample.name)).collect();
@@ -101,6 +102,7 @@ pub async fn verify(data_dir: &Path, creates: &RealCreates) -> Result<String, Bo
             return Err(format!("{sample:?} was created, but the zone has {records:?}").into());
         }
     }
+
     Ok(format!(
         "checked: {} has its contacts and name servers; {} names are charged, and were in the zone after {waited:.1} s",
         sample.name,

@@ -39,6 +39,7 @@ impl ReportRow {
         let each = |time: std::time::Duration| time.as_secs_f64() * 1e6 / record.good().max(1) as f64;
         let mut sorted = record.per_second().to_vec();
         sorted.sort_unstable();
+
         ReportRow {
             what: what.into(),
             seconds,
@@ -66,10 +67,12 @@ impl ReportRow {
         let per_second: Vec<u64> = runs.iter().flat_map(|run| run.per_second.clone()).collect();
         let mut sorted = per_second.clone();
         sorted.sort_unstable();
+
         let mut responses = BTreeMap::new();
         for (word, count) in runs.iter().flat_map(|run| &run.answers) {
             *responses.entry(word.clone()).or_default() += count;
         }
+
         ReportRow {
             what: what.into(),
             seconds: runs.iter().map(|run| run.seconds).sum(),
@@ -196,6 +199,7 @@ impl ReportTable {
                 row.failures
             );
         }
+
         for ratio in &self.ratios {
             let cpu = ratio.server_cpu.map_or_else(String::new, |cpu| format!(", CPU {cpu:.2}"));
             let _ = writeln!(
@@ -212,6 +216,7 @@ impl ReportTable {
                 );
             }
         }
+
         out.push('\n');
         for row in &self.rows {
             let responses: Vec<String> = row.answers.iter().map(|(word, n)| format!("{word}: {n}")).collect();
@@ -225,6 +230,7 @@ impl ReportTable {
                 grouped(row.median_second)
             );
         }
+
         self.notes.iter().for_each(|note| out.extend([note, "\n"]));
         out
     }

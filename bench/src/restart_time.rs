@@ -62,6 +62,7 @@ impl Settings {
         let accounts = create_registrars::ensure(&self.accounts, &folder)?;
         seed(&dev.endpoints, self.seeds, accounts.clone()).await?;
         dev.stop()?;
+
         let mut report = Report {
             nodes: self.nodes,
             ready_after_stop_s: Vec::new(),
@@ -69,11 +70,13 @@ impl Settings {
             peak_memory_bytes: 0,
             disk: DiskUsage::measure(&folder.join("node-1/main"))?,
         };
+
         for _ in 0..self.rounds {
             let dev = start().await?;
             report.ready_after_stop_s.push(dev.took.as_secs_f64());
             dev.stop()?;
         }
+
         for _ in 0..self.rounds {
             let dev = start().await?;
             let creates = Epp::new(
@@ -92,10 +95,12 @@ impl Settings {
             load::run(Arc::new(creates), &plan, &Processes::default()).await?;
             report.peak_memory_bytes = report.peak_memory_bytes.max(dev.processes().peak_memory());
             dev.kill();
+
             let dev = start().await?;
             report.ready_after_kill_s.push(dev.took.as_secs_f64());
             dev.stop()?;
         }
+
         report.print(self.json)
     }
 }
@@ -106,12 +111,14 @@ impl Report {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());
         }
+
         let list = |seconds: &[f64]| seconds.iter().map(|s| format!("{s:.2}")).collect::<Vec<_>>().join(", ");
         let domains = grouped(self.disk.domains);
         println!("{domains} domains; seconds until all of {} nodes are ready", self.nodes);
         println!("  after a clean stop        {}", list(&self.ready_after_stop_s));
         println!("  after a kill under load   {}", list(&self.ready_after_kill_s));
         println!("Memory of a process at most  {} MiB", self.peak_memory_bytes >> 20);
+
         let disk = &self.disk;
         println!("Disk of the first node");
         println!("  each, without journal     {:.0} bytes", disk.bytes_per_domain);

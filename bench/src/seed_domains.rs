@@ -87,10 +87,12 @@ pub async fn seed_tld(
     let epp = Epp::new(endpoints.addresses(EPP).await?, accounts, seeds.thick, &EppWorkload::Create)?;
     let epp = Arc::new(epp.with_tld(tld, None));
     epp.create_fixtures().await?;
+
     let missing: Arc<[Label]> = missing_labels(endpoints, epp.tld(), seeds.names).await?.into();
     if missing.is_empty() {
         return Ok(0);
     }
+
     let work = Arc::new(Missing { labels: missing, next: AtomicUsize::new(0), done: AtomicU64::new(0) });
     let mut sessions = JoinSet::new();
     for number in 0..SESSIONS.min(work.labels.len()) {
@@ -101,6 +103,7 @@ pub async fn seed_tld(
         };
         sessions.spawn(fill(epp.clone(), work.clone(), number, creates));
     }
+
     let started = Instant::now();
     let mut progress = time::interval(PROGRESS_INTERVAL);
     progress.tick().await;

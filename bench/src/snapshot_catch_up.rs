@@ -105,14 +105,17 @@ impl Settings {
         let accounts = create_registrars::ensure(&self.accounts, &folder)?;
         seed(&dev.endpoints, self.seeds, accounts.clone()).await?;
         dev.stop()?;
+
         let file = folder.join("cluster.toml");
         set(&file, "log_keep_mib", self.log_keep_mib)?;
         set(&file, "state_cache_mib", self.state_cache_mib)?;
+
         let dev = start().await?;
         let term = dev.endpoints.term().await?;
         let epp = dev.at(TargetNodes::Leader).addresses(EPP).await?;
         let epp = Arc::new(Epp::new(epp, accounts, self.seeds.thick, &EppWorkload::Create)?);
         epp.create_fixtures().await?;
+
         let plan = LoadPlan {
             connections: self.connections,
             seconds: self.seconds,
@@ -125,6 +128,7 @@ impl Settings {
         let (measured, timeline) = tokio::join!(load, self.orchestrate(&dev));
         let record = measured?.record;
         let timeline = timeline?;
+
         let elections = dev.endpoints.term().await?.saturating_sub(term);
         dev.stop()?;
         Report::new(&record, &timeline, elections).print(self.json)
@@ -137,11 +141,14 @@ impl Settings {
         let [leader, follower] = [TargetNodes::Leader, TargetNodes::Follower].map(|at| dev.at(at));
         let leader = Node::at(&leader).await?;
         let follower = Node::at(&follower).await?;
+
         sleep(part).await;
         let had = follower.metric("namingo_raft_applied_index").await?;
         let paused = Paused::new(follower.process);
         let stopped = Instant::now();
         sleep(part).await;
+
+        // The follower needs a snapshot only once the leader has purged entries that it lacks.
         let mut purged = leader.metric("namingo_raft_purged_index").await?;
         while purged <= had {
             if Instant::now() > until {
@@ -150,6 +157,7 @@ impl Settings {
             sleep(POLL_INTERVAL).await;
             purged = leader.metric("namingo_raft_purged_index").await?;
         }
+
         let memory_before = process_stats::memory(leader.process);
         drop(paused);
         let continued = Instant::now();
@@ -165,6 +173,7 @@ impl Settings {
                 return Err("the follower is not back: say more --seconds".into());
             }
         }
+
         let back = Instant::now();
         Ok(Timeline { stopped, continued, back, had, purged, memory_before, memory_most })
     }
@@ -238,6 +247,7 @@ impl Report {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());
         }
+
         let mib = |bytes: u64| bytes >> 20;
         println!("A follower behind the purge point comes back by snapshot, under load");
         println!("  creates a second, all nodes up       {:.0}", self.all_nodes_per_s);
@@ -245,6 +255,7 @@ impl Report {
         println!("  the same, while it comes back        {:.0}", self.coming_back_per_s);
         println!("  the same, all nodes up again         {:.0}", self.all_again_per_s);
         println!("  failures, elections                  {}, {}", self.failures, self.elections);
+
         println!(
             "  it had entries up to {}, and the log of the leader began after {}",
             grouped(self.had),

@@ -127,10 +127,12 @@ impl Settings {
             beside_epp_memory_most_bytes: 0,
             epp: Vec::new(),
         };
+
         let commands = self.commands(dev, accounts).await?;
         let [mut alone, mut beside] = [(); 2].map(|()| [Vec::new(), Vec::new()]);
         for slice in 1..=self.slices {
             collect_rows(&mut alone, self.slice(&commands).await?);
+
             let is_over = Cell::new(false);
             let load = async {
                 let rows = self.slice(&commands).await;
@@ -144,6 +146,7 @@ impl Settings {
             report.beside_epp_memory_most_bytes = report.beside_epp_memory_most_bytes.max(memory);
             eprintln!("slice {slice} of {}", self.slices);
         }
+
         for ((command, alone), beside) in commands.iter().zip(&alone).zip(&beside) {
             let rows = vec![ReportRow::median("alone", alone), ReportRow::median("beside transfers", beside)];
             let title = format!("{}, {} a second", command.name(), self.rate);
@@ -230,6 +233,7 @@ impl Report {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());
         }
+
         let transfer = &self.transfer;
         let mib = |bytes: u64| bytes >> 20;
         println!("A transfer of a zone with {} delegations (AXFR with TSIG)", grouped(self.delegations));
@@ -241,6 +245,7 @@ impl Report {
             mib(self.memory_before_bytes),
             mib(self.memory_most_bytes)
         );
+
         let mut times = Samples::default();
         self.beside_epp_s.iter().for_each(|seconds| times.push(Duration::from_secs_f64(*seconds)));
         let times = times.percentiles();

@@ -99,10 +99,12 @@ impl Settings {
         if self.partitions.is_some() && (self.nodes() > 1 || self.what == Comparison::RdapSearch) {
             return Err("--partitions is for whois, das, das-pipelined, rdap and rdap-https".into());
         }
+
         let (folder, _temporary) = self.home.folder()?;
         let dev =
             DevCluster::start_partitioned(&folder, self.nodes(), self.home.port_offset, self.partitions)
                 .await?;
+
         let usual = if self.real || self.is_real_create() { real_registry::REGISTRARS } else { 3 };
         let registrars = Accounts { registrars: self.registrars.unwrap_or(usual) };
         let accounts = create_registrars::ensure(&registrars, &dev.data_dir)?;
@@ -115,11 +117,13 @@ impl Settings {
         } else {
             seed(&dev.endpoints, seeds, accounts.clone()).await?;
         }
+
         let term = dev.endpoints.term().await?;
         let mut tables = match self.what {
             Comparison::EppCreate => creates_against_etcd::compare(&self, &dev, accounts).await?,
             _ => queries_against_reference::compare(&self, &dev, accounts).await?,
         };
+
         let elections = dev.endpoints.term().await? - term;
         let memory = dev.processes().peak_memory() >> 20;
         let note =

@@ -54,6 +54,7 @@ pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
         Rdap::plain(PublicTarget::new(vec![at], &s.population, tld)),
         Processes::default(),
     );
+
     let mut tables = Vec::new();
     for plan in s.plans() {
         let asking = LoadPlan { rate: plan.rate.or(Some(RATE)), threads: Some(1), ..plan.clone() };
@@ -69,6 +70,7 @@ pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
                 busy.push(asked?);
                 searched.push(found?);
             }
+
             let rows = vec![
                 ReportRow::median("look-ups, idle", &idle),
                 ReportRow::median("look-ups, during searches", &busy),
@@ -82,5 +84,6 @@ pub async fn compare(s: &Settings, dev: &DevCluster) -> Tables {
             tables.push(table);
         }
     }
+
     Ok(tables)
 }

@@ -180,8 +180,10 @@ async fn connected<T: Target>(
             }
         }
     }
+
     opened.send(Ok(())).await.ok()?;
     let (window, pace) = begin.wait_for(Option::is_some).await.ok()?.clone()?;
+
     let record = Rc::new(RefCell::new(Recorder::new(window)));
     let workers: Vec<_> = lines
         .into_iter()
@@ -192,6 +194,7 @@ async fn connected<T: Target>(
             (tokio::task::spawn_local(worker.run(window, pace.clone(), record.clone())), busy)
         })
         .collect();
+
     let timeout = window.end + GRACE;
     for (worker, busy) in workers {
         let ended = timeout_at(timeout.into(), worker).await;
@@ -199,6 +202,7 @@ async fn connected<T: Target>(
             record.borrow_mut().unanswered(started, timeout);
         }
     }
+
     Some(record.replace(Recorder::new(window)))
 }
 

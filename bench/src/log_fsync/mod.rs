@@ -90,6 +90,7 @@ pub fn run(s: &Settings) -> Result<(), Box<dyn Error>> {
         puts: Vec::new(),
         reopen_after_kill: Vec::new(),
     };
+
     alone(&dir, &batch, &mut report)?;
     for (name, sync_every) in SYNCS {
         eprintln!("{name}: loading {} rows", s.base_rows);
@@ -100,6 +101,7 @@ pub fn run(s: &Settings) -> Result<(), Box<dyn Error>> {
     for kind in log_store_adapters::KINDS {
         report.reopen_after_kill.push(reopen(&dir, kind, s.reopen_mb, &batch)?);
     }
+
     if s.json {
         println!("{}", serde_json::to_string_pretty(&report)?);
     } else {
@@ -135,6 +137,7 @@ fn during_flushes(
         let path = dir.path().join(format!("{}-{kind}", name.replace(' ', "-")));
         logs.push((kind, log_store_adapters::open(kind, &path)?, Samples::default()));
     }
+
     let mut drains = Duration::ZERO;
     for round in 0..s.rounds {
         for (kind, log, samples) in &mut logs {
@@ -149,6 +152,7 @@ fn during_flushes(
             })?;
         }
     }
+
     let count = f64::from(s.rounds.max(1)) * logs.len() as f64;
     report.drain_s.push((name, drains.as_secs_f64() / count));
     for (kind, _, samples) in logs {

@@ -150,12 +150,14 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
         index: 0,
         steps: Vec::new(),
     };
+
     bootstrap(&mut registry)?;
     for (handle, name) in handles() {
         accredit(&mut registry, &handle, name)?;
     }
     history(&mut registry, names)?;
     finish(&mut registry)?;
+
     let standalone = registry::Standalone::new(
         registry.store.clone(),
         Arc::new(move || Timestamp(clock.load(Ordering::Relaxed))),
@@ -179,6 +181,7 @@ fn bootstrap(registry: &mut Registry) -> Done {
         still_clock: false,
     };
     registry.execute_or_fail(&operator(), Command::RepositoryCreate(repository))?;
+
     for (name, prices) in [("fjord", "12.00"), ("kelp", "7.50"), ("quay", "1200000.00")] {
         let data = if name == "quay" { "maximum" } else { "minimum" };
         let file = format!(
@@ -189,6 +192,7 @@ fn bootstrap(registry: &mut Registry) -> Done {
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
         registry.execute_or_fail(&operator(), Command::TldCreate(Box::new(create)))?;
     }
+
     let seller = Seller {
         name: "Fjord Registry Foundation".into(),
         address: address("Bergen"),
@@ -204,6 +208,7 @@ fn bootstrap(registry: &mut Registry) -> Done {
         currency: None,
     };
     registry.execute_or_fail(&operator(), Command::SellerSet(Box::new(SellerSet { seller })))?;
+
     for (label, kind) in [
         ("nic", ReservationType::Reserved),
         ("government", ReservationType::Reserved),
@@ -247,12 +252,14 @@ fn accredit(registry: &mut Registry, handle: &str, name: String) -> Done {
     if handle == "new" {
         return Ok(());
     }
+
     let registrar = handle.to_owned();
     let limit = Some(Money::MAX / 2);
     registry.execute_or_fail(
         &operator(),
         Command::AccountSet(AccountSet { registrar: registrar.clone(), currency: euro(), limit, warn: None }),
     )?;
+
     let money = Money { units: 1_234_567_890, currency: euro() };
     registry.execute_or_fail(
         &operator(),
@@ -300,12 +307,14 @@ fn history(registry: &mut Registry, names: u32) -> Done {
         let weight = if day == 70 { 25 } else { weight };
         let rest = i64::from(names - imported);
         let today = if day == 0 { i64::from(imported) } else { rest * weight / (4 * DAYS) };
+
         for _ in 0..today {
             let word = WORDS[number as usize % WORDS.len()];
             let zone = ["fjord", "fjord", "kelp"][number as usize % 3];
             registry.enqueue(&operator(), create(format!("{word}-{number}.{zone}"), &sponsor(number)))?;
             number += 1;
         }
+
         for n in 0..today.min(20) * i64::from(day > 0) {
             let name = format!("{}-{}.fjord", WORDS[(n * 48) as usize % 16], n * 48 + day * 960);
             let command = match n % 4 {
@@ -318,6 +327,7 @@ fn history(registry: &mut Registry, names: u32) -> Done {
             registry.enqueue(&operator(), command)?;
         }
         commands(registry, day, weight)?;
+
         registry.clock.fetch_add(DAY_MS, Ordering::Relaxed);
         registry.enqueue(&Actor::System, Command::Heartbeat)?;
         if Month::of(registry.now()) != Month::of(Timestamp(registry.now().0 - DAY_MS)) {
@@ -360,17 +370,20 @@ fn finish(registry: &mut Registry) -> Done {
     );
     registry.execute_or_fail(&operator(), create(longest, "nordic"))?;
     registry.execute_or_fail(&operator(), create("only-one.fjord".into(), "single"))?;
+
     for n in 0..2000 {
         let sponsor = Some(sponsor(n));
         let host = HostCreate { name: format!("ns{n}.elsewhere.example"), addresses: Vec::new(), sponsor };
         registry.enqueue(&operator(), Command::HostCreate(Box::new(host)))?;
     }
     registry.execute_batch()?;
+
     let repository = repository_settings::load(&registry.store.view()).map_err(|stop| format!("{stop:?}"))?;
     for n in 0..5000 {
         let command = sample_contact(&registry.keys, &repository, n)?;
         registry.enqueue(&operator(), command)?;
     }
+
     for n in 0..8 {
         let name = format!("{}-{}.fjord", WORDS[(n * 48) as usize % 16], n * 48 + 96_000);
         let transfer = DomainTransfer {
@@ -381,6 +394,7 @@ fn finish(registry: &mut Registry) -> Done {
         };
         registry.enqueue(&operator(), Command::DomainTransfer(transfer))?;
     }
+
     let moments = [("the fault begins", 1012), ("the others notice it", 1480), ("another node leads", 1630)];
     let drill = Drill {
         kind: "kill-leader".into(),
@@ -394,6 +408,7 @@ fn finish(registry: &mut Registry) -> Done {
     };
     let began = Timestamp(registry.now().0 - DAY_MS);
     registry.execute_or_fail(&operator(), Command::DrillRecord(Box::new(DrillRecord { began, drill })))?;
+
     for (name, role, registrar) in [
         (STAFF, Role::Administrator, None),
         ("bob", Role::Administrator, None),
@@ -412,11 +427,13 @@ fn finish(registry: &mut Registry) -> Done {
         };
         registry.execute_or_fail(&operator(), Command::UserAdd(Box::new(add)))?;
     }
+
     for name in [STAFF, OWNER] {
         let found = auth::user_by_name(&registry.store.view(), name)?.ok_or("a person")?;
         let begin = SessionBegin { user: name.into(), token: auth::token(&secret(name)), code: 1 };
         registry.execute_or_fail(&found.actor(""), Command::SessionBegin(begin))?;
     }
+
     while let Some(count) = daily_usage_counts::count(&registry.store.view())? {
         registry.execute_or_fail(&operator(), Command::UsageCount(Box::new(count)))?;
     }
@@ -435,6 +452,7 @@ fn sample_contact(keys: &Keys, repository: &Repository, number: u32) -> Result<C
         postal_code: Some("5003".into()),
         country: "NO".into(),
     };
+
     let email = format!("holder-{number}@mail.example");
     let data = ContactData {
         postal: vec![postal],
@@ -445,6 +463,7 @@ fn sample_contact(keys: &Keys, repository: &Repository, number: u32) -> Result<C
         kind: RegistrantKind::default(),
         identity: None,
     };
+
     let data = PreparedContact::new(keys, repository, &handle, [3; 12], &data)?;
     let mut create = ContactCreate::new(handle, data, unset());
     create.sponsor = Some(sponsor(number));

@@ -51,6 +51,7 @@ pub fn times(
     let work = work.clone();
     let client = wan.client(region, move || async move {
         let mut session = registrar(at, &work)?.connect(0).await?;
+
         let mut responses = Responses::default();
         let mut times = Samples::default();
         for _ in 0..count {
@@ -64,6 +65,7 @@ pub fn times(
         }
         Ok(times.percentiles())
     });
+
     client.result()
 }
 
@@ -99,6 +101,7 @@ pub fn measure_edge_lag(
         }
         Ok(())
     });
+
     let reader = wan.client(to, move || async move {
         let mut edge = Das::open(das).await?;
         let mut times = Samples::default();
@@ -110,6 +113,7 @@ pub fn measure_edge_lag(
         }
         Ok(times.percentiles())
     });
+
     writer.result()?;
     reader.result()
 }

@@ -60,6 +60,7 @@ impl Cluster {
         if !made.status.success() {
             return Err(String::from_utf8_lossy(&made.stderr).into());
         }
+
         let node = child_process::sibling_binary("namingo-node")?;
         let mut cluster =
             Cluster { placements, nodes: Vec::new(), data_dir: dir.path().join("data"), _dir: dir };
@@ -70,6 +71,7 @@ impl Cluster {
             cluster.nodes.push(ChildProcess::start(&mut command, &log)?);
         }
         cluster.wait_ready(wan)?;
+
         admin(&cluster.data_dir, &["tld", "create", super::TLD, "--minimum-data"], "")?;
         // the sessions of this program also log in to contacts and hosts
         admin(&cluster.data_dir, &["tld", "create", "test"], "")?;

@@ -104,12 +104,14 @@ impl Settings {
         let wan = SimulatedWan::open(REGIONS.len(), apart)?;
         let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS, &self.profile)?;
         cluster.transfer_leader(0)?;
+
         let mut report = Report {
             voters_ms: self.voters_ms,
             commands: self.commands(&wan, &cluster)?,
             behind: Vec::new(),
             lost: Vec::new(),
         };
+
         for edge in EDGES {
             let behind = clients::measure_edge_lag(
                 &wan,
@@ -121,6 +123,7 @@ impl Settings {
             )?;
             report.behind.push((REGIONS[PLACEMENTS[edge].region], behind));
         }
+
         for (region, what) in
             [(0, "the leader's region"), (2, "another voter's region"), (C, "C, with an edge")]
         {
@@ -130,6 +133,7 @@ impl Settings {
             }
             report.lost.push(lost);
         }
+
         drop(cluster);
         report.print(self.json)
     }
@@ -186,6 +190,7 @@ impl Report {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());
         }
+
         println!("Voters in A1, A2 and A3, {} ms apart; B is 90 ms away, C 150 ms", self.voters_ms);
         for FromRegion { from, node, create, check } in &self.commands {
             println!(
@@ -193,10 +198,12 @@ impl Report {
                 create.p50_ms, create.p99_ms, check.p50_ms, check.p99_ms
             );
         }
+
         println!("From a create's answer beside the leader until an edge knows the name");
         for (region, behind) in &self.behind {
             println!("  in {region:<2} p50 {:.0} ms, p99 {:.0} ms", behind.p50_ms, behind.p99_ms);
         }
+
         println!("A region is lost");
         for lost in &self.lost {
             println!(

@@ -62,6 +62,7 @@ impl SimulatedWan {
             ip(&["-n", &namespace, "link", "set", "lo", "up"])?;
             devices.push(Arc::new(device));
         }
+
         for from in 0..count {
             let links = (0..count).map(|to| {
                 let lost = [from, to].map(|region| wan.regions[region].lost.clone());
@@ -71,6 +72,7 @@ impl SimulatedWan {
             let links = links.collect::<Vec<_>>();
             thread::spawn(move || route_packets(&device, &links));
         }
+
         Ok(wan)
     }
 
