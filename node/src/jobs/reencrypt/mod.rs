@@ -173,7 +173,7 @@ async fn scan_blocking(
     let batch = tokio::task::spawn_blocking(move || {
         let view = store.view();
         let repository = repository_settings::load(&view).map_err(|_| JobError::NoRepository)?.name;
-        scan(&view, (&keys, &repository), &goal, cursor).map_err(JobError::Storage)
+        scan(&view, &keys, &repository, &goal, cursor).map_err(JobError::Storage)
     });
     batch.await?
 }

@@ -160,7 +160,8 @@ impl Batch {
 /// Searches for objects to change, starting at `cursor`. Stops after [`BATCH`] objects or [`SCAN_ROWS_MAX`] rows.
 pub(super) fn scan(
     view: &View,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     cursor: ScanCursor,
 ) -> Result<Batch, StorageError> {
@@ -189,13 +190,13 @@ pub(super) fn scan(
             batch.next = Some(ScanCursor::FormerContacts { after: None });
         }
         ScanCursor::FormerContacts { after } => {
-            scan_former_contacts(view, (keys, repository), goal, after, &mut batch)?;
+            scan_former_contacts(view, keys, repository, goal, after, &mut batch)?;
         }
-        ScanCursor::Registrars => scan_passwords(view, (keys, repository), goal, &mut batch)?,
-        ScanCursor::Users => scan_users(view, (keys, repository), goal, &mut batch)?,
-        ScanCursor::Reports { after } => scan_reports(view, (keys, repository), goal, after, &mut batch)?,
-        ScanCursor::Values { after } => scan_values(view, (keys, repository), goal, after, &mut batch)?,
-        ScanCursor::Requests { after } => scan_requests(view, (keys, repository), goal, after, &mut batch)?,
+        ScanCursor::Registrars => scan_passwords(view, keys, repository, goal, &mut batch)?,
+        ScanCursor::Users => scan_users(view, keys, repository, goal, &mut batch)?,
+        ScanCursor::Reports { after } => scan_reports(view, keys, repository, goal, after, &mut batch)?,
+        ScanCursor::Values { after } => scan_values(view, keys, repository, goal, after, &mut batch)?,
+        ScanCursor::Requests { after } => scan_requests(view, keys, repository, goal, after, &mut batch)?,
         ScanCursor::Domains { after } => scan_domains(view, goal, after, &mut batch)?,
     }
 
@@ -205,7 +206,8 @@ pub(super) fn scan(
 /// Comes after the contacts, because an update moves data from there to here.
 fn scan_former_contacts(
     view: &View,
-    keys: (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     after: Option<VersionKey>,
     batch: &mut Batch,
@@ -214,7 +216,7 @@ fn scan_former_contacts(
     for (scanned, item) in view.range(&FORMER_CONTACT, (start, Bound::Unbounded)).enumerate() {
         let (key, version) = item?;
         if version.sealed.epoch != goal.current {
-            match version.reseal(keys, random()) {
+            match version.reseal((keys, repository), random()) {
                 Ok(sealed) => batch.former_contacts.push((key, sealed)),
                 Err(error) => batch.record_failure(&format!("a former version of {}", version.handle), error),
             }
@@ -231,7 +233,8 @@ fn scan_former_contacts(
 /// There are few registrars, so whatever does not fit into the batch waits for the next pass.
 fn scan_passwords(
     view: &View,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     batch: &mut Batch,
 ) -> Result<(), StorageError> {
@@ -255,7 +258,8 @@ fn scan_passwords(
 /// As with registrars.
 fn scan_users(
     view: &View,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     batch: &mut Batch,
 ) -> Result<(), StorageError> {
@@ -298,7 +302,8 @@ fn scan_users(
 
 fn scan_reports(
     view: &View,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     after: Option<DomainName>,
     batch: &mut Batch,
@@ -323,7 +328,8 @@ fn scan_reports(
 
 fn scan_values(
     view: &View,
-    keys: (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     after: Option<SealedKey>,
     batch: &mut Batch,
@@ -332,8 +338,8 @@ fn scan_values(
     for (scanned, item) in view.range(&SEALED_VALUE, (start, Bound::Unbounded)).enumerate() {
         let (key, old) = item?;
         if old.epoch != goal.current {
-            let plain = sealed_values::open(keys, &key, &old).map(zeroize::Zeroizing::new);
-            match plain.and_then(|plain| sealed_values::seal(keys, &key, random(), &plain)) {
+            let plain = sealed_values::open((keys, repository), &key, &old).map(zeroize::Zeroizing::new);
+            match plain.and_then(|plain| sealed_values::seal((keys, repository), &key, random(), &plain)) {
                 Ok(sealed) => batch.values.push(ResealedValue { key: key.clone(), old, sealed }),
                 Err(error) => batch.record_failure(&format!("{} {}", key.0, key.1), error),
             }
@@ -352,7 +358,8 @@ fn scan_values(
 /// There are few accounts, so all of them come with the first batch.
 fn scan_requests(
     view: &View,
-    (keys, repository): (&Keys, &str),
+    keys: &Keys,
+    repository: &str,
     goal: &ReencryptGoal,
     after: Option<DisclosureId>,
     batch: &mut Batch,

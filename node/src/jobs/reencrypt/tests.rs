@@ -141,7 +141,7 @@ impl Fixture {
         let mut stats = PassStats::default();
         let mut cursor = Some(ScanCursor::Contacts { after: None });
         while let Some(at) = cursor {
-            let batch = scan(&self.view(), (&self.keys, "main"), goal, at).unwrap();
+            let batch = scan(&self.view(), &self.keys, "main", goal, at).unwrap();
             assert!(batch.object_count() <= BATCH + 1);
             stats.changed += batch.object_count();
             stats.failures += batch.failures;
@@ -244,7 +244,6 @@ fn counts_and_skips_undecryptable_records() {
     fixture.activate(2);
     let without = Keys::new(&BTreeMap::from([(2, [2; SECRET_LEN])]));
     let goal = ReencryptGoal::from_view(&fixture.view()).unwrap().unwrap();
-    let batch =
-        scan(&fixture.view(), (&without, "main"), &goal, ScanCursor::Contacts { after: None }).unwrap();
+    let batch = scan(&fixture.view(), &without, "main", &goal, ScanCursor::Contacts { after: None }).unwrap();
     assert_eq!((batch.object_count(), batch.failures), (0, 1));
 }
