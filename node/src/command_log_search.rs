@@ -18,9 +18,9 @@ const RESPONSE_BYTES_MAX: usize = 60 << 10;
 
 #[derive(Debug, thiserror::Error)]
 pub enum SearchError {
-    #[error("this node keeps no commands")]
+    #[error("this node has no command log")]
     NoLog,
-    #[error("no question about commands")]
+    #[error("the command log request is malformed")]
     MalformedQuery,
     #[error(transparent)]
     Io(#[from] std::io::Error),

@@ -78,6 +78,10 @@ pub async fn step_down(cluster: &RaftNode) {
     let handed = timeout(HANDOVER_TIMEOUT, cluster.transfer_leader(successor)).await;
     let handed = handed.map(|handed| handed.map_err(|e| e.to_string()));
     if let Err(reason) = handed.unwrap_or_else(|_| Err("it did not take over within a second".into())) {
-        tracing::info!(to = successor, reason, "leadership is not handed over; those that go on will elect");
+        tracing::info!(
+            to = successor,
+            reason,
+            "leadership is not handed over; the remaining voters will elect a leader"
+        );
     }
 }

@@ -8,7 +8,7 @@ use std::{fs, io, path::Path};
 pub fn record(dir: &Path, reason: &str) -> FatalError {
     let path = dir.join(FILE);
     if let Err(error) = write_durably(dir, &path, &format!("{reason}\n")) {
-        tracing::error!(path = %path.display(), %error, "the withdrawal could not be noted");
+        tracing::error!(path = %path.display(), %error, "the withdrawal could not be recorded");
     }
     FatalError::with_context("this node is withdrawn: its state is not the cluster's", reason)
 }

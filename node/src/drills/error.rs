@@ -13,9 +13,9 @@ pub enum DrillError {
     InProgress,
     #[error("a cluster with fewer than three voters survives no fault, so there is nothing to try")]
     TooFewVoters,
-    #[error("node {0} is not ready; see to it first")]
+    #[error("node {0} is not ready; fix that first")]
     NotReady(u64),
-    #[error("node {node} does not answer, see to it first: {cause}")]
+    #[error("node {node} does not answer, fix that first: {cause}")]
     Unreachable { node: u64, cause: Box<DrillError> },
     #[error("no other voter could lead now")]
     NoSuccessor,
@@ -27,11 +27,11 @@ pub enum DrillError {
     Io { path: PathBuf, cause: io::Error },
     #[error("{milestone}: not within {} s", .timeout.as_secs())]
     MilestoneMissed { milestone: String, timeout: Duration },
-    #[error("node {node} is not well after {} s; look at its log", .timeout.as_secs())]
+    #[error("node {node} is not healthy after {} s; look at its log", .timeout.as_secs())]
     NotRecovered { node: u64, timeout: Duration },
-    #[error("the order can't be read")]
+    #[error("the drill request is malformed")]
     MalformedRequest,
-    #[error("an answer that can't be read")]
+    #[error("the response is malformed")]
     MalformedResponse,
     #[error(transparent)]
     Request(#[from] raft::AppRequestError),

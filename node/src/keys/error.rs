@@ -18,9 +18,9 @@ pub enum KeyRingError {
     MalformedRequest,
     #[error("not a secret")]
     MalformedSecret,
-    #[error("an answer that can't be read")]
+    #[error("the response is malformed")]
     MalformedResponse,
-    #[error("an answer that does not fit: {0}")]
+    #[error("unexpected response: {0}")]
     UnexpectedResponse(String),
     #[error("node {node}: {cause}")]
     Offer { node: u64, cause: Box<KeyRingError> },

@@ -13,9 +13,9 @@ const FORMAT_LINE: &[u8] = b"namingo log 1\n";
 /// What is wrong with a damaged file.
 #[derive(Debug, thiserror::Error)]
 enum DecodeError {
-    #[error("it was cut")]
+    #[error("it is truncated")]
     Truncated,
-    #[error("it was cut, or its content was changed")]
+    #[error("it is truncated, or its content was changed")]
     ChecksumMismatch,
     #[error("it is of another format")]
     UnknownFormat,
