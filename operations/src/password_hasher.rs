@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 const CONCURRENCY: usize = 2;
 
 /// [`password_hash::seal`], or the same function for a user.
-type Seal = fn(&Keys, &str, &str, ([u8; SALT_LEN], [u8; NONCE_BYTES]), &str) -> Result<Sealed, SealError>;
+type Seal = fn(&Keys, &str, &str, [u8; SALT_LEN], [u8; NONCE_BYTES], &str) -> Result<Sealed, SealError>;
 
 pub(crate) struct PasswordHasher {
     keys: Arc<Keys>,
@@ -48,8 +48,9 @@ impl PasswordHasher {
         let _permit = self.permits.acquire().await.map_err(|_| internal_error())?;
         let keys = self.keys.clone();
         let repository = self.repository.clone();
-        let fresh = (random()?, random::<NONCE_BYTES>()?);
-        tokio::task::spawn_blocking(move || seal(&keys, &repository, &owner, fresh, password.expose()))
+        let salt = random()?;
+        let nonce = random()?;
+        tokio::task::spawn_blocking(move || seal(&keys, &repository, &owner, salt, nonce, password.expose()))
             .await
             .map_err(|_| internal_error())?
             .map_err(|_| no_keys())

@@ -232,8 +232,7 @@ fn address(city: &str) -> PostalAddress {
 }
 
 fn accredit(registry: &mut Registry, handle: &str, name: String) -> Done {
-    let sealed =
-        password_hash::seal(&registry.keys, REPOSITORY, handle, ([1; 16], [2; 12]), "bench-secret-1")?;
+    let sealed = password_hash::seal(&registry.keys, REPOSITORY, handle, [1; 16], [2; 12], "bench-secret-1")?;
     let profile = RegistrarProfile {
         name,
         address: Some(address("Bergen")),

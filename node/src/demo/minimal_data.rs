@@ -135,9 +135,9 @@ pub fn registrar(
     name: String,
     iana_id: Option<u32>,
 ) -> Result<Command, JobError> {
-    let fresh = (random(), random());
     let secret = format!("{handle}-secret");
-    let password = password_hash::seal(seeder.keys(), &seeder.repository.name, handle, fresh, &secret)?;
+    let password =
+        password_hash::seal(seeder.keys(), &seeder.repository.name, handle, random(), random(), &secret)?;
 
     let profile = RegistrarProfile {
         name,
@@ -179,7 +179,7 @@ pub fn user(
     let keys = seeder.keys();
     let repository = &seeder.repository.name;
     let password =
-        auth::seal_password(keys, repository, name, (random(), random()), &format!("{name}-secret"))?;
+        auth::seal_password(keys, repository, name, random(), random(), &format!("{name}-secret"))?;
     let totp_secret = auth::seal_totp_secret(keys, repository, name, random(), &TotpSecret::new(*totp))?;
     Ok(Command::UserAdd(Box::new(UserAdd {
         name: name.into(),

@@ -96,7 +96,7 @@ impl Jobs {
             for ((node, info), pages) in members.iter().zip(pages) {
                 let is_edge = info.role == RaftRole::Edge;
                 for (boot, totals) in pages {
-                    let ignored = count.collect((&view, now), (*node, boot, is_edge), &totals)?;
+                    let ignored = count.collect(&view, now, *node, boot, is_edge, &totals)?;
                     if ignored > 0 {
                         tracing::warn!(
                             node,

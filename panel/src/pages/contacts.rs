@@ -437,7 +437,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let repository = repository_settings::load(&ctx.view)?;
     let random = || ctx.panel.random_bytes();
     let new =
-        UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, (&old, data), true, random);
+        UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, &old, data, true, random);
     let update = ReplaceContactData { handle: contact.handle.clone(), data: new.map_err(seal_error)? };
     let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
     let to = path(&contact.handle);

@@ -98,7 +98,7 @@ async fn execute(
 
     let fields: Claims = body.fields.iter().copied().collect();
     let needed = match DomainName::parse(&body.name) {
-        Ok(name) => disclosure::automatic_disclosure(&view, &name, (account.kind, &body.ground, fields))?,
+        Ok(name) => disclosure::automatic_disclosure(&view, &name, account.kind, &body.ground, fields)?,
         Err(_) => None,
     };
     drop(view);

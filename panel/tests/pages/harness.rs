@@ -295,7 +295,7 @@ impl Harness {
     fn add_registrar(&self, handle: &str) {
         let operator = Actor::operator("test");
         let sealed =
-            password_hash::seal(&self.keys, REPOSITORY, handle, ([1; 16], [2; 12]), "alpha-secret").unwrap();
+            password_hash::seal(&self.keys, REPOSITORY, handle, [1; 16], [2; 12], "alpha-secret").unwrap();
         let profile = RegistrarProfile {
             name: format!("Names of {handle}"),
             address: Some(address(&format!("Seat of {handle}"))),

@@ -18,7 +18,7 @@ fn wall_clock() -> Timestamp {
 
 fn with_password(harness: &Harness, name: &str) {
     let keys = Keys::new(&BTreeMap::from([(1, [7; SECRET_LEN])]));
-    let password = auth::seal_password(&keys, REPOSITORY, name, ([1; 16], [2; 12]), PASSWORD).unwrap();
+    let password = auth::seal_password(&keys, REPOSITORY, name, [1; 16], [2; 12], PASSWORD).unwrap();
     let codes = auth::seal_totp_secret(&keys, REPOSITORY, name, [3; 12], &TotpSecret::new([9; 20])).unwrap();
     let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: Some(codes) };
     harness.run_ok(&Actor::operator("test"), Command::UserSecrets(Box::new(secrets)));

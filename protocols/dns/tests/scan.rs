@@ -44,7 +44,7 @@ fn registry(svtrids: &SvTridGenerator) -> Standalone {
     let registrar = RegistrarCreate {
         handle: "alpha".into(),
         profile: RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() },
-        password: password_hash::seal(&keys, "main", "alpha", ([1; 16], [1; 12]), "alpha-secret").unwrap(),
+        password: password_hash::seal(&keys, "main", "alpha", [1; 16], [1; 12], "alpha-secret").unwrap(),
         certificate: None,
         allow_from: Vec::new(),
         sessions_max: 1,

@@ -48,7 +48,7 @@ pub(crate) async fn execute(
 ) -> Result<ResponseBody, CommandError> {
     if let Some(counters) = ctx.counters {
         let counter = crate::query_counts::check_counter(mapping.command);
-        counters.count((ctx.view, ctx.now()), counter, ctx.client.id, names.iter().map(String::as_str));
+        counters.count(ctx.view, ctx.now(), counter, ctx.client.id, names.iter().map(String::as_str));
     }
     let max = ctx.service.limits.checks_max;
     if names.len() > max {

@@ -128,11 +128,14 @@ impl PasswordPool {
         permit: QueuePermit,
         keys: Arc<Keys>,
         owner: PasswordOwner,
-        random: ([u8; SALT_LEN], [u8; NONCE_BYTES]),
+        salt: [u8; SALT_LEN],
+        nonce: [u8; NONCE_BYTES],
         cleartext: SecretText,
     ) -> Result<Sealed, PasswordPoolError> {
-        self.run(permit, move || seal(&keys, &owner.repository, &owner.handle, random, cleartext.reveal()))
-            .await
+        self.run(permit, move || {
+            seal(&keys, &owner.repository, &owner.handle, salt, nonce, cleartext.reveal())
+        })
+        .await
     }
 
     async fn run<T: Send + 'static>(
@@ -177,9 +180,10 @@ mod tests {
     async fn checks_passwords_and_rejects_unknown_registrars() {
         let pool = PasswordPool::new(1);
         let permit = async || pool.acquire(SOURCE).await.unwrap();
-        let random = ([1; SALT_LEN], [2; NONCE_BYTES]);
+        let salt = [1; SALT_LEN];
+        let nonce = [2; NONCE_BYTES];
         let sealed =
-            pool.seal(permit().await, keys(), owner(), random, secret("alpha-secret")).await.unwrap();
+            pool.seal(permit().await, keys(), owner(), salt, nonce, secret("alpha-secret")).await.unwrap();
         let check = async |cleartext, of| {
             pool.check(permit().await, keys(), owner(), of, secret(cleartext)).await.unwrap()
         };

@@ -198,7 +198,7 @@ fn prepare(
         return Err(RequestError::Parameter("why has at most 4,000 characters.").into());
     }
 
-    let Some(automatic) = disclosure::automatic_disclosure(db, name, (account.kind, ground, fields))? else {
+    let Some(automatic) = disclosure::automatic_disclosure(db, name, account.kind, ground, fields)? else {
         return Ok(None);
     };
 

@@ -153,7 +153,7 @@ pub(crate) async fn respond<B: Backend>(
     // The thread keeps the turn, so a client that leaves can't start more work.
     let page = spawn_blocking(move || -> Result<RdapResponse, RdapError> {
         let started = Instant::now();
-        let mut page = view::search(&view, &service.cache, (&query, &from), has_token)?;
+        let mut page = view::search(&view, &service.cache, &query, &from, has_token)?;
         let routes = partitions.routes();
         page.results.retain(|result| match result {
             SearchResult::Domain(domain) => {

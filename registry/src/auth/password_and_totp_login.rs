@@ -86,10 +86,11 @@ pub fn seal_password(
     keys: &Keys,
     repository: &str,
     user: &str,
-    random: ([u8; SALT_LEN], [u8; NONCE_BYTES]),
+    salt: [u8; SALT_LEN],
+    nonce: [u8; NONCE_BYTES],
     password: &str,
 ) -> Result<Sealed, SealError> {
-    password_hash::seal(keys, repository, &password_owner(user), random, password)
+    password_hash::seal(keys, repository, &password_owner(user), salt, nonce, password)
 }
 
 fn totp_context<'a>(repository: &'a str, user: &'a str) -> SealContext<'a> {

@@ -84,7 +84,8 @@ impl UpdatedContactData {
         keys: &Keys,
         repository: &Repository,
         contact: &Contact,
-        (old, mut new): (&ContactData, ContactData),
+        old: &ContactData,
+        mut new: ContactData,
         names_email: bool,
         mut random: impl FnMut() -> [u8; NONCE_BYTES],
     ) -> Result<UpdatedContactData, SealError> {

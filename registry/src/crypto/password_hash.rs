@@ -75,7 +75,8 @@ pub fn seal(
     keys: &Keys,
     repository: &str,
     handle: &str,
-    (salt, nonce): ([u8; SALT_LEN], [u8; NONCE_BYTES]),
+    salt: [u8; SALT_LEN],
+    nonce: [u8; NONCE_BYTES],
     password: &str,
 ) -> Result<Sealed, SealError> {
     seal_hash(keys, repository, handle, nonce, &hash(salt, password))
@@ -148,7 +149,7 @@ mod tests {
     #[test]
     fn verifies_the_right_password_of_the_right_registrar() {
         let keys = Keys::new(&BTreeMap::from([(1, [3; 64])]));
-        let sealed = seal(&keys, "main", "alpha", ([1; SALT_LEN], [2; NONCE_BYTES]), "alpha-secret").unwrap();
+        let sealed = seal(&keys, "main", "alpha", [1; SALT_LEN], [2; NONCE_BYTES], "alpha-secret").unwrap();
         assert!(verify(&keys, "main", "alpha", &sealed, "alpha-secret").unwrap());
         assert!(!verify(&keys, "main", "alpha", &sealed, "alpha-secreT").unwrap());
         assert!(verify(&keys, "main", "beta", &sealed, "alpha-secret").is_err());
@@ -158,8 +159,7 @@ mod tests {
     fn equivalent_unicode_forms_are_the_same_password() {
         let keys = Keys::new(&BTreeMap::from([(1, [3; 64])]));
         let sealed =
-            seal(&keys, "main", "alpha", ([1; SALT_LEN], [2; NONCE_BYTES]), "sm\u{f6}rg\u{e5}s bord")
-                .unwrap();
+            seal(&keys, "main", "alpha", [1; SALT_LEN], [2; NONCE_BYTES], "sm\u{f6}rg\u{e5}s bord").unwrap();
         let decomposed = "smo\u{308}rga\u{30a}s\u{a0}bord";
         assert!(verify(&keys, "main", "alpha", &sealed, decomposed).unwrap());
         assert!(!verify(&keys, "main", "alpha", &sealed, "smorgas bord").unwrap());

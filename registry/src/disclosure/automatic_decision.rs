@@ -39,7 +39,9 @@ pub enum Triage {
 pub fn evaluate(
     policy: &Policy,
     registrant_contact: Option<&Contact>,
-    (who, ground, fields): (RequesterKind, &str, Claims),
+    who: RequesterKind,
+    ground: &str,
+    fields: Claims,
 ) -> Triage {
     let Some(registrant_contact) = registrant_contact.filter(|_| !policy.disclosure.is_empty()) else {
         return Triage::NotHeld;
@@ -79,11 +81,13 @@ pub fn find_registrant(view: &View, name: &DomainName) -> Result<Option<Registra
 pub fn automatic_disclosure(
     view: &View,
     name: &DomainName,
-    asked: (RequesterKind, &str, Claims),
+    who: RequesterKind,
+    ground: &str,
+    fields: Claims,
 ) -> Result<Option<(RegistrantContact, Claims)>, StorageError> {
     let NameLocation::Registrable { tld, .. } = tld::locate(view, name)? else { return Ok(None) };
     let Some(registrant_contact) = find_registrant(view, name)? else { return Ok(None) };
-    match evaluate(&tld.policy, Some(&registrant_contact.1), asked) {
+    match evaluate(&tld.policy, Some(&registrant_contact.1), who, ground, fields) {
         Triage::Granted(_, fields) => Ok(Some((registrant_contact, fields))),
         _ => Ok(None),
     }
@@ -116,27 +120,28 @@ pub(super) fn receive(
     request.received = Some(ctx.at);
     let tld = tld::for_domain(ctx, &request.name)?;
     let found = load_registrant(ctx, &request.name)?;
-    let asked = (request.requester_kind, &*request.legal_basis, request.fields);
-    let state = match evaluate(&tld.policy, found.as_ref().map(|(_, contact)| contact), asked) {
-        Triage::NotHeld => DisclosureState::NotHeld,
-        Triage::Public => DisclosureState::Public,
-        Triage::Refused => DisclosureState::Refused,
-        Triage::Granted(terms, fields) => {
-            request.terms = Some(terms);
-            return grant(ctx, number, request, fields, copy, Vec::new());
-        }
-        Triage::Open(terms) => {
-            if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
-                // a third of the time: a day, or 8 hours if it is urgent
-                let until = ctx.at.plus_ms(request.response_time_ms() / 3);
-                request.objection_period =
-                    Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
-                send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
+    let contact = found.as_ref().map(|(_, contact)| contact);
+    let state =
+        match evaluate(&tld.policy, contact, request.requester_kind, &request.legal_basis, request.fields) {
+            Triage::NotHeld => DisclosureState::NotHeld,
+            Triage::Public => DisclosureState::Public,
+            Triage::Refused => DisclosureState::Refused,
+            Triage::Granted(terms, fields) => {
+                request.terms = Some(terms);
+                return grant(ctx, number, request, fields, copy, Vec::new());
             }
-            request.terms = Some(terms);
-            return Ok(());
-        }
-    };
+            Triage::Open(terms) => {
+                if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
+                    // a third of the time: a day, or 8 hours if it is urgent
+                    let until = ctx.at.plus_ms(request.response_time_ms() / 3);
+                    request.objection_period =
+                        Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
+                    send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
+                }
+                request.terms = Some(terms);
+                return Ok(());
+            }
+        };
     close(ctx, number, request, state, Vec::new())
 }
 

@@ -85,7 +85,7 @@ pub trait Backend: Clone + Send + Sync + 'static {
     /// Counts an answered query or command about these domain names.
     fn count(&self, view: &View, counter: Counter, by: RegistrarId, names: &[&str]) {
         if let Some(counters) = self.counters() {
-            counters.count((view, self.now()), counter, by, names.iter().copied());
+            counters.count(view, self.now(), counter, by, names.iter().copied());
         }
     }
 
@@ -160,7 +160,8 @@ impl QueryCounters {
     /// Counts a query or command once in each TLD that it names.
     pub fn count<'n>(
         &self,
-        (db, at): (&impl Read, Timestamp),
+        db: &impl Read,
+        at: Timestamp,
         counter: Counter,
         registrar: RegistrarId,
         names: impl IntoIterator<Item = &'n str>,

@@ -185,8 +185,11 @@ impl QueryCount {
     /// have been stolen, and serves no registrars.
     pub fn collect(
         &mut self,
-        (db, now): (&impl Read, Timestamp),
-        (node, boot, is_edge): (u64, u64, bool),
+        db: &impl Read,
+        now: Timestamp,
+        node: u64,
+        boot: u64,
+        is_edge: bool,
         totals: &[RunningTotal],
     ) -> Result<usize, StorageError> {
         let tlds: Vec<_> = tld::all(db)?.into_iter().map(|(_, tld)| tld.id).chain([TldId::NONE]).collect();

@@ -77,7 +77,8 @@ pub struct SearchPage {
 pub fn search(
     db: &View,
     cache: &ViewCache,
-    (query, from): (&SearchQuery, &SearchPosition),
+    query: &SearchQuery,
+    from: &SearchPosition,
     has_token: bool,
 ) -> Result<SearchPage, RuleError> {
     let mut run = Run { db, cache, tlds: cache.tlds(db)?, has_token, cost: 0, results: Vec::new() };

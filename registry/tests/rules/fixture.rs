@@ -447,7 +447,7 @@ pub fn update_contact(fixture: &Fixture, handle: &str, data: &ContactData) -> Co
     let data = known.map(|(_, known)| {
         let old = contact::open(&keys(), "main", handle, &known.sealed).expect("there is a key");
         let draw = || [5; NONCE_BYTES];
-        let new = UpdatedContactData::new(&keys(), &repository(), &known, (&old, data.clone()), true, draw);
+        let new = UpdatedContactData::new(&keys(), &repository(), &known, &old, data.clone(), true, draw);
         new.expect("there is a key")
     });
     Command::ContactUpdate(Box::new(ContactUpdate {

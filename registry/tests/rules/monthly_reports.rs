@@ -138,9 +138,9 @@ fn a_transfer_is_lost_at_once_and_gained_after_its_grace_period() {
 }
 
 /// Returns how many totals were implausible.
-fn collect(fixture: &Fixture, process: (u64, u64, bool), totals: &[RunningTotal]) -> usize {
+fn collect(fixture: &Fixture, node: u64, boot: u64, is_edge: bool, totals: &[RunningTotal]) -> usize {
     let mut command = QueryCount::default();
-    let implausible = command.collect((&fixture.view(), fixture.now()), process, totals).unwrap();
+    let implausible = command.collect(&fixture.view(), fixture.now(), node, boot, is_edge, totals).unwrap();
     for _ in 0..2 {
         fixture.done(&Actor::System, Command::QueryCount(Box::new(command.clone())));
     }
@@ -153,21 +153,21 @@ fn queries_count_once_across_collections_and_restarts() {
     let answer = |counter, times, names: &[&str]| {
         let counters = QueryCounters::default();
         for _ in 0..times {
-            counters.count((&fixture.view(), fixture.now()), counter, RegistrarId(3), names.iter().copied());
+            counters.count(&fixture.view(), fixture.now(), counter, RegistrarId(3), names.iter().copied());
         }
         counters.totals(fixture.now())
     };
     let ten = answer(Counter::Rdap, 10, &["a.example"]);
-    collect(&fixture, (1, 1, false), &ten);
-    collect(&fixture, (1, 1, false), &ten);
-    collect(&fixture, (1, 2, false), &answer(Counter::Rdap, 5, &["a.example"]));
-    collect(&fixture, (2, 1, false), &answer(Counter::Rdap, 7, &["a.test"]));
-    collect(&fixture, (2, 1, false), &answer(Counter::DomainCheck, 2, &["a.example", "b.example", "a.test"]));
-    collect(&fixture, (2, 1, false), &answer(Counter::DomainCreate, 3, &["-.example"]));
-    collect(&fixture, (2, 1, false), &answer(Counter::HostInfo, 4, &["ns.a.test"]));
+    collect(&fixture, 1, 1, false, &ten);
+    collect(&fixture, 1, 1, false, &ten);
+    collect(&fixture, 1, 2, false, &answer(Counter::Rdap, 5, &["a.example"]));
+    collect(&fixture, 2, 1, false, &answer(Counter::Rdap, 7, &["a.test"]));
+    collect(&fixture, 2, 1, false, &answer(Counter::DomainCheck, 2, &["a.example", "b.example", "a.test"]));
+    collect(&fixture, 2, 1, false, &answer(Counter::DomainCreate, 3, &["-.example"]));
+    collect(&fixture, 2, 1, false, &answer(Counter::HostInfo, 4, &["ns.a.test"]));
     // an edge serves no registrars, and no node is this fast
-    assert_eq!(collect(&fixture, (9, 1, true), &answer(Counter::DomainCreate, 1, &["a.example"])), 1);
-    assert_eq!(collect(&fixture, (9, 1, true), &[(ten[0].0, u64::MAX)]), 1);
+    assert_eq!(collect(&fixture, 9, 1, true, &answer(Counter::DomainCreate, 1, &["a.example"])), 1);
+    assert_eq!(collect(&fixture, 9, 1, true, &[(ten[0].0, u64::MAX)]), 1);
 
     let report = activity(&fixture, "2026-01");
     let columns = ["rdap-queries", "srs-dom-check", "srs-dom-create", "srs-host-info", "whois-43-queries"];

@@ -22,7 +22,7 @@ fn found(fixture: &Fixture, query: &SearchQuery, has_token: bool) -> Vec<String>
     let mut all = Vec::new();
     let mut next = Some(SearchPosition::default());
     while let Some(from) = next {
-        let page = view::search(&fixture.view(), &ViewCache::default(), (query, &from), has_token).unwrap();
+        let page = view::search(&fixture.view(), &ViewCache::default(), query, &from, has_token).unwrap();
         assert!(page.results.len() <= PAGE_SIZE);
         all.extend(page.results.into_iter().map(|result| match result {
             SearchResult::Domain(domain) => domain.name.to_string(),

@@ -109,7 +109,7 @@ fn change(handle: &str, object: usize, view: &View) -> ContactUpdate {
             voice: if object.is_multiple_of(2) { phone } else { old.voice.clone() },
             ..old.clone()
         };
-        UpdatedContactData::new(&keys(), &repository(), &known, (&old, new), object < 6, || [6; 12]).unwrap()
+        UpdatedContactData::new(&keys(), &repository(), &known, &old, new, object < 6, || [6; 12]).unwrap()
     });
     ContactUpdate { handle: handle.into(), data, ..ContactUpdate::default() }
 }

@@ -151,7 +151,7 @@ impl ScenarioRegistry {
     /// Returns the command that creates a registrar. Its password is its name with `-secret`.
     pub fn registrar(handle: &str, certificate: Option<u8>, sessions_max: u32) -> Command {
         let secret = format!("{handle}-secret");
-        let password = password_hash::seal(&keys(), "main", handle, ([1; 16], [2; 12]), &secret);
+        let password = password_hash::seal(&keys(), "main", handle, [1; 16], [2; 12], &secret);
         let profile = RegistrarProfile { name: format!("Registrar {handle}"), ..RegistrarProfile::default() };
         Command::RegistrarCreate(Box::new(RegistrarCreate {
             handle: handle.to_owned(),

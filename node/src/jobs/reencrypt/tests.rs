@@ -64,7 +64,7 @@ impl Fixture {
         }
         fixture.activate(1);
         let password =
-            password_hash::seal(&fixture.keys, "main", "alpha", ([1; 16], random()), "alpha-secret").unwrap();
+            password_hash::seal(&fixture.keys, "main", "alpha", [1; 16], random(), "alpha-secret").unwrap();
         let profile = RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() };
         let handle = "Alpha".into();
         let certificate = None;
@@ -72,9 +72,9 @@ impl Fixture {
         let sessions_max = 100;
         let create = RegistrarCreate { handle, profile, password, certificate, allow_from, sessions_max };
         fixture.run(Command::RegistrarCreate(Box::new(create)));
-        let random = ([1; 16], random());
         let secret = TotpSecret::new([5; TOTP_SECRET_LEN]);
-        let password = auth::seal_password(&fixture.keys, "main", "ada", random, "ada-long-secret").unwrap();
+        let password =
+            auth::seal_password(&fixture.keys, "main", "ada", [1; 16], random(), "ada-long-secret").unwrap();
         let codes = auth::seal_totp_secret(&fixture.keys, "main", "ada", [6; 12], &secret).unwrap();
         fixture.run(Command::UserAdd(Box::new(UserAdd {
             name: "ada".into(),

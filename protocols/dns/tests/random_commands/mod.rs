@@ -75,7 +75,7 @@ impl Registrar {
             ..Policy::default()
         };
         let password =
-            password_hash::seal(&keys(), "main", "alpha", ([1; 16], [1; 12]), "alpha-secret").unwrap();
+            password_hash::seal(&keys(), "main", "alpha", [1; 16], [1; 12], "alpha-secret").unwrap();
         let registrar = RegistrarCreate {
             handle: "alpha".into(),
             profile: RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() },

@@ -154,7 +154,7 @@ impl Change {
         check_extensions(&new)?;
         let repository = ctx.service.cache.repository(ctx.view)?;
         let generate = || ctx.service.random_bytes();
-        Ok(Some(UpdatedContactData::new(keys, &repository, &found, (&old, new), names_email, generate)?))
+        Ok(Some(UpdatedContactData::new(keys, &repository, &found, &old, new, names_email, generate)?))
     }
 
     fn touches_data(&self) -> bool {

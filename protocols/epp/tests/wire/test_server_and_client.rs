@@ -174,7 +174,7 @@ pub fn tld(name: &str, data: DataModel, required: &[ContactRole], suffix: &str) 
 
 fn registrar(handle: &str, certificate: Option<[u8; 32]>) -> Command {
     let secret = format!("{handle}-secret");
-    let password = password_hash::seal(&keys(), "main", handle, ([1; 16], [2; 12]), &secret).unwrap();
+    let password = password_hash::seal(&keys(), "main", handle, [1; 16], [2; 12], &secret).unwrap();
     let profile = RegistrarProfile { name: format!("{handle} Names Ltd."), ..RegistrarProfile::default() };
     Command::RegistrarCreate(Box::new(RegistrarCreate {
         handle: handle.to_owned(),

@@ -70,7 +70,7 @@ pub fn submit_as(
 ) -> Command {
     let Command::DisclosureSubmit(mut new) = submit(account, domain, ground, fields) else { unreachable!() };
     new.requester = Requester::Account(account.into());
-    let needed = disclosure::automatic_disclosure(view, &name(domain), (kind, ground, fields)).unwrap();
+    let needed = disclosure::automatic_disclosure(view, &name(domain), kind, ground, fields).unwrap();
     new.copy = needed.map(|(registrant, fields)| {
         disclosure::seal_copy((&keys(), "main"), &new.code, [8; NONCE_BYTES], &registrant, fields).unwrap()
     });

@@ -273,7 +273,7 @@ impl<'s> VerificationRunner<'s> {
         let data = (!sent.is_empty()).then(|| {
             let draw = || [5; 12];
             let email = sent.has(Claim::Email);
-            UpdatedContactData::new(&keys(), &self.repository(), &known_contact, (&old, new), email, draw)
+            UpdatedContactData::new(&keys(), &self.repository(), &known_contact, &old, new, email, draw)
                 .unwrap()
         });
         let evidence_items = proofs(step, self.lifecycle.fixture.now());
