@@ -247,7 +247,8 @@ fn requester_contact(context: &Context, view: &View, open: &disclosure::Requeste
         return None;
     }
     let services = context.services();
-    let owner = disclosure::open_account((&services.keys, &services.repository), &open.name, &open.owner);
+    let owner =
+        disclosure::open_account(services.keys.for_repository(&services.repository), &open.name, &open.owner);
     owner.ok().map(|owner| Effect::RequesterContact { name: owner.name, email: owner.email })
 }
 

@@ -155,7 +155,12 @@ fn seal_email(context: &Context, user: &str, address: Option<String>) -> Result<
         return Err(ApiError::bad_request("email", "enter an e-mail address such as ada@example.com"));
     }
     let services = context.services();
-    Ok(Some(sign_in::seal_email((&services.keys, &services.repository), user, random()?, address.trim())?))
+    Ok(Some(sign_in::seal_email(
+        services.keys.for_repository(&services.repository),
+        user,
+        random()?,
+        address.trim(),
+    )?))
 }
 
 impl Services {
@@ -166,6 +171,6 @@ impl Services {
 
     /// Opens a user's address. `None`: there is none, or this node has no keys.
     pub fn user_email(&self, user: &str, sealed: Option<&Sealed>) -> Option<String> {
-        sign_in::open_email((&self.keys, &self.repository), user, sealed?).ok()
+        sign_in::open_email(self.keys.for_repository(&self.repository), user, sealed?).ok()
     }
 }

@@ -59,7 +59,7 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
 async fn disclosure_requests_are_escaped() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
-    let keys = (&*KEYS, "main");
+    let keys = KEYS.for_repository("main");
     let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let reason = format!("case 1\u{1b}[2J\u{1b}]0;title\u{7}\n{HOSTILE}");
     let petition = DisclosureApplication {
@@ -76,7 +76,7 @@ async fn disclosure_requests_are_escaped() {
         is_urgent: false,
         wants_secrecy: false,
         code,
-        application: disclosure::seal(keys, (&code, DocumentKind::Application), [3; NONCE_BYTES], &petition)
+        application: disclosure::seal(keys, &code, DocumentKind::Application, [3; NONCE_BYTES], &petition)
             .unwrap(),
         copy: None,
     };

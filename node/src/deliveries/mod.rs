@@ -166,8 +166,12 @@ impl Jobs {
         let channel = id.kind.channel();
         let Some(destination) = delivery::destination(&view, &id.tld, channel)? else { return Ok(None) };
         let repository = registry::tld::repository_settings::load(&view).map_err(JobError::from)?.name;
-        let credentials =
-            DestinationCredentials::load(&view, (self.key_ring.keys(), &repository), &id.tld, channel)?;
+        let credentials = DestinationCredentials::load(
+            &view,
+            self.key_ring.keys().for_repository(&repository),
+            &id.tld,
+            channel,
+        )?;
         Ok(Some((destination, credentials)))
     }
 }

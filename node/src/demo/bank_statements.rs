@@ -17,7 +17,7 @@ pub async fn import(seeder: &Seeder<'_>, at: Timestamp, payments: Vec<Payment>) 
     for (number, (cents, name, text)) in (1..).zip(payments) {
         let reference = format!("TX{}{number:03}", at.date().replace('-', ""));
         let booking = BankBooking { day: day_start(day_of(at)), money: euros(cents), reference };
-        let keys = (seeder.keys(), seeder.repository.name.as_str());
+        let keys = seeder.keys().for_repository(&seeder.repository.name);
         let details = format!("{name}\n{text}");
         let details = sealed_values::seal(keys, &booking.sealed_key(), random(), details.as_bytes())?;
         let payer = billing::match_payment(&seeder.view(), booking.money.currency, &text)?;

@@ -25,8 +25,9 @@ const CASES: [(usize, Category, &str, Option<Measure>); 5] = [
 
 fn seal(seeder: &Seeder<'_>, value: &impl serde::Serialize) -> Result<Document, JobError> {
     Ok(Document::seal(
-        (seeder.keys(), &seeder.repository.name),
-        (u64::from_be_bytes(random()), random()),
+        seeder.keys().for_repository(&seeder.repository.name),
+        u64::from_be_bytes(random()),
+        random(),
         value,
     )?)
 }

@@ -89,7 +89,7 @@ async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let tld = CommandField::Object.parse_name("town").map_err(RuleError::from)?;
     let channel = Channel::IcannApi;
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
-    let keys = (seeder.keys(), seeder.repository.name.as_str());
+    let keys = seeder.keys().for_repository(&seeder.repository.name);
     let credentials = registry::crypto::sealed_values::seal(
         keys,
         &delivery::credentials_key(&tld, channel),
@@ -107,7 +107,7 @@ async fn request_disclosure(
     name: String,
     application: &DisclosureApplication,
 ) -> Result<(), JobError> {
-    let keys = (seeder.keys(), seeder.repository.name.as_str());
+    let keys = seeder.keys().for_repository(&seeder.repository.name);
     let code = CollectionCode::hash(&CollectionCode::format(random()));
     let submit = DisclosureSubmit {
         requester: Requester::Individual(disclosure::address_hash(keys, &application.email)?),
@@ -117,7 +117,7 @@ async fn request_disclosure(
         is_urgent: false,
         wants_secrecy: false,
         code,
-        application: disclosure::seal(keys, (&code, DocumentKind::Application), random(), application)?,
+        application: disclosure::seal(keys, &code, DocumentKind::Application, random(), application)?,
         copy: None,
     };
     let reply = seeder.execute(Command::DisclosureSubmit(Box::new(submit)), Actor::System).await?;

@@ -147,10 +147,11 @@ impl Jobs {
             let mut listed = Vec::new();
             for (name, urls) in batch {
                 let evidence = Evidence { text: format!("{feed}: {category}"), urls: (*urls).clone() };
-                let ids = (u64::from_be_bytes(random()), random());
+                let id = u64::from_be_bytes(random());
+                let nonce = random();
                 listed.push((
                     (*name).clone(),
-                    Document::seal((self.key_ring.keys(), &repository), ids, &evidence)?,
+                    Document::seal(self.key_ring.keys().for_repository(&repository), id, nonce, &evidence)?,
                 ));
             }
 

@@ -181,7 +181,7 @@ fn new_transaction(
     let details = format!("{}\n{}", line.payer, line.text.chars().take(TEXT_MAX).collect::<String>());
     let services = context.services();
     let details = sealed_values::seal(
-        (&services.keys, &services.repository),
+        services.keys.for_repository(&services.repository),
         &booking.sealed_key(),
         random()?,
         details.as_bytes(),
@@ -249,7 +249,7 @@ pub fn bank_transaction_view(
     if let Some(sealed) = sealed_values::get(view, &key)?
         && context.ensure_permission(view, Permission::AccountCredit).is_ok()
     {
-        let details = sealed_values::open((&services.keys, &services.repository), &key, &sealed)?;
+        let details = sealed_values::open(services.keys.for_repository(&services.repository), &key, &sealed)?;
         let details = String::from_utf8_lossy(&details);
         (shown.payer, shown.text) =
             details.split_once('\n').map(|(payer, text)| (payer.to_owned(), text.to_owned())).unzip();

@@ -37,8 +37,9 @@ pub const CASE_URL_BYTES_MAX: usize = 64 << 10;
 impl Services {
     /// Seals a value under a new id.
     pub fn seal_document(&self, value: &impl Serialize) -> Result<Document, ApiError> {
-        let ids = (u64::from_be_bytes(random()?), random()?);
-        Ok(Document::seal((&self.keys, &self.repository), ids, value)?)
+        let id = u64::from_be_bytes(random()?);
+        let nonce = random()?;
+        Ok(Document::seal(self.keys.for_repository(&self.repository), id, nonce, value)?)
     }
 
     /// Checks and seals a text with its URLs; `None` if there is neither.

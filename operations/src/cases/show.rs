@@ -261,7 +261,7 @@ pub(crate) fn open_document<T: DeserializeOwned>(
 ) -> Result<Option<T>, ApiError> {
     let services = context.services();
     let found = id.map(|id| document::by_id(view, id)).transpose()?.flatten();
-    Ok(found.map(|found| found.open((&services.keys, &services.repository))).transpose()?)
+    Ok(found.map(|found| found.open(services.keys.for_repository(&services.repository))).transpose()?)
 }
 
 fn domain_view(view: &View, it: &CaseDomain) -> Result<CaseDomainView, StorageError> {

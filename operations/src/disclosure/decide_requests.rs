@@ -134,8 +134,8 @@ impl Mutation for ProposeDisclosure {
                 context.seal_disclosed_data(&view, &request, fields)?
             };
 
-            let sealing = (&*context.services().keys, context.services().repository.as_str());
-            let reason = disclosure::seal(sealing, (&request.code, DocumentKind::Reason), random()?, reason);
+            let sealing = context.services().keys.for_repository(&context.services().repository);
+            let reason = disclosure::seal(sealing, &request.code, DocumentKind::Reason, random()?, reason);
             let reason = reason.map_err(seal_error)?;
             Command::DisclosurePropose(Box::new(disclosure::DisclosurePropose {
                 number,
@@ -329,9 +329,9 @@ impl Context {
         part: DocumentKind,
         sealed: Option<&Sealed>,
     ) -> Result<Option<T>, ApiError> {
-        let sealing = (&*self.services().keys, self.services().repository.as_str());
+        let sealing = self.services().keys.for_repository(&self.services().repository);
         sealed
-            .map(|sealed| disclosure::open(sealing, (&request.code, part), sealed))
+            .map(|sealed| disclosure::open(sealing, &request.code, part, sealed))
             .transpose()
             .map_err(seal_error)
     }
@@ -378,7 +378,7 @@ impl Context {
         request: &DisclosureRequest,
         fields: Claims,
     ) -> Result<Option<DisclosedData>, ApiError> {
-        let sealing = (&*self.services().keys, self.services().repository.as_str());
+        let sealing = self.services().keys.for_repository(&self.services().repository);
         let Some(registrant) =
             disclosure::find_registrant(view, &request.name)?.filter(|_| !fields.is_empty())
         else {

@@ -58,7 +58,7 @@ impl Mutation for OpenRequesterAccount {
         if let Some(field) = owner.invalid_field() {
             return Err(ApiError::bad_request(field, format!("the {field} is not valid")));
         }
-        let sealing = (&*context.services().keys, context.services().repository.as_str());
+        let sealing = context.services().keys.for_repository(&context.services().repository);
         let open = disclosure::RequesterOpen {
             owner: disclosure::seal_account(sealing, &self.name, random()?, &owner).map_err(seal_error)?,
             token: auth::token(self.token.expose().as_bytes()),

@@ -10,7 +10,7 @@ use clap::{Args, ValueEnum};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use registry::{
     Command, DomainName,
-    crypto::{seal::Keys, sealed_values},
+    crypto::{seal::RepositoryKeys, sealed_values},
     delivery::{
         self, ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
     },
@@ -83,7 +83,7 @@ impl DestinationCredentials {
     /// This node can't decrypt them.
     pub fn load(
         view: &View,
-        keys: (&Keys, &str),
+        keys: RepositoryKeys<'_>,
         tld: &DomainName,
         channel: Channel,
     ) -> Result<DestinationCredentials, ApiError> {
@@ -110,8 +110,12 @@ impl Draft {
         let services = context.services();
         let (tld, _) = find_tld(&view, tld)?;
         let endpoint = delivery::destination(&view, &tld, channel)?.map(|old| old.endpoint);
-        let credentials =
-            DestinationCredentials::load(&view, (&services.keys, &services.repository), &tld, channel)?;
+        let credentials = DestinationCredentials::load(
+            &view,
+            services.keys.for_repository(&services.repository),
+            &tld,
+            channel,
+        )?;
         Ok(Draft { tld, channel, endpoint, credentials })
     }
 
@@ -123,7 +127,8 @@ impl Draft {
         }
         let services = context.services();
         let key = delivery::credentials_key(&tld, channel);
-        let sealed = sealed_values::seal((&services.keys, &services.repository), &key, random()?, &json);
+        let sealed =
+            sealed_values::seal(services.keys.for_repository(&services.repository), &key, random()?, &json);
         let set = DestinationSet { tld, channel, endpoint, credentials: sealed.map_err(|_| no_keys())? };
         Ok(Prepared::new(Command::DestinationSet(Box::new(set))))
     }

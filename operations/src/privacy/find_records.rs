@@ -9,7 +9,7 @@ use registry::{
     contact::{self, Contact, ContactData, fold_handle},
     crypto::{
         document::{self, Person},
-        seal::Keys,
+        seal::RepositoryKeys,
     },
     disclosure::{self, DisclosureApplication, DocumentKind},
     engine::{
@@ -117,8 +117,8 @@ impl Subject {
         }
     }
 
-    fn keys(&self) -> (&Keys, &str) {
-        (&self.context.services().keys, &self.context.services().repository)
+    fn keys(&self) -> RepositoryKeys<'_> {
+        self.context.services().keys.for_repository(&self.context.services().repository)
     }
 
     fn has_address(&self, address: &str) -> bool {
@@ -139,7 +139,7 @@ impl Subject {
     }
 
     fn contacts(&self, view: &View, found: &mut Findings) -> Result<(), ApiError> {
-        let (keys, repository) = self.keys();
+        let RepositoryKeys { ring: keys, repository } = self.keys();
         for row in view.range(&CONTACT, ..) {
             let (id, contact) = row?;
             let open = |sealed| contact::open(keys, repository, &contact.handle, sealed);
@@ -190,7 +190,7 @@ impl Subject {
         id: ContactId,
         contact: &Contact,
     ) -> Result<Vec<PersonalField>, ApiError> {
-        let (keys, repository) = self.keys();
+        let RepositoryKeys { ring: keys, repository } = self.keys();
         let mut fields = vec![
             field("registrar", registrar::handle_of(view, contact.sponsor)?),
             field("created", contact.created),
@@ -256,7 +256,7 @@ impl Subject {
         &self,
         request: &disclosure::DisclosureRequest,
     ) -> Result<Option<DisclosureApplication>, ApiError> {
-        let open = |sealed| disclosure::open(self.keys(), (&request.code, DocumentKind::Application), sealed);
+        let open = |sealed| disclosure::open(self.keys(), &request.code, DocumentKind::Application, sealed);
         Ok(request.documents.application.as_ref().map(open).transpose()?)
     }
 
@@ -280,7 +280,7 @@ impl Subject {
             let is_registrant = request.registrant().is_some_and(|id| found.names.contains_key(&id));
             if let Some(sealed) = request.documents.objection.as_ref().filter(|_| is_registrant) {
                 let text: String =
-                    disclosure::open(self.keys(), (&request.code, DocumentKind::Objection), sealed)?;
+                    disclosure::open(self.keys(), &request.code, DocumentKind::Objection, sealed)?;
                 found.add(
                     "objection",
                     &id,

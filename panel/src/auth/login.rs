@@ -158,8 +158,8 @@ async fn check_password<T: Send + 'static>(
         // The task holds the permit, because it keeps running if the request is cancelled.
         let _permit = permit;
         let services = &ctx.panel.services;
-        let keys = (&*services.keys, services.repository.as_str());
-        let user = auth::verify_password(&ctx.view, keys, (&name, &password), services.backend.now());
+        let keys = services.keys.for_repository(&services.repository);
+        let user = auth::verify_password(&ctx.view, keys, &name, &password, services.backend.now());
         let user = user.map_err(|error| PageError::Internal(format!("{error:?}")))?;
         let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {

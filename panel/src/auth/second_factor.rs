@@ -65,7 +65,7 @@ pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageEr
             .contains(&code)
             .then_some(Proof::Other(SecondFactor::RecoveryCode(code))));
     }
-    let keys = (&*ctx.panel.services.keys, ctx.panel.services.repository.as_str());
+    let keys = ctx.panel.services.keys.for_repository(&ctx.panel.services.repository);
     let code = auth::verify_totp(keys, user, ctx.form.get("code"), wall_clock());
     Ok(code.map_err(|error| PageError::Internal(error.to_string()))?.map(Proof::Totp))
 }

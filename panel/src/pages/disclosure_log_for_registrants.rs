@@ -109,7 +109,8 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     let seal = |text| {
         disclosure::seal(
             sealing_context(&ctx, &repository),
-            (&request.code, Paper::Objection),
+            &request.code,
+            Paper::Objection,
             ctx.panel.random_bytes(),
             &text,
         )
@@ -134,7 +135,7 @@ fn requester_name(ctx: &RequestContext, request: &DisclosureRequest) -> Result<S
         return Ok(ctx.t(&format!("who-{}", request.requester_kind)));
     };
     let application: DisclosureApplication =
-        disclosure::open(sealing_context(ctx, &repository), (&request.code, Paper::Application), sealed)
+        disclosure::open(sealing_context(ctx, &repository), &request.code, Paper::Application, sealed)
             .map_err(seal_error)?;
     Ok(application.name)
 }

@@ -153,11 +153,11 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
     let documents = &request.documents;
     let application = documents.application.as_ref();
     let application: Option<DisclosureApplication> = application
-        .map(|sealed| disclosure::open(keys, (&request.code, Paper::Application), sealed))
+        .map(|sealed| disclosure::open(keys, &request.code, Paper::Application, sealed))
         .transpose()
         .map_err(seal_error)?;
     let objection: Option<String> = (documents.objection.as_ref())
-        .map(|sealed| disclosure::open(keys, (&request.code, Paper::Objection), sealed))
+        .map(|sealed| disclosure::open(keys, &request.code, Paper::Objection, sealed))
         .transpose()
         .map_err(seal_error)?;
 

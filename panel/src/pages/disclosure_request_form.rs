@@ -12,6 +12,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, DisclosureId, DomainName, Freshness, Refusal, RegistrarId, Reply as RegistryReply,
+    crypto::seal::RepositoryKeys,
     disclosure::{
         self, CollectionCode, DisclosedFields, DisclosureApplication, DisclosureCollect, DisclosureConfirm,
         DisclosureRequest, DisclosureState, DisclosureSubmit, DocumentKind as Paper, Requester,
@@ -24,11 +25,8 @@ use registry::{
 use std::{collections::BTreeSet, sync::Arc};
 
 /// The keys and the repository's name, with which documents are sealed.
-pub fn sealing_context<'a>(
-    ctx: &'a RequestContext,
-    repository: &'a str,
-) -> (&'a registry::crypto::seal::Keys, &'a str) {
-    (&ctx.panel.services.keys, repository)
+pub fn sealing_context<'a>(ctx: &'a RequestContext, repository: &'a str) -> RepositoryKeys<'a> {
+    ctx.panel.services.keys.for_repository(repository)
 }
 
 pub fn seal_error(error: registry::crypto::seal::SealError) -> PageError {
@@ -196,7 +194,8 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         code,
         application: disclosure::seal(
             keys,
-            (&code, Paper::Application),
+            &code,
+            Paper::Application,
             ctx.panel.random_bytes(),
             &application,
         )
@@ -299,7 +298,7 @@ pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
     };
     let repository = ctx.panel.repository(&ctx.view)?;
     let data: DisclosedFields =
-        disclosure::open(sealing_context(&ctx, &repository), (&request.code, Paper::Data), copy)
+        disclosure::open(sealing_context(&ctx, &repository), &request.code, Paper::Data, copy)
             .map_err(seal_error)?;
 
     // The data is shown only after the registry has checked the code, because it counts the wrong attempts.
@@ -401,6 +400,6 @@ pub fn decision_reason(
     let repository = ctx.panel.repository(&ctx.view)?;
     let sealed = request.documents.reason.as_ref().filter(|_| request.decision.is_some());
     let open =
-        |sealed| disclosure::open(sealing_context(ctx, &repository), (&request.code, Paper::Reason), sealed);
+        |sealed| disclosure::open(sealing_context(ctx, &repository), &request.code, Paper::Reason, sealed);
     sealed.map(open).transpose().map_err(seal_error)
 }

@@ -60,8 +60,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let proposed = if let LockChange::Contacts(ids) = &request.change { ids.as_slice() } else { &[] };
     for id in proposed {
-        let opened =
-            document::by_id(&view, *id)?.map(|it| it.open::<Person>((&services.keys, &services.repository)));
+        let opened = document::by_id(&view, *id)?
+            .map(|it| it.open::<Person>(services.keys.for_repository(&services.repository)));
         let person =
             opened.transpose().map_err(|error| PageError::Internal(error.to_string()))?.unwrap_or_default();
         properties.push(Property::new(

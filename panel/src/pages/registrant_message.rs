@@ -82,8 +82,9 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     }
 
     let repository = ctx.panel.repository(&ctx.view)?;
-    let random = (u64::from_be_bytes(ctx.panel.random_bytes()), ctx.panel.random_bytes());
-    let command = message.seal(sealing_context(&ctx, &repository), &name, random).map_err(seal_error)?;
+    let id = u64::from_be_bytes(ctx.panel.random_bytes());
+    let nonce = ctx.panel.random_bytes();
+    let command = message.seal(sealing_context(&ctx, &repository), &name, id, nonce).map_err(seal_error)?;
     if submit(&ctx, Command::RegistrantMessage(Box::new(command))).await?.is_err() {
         return invalid("domain");
     }

@@ -75,8 +75,13 @@ fn link(harness: &Harness) -> String {
     let (number, request) = newest(harness);
     let keys = keys();
     let application = request.documents.application.as_ref().unwrap();
-    let of = (&request.code, disclosure::DocumentKind::Application);
-    let application: DisclosureApplication = disclosure::open((&keys, REPOSITORY), of, application).unwrap();
+    let application: DisclosureApplication = disclosure::open(
+        keys.for_repository(REPOSITORY),
+        &request.code,
+        disclosure::DocumentKind::Application,
+        application,
+    )
+    .unwrap();
     format!("/disclosure/r/{}", disclosure::link(&keys, number, &application).unwrap())
 }
 
@@ -251,7 +256,7 @@ async fn account_submits_json_with_its_token() {
         kind: RequesterKind::Authority,
         organisation: "Police".into(),
         token: auth::token(b"secret"),
-        owner: disclosure::seal_account((&keys, REPOSITORY), "police", [9; 12], &owner).unwrap(),
+        owner: disclosure::seal_account(keys.for_repository(REPOSITORY), "police", [9; 12], &owner).unwrap(),
     };
     harness
         .run_ok(&Actor::operator("test").with_reason("called back"), Command::RequesterOpen(Box::new(open)));

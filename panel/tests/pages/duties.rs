@@ -24,7 +24,8 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
     };
     let key = delivery::credentials_key(&tld, Channel::Escrow);
     let credentials =
-        registry::crypto::sealed_values::seal((&*harness.keys, "main"), &key, [1; 12], b"{}").unwrap();
+        registry::crypto::sealed_values::seal(harness.keys.for_repository("main"), &key, [1; 12], b"{}")
+            .unwrap();
     let set = DestinationSet {
         tld: tld.clone(),
         channel: Channel::Escrow,

@@ -193,8 +193,9 @@ async fn fixture() -> Fixture {
         language: "en".into(),
     };
     let sealed = disclosure::seal(
-        (&*KEYS, "main"),
-        (&code, DocumentKind::Application),
+        KEYS.for_repository("main"),
+        &code,
+        DocumentKind::Application,
         [3; NONCE_BYTES],
         &application,
     );

@@ -19,7 +19,9 @@ pub(crate) fn sections(
     for notice in notices {
         let (MailNoticeKind::Message { number }, Some(name)) = (notice.kind, &notice.name) else { continue };
         let repository = repository_settings::load(view)?.name;
-        let Some(message) = registrant_message::open(view, (keys, &repository), number)? else { continue };
+        let Some(message) = registrant_message::open(view, keys.for_repository(&repository), number)? else {
+            continue;
+        };
         let words = format!("{} <{}>:\n\n{}", message.sender, message.email, message.text);
         let args = vec![("name", crate::template::domain_text(name).into()), (QUOTE, words.into())];
         sections.push(TemplateSection { template: "registrant-message", args });

@@ -42,7 +42,7 @@ pub(crate) fn draft(
     };
 
     let repository = repository_settings::load(view)?.name;
-    Ok(sign_in::open_email((keys, &repository), name, address).and_then(|address| {
+    Ok(sign_in::open_email(keys.for_repository(&repository), name, address).and_then(|address| {
         let path = link.map(|link| link.path(keys, name, LinkChannel::Mail)).transpose()?;
         let content = MailContent {
             language: MailLanguage::from_tag(&user.language),

@@ -204,7 +204,7 @@ fn prepare(
 
     let repository = service.cache.repository(db)?;
     let code = CollectionCode::format(random()?);
-    let keys = (&*keys_of(service)?.keys, repository.name.as_str());
+    let keys = keys_of(service)?.keys.for_repository(&repository.name);
     let request = AccountRequest {
         account: (account_name, account),
         name: name.as_str(),
@@ -218,7 +218,7 @@ fn prepare(
         request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
 
     let ((_, registrant), fields) = automatic;
-    let data = contact::open(keys.0, keys.1, &registrant.handle, &registrant.sealed)?;
+    let data = contact::open(keys.ring, keys.repository, &registrant.handle, &registrant.sealed)?;
     Ok(Some(Prepared { command, code, domain, data, fields }))
 }
 

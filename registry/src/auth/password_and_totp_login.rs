@@ -6,7 +6,7 @@ use crate::{
     crypto::{
         password_hash,
         password_hash::SALT_LEN,
-        seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+        seal::{Keys, NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed},
     },
     types::time::Timestamp,
 };
@@ -143,8 +143,9 @@ pub enum LoginError {
 /// This node lacks the key, or a record can't be decrypted.
 pub fn verify_password(
     db: &impl Read,
-    (keys, repository): (&Keys, &str),
-    (name, password): (&str, &str),
+    keys: RepositoryKeys<'_>,
+    name: &str,
+    password: &str,
     at: Timestamp,
 ) -> Result<Option<User>, LoginError> {
     let user = active_user(db, name, at).map_err(LoginError::Storage)?;
@@ -152,7 +153,8 @@ pub fn verify_password(
         password_hash::verify_dummy(password);
         return Ok(None);
     };
-    let is_right = password_hash::verify(keys, repository, &password_owner(&user.name), &sealed, password);
+    let is_right =
+        password_hash::verify(keys.ring, keys.repository, &password_owner(&user.name), &sealed, password);
     Ok(is_right.map_err(LoginError::Seal)?.then_some(user))
 }
 
@@ -162,13 +164,13 @@ pub fn verify_password(
 /// # Errors
 /// As [`verify_password`].
 pub fn verify_totp(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     user: &User,
     code: &str,
     at: Timestamp,
 ) -> Result<Option<u64>, SealError> {
     let Some(sealed) = &user.totp_secret else { return Ok(None) };
-    let bytes = keys.open(&totp_context(repository, &user.name), sealed)?;
+    let bytes = keys.ring.open(&totp_context(keys.repository, &user.name), sealed)?;
     let secret = TotpSecret::from_bytes(&bytes).ok_or(SealError::Broken { epoch: sealed.epoch })?;
     Ok(secret.verify(code, at))
 }

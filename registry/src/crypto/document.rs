@@ -3,7 +3,7 @@
 //! Each is a [`sealed_values`] entry, under a random id that the accepting node chooses.
 
 use super::{
-    seal::{Keys, NONCE_BYTES, SealError, Sealed},
+    seal::{NONCE_BYTES, RepositoryKeys, SealError, Sealed},
     sealed_values,
     sealed_values::SealedKey,
 };
@@ -38,8 +38,9 @@ impl Document {
     /// # Errors
     /// This node has no keys.
     pub fn seal<T: Serialize>(
-        keys: (&Keys, &str),
-        (id, nonce): (u64, [u8; NONCE_BYTES]),
+        keys: RepositoryKeys<'_>,
+        id: u64,
+        nonce: [u8; NONCE_BYTES],
         value: &T,
     ) -> Result<Document, SealError> {
         Ok(Document { id, sealed: sealed_values::seal(keys, &key(id), nonce, &codec::encode_record(value))? })
@@ -47,7 +48,7 @@ impl Document {
 
     /// # Errors
     /// This node lacks the key, or the document can't be decrypted.
-    pub fn open<T: DeserializeOwned>(&self, keys: (&Keys, &str)) -> Result<T, SealError> {
+    pub fn open<T: DeserializeOwned>(&self, keys: RepositoryKeys<'_>) -> Result<T, SealError> {
         let plain = sealed_values::open(keys, &key(self.id), &self.sealed)?;
         codec::decode_record(&plain).map_err(|_| SealError::Broken { epoch: self.sealed.epoch })
     }

@@ -69,6 +69,14 @@ pub struct Keys {
     ring: RwLock<KeyRing>,
 }
 
+/// A node's keys with the name of a repository. The name is authenticated with each record, so a record opens only in
+/// the repository for which it was sealed.
+#[derive(Clone, Copy)]
+pub struct RepositoryKeys<'a> {
+    pub ring: &'a Keys,
+    pub repository: &'a str,
+}
+
 struct KeyRing {
     epochs: BTreeMap<u32, Arc<EpochKeys>>,
     /// The epoch that new records are sealed with.
@@ -88,6 +96,11 @@ impl Keys {
             secrets.iter().map(|(epoch, secret)| (*epoch, Arc::new(EpochKeys::new(secret)))).collect();
         let current = epochs.last_key_value().map(|(epoch, _)| *epoch);
         Keys { ring: RwLock::new(KeyRing { epochs, current }) }
+    }
+
+    /// These keys, for the records of one repository.
+    pub fn for_repository<'a>(&'a self, repository: &'a str) -> RepositoryKeys<'a> {
+        RepositoryKeys { ring: self, repository }
     }
 
     fn read(&self) -> RwLockReadGuard<'_, KeyRing> {

@@ -1,6 +1,6 @@
 //! Sealed values that belong to a row of another table. Key rotation seals them again without knowing what they are.
 
-use super::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed};
+use super::seal::{NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed};
 use crate::engine::{rule_and_context::RuleContext, tables::SEALED_VALUE};
 use storage::{Read, StorageError};
 
@@ -14,20 +14,16 @@ fn context<'a>(repository: &'a str, key: &'a SealedKey) -> SealContext<'a> {
 
 /// `nonce` must be random.
 pub fn seal(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     key: &SealedKey,
     nonce: [u8; NONCE_BYTES],
     plain: &[u8],
 ) -> Result<Sealed, SealError> {
-    keys.seal(&context(repository, key), nonce, plain)
+    keys.ring.seal(&context(keys.repository, key), nonce, plain)
 }
 
-pub fn open(
-    (keys, repository): (&Keys, &str),
-    key: &SealedKey,
-    sealed: &Sealed,
-) -> Result<Vec<u8>, SealError> {
-    keys.open(&context(repository, key), sealed)
+pub fn open(keys: RepositoryKeys<'_>, key: &SealedKey, sealed: &Sealed) -> Result<Vec<u8>, SealError> {
+    keys.ring.open(&context(keys.repository, key), sealed)
 }
 
 pub fn get(db: &impl Read, key: &SealedKey) -> Result<Option<Sealed>, StorageError> {

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     auth,
-    crypto::seal::{Keys, NONCE_BYTES, SealError},
+    crypto::seal::{NONCE_BYTES, RepositoryKeys, SealError},
     verification::Claims,
 };
 use storage::{Read, StorageError};
@@ -39,7 +39,7 @@ impl AccountRequest<'_> {
     /// This node lacks a key.
     pub fn seal(
         &self,
-        keys: (&Keys, &str),
+        keys: RepositoryKeys<'_>,
         code: CollectionCode,
         automatic: Option<&(RegistrantContact, Claims)>,
         nonces: [[u8; NONCE_BYTES]; 2],
@@ -61,7 +61,7 @@ impl AccountRequest<'_> {
             is_urgent: self.is_urgent,
             wants_secrecy: self.wants_secrecy,
             code,
-            application: seal(keys, (&code, DocumentKind::Application), nonces[1], &application)?,
+            application: seal(keys, &code, DocumentKind::Application, nonces[1], &application)?,
             copy: copy.transpose()?,
         };
         Ok((command, application))

@@ -5,7 +5,7 @@ use super::{DisclosureRequest, RegistrantContact, by_number};
 use crate::{
     ContactId, DisclosureId, contact,
     contact::{ContactData, Phone, PostalInfo, is_email},
-    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    crypto::seal::{Keys, NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed},
     engine::journal::JournalKey,
     verification::{Claim, Claims, LinkPurpose, RegistrantKind, SignedLink},
 };
@@ -149,13 +149,14 @@ impl CollectionCode {
 /// # Errors
 /// This node has no keys.
 pub fn seal<T: Serialize + ?Sized>(
-    (keys, repository): (&Keys, &str),
-    (code, part): (&CollectionCode, DocumentKind),
+    keys: RepositoryKeys<'_>,
+    code: &CollectionCode,
+    part: DocumentKind,
     nonce: [u8; NONCE_BYTES],
     value: &T,
 ) -> Result<Sealed, SealError> {
-    let context = SealContext { repository, kind: part.kind(), handle: &code.seal_handle() };
-    keys.seal(&context, nonce, &codec::encode_record(value))
+    let context = SealContext { repository: keys.repository, kind: part.kind(), handle: &code.seal_handle() };
+    keys.ring.seal(&context, nonce, &codec::encode_record(value))
 }
 
 /// Opens what [`seal`] made.
@@ -163,12 +164,14 @@ pub fn seal<T: Serialize + ?Sized>(
 /// # Errors
 /// This node lacks the key, or the record can't be decrypted.
 pub fn open<T: DeserializeOwned>(
-    (keys, repository): (&Keys, &str),
-    (code, part): (&CollectionCode, DocumentKind),
+    keys: RepositoryKeys<'_>,
+    code: &CollectionCode,
+    part: DocumentKind,
     sealed: &Sealed,
 ) -> Result<T, SealError> {
-    let context = SealContext { repository, kind: part.kind(), handle: &code.seal_handle() };
-    codec::decode_record(&keys.open(&context, sealed)?).map_err(|_| SealError::Broken { epoch: sealed.epoch })
+    let context = SealContext { repository: keys.repository, kind: part.kind(), handle: &code.seal_handle() };
+    codec::decode_record(&keys.ring.open(&context, sealed)?)
+        .map_err(|_| SealError::Broken { epoch: sealed.epoch })
 }
 
 /// Seals all documents of a request again with the current key; `random` returns random nonces.
@@ -176,14 +179,14 @@ pub fn open<T: DeserializeOwned>(
 /// # Errors
 /// As [`open`].
 pub fn reseal(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     request: &DisclosureRequest,
     mut random: impl FnMut() -> [u8; NONCE_BYTES],
 ) -> Result<DisclosureDocuments, SealError> {
     let handle = request.code.seal_handle();
     let mut again = |part: DocumentKind, sealed: &Option<Sealed>| {
-        let context = SealContext { repository, kind: part.kind(), handle: &handle };
-        sealed.as_ref().map(|sealed| keys.reseal(&context, random(), sealed)).transpose()
+        let context = SealContext { repository: keys.repository, kind: part.kind(), handle: &handle };
+        sealed.as_ref().map(|sealed| keys.ring.reseal(&context, random(), sealed)).transpose()
     };
     let DisclosureDocuments { application, objection, reason, copy } = &request.documents;
     Ok(DisclosureDocuments {
@@ -203,12 +206,12 @@ fn account_context<'a>(repository: &'a str, name: &'a str) -> SealContext<'a> {
 /// # Errors
 /// This node has no keys.
 pub fn seal_account(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     name: &str,
     nonce: [u8; NONCE_BYTES],
     owner: &DisclosureApplication,
 ) -> Result<Sealed, SealError> {
-    keys.seal(&account_context(repository, name), nonce, &codec::encode_record(owner))
+    keys.ring.seal(&account_context(keys.repository, name), nonce, &codec::encode_record(owner))
 }
 
 /// Opens what [`seal_account`] made.
@@ -216,11 +219,11 @@ pub fn seal_account(
 /// # Errors
 /// As [`open`].
 pub fn open_account(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     name: &str,
     sealed: &Sealed,
 ) -> Result<DisclosureApplication, SealError> {
-    let plain = keys.open(&account_context(repository, name), sealed)?;
+    let plain = keys.ring.open(&account_context(keys.repository, name), sealed)?;
     codec::decode_record(&plain).map_err(|_| SealError::Broken { epoch: sealed.epoch })
 }
 
@@ -229,12 +232,12 @@ pub fn open_account(
 /// # Errors
 /// As [`open`].
 pub fn reseal_account(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     name: &str,
     nonce: [u8; NONCE_BYTES],
     sealed: &Sealed,
 ) -> Result<Sealed, SealError> {
-    keys.reseal(&account_context(repository, name), nonce, sealed)
+    keys.ring.reseal(&account_context(keys.repository, name), nonce, sealed)
 }
 
 /// Makes the sealed copy of some fields of a registrant, and of no others.
@@ -242,15 +245,16 @@ pub fn reseal_account(
 /// # Errors
 /// As [`open`].
 pub fn seal_copy(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     code: &CollectionCode,
     nonce: [u8; NONCE_BYTES],
-    (registrant, contact): &RegistrantContact,
+    registrant: &RegistrantContact,
     fields: Claims,
 ) -> Result<DisclosedData, SealError> {
-    let data = contact::open(keys, repository, &contact.handle, &contact.sealed)?;
-    let sealed = seal((keys, repository), (code, DocumentKind::Data), nonce, &extract(&data, fields))?;
-    Ok(DisclosedData { registrant: *registrant, row: contact.row, fields, sealed })
+    let (id, contact) = registrant;
+    let data = contact::open(keys.ring, keys.repository, &contact.handle, &contact.sealed)?;
+    let sealed = seal(keys, code, DocumentKind::Data, nonce, &extract(&data, fields))?;
+    Ok(DisclosedData { registrant: *id, row: contact.row, fields, sealed })
 }
 
 /// The fields of a registrant's data as text. Both forms of a postal address are there, if they differ.
@@ -297,10 +301,10 @@ pub fn extract(data: &ContactData, fields: Claims) -> DisclosedFields {
 ///
 /// # Errors
 /// This node has no keys.
-pub fn address_hash((keys, repository): (&Keys, &str), address: &str) -> Result<[u8; 32], SealError> {
-    let text = format!("disclosure requester {repository} {}", contact::mailbox(address));
+pub fn address_hash(keys: RepositoryKeys<'_>, address: &str) -> Result<[u8; 32], SealError> {
+    let text = format!("disclosure requester {} {}", keys.repository, contact::mailbox(address));
     let mut bytes = [0; 32];
-    bytes.copy_from_slice(keys.sign(keys.current()?, text.as_bytes())?.as_ref());
+    bytes.copy_from_slice(keys.ring.sign(keys.ring.current()?, text.as_bytes())?.as_ref());
     Ok(bytes)
 }
 
@@ -318,7 +322,7 @@ pub fn link(
 
 /// The request that a link opens, with its number and requester. `None`: the link is forged, or the request is gone.
 pub fn by_link(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     db: &impl Read,
     text: &str,
 ) -> Result<Option<(DisclosureId, DisclosureRequest, DisclosureApplication)>, StorageError> {
@@ -327,10 +331,10 @@ pub fn by_link(
     };
     let Some(request) = by_number(db, DisclosureId(link.number))? else { return Ok(None) };
     let application = request.documents.application.as_ref();
-    let application = application
-        .and_then(|sealed| open((keys, repository), (&request.code, DocumentKind::Application), sealed).ok());
-    let found =
-        application.filter(|application: &DisclosureApplication| link.is_valid_for(keys, &application.email));
+    let application =
+        application.and_then(|sealed| open(keys, &request.code, DocumentKind::Application, sealed).ok());
+    let found = application
+        .filter(|application: &DisclosureApplication| link.is_valid_for(keys.ring, &application.email));
     Ok(found.map(|application| (DisclosureId(link.number), request, application)))
 }
 

@@ -549,14 +549,15 @@ fn open_addressee(
             Ok(profile.filter(|it| it.email.is_some()).map(|it| Addressee::Registrar(Box::new(it))))
         }
         MailRecipient::Person { document: id } => {
-            let opened = document::by_id(view, *id)?.map(|found| found.open((keys, &repository)));
+            let opened =
+                document::by_id(view, *id)?.map(|found| found.open(keys.for_repository(&repository)));
             opened.transpose().map(|person| person.map(Addressee::Person))
         }
         MailRecipient::Former { handle, data } => open(handle, data),
         MailRecipient::FormerVersion { key } => {
             match view.get(&crate::engine::tables::FORMER_CONTACT, key)? {
                 Some(version) => {
-                    let opened = version.open((keys, &repository));
+                    let opened = version.open(keys.for_repository(&repository));
                     opened.map(|data| Some(Addressee::Registrant(Box::new(data))))
                 }
                 None => Ok(None),
@@ -569,7 +570,7 @@ fn open_addressee(
             let documents =
                 request.as_ref().and_then(|it| it.documents.application.as_ref().zip(Some(&it.code)));
             let opened = documents.map(|(sealed, code)| {
-                disclosure::open((keys, &repository), (code, DocumentKind::Application), sealed)
+                disclosure::open(keys.for_repository(&repository), code, DocumentKind::Application, sealed)
             });
             opened.transpose().map(|application| application.map(Addressee::Requester))
         }

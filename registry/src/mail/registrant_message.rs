@@ -9,7 +9,7 @@ use crate::{
     contact::is_email,
     crypto::{
         document::{self, Document},
-        seal::{Keys, NONCE_BYTES, SealError},
+        seal::{NONCE_BYTES, RepositoryKeys, SealError},
     },
     domain,
     engine::{
@@ -51,17 +51,18 @@ impl Message {
         checks.into_iter().find(|(is_valid, _)| !is_valid).map(|(_, field)| field)
     }
 
-    /// Seals the message for the registrant of `name`. `random` is an id and a nonce.
+    /// Seals the message for the registrant of `name`. `id` and `nonce` must be random.
     ///
     /// # Errors
     /// This node has no keys.
     pub fn seal(
         &self,
-        keys: (&Keys, &str),
+        keys: RepositoryKeys<'_>,
         name: &DomainName,
-        random: (u64, [u8; NONCE_BYTES]),
+        id: u64,
+        nonce: [u8; NONCE_BYTES],
     ) -> Result<RegistrantMessage, SealError> {
-        Ok(RegistrantMessage { name: name.clone(), message: Document::seal(keys, random, self)? })
+        Ok(RegistrantMessage { name: name.clone(), message: Document::seal(keys, id, nonce, self)? })
     }
 }
 
@@ -150,7 +151,7 @@ pub(super) fn forget(ctx: &mut RuleContext<'_>, mail: outbox::MailKey) -> Result
 }
 
 /// Opens a message. `None`: it was deleted, or this node lacks its key.
-pub fn open(db: &impl Read, keys: (&Keys, &str), number: u64) -> Result<Option<Message>, StorageError> {
+pub fn open(db: &impl Read, keys: RepositoryKeys<'_>, number: u64) -> Result<Option<Message>, StorageError> {
     let Some(stored) = db.get(&REGISTRANT_MESSAGE, &number)? else { return Ok(None) };
     Ok(document::by_id(db, stored.document)?.and_then(|document| document.open(keys).ok()))
 }

@@ -5,7 +5,7 @@ use super::{RetentionSettings, data_subject::legal_hold};
 use crate::{
     ContactId, Feature, Timestamp,
     contact::{self, Contact, ContactData},
-    crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
+    crypto::seal::{NONCE_BYTES, RepositoryKeys, SealError, Sealed},
     engine::{
         event::Event,
         record_with_history::RecordChange,
@@ -44,16 +44,16 @@ impl FormerVersion {
 
     /// # Errors
     /// This node lacks the key, or the record can't be decrypted.
-    pub fn open(&self, (keys, repository): (&Keys, &str)) -> Result<ContactData, SealError> {
-        contact::open(keys, repository, &self.handle, &self.sealed)
+    pub fn open(&self, keys: RepositoryKeys<'_>) -> Result<ContactData, SealError> {
+        contact::open(keys.ring, keys.repository, &self.handle, &self.sealed)
     }
 
     /// Seals the data again with the current key; `nonce` must be random.
     ///
     /// # Errors
     /// As [`FormerVersion::open`].
-    pub fn reseal(&self, keys: (&Keys, &str), nonce: [u8; NONCE_BYTES]) -> Result<Sealed, SealError> {
-        contact::seal(keys.0, keys.1, &self.handle, nonce, &self.open(keys)?)
+    pub fn reseal(&self, keys: RepositoryKeys<'_>, nonce: [u8; NONCE_BYTES]) -> Result<Sealed, SealError> {
+        contact::seal(keys.ring, keys.repository, &self.handle, nonce, &self.open(keys)?)
     }
 }
 

@@ -245,8 +245,14 @@ fn outdated_disclosed_data_is_rejected() {
     let registrant = disclosure::find_registrant(&fixture.view(), &request.name).unwrap().unwrap();
     let copy = |fields: Claims| {
         Some(
-            disclosure::seal_copy((&keys(), "main"), &request.code, [8; NONCE_BYTES], &registrant, fields)
-                .unwrap(),
+            disclosure::seal_copy(
+                keys().for_repository("main"),
+                &request.code,
+                [8; NONCE_BYTES],
+                &registrant,
+                fields,
+            )
+            .unwrap(),
         )
     };
     let wrong = [None, copy(Claims::ALL)];

@@ -57,7 +57,12 @@ fn booking(reference: &str, amount: &str) -> BankBooking {
 fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
     let transaction = |&(reference, amount, text): &(&str, &str, &str)| {
         let booking = booking(reference, amount);
-        let details = sealed_values::seal((&keys(), "main"), &booking.sealed_key(), [1; 12], text.as_bytes());
+        let details = sealed_values::seal(
+            keys().for_repository("main"),
+            &booking.sealed_key(),
+            [1; 12],
+            text.as_bytes(),
+        );
         let payer = match_payment(&fixture.view(), booking.money.currency, text).unwrap();
         NewBankTransaction { booking, payer, details: details.unwrap() }
     };
@@ -185,7 +190,7 @@ fn resealing_does_not_bring_back_an_erased_text() {
     let values = ["B1", "B2"].map(|reference| {
         let key = booking(reference, "1.00").sealed_key();
         let old = sealed_values::get(&fixture.view(), &key).unwrap().unwrap();
-        let sealed = sealed_values::seal((&both(), "main"), &key, [2; 12], b"text").unwrap();
+        let sealed = sealed_values::seal(both().for_repository("main"), &key, [2; 12], b"text").unwrap();
         ResealedValue { key, old, sealed }
     });
     fixture.done(&operator(), assign(2, None, &[]));

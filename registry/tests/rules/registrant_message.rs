@@ -18,7 +18,7 @@ use storage::Read;
 pub fn message(domain: &str, text: &str) -> Command {
     let message = Message { sender: "Rita".into(), email: "rita@example.net".into(), text: text.into() };
     let id = text.bytes().fold(0, |id: u64, byte| id.rotate_left(8) ^ u64::from(byte));
-    let command = message.seal((&keys(), "main"), &name(domain), (id, [4; NONCE_BYTES])).unwrap();
+    let command = message.seal(keys().for_repository("main"), &name(domain), id, [4; NONCE_BYTES]).unwrap();
     Command::RegistrantMessage(Box::new(command))
 }
 
@@ -42,7 +42,7 @@ fn deliver(fixture: &Fixture) -> Vec<Vec<String>> {
         let OutboxItem::Mail(mail) = &due.item else { panic!("{due:?}") };
         let text = |kind| {
             let MailNoticeKind::Message { number } = kind else { panic!("{kind:?}") };
-            registrant_message::open(&view, (&keys(), "main"), number).unwrap().unwrap().text
+            registrant_message::open(&view, keys().for_repository("main"), number).unwrap().unwrap().text
         };
         mails.push(mail.notices.iter().map(|notice| text(notice.kind)).collect());
         let done =

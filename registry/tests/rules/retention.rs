@@ -222,6 +222,8 @@ fn an_erasure_needs_a_reason_and_spares_what_is_in_use() {
     assert_eq!(fixture.run(&by, outdated), registry::Outcome::Superseded);
     fixture.done(&by, erase("idle"));
     let view = fixture.view();
-    let kept = view.range(&FORMER_CONTACT, ..).map(|row| row.unwrap().1.open((&keys(), "main")).unwrap());
+    let kept = view
+        .range(&FORMER_CONTACT, ..)
+        .map(|row| row.unwrap().1.open(keys().for_repository("main")).unwrap());
     assert_eq!(kept.collect::<Vec<_>>(), [contact_data()], "only the version that was not named");
 }

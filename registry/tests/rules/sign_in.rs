@@ -80,7 +80,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
 }
 
 fn email(user: &str, address: &str) -> Option<Sealed> {
-    Some(seal_email((&keys(), "main"), user, [1; 12], address).unwrap())
+    Some(seal_email(keys().for_repository("main"), user, [1; 12], address).unwrap())
 }
 
 fn invite(name: &str, add: Option<auth::UserAdd>, email: Option<Sealed>) -> Command {
@@ -149,7 +149,7 @@ fn link(fixture: &Fixture, name: &str, kind: UserLinkKind) -> UserLink {
 
 fn confirmed(fixture: &Fixture, name: &str) -> Option<String> {
     let sealed = load(&fixture.view(), name).unwrap().email?;
-    Some(open_email((&keys(), "main"), name, &sealed).unwrap())
+    Some(open_email(keys().for_repository("main"), name, &sealed).unwrap())
 }
 
 fn user(fixture: &Fixture) -> auth::User {

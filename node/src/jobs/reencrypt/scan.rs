@@ -216,7 +216,7 @@ fn scan_former_contacts(
     for (scanned, item) in view.range(&FORMER_CONTACT, (start, Bound::Unbounded)).enumerate() {
         let (key, version) = item?;
         if version.sealed.epoch != goal.current {
-            match version.reseal((keys, repository), random()) {
+            match version.reseal(keys.for_repository(repository), random()) {
                 Ok(sealed) => batch.former_contacts.push((key, sealed)),
                 Err(error) => batch.record_failure(&format!("a former version of {}", version.handle), error),
             }
@@ -279,7 +279,7 @@ fn scan_users(
 
     for item in view.range(&USER_SIGN_IN, ..) {
         let (name, old) = item?;
-        match old.reseal((keys, repository), (&name, goal.current), random) {
+        match old.reseal(keys.for_repository(repository), &name, goal.current, random) {
             Ok(Some(new)) if batch.object_count() < BATCH => batch.sign_ins.push((name, old, new)),
             Ok(_) => {}
             Err(error) => batch.record_failure(&format!("the e-mail address of {name}"), error),
@@ -338,8 +338,11 @@ fn scan_values(
     for (scanned, item) in view.range(&SEALED_VALUE, (start, Bound::Unbounded)).enumerate() {
         let (key, old) = item?;
         if old.epoch != goal.current {
-            let plain = sealed_values::open((keys, repository), &key, &old).map(zeroize::Zeroizing::new);
-            match plain.and_then(|plain| sealed_values::seal((keys, repository), &key, random(), &plain)) {
+            let plain =
+                sealed_values::open(keys.for_repository(repository), &key, &old).map(zeroize::Zeroizing::new);
+            match plain.and_then(|plain| {
+                sealed_values::seal(keys.for_repository(repository), &key, random(), &plain)
+            }) {
                 Ok(sealed) => batch.values.push(ResealedValue { key: key.clone(), old, sealed }),
                 Err(error) => batch.record_failure(&format!("{} {}", key.0, key.1), error),
             }
@@ -367,7 +370,7 @@ fn scan_requests(
     let accounts = if after.is_none() { disclosure::list_accounts(view)? } else { Vec::new() };
     let older = accounts.into_iter().filter(|(_, account)| account.owner.epoch != goal.current);
     for (name, account) in older.take(BATCH / 2) {
-        match disclosure::reseal_account((keys, repository), &name, random(), &account.owner) {
+        match disclosure::reseal_account(keys.for_repository(repository), &name, random(), &account.owner) {
             Ok(sealed) => batch.requesters.push(ResealedRequester { name, old: account.owner, sealed }),
             Err(error) => batch.record_failure(&format!("the owner of the account {name}"), error),
         }
@@ -377,7 +380,7 @@ fn scan_requests(
     for (scanned, item) in view.range(&DISCLOSURE, (start, Bound::Unbounded)).enumerate() {
         let (number, request) = item?;
         if !request.documents.is_sealed_with(goal.current) {
-            match disclosure::reseal((keys, repository), &request, random) {
+            match disclosure::reseal(keys.for_repository(repository), &request, random) {
                 Ok(documents) => {
                     batch.requests.push(ResealedDisclosure { number, old: request.documents, documents });
                 }

@@ -200,9 +200,9 @@ fn reencrypts_everything_in_batches_after_rotation() {
     let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
     assert!(password_hash::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
     let code = TotpSecret::new([5; TOTP_SECRET_LEN]).code(Timestamp(START));
-    let keys = (&only_new, "main");
+    let keys = only_new.for_repository("main");
     let ada =
-        auth::verify_password(&view, keys, ("ada", "ada-long-secret"), Timestamp(START)).unwrap().unwrap();
+        auth::verify_password(&view, keys, "ada", "ada-long-secret", Timestamp(START)).unwrap().unwrap();
     assert!(auth::verify_totp(keys, &ada, &code, Timestamp(START)).unwrap().is_some());
 }
 

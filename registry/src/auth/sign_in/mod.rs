@@ -20,7 +20,7 @@ pub use use_link::{LinkAction, PasswordResetRequest, UserLinkUse};
 use crate::{
     ContactId, Timestamp,
     contact::ValueHash,
-    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    crypto::seal::{NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed},
     engine::{event::Event, rule_and_context::RuleContext, tables::USER_SIGN_IN},
     mail::{Mail, MailNotice, MailNoticeKind, MailRecipient},
 };
@@ -64,14 +64,15 @@ impl SignIn {
     /// Seals the addresses again with the current key. `None`: they have the key of `epoch` already.
     pub fn reseal(
         &self,
-        (keys, repository): (&Keys, &str),
-        (user, epoch): (&str, u32),
+        keys: RepositoryKeys<'_>,
+        user: &str,
+        epoch: u32,
         mut random: impl FnMut() -> [u8; NONCE_BYTES],
     ) -> Result<Option<SignIn>, SealError> {
         let mut new = self.clone();
         let all = new.links.iter_mut().filter_map(|link| link.email.as_mut()).chain(&mut new.email);
         for email in all.filter(|email| email.epoch != epoch) {
-            *email = keys.reseal(&email_context(repository, user), random(), email)?;
+            *email = keys.ring.reseal(&email_context(keys.repository, user), random(), email)?;
         }
         Ok((new != *self).then_some(new))
     }
@@ -154,23 +155,19 @@ fn email_context<'a>(repository: &'a str, user: &'a str) -> SealContext<'a> {
 /// # Errors
 /// This node has no keys.
 pub fn seal_email(
-    (keys, repository): (&Keys, &str),
+    keys: RepositoryKeys<'_>,
     user: &str,
     nonce: [u8; NONCE_BYTES],
     address: &str,
 ) -> Result<Sealed, SealError> {
-    keys.seal(&email_context(repository, user), nonce, address.as_bytes())
+    keys.ring.seal(&email_context(keys.repository, user), nonce, address.as_bytes())
 }
 
 /// Opens what [`seal_email`] made.
 ///
 /// # Errors
 /// This node lacks the key, or the record can't be decrypted.
-pub fn open_email(
-    (keys, repository): (&Keys, &str),
-    user: &str,
-    sealed: &Sealed,
-) -> Result<String, SealError> {
-    let plain = keys.open(&email_context(repository, user), sealed)?;
+pub fn open_email(keys: RepositoryKeys<'_>, user: &str, sealed: &Sealed) -> Result<String, SealError> {
+    let plain = keys.ring.open(&email_context(keys.repository, user), sealed)?;
     String::from_utf8(plain).map_err(|_| SealError::Broken { epoch: sealed.epoch })
 }

@@ -102,8 +102,11 @@ fn requests_end_when_declined_or_late_and_contacts_are_erased() {
     fixture.done(&user(), request_lock("a.test", NewLockChange::Contacts(people(1))));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));
     let second = lock().unwrap().contacts;
-    let person: Person =
-        document::by_id(&fixture.view(), second[0]).unwrap().unwrap().open((&keys(), "main")).unwrap();
+    let person: Person = document::by_id(&fixture.view(), second[0])
+        .unwrap()
+        .unwrap()
+        .open(keys().for_repository("main"))
+        .unwrap();
     assert_eq!((second.len(), person.email.as_str()), (1, "ada@example.net"));
     fixture.done(&user(), request_lock("a.test", NewLockChange::Remove));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 0, true));

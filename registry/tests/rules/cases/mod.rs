@@ -24,7 +24,7 @@ const HOUR: i64 = DAY / 24;
 pub fn document(value: &impl serde::Serialize) -> Document {
     static NEXT: AtomicU64 = AtomicU64::new(1);
     let id = NEXT.fetch_add(1, Ordering::Relaxed);
-    Document::seal((&keys(), "main"), (id, [5; NONCE_BYTES]), value).unwrap()
+    Document::seal(keys().for_repository("main"), id, [5; NONCE_BYTES], value).unwrap()
 }
 
 pub fn order(measure: Measure) -> MeasureOrder {

@@ -41,12 +41,13 @@ pub fn submit(who: &str, name: &str, ground: &str, fields: Claims) -> Command {
     let keys = keys();
     let code = CollectionCode::hash(&code(who, name));
     let sealed = disclosure::seal(
-        (&keys, "main"),
-        (&code, DocumentKind::Application),
+        keys.for_repository("main"),
+        &code,
+        DocumentKind::Application,
         [6; NONCE_BYTES],
         &application(who),
     );
-    let hash = disclosure::address_hash((&keys, "main"), &application(who).email).unwrap();
+    let hash = disclosure::address_hash(keys.for_repository("main"), &application(who).email).unwrap();
     Command::DisclosureSubmit(Box::new(DisclosureSubmit {
         requester: Requester::Individual(hash),
         name: name.into(),
@@ -72,7 +73,8 @@ pub fn submit_as(
     new.requester = Requester::Account(account.into());
     let needed = disclosure::automatic_disclosure(view, &name(domain), kind, ground, fields).unwrap();
     new.copy = needed.map(|(registrant, fields)| {
-        disclosure::seal_copy((&keys(), "main"), &new.code, [8; NONCE_BYTES], &registrant, fields).unwrap()
+        disclosure::seal_copy(keys().for_repository("main"), &new.code, [8; NONCE_BYTES], &registrant, fields)
+            .unwrap()
     });
     Command::DisclosureSubmit(new)
 }
@@ -83,15 +85,21 @@ pub fn propose(
     fields: Claims,
     copy: Option<DisclosedData>,
 ) -> Command {
-    let reason =
-        disclosure::seal((&keys(), "main"), (code, DocumentKind::Reason), [7; NONCE_BYTES], "so it is")
-            .unwrap();
+    let reason = disclosure::seal(
+        keys().for_repository("main"),
+        code,
+        DocumentKind::Reason,
+        [7; NONCE_BYTES],
+        "so it is",
+    )
+    .unwrap();
     Command::DisclosurePropose(Box::new(DisclosurePropose { number, fields, reason, copy }))
 }
 
 pub fn account(name: &str, kind: RequesterKind) -> Command {
     let owner =
-        disclosure::seal_account((&keys(), "main"), name, [9; NONCE_BYTES], &application(name)).unwrap();
+        disclosure::seal_account(keys().for_repository("main"), name, [9; NONCE_BYTES], &application(name))
+            .unwrap();
     let (name, organisation) = (name.to_owned(), format!("Office of {name}"));
     Command::RequesterOpen(Box::new(RequesterOpen { name, kind, organisation, token: [1; 32], owner }))
 }
@@ -128,8 +136,14 @@ pub fn decision_on(
     };
     let registrant = disclosure::find_registrant(view, &request.name).unwrap().filter(|_| !fields.is_empty());
     let copy = registrant.map(|registrant| {
-        disclosure::seal_copy((&keys(), "main"), &request.code, [8; NONCE_BYTES], &registrant, fields)
-            .unwrap()
+        disclosure::seal_copy(
+            keys().for_repository("main"),
+            &request.code,
+            [8; NONCE_BYTES],
+            &registrant,
+            fields,
+        )
+        .unwrap()
     });
     if is_approval {
         let proposed = request.proposal.as_ref().map_or(Timestamp(0), |proposal| proposal.at);
@@ -256,7 +270,8 @@ pub fn compare(fixture: &Fixture, step: &Step, location: &str) {
         assert_eq!(answer.fields, claims(Some(expected)), "granted, {location}");
         let copy = request.documents.copy.unwrap();
         let copy: disclosure::DisclosedFields =
-            disclosure::open((&keys(), "main"), (&request.code, DocumentKind::Data), &copy).unwrap();
+            disclosure::open(keys().for_repository("main"), &request.code, DocumentKind::Data, &copy)
+                .unwrap();
         assert_eq!(copy.into_iter().map(|(field, _)| field).collect::<Claims>(), answer.fields, "{location}");
     }
 }
@@ -281,6 +296,7 @@ fn log(fixture: &Fixture, registrant: &str) -> Vec<String> {
 fn requester_name(request: &DisclosureRequest) -> String {
     let petition = request.documents.application.as_ref().unwrap();
     let petition: DisclosureApplication =
-        disclosure::open((&keys(), "main"), (&request.code, DocumentKind::Application), petition).unwrap();
+        disclosure::open(keys().for_repository("main"), &request.code, DocumentKind::Application, petition)
+            .unwrap();
     petition.name
 }
