@@ -88,7 +88,7 @@ fn real_clock_cannot_be_advanced() {
     let mut registry = TestCluster::start(1, 0);
     let refused = |registry: &TestCluster| {
         let (done, output) = registry.admin(1, &["clock", "advance", "45d"]);
-        assert!(!done && output.contains("runs by itself"), "{output}");
+        assert!(!done && output.contains("can only be moved"), "{output}");
         let (done, output) = registry.admin(1, &["clock", "show"]);
         assert!(done && output.contains("the clock runs"), "{output}");
     };

@@ -55,11 +55,11 @@ async fn creates_tlds_and_reserves_labels() {
     assert_eq!(output.status, 1);
     assert_eq!(
         output.out,
-        "0 names are blocked in example\nrefused: no_label: \"no_label\" is not a label of the zone (label_syntax)\n"
+        "0 names are blocked in example\nrefused: no_label: \"no_label\" is not a valid label in this TLD (label_syntax)\n"
     );
     let output = run_on(&node, &["tld", "block", "example", "www"]).await;
     assert!(
-        output.out.contains("www.example is reserved already; take that back first (marked)"),
+        output.out.contains("www.example is already reserved; remove that entry first (marked)"),
         "{}",
         output.out
     );
@@ -183,7 +183,7 @@ async fn creates_domains_and_finds_outcomes() {
     let output = run_on(&node, &create).await;
     assert_eq!(
         (output.status, output.err.as_str()),
-        (1, "namingo-admin: nic.example exists already (exists)\n")
+        (1, "namingo-admin: nic.example already exists (exists)\n")
     );
 }
 

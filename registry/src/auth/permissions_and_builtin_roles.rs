@@ -287,7 +287,7 @@ impl fmt::Display for Role {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no role; there are {known}", known = Role::ALL.map(Role::as_str).join(", "))]
+#[error("{0:?} is not a role; the roles are {known}", known = Role::ALL.map(Role::as_str).join(", "))]
 pub struct ParseRoleError(String);
 
 impl FromStr for Role {

@@ -25,7 +25,7 @@ const DISTINCT_CHARS_MIN: usize = 5;
 pub enum WeakPassword {
     #[error("a password has 8 to 128 characters")]
     Length,
-    #[error("the password of a person has 12 characters or more")]
+    #[error("a user's password has 12 characters or more")]
     TooShortForUser,
     #[error("a password has at least 5 different characters")]
     Repetitive,

@@ -32,7 +32,7 @@ impl Record for Sealed {}
 
 impl fmt::Debug for Sealed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Sealed(epoch {}, {} octets)", self.epoch, self.text.len())
+        write!(f, "Sealed(epoch {}, {} bytes)", self.epoch, self.text.len())
     }
 }
 

@@ -100,6 +100,21 @@ fn at(element: &'static str, text: impl fmt::Display) -> OffendingElement {
     Some((element, text.to_string()))
 }
 
+/// The text to show for a stored reason. The stored text is part of the digest, so it can't be reworded itself.
+fn reworded(stored: &str) -> &str {
+    match stored {
+        "is no proposal any more" => "is no longer proposed",
+        "was proposed anew meanwhile; rotate again" => "was replaced by a newer proposal; rotate again",
+        "somebody has it, or had it; the journal names people, so names are never used again" => {
+            "somebody has it, or had it; the journal refers to users by name, so names are never used again"
+        }
+        "it is not the person's" => "it does not belong to this user",
+        "it stands for a person already" => "it already belongs to a user",
+        "people of registrars use the control panel" => "users of registrars use the control panel",
+        other => other,
+    }
+}
+
 /// A variant with its fields, then its word, code (RFC 5730 section 3), element and sentence.
 macro_rules! refusals {
     ($(
@@ -152,22 +167,22 @@ refusals! {
     NotSponsor { about: CommandField, object: String } =>
         "not_sponsor", 2201, about.at(object), "{about}{object} is sponsored by another registrar";
     AuthenticationFailed => "authentication_failed", 2200, None, "authentication failed";
-    AuthInfoWrong => "authinfo_wrong", 2202, None, "the authorization information is not that of the object, or none is set any more";
+    AuthInfoWrong => "authinfo_wrong", 2202, None, "the authInfo is wrong, or the object has none";
     // names
     NameSyntax { about: CommandField, name: String, fault: NameError } =>
         "name_syntax", 2005, about.at(name), "{about}{name:?} is not a valid name: {fault}";
-    NotServed { name: String } => "not_served", 2306, None, "{name} is not in a zone served here";
+    NotServed { name: String } => "not_served", 2306, None, "{name} is not in a TLD of this registry";
     NotRegistrable { name: String } =>
-        "not_registrable", 2306, None, "{name} is not exactly one label below a zone served here";
+        "not_registrable", 2306, None, "{name} is not exactly one label below a TLD of this registry";
     ReservedHyphens { name: String } =>
         "reserved_hyphens", 2306, None, "{name}: hyphens in the third and fourth position are reserved";
     FakeALabel { name: String } => "fake_a_label", 2005, None, "{name} is not a valid A-label (IDNA 2008)";
     IdnUnsupported { name: String } =>
-        "idn_unsupported", 2306, None, "{name}: this zone takes no internationalized names";
+        "idn_unsupported", 2306, None, "{name}: this TLD does not accept internationalized names";
     Reserved { name: String } => "reserved", 2306, None, "{name} is reserved";
     Blocked { name: String } => "blocked", 2306, None, "{name} is blocked";
     // objects
-    Exists { object: String } => "exists", 2302, None, "{object} exists already";
+    Exists { object: String } => "exists", 2302, None, "{object} already exists";
     NotFound { about: CommandField, object: String } =>
         "not_found", 2303, about.at(object), "{about}{object} does not exist";
     // domains
@@ -175,14 +190,14 @@ refusals! {
         "period_unit", 2306, at("period", months), "registration periods are whole years: use unit y";
     PeriodOutOfRange { years: u16, min: u8, max: u8 } =>
         "period_out_of_range", 2004, at("period", years),
-        "a period of {years} years is outside of {min} to {max} years";
-    RegistrantRequired => "registrant_required", 2003, None, "a registrant is required in this zone";
+        "a period of {years} years is outside the range of {min} to {max} years";
+    RegistrantRequired => "registrant_required", 2003, None, "a registrant is required in this TLD";
     RegistrantForbidden { handle: String } =>
-        "registrant_forbidden", 2306, at("registrant", handle), "this zone takes no registrant (minimum data)";
+        "registrant_forbidden", 2306, at("registrant", handle), "this TLD does not accept a registrant (minimum data)";
     ContactRequired { role: ContactRole } =>
-        "contact_required", 2003, None, "a contact of type {role} is required in this zone";
+        "contact_required", 2003, None, "a contact of type {role} is required in this TLD";
     ContactsForbidden { handle: String } =>
-        "contacts_forbidden", 2306, at("contact", handle), "this zone takes no contacts (minimum data)";
+        "contacts_forbidden", 2306, at("contact", handle), "this TLD does not accept contacts (minimum data)";
     ContactRepeated { role: ContactRole, handle: String } =>
         "contact_repeated", 2306, at("contact", handle), "{role} contact {handle} is given twice";
     TooManyContacts { handle: String, max: u16 } =>
@@ -196,10 +211,10 @@ refusals! {
         "too_many_hosts", 2306, about.at(host), "more than {max} name servers";
     GlueMissing { about: CommandField, host: String } =>
         "glue_missing", 2306, about.at(host),
-        "name server {host} lies in a zone served here and has no address";
+        "name server {host} is in a TLD of this registry and has no address";
     KeyDataUnsupported =>
         "key_data_unsupported", 2306, at("secDNS:keyData", ""),
-        "DNSSEC data is taken as dsData only, without keyData";
+        "keyData is not supported in this TLD: use dsData only";
     /// RFC 5910 section 5.2.1 asks for 2102.
     MaxSigLifeUnsupported =>
         "max_sig_life_unsupported", 2102, at("secDNS:maxSigLife", ""), "maxSigLife is not supported";
@@ -213,10 +228,10 @@ refusals! {
     SuperordinateMissing { domain: String } =>
         "superordinate_missing", 2303, None, "the superordinate domain {domain} does not exist";
     HostNotAllowed { host: String } =>
-        "host_not_allowed", 2306, None, "{host} is a single label or a zone served here and can't be a host";
+        "host_not_allowed", 2306, None, "{host} can't be a host: it is a single label or a TLD of this registry";
     AddressesForbidden { host: String, address: String } =>
         "addresses_forbidden", 2306, at("addr", address),
-        "{host} lies outside of the zones served here and takes no addresses";
+        "{host} is an external host and can't have addresses";
     AddressNotGlobal { address: String } =>
         "address_not_global", 2306, at("addr", address), "{address} is not a globally reachable unicast address";
     AddressRepeated { address: String } =>
@@ -224,7 +239,7 @@ refusals! {
     TooManyAddresses { address: String, max: u16 } =>
         "too_many_addresses", 2306, at("addr", address), "more than {max} addresses";
     // contacts
-    ContactsUnsupported => "contacts_unsupported", 2307, None, "no zone served here takes contacts";
+    ContactsUnsupported => "contacts_unsupported", 2307, None, "no TLD of this registry accepts contacts";
     HandleSyntax { handle: String } =>
         "handle_syntax", 2005, None, "{handle:?} is not an identifier of 3 to 16 letters, digits and -._";
     /// The text is personal: whoever sent it finds it there.
@@ -232,25 +247,28 @@ refusals! {
     // poll
     MessageNotFound { id: String } => "message_not_found", 2303, None, "there is no message {id} in your queue";
     // policy
-    RegistrarInvalid { field: String, reason: String } => "registrar_invalid", 2005, None, "registrar {field}: {reason}";
+    RegistrarInvalid { field: String, reason: String } =>
+        "registrar_invalid", 2005, None, "registrar {field}: {reason}";
     TldInvalid { field: String, reason: String } => "tld_invalid", 2005, None, "TLD {field}: {reason}";
     TldOverlaps { tld: String } =>
         "names_below_tld", 2305, None,
-        "{tld} can't become a zone: it is registered as a name, or hosts lie below it";
-    LabelSyntax { label: String } => "label_syntax", 2005, None, "{label:?} is not a label of the zone";
+        "{tld} can't become a TLD: it is registered as a domain, or has subordinate hosts";
+    LabelSyntax { label: String } => "label_syntax", 2005, None, "{label:?} is not a valid label in this TLD";
     NotListed { name: String, kind: ReservationType } => "not_marked", 2303, None, "{name} is not {kind}";
-    RepositoryExists => "repository_founded", 2302, None, "the repository is founded already";
-    SponsorRequired => "sponsor_required", 2003, None, "say which registrar is to sponsor the object";
-    RepositoryInvalid { field: String, reason: String } => "repository_invalid", 2005, None, "repository {field}: {reason}";
+    RepositoryExists => "repository_founded", 2302, None, "the repository already exists";
+    SponsorRequired => "sponsor_required", 2003, None, "a sponsoring registrar is required";
+    RepositoryInvalid { field: String, reason: String } =>
+        "repository_invalid", 2005, None, "repository {field}: {reason}";
     TooManySubordinates { domain: String, max: u16 } =>
-        "too_many_subordinates", 2306, None, "{domain} has {max} hosts already";
+        "too_many_subordinates", 2306, None, "{domain} already has the maximum of {max} subordinate hosts";
     /// The client's login is no longer valid; no further command is accepted from it.
     Suspended => "suspended", 2501, None, "this registrar is suspended; ask the registry's operator";
     NotSuspended { registrar: String } => "not_suspended", 2303, None, "{registrar} is not suspended";
-    KeyEpochInvalid { epoch: u32, reason: String } => "key_epoch_invalid", 2005, None, "key epoch {epoch} {reason}";
+    KeyEpochInvalid { epoch: u32, reason: String } =>
+        "key_epoch_invalid", 2005, None, "key epoch {epoch} {}", reworded(reason);
     NodeInvalid { id: u64, reason: String } => "node_invalid", 2005, None, "node {id} {reason}";
     AlreadyListed { name: String, kind: ReservationType } =>
-        "marked", 2306, None, "{name} is {kind} already; take that back first";
+        "marked", 2306, None, "{name} is already {kind}; remove that entry first";
     TooManySessions { max: u32 } =>
         "too_many_sessions", 2502, None,
         "at most {max} sessions of this registrar at a time on this node; close one first";
@@ -262,17 +280,20 @@ refusals! {
     ExpiryTooLate { period: Option<u16>, max: u8 } =>
         "expiry_too_late", 2306, period.and_then(|years| at("period", years)),
         "it would expire more than {max} years from now";
-    HasSubordinateHosts { host: String } => "hosts_below", 2305, None, "the host {host} lies below it; delete that first";
+    HasSubordinateHosts { host: String } =>
+        "hosts_below", 2305, None, "the domain has the subordinate host {host}; delete that first";
     NotRestorable { name: String } =>
-        "not_restorable", 2304, None, "{name} is not in redemption, or waits for its report alone";
+        "not_restorable", 2304, None,
+        "{name} can't be restored: it is not in the redemption period, or its restore report is pending";
     RestoreWithChanges { about: CommandField, object: String } =>
         "restore_with_changes", 2002, about.at(object),
-        "a restore changes nothing else, and a request has no report: {about}{object}";
+        "a restore can't include other changes, and a restore request can't include a report: {about}{object}";
     ReportMissing => "report_missing", 2003, None, "a restore with op=\"report\" needs its report";
-    AlreadySponsor { name: String } => "own_object", 2106, None, "{name} is sponsored by this registrar already";
-    PendingTransfer { name: String } => "pending_transfer", 2300, None, "a transfer of {name} waits for its answer";
+    AlreadySponsor { name: String } => "own_object", 2106, None, "{name} is already sponsored by this registrar";
+    PendingTransfer { name: String } => "pending_transfer", 2300, None, "a transfer of {name} is already pending";
     NotPendingTransfer { name: String } => "not_pending_transfer", 2301, None, "no transfer of {name} is pending";
-    NotParty { name: String } => "not_party", 2201, None, "this part of the transfer of {name} is another registrar's";
+    NotParty { name: String } =>
+        "not_party", 2201, None, "only another registrar may perform this transfer operation on {name}";
     AuthInfoMissing => "authinfo_missing", 2003, None, "a transfer needs the authorization information";
     /// RFC 9154 section 5.2.
     AuthInfoWeak { #[serde(with = "storage::Since::<3>")] needed: MinStrength } =>
@@ -286,82 +307,87 @@ refusals! {
         "status_conflict", 2304, at("status", status),
         "{status} can't be set while a transfer or the deletion is pending";
     /// For a contact, it never says whose domains they are.
-    Linked { object: String, domains: u16 } => "linked", 2305, None, "{object} is in use: domains that have it: {domains}";
-    AlreadyPresent { about: CommandField, object: String } => "present", 2306, about.at(object), "{about}{object} is there already";
-    NotPresent { about: CommandField, object: String } => "absent", 2306, about.at(object), "{about}{object} is not there";
+    Linked { object: String, domains: u16 } => "linked", 2305, None, "{object} is in use; linked domains: {domains}";
+    AlreadyPresent { about: CommandField, object: String } =>
+        "present", 2306, about.at(object), "{about}{object} is already present";
+    NotPresent { about: CommandField, object: String } =>
+        "absent", 2306, about.at(object), "{about}{object} is not present";
     NothingToDo => "nothing_to_do", 2003, None, "the command changes nothing";
     /// RFC 5910 section 5.2.5 asks for 2102.
     UrgentUnsupported =>
-        "urgent_unsupported", 2102, at("secDNS:update", ""), "urgent updates are not supported: every update is published at once";
+        "urgent_unsupported", 2102, at("secDNS:update", ""),
+        "urgent updates are not supported: every update is published at once";
     NoTestClock =>
         "clock_runs", 2304, None,
-        "this registry's clock runs by itself; only one founded by `namingo-node dev --clock` can be moved";
+        "the clock can only be moved in a registry that was created with `namingo-node dev --clock`";
     LinkedByOthers { object: String } =>
         "linked_by_others", 2305, None, "{object} is in use by domains of other registrars";
     AddressNotAllowed { address: String } =>
         "address_not_allowed", 2501, None,
-        "this registrar may not come from {address}; ask the registry's operator to allow that address";
+        "this registrar may not connect from {address}; ask the registry's operator to allow that address";
     CertificateNotAccepted =>
         "certificate_not_accepted", 2501, None,
-        "the client certificate was withdrawn or has ended; connect with another one";
+        "the client certificate was withdrawn or has expired; connect with another one";
     AuthInfoThrottled =>
         "authinfo_spent", 2202, None,
-        "you gave too many wrong authorization informations for this object; try again in an hour";
+        "too many wrong authInfo attempts for this object; try again in an hour";
     // other data models of a TLD
     HostObjectsUnsupported { host: String } =>
         "host_objects_unsupported", 2102, at("hostObj", host),
-        "name servers are no objects in this zone: use hostAttr, not hostObj";
+        "this TLD does not accept host objects: use hostAttr, not hostObj";
     GlueElsewhere { host: String, domain: String, address: String } =>
-        "glue_elsewhere", 2306, at("addr", address), "{host} takes no addresses here: it does not lie below {domain}";
+        "glue_elsewhere", 2306, at("addr", address), "{host} can't have addresses: it is not subordinate to {domain}";
     DsDataUnsupported =>
-        "ds_data_unsupported", 2306, at("secDNS:dsData", ""), "DNSSEC data is taken as keyData only, not as dsData";
-    HostsUnsupported => "hosts_unsupported", 2307, None, "no zone served here takes host objects";
+        "ds_data_unsupported", 2306, at("secDNS:dsData", ""), "dsData is not supported in this TLD: use keyData";
+    HostsUnsupported => "hosts_unsupported", 2307, None, "no TLD of this registry accepts host objects";
     // users
-    UserInvalid { field: String, reason: String } => "person_invalid", 2005, None, "{field} of the person: {reason}";
+    UserInvalid { field: String, reason: String } =>
+        "person_invalid", 2005, None, "{field} of the user: {}", reworded(reason);
     UserUnknown { name: String } =>
-        "person_unknown", 2201, None, "there is no person {name}, or its time here is over";
+        "person_unknown", 2201, None, "the user {name} does not exist, or their access has ended";
     NotPermitted { name: String, role: String, permission: String } =>
         "not_permitted", 2201, None,
         "{name} may not do this: the role {role} does not have the permission {permission}";
-    ApprovalRequired => "second_person_needed", 2201, None, "nobody does this alone: a second person must approve it";
+    ApprovalRequired => "second_person_needed", 2201, None, "a second user must approve this action";
     CodeUsed => "code_used", 2200, None, "this one-time code was used already; wait for the next one";
-    SessionExpired => "session_over", 2002, None, "this session is over; log in again";
+    SessionExpired => "session_over", 2002, None, "this session has expired; log in again";
     ApprovalInvalid { number: u64, reason: String } => "approval_invalid", 2304, None, "approval {number} {reason}";
-    ReasonMissing => "reason_missing", 2003, None, "say why: the journal keeps the reason";
+    ReasonMissing => "reason_missing", 2003, None, "a reason is required for the journal";
     // billing
     NotForSale { class: String, years: u8, currency: Currency } =>
         "not_for_sale", 2306, None,
-        "there is no price in {currency} for this: class {class}, years {years}";
+        "there is no {years}-year price in {currency} for the class {class}";
     FeeRequired { name: String, total: Money } =>
-        "fee_required", 2003, None, "{name} costs {total}: name at least this fee in the fee extension";
+        "fee_required", 2003, None, "{name} costs {total}: state at least this fee in the fee extension";
     FeeTooLow { given: String, total: Money } =>
-        "fee_too_low", 2004, at("fee:fee", given), "the fee is {total}, and {given} was named";
+        "fee_too_low", 2004, at("fee:fee", given), "the fee is {total}, but the command states {given}";
     FeeCurrency { given: String, currency: Currency } =>
         "fee_currency", 2004, at("fee:currency", given), "your account here is in {currency}, not in {given}";
     FeeFraction { given: String, currency: Currency } =>
-        "fee_fraction", 2005, at("fee:fee", given), "{currency} has no such fraction as in {given}";
+        "fee_fraction", 2005, at("fee:fee", given), "{given} has too many decimal places for {currency}";
     InsufficientFunds { name: String, available: Money, total: Money } =>
         "no_funds", 2104, None, "{name} needs {total}, and {available} is available";
     NoAccount { currencies: String } =>
-        "no_account", 2104, None, "this zone is paid from an account in {currencies}, and there is none";
+        "no_account", 2104, None, "this TLD requires an account in {currencies}, and the registrar has none";
     /// Never with the token.
-    TokenWrong => "token_wrong", 2201, None, "this allocation token can't be used for this";
+    TokenWrong => "token_wrong", 2201, None, "the allocation token is not valid for this command";
     NotAdmitted { registrar: String } =>
-        "not_admitted", 2201, None, "this zone takes no new names from {registrar}";
+        "not_admitted", 2201, None, "this TLD does not accept new domains from {registrar}";
     /// Until a later launch phase begins.
     PhaseClosed { phase: String, opens: Timestamp } =>
-        "phase_closed", 2306, None, "the zone is in its {phase}, and open to everybody from {opens} on";
+        "phase_closed", 2306, None, "the TLD is in its {phase} phase; general availability begins on {opens}";
     PriceNotice { what: String, was: Money, is: Money, at: Timestamp, first: Timestamp } =>
         "price_notice", 2306, None,
-        "{what} gets dearer on {at}, {is} instead of {was}: that takes notice, and can be from {first} on";
+        "{what} rises from {was} to {is} on {at}: a price increase requires notice, so the earliest date is {first}";
     PhaseUnknown { phase: String } =>
-        "phase_unknown", 2004, None, "the zone has no launch phase {phase}, or it is over";
-    MoneyInvalid { field: String, reason: String } => "money_invalid", 2005, None, "the value for {field} is wrong: {reason}";
+        "phase_unknown", 2004, None, "the TLD has no launch phase {phase}, or it has ended";
+    MoneyInvalid { field: String, reason: String } =>
+        "money_invalid", 2005, None, "the value for {field} is wrong: {reason}";
     ZoneState { zone: String, reason: String } => "zone_state", 2304, None, "the zone {zone}: {reason}";
     ProviderInvalid { provider: String, reason: String } =>
         "provider_invalid", 2005, None, "provider {provider}: {reason}";
     RefundTooLarge { left: Money } =>
-        "more_than_paid", 2306, None, "of this charge {left} can still be given back";
+        "more_than_paid", 2306, None, "at most {left} of this charge can still be refunded";
     MonthOpen { month: String } =>
         "month_open", 2306, None, "close {month} first; a month can be closed when it is over";
     LevelNeeded { needed: u8, level: u8 } =>
@@ -376,63 +402,71 @@ refusals! {
         "not_verified", if *about == CommandField::Object { 2304 } else { 2306 }, about.at(object),
         "{about}{object} has to be verified first; missing: {claims}";
     PhoneMissing { about: CommandField, handle: String } =>
-        "phone_missing", 2003, about.at(handle), "{about}{handle} needs a telephone number in this zone";
+        "phone_missing", 2003, about.at(handle), "{about}{handle} needs a telephone number in this TLD";
     NotTrusted =>
         "not_trusted", 2201, at("verify:proof", ""),
-        "the registry does not take proofs from this registrar; the holder gets a link instead";
+        "the registry does not accept proofs from this registrar; the registrant gets a link instead";
     EvidenceInsufficient { claims: Claims, means: String } =>
         "proof_unfit", 2306, at("verify:proof", ""),
-        "{means:?} with this method does not prove: {claims}; or its time lies ahead, or there are more than 4 proofs";
+        "{means:?} with this method does not prove: {claims}; or its date is in the future, or there are more than 4 proofs";
     ClaimFalse { claims: Claims } =>
-        "claim_false", 2304, at("verify:proof", ""), "found false with these very data: {claims}; correct them first";
+        "claim_false", 2304, at("verify:proof", ""),
+        "these details were found to be false: {claims}; correct them first";
     /// Whatever is wrong with it.
-    LinkInvalid => "link_dead", 2202, None, "this link is not valid, or no longer";
+    LinkInvalid => "link_dead", 2202, None, "this link is invalid or has expired";
     CaseMissing { registrant: String } =>
-        "case_missing", 2303, None, "nothing is wanted from {registrant}, or something else than this answers";
+        "case_missing", 2303, None, "{registrant} has no open verification case that this applies to";
     CaseInvalid { reason: String } => "case_invalid", 2005, None, "{reason}";
     // imports
     ImportInProgress { name: String } =>
-        "moving_in", 2306, None, "{name}: names from another registry are moving into this zone; try again when that is over";
+        "moving_in", 2306, None, "{name}: an import into this TLD is in progress; try again when it has finished";
     ImportState { reason: String } => "import_state", 2304, None, "the import {reason}";
     ImportInvalid { field: String, reason: String } => "import_invalid", 2005, None, "{field}: {reason}";
     // disclosure requests
     TwoUsersRequired =>
         "second_person", 2201, None,
-        "two named people must decide this, and the node's owner doesn't count: each uses the panel or their own certificate";
+        "two named users must decide this, and the node's owner doesn't count: each uses the panel or their own certificate";
     FieldNotAllowed { field: String } =>
-        "field_not_allowed", 2306, None, "{field} can't be given here: nobody asked for it, or the policy does not allow it";
+        "field_not_allowed", 2306, None,
+        "{field} can't be disclosed: it was not requested, or the policy does not allow it";
     ObjectionPeriodOpen { until: Timestamp } =>
-        "holder_asked", 2304, None, "the holder can answer first, until {until}: decide after that";
+        "holder_asked", 2304, None, "the registrant can object until {until}: decide after that";
     TooManyRequests { max: u16 } =>
         "too_many_requests", 2306, None, "at most {max} requests at a time: wait for an answer first";
     RequestDecided { number: DisclosureId } =>
-        "request_answered", 2304, None, "request {number} has its answer already";
+        "request_answered", 2304, None, "request {number} has already been decided";
     RequesterInvalid { field: String, reason: String } =>
         "requester_invalid", 2005, None, "{field} of the account: {reason}";
     RoleInvalid { role: String, reason: String } => "role_invalid", 2005, None, "the role {role} {reason}";
     DraftInvalid { reason: String } => "draft_invalid", 2005, None, "the draft {reason}";
     DeliveryInvalid { reason: String } => "delivery_invalid", 2306, None, "{reason}";
     // delegations
-    TooFewHosts { min: u8 } => "too_few_hosts", 2306, None, "a domain in this TLD has at least {min} name servers, or none";
+    TooFewHosts { min: u8 } =>
+        "too_few_hosts", 2306, None, "a domain in this TLD has at least {min} name servers, or none";
     NameHasRecords { name: String } =>
-        "name_has_records", 2306, None, "{name} can't be delegated, because the policy's dns.records has records for it";
+        "name_has_records", 2306, None,
+        "{name} can't be delegated, because the policy's dns.records has records for it";
     // labels and registrants
-    IdnaInvalid { name: String, fault: IdnaError } => "idna_invalid", 2005, None, "{name} is not valid under IDNA2008: {fault}";
+    IdnaInvalid { name: String, fault: IdnaError } =>
+        "idna_invalid", 2005, None, "{name} is not valid under IDNA2008: {fault}";
     NotInIdnTable { name: String, table: String, fault: TableError } =>
         "not_in_idn_table", 2306, None, "{name} is not allowed by the IDN table {table}: {fault}";
     IdnTableUnknown { table: String, tables: String } =>
         "idn_table_unknown", 2306, at("idn:table", table), "this TLD has no IDN table {table:?}; it has [{tables}]";
-    IdnRequired { name: String } => "idn_required", 2306, None, "{name}: this TLD takes only internationalized names";
+    IdnRequired { name: String } => "idn_required", 2306, None, "{name}: this TLD accepts only internationalized names";
     VariantBlocked { name: String, variant: String } =>
         "variant_blocked", 2306, None, "{name} is blocked because its variant {variant} is registered";
     LabelLength { name: String, min: u8, max: u8 } =>
         "label_length", 2306, None, "{name}: labels in this TLD have {min} to {max} characters";
     RegistrantCountry { handle: String, countries: String } =>
-        "registrant_country", 2306, at("registrant", handle), "registrant {handle} needs an address in one of: {countries}";
+        "registrant_country", 2306, at("registrant", handle),
+        "registrant {handle} needs an address in one of: {countries}";
     IdentityMissing { handle: String, kinds: String } =>
-        "identity_missing", 2003, at("registrant", handle), "registrant {handle} needs a {kinds} identity number in this TLD";
+        "identity_missing", 2003, at("registrant", handle),
+        "registrant {handle} needs a {kinds} identity number in this TLD";
     IdentityInvalid { handle: String, kind: IdentityKind, pattern: String } =>
-        "identity_invalid", 2306, at("registrant", handle), "the {kind} identity number of registrant {handle} must match {pattern}";
+        "identity_invalid", 2306, at("registrant", handle),
+        "the {kind} identity number of registrant {handle} must match {pattern}";
     NotPendingCreate { name: String } => "not_pending_create", 2304, None, "{name} is not waiting for approval";
     // cases and registry locks
     StatusHeld { name: String, status: String, causes: String } =>

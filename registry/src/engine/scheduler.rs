@@ -429,7 +429,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
 fn postpone(tx: &mut Tx, writer: &mut JournalWriter, object: &TaskTarget) -> Result<(), StorageError> {
     let Some(next) = next_task(tx, object)? else { return Ok(()) };
     let again = ScheduledTask { at: writer.at().plus_ms(RETRY_MS), kind: TaskKind::Retry };
-    tracing::error!(%object, due = %next.at, again = %again.at, "a due step met a defect and was put off");
+    tracing::error!(%object, due = %next.at, again = %again.at, "a scheduled task failed with an internal error and was postponed");
     for (row, stays) in [(next.key(object), false), (again.key(object), true)] {
         match (tx.contains(&DUE, &row)?, stays) {
             (true, false) => tx.remove_key(&DUE, &row)?,

@@ -189,13 +189,13 @@ impl fmt::Display for TransferEndCause {
         f.write_str(match self {
             TransferEndCause::Registrar => "the registrar decided so",
             TransferEndCause::Deadline => "nobody answered in time",
-            TransferEndCause::NoWait => "this zone transfers at once",
+            TransferEndCause::NoWait => "transfers in this TLD are immediate",
             TransferEndCause::Operator => "the registry decided so",
             TransferEndCause::Lock => "the registry prohibited transfers of it",
             TransferEndCause::Delete => "the registry deleted it",
             TransferEndCause::Expiry => "it expired and was not renewed in time",
             TransferEndCause::Variant => "it follows its variant",
-            TransferEndCause::Unverified => "it is deleted because its holder was not verified in time",
+            TransferEndCause::Unverified => "it is deleted because its registrant was not verified in time",
         })
     }
 }
@@ -233,7 +233,7 @@ impl fmt::Display for PollMessage {
             PollMessage::DomainAutoPurged { domain } => write!(f, "{} is deleted, and free", domain.name),
             PollMessage::NameServerLost { domain, host } => {
                 let name = &domain.name;
-                write!(f, "{name} lost its name server {host}: the domain above that host is deleted")
+                write!(f, "{name} lost its name server {host}: its superordinate domain was deleted")
             }
             PollMessage::DomainOperated { domain, operation } => {
                 write!(f, "the registry {} {}", operation.past_tense(), domain.name)
@@ -260,7 +260,7 @@ impl fmt::Display for PollMessage {
             PollMessage::BalanceLow { available, limit, is_empty: true, .. } => {
                 write!(
                     f,
-                    "your account can pay nothing more: {available} is available, with a credit limit of {limit}"
+                    "your account is out of funds: {available} is available, with a credit limit of {limit}"
                 )
             }
             PollMessage::BalanceLow { available, limit, warn, .. } => {
@@ -324,36 +324,36 @@ impl AffectedDomains<'_> {
         match event {
             RegistrantEvent::Wanted => write!(
                 f,
-                "the holder {registrant} of {self} has to prove before {hold}: {wanted}; otherwise the names concerned leave \
+                "the registrant {registrant} of {self} has to prove before {hold}: {wanted}; otherwise the names concerned leave \
                  the zone"
             ),
             RegistrantEvent::Reminder if delete.is_empty() => {
                 write!(
                     f,
-                    "the holder {registrant} has still not proved: {wanted}; {self} leaves the zone on {hold}"
+                    "the registrant {registrant} has still not proved: {wanted}; {self} leaves the zone on {hold}"
                 )
             }
             RegistrantEvent::Reminder => {
                 write!(
                     f,
-                    "the holder {registrant} has still not proved: {wanted}; {self} is deleted on {delete}"
+                    "the registrant {registrant} has still not proved: {wanted}; {self} is deleted on {delete}"
                 )
             }
             RegistrantEvent::Held => write!(
                 f,
-                "out of the zone: {self}; the holder {registrant} has not proved: {wanted}; without that the names are \
+                "out of the zone: {self}; the registrant {registrant} has not proved: {wanted}; without that the names are \
                  deleted on {delete}"
             ),
             RegistrantEvent::Failed => write!(
                 f,
-                "found false of the holder {registrant}: {wanted}; correct and prove it before {hold}, or {self} leaves the \
+                "details of the registrant {registrant} were found to be false: {wanted}; correct and prove them before {hold}, or {self} leaves the \
                  zone"
             ),
             RegistrantEvent::Verified => {
-                write!(f, "the holder {registrant} of {self} has proved all that was wanted")
+                write!(f, "the registrant {registrant} of {self} is verified")
             }
             RegistrantEvent::Withdrawn => {
-                write!(f, "the holder {registrant} of {self} has to prove nothing more")
+                write!(f, "the registrant {registrant} of {self} no longer needs verification")
             }
         }
     }

@@ -47,12 +47,12 @@ impl fmt::Display for DsError {
             }
             DsError::DigestType { number } => write!(f, "digest type {number} is unassigned or deprecated"),
             DsError::DigestLength { digest, expected } => {
-                write!(f, "the digest has {} octets, its type wants {expected}", digest.len())
+                write!(f, "the digest has {} bytes, but its type requires {expected}", digest.len())
             }
-            DsError::Flags { number } => write!(f, "flags {number}: a key that signs keys has 257"),
+            DsError::Flags { number } => write!(f, "flags {number}: a key-signing key must have 257"),
             DsError::Protocol { number } => write!(f, "protocol {number}: it is always 3"),
             DsError::KeyLength { algorithm } => {
-                write!(f, "the public key has not the length of a key of algorithm {algorithm}")
+                write!(f, "the public key has the wrong length for algorithm {algorithm}")
             }
         }
     }

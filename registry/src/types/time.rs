@@ -150,7 +150,7 @@ impl Key for Month {
 pub struct TimeSpan(jiff::Span);
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no length of time; write it as 45d, 1h30m or 1y")]
+#[error("{0:?} is not a duration; write it as 45d, 1h30m or 1y")]
 pub struct ParseTimeSpanError(String);
 
 impl FromStr for TimeSpan {

@@ -38,7 +38,7 @@ impl fmt::Display for Claim {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no claim; there are name, address, email and phone")]
+#[error("{0:?} is not a claim; use name, address, email or phone")]
 pub struct ParseClaimError(String);
 
 impl FromStr for Claim {
@@ -143,7 +143,7 @@ impl fmt::Display for RegistrantKind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no kind of holder; there are natural, legal, sole and unstated")]
+#[error("{0:?} is not a kind of registrant; use natural, legal, sole or unstated")]
 pub struct ParseRegistrantKindError(String);
 
 impl FromStr for RegistrantKind {

@@ -2,7 +2,7 @@
 //! would reach different states. To reword one, keep the old text at the place that stores it.
 
 use registry::{
-    DisclosureId, DomainName, RegistrarId, Timestamp, TldId,
+    DisclosureId, DomainName, Refusal, RegistrarId, Timestamp, TldId,
     delivery::{ApiEndpoint, DeliveryId, DeliveryKind, Endpoint, SftpEndpoint},
     engine::scheduler::TaskTarget,
     restriction::Cause,
@@ -141,4 +141,11 @@ fn deliveries_and_their_endpoints_keep_their_text() {
         (Endpoint::Sftp(sftp.into()), "nic@a.test port 22, directory in"),
         (Endpoint::Api(api), "https://a.test as nic"),
     ]);
+}
+
+#[test]
+fn stored_reason_is_reworded_for_display() {
+    let reason = "was proposed anew meanwhile; rotate again".into();
+    let refusal = Refusal::KeyEpochInvalid { epoch: 2, reason };
+    assert_eq!(refusal.to_string(), "key epoch 2 was replaced by a newer proposal; rotate again");
 }

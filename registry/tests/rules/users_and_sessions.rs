@@ -282,7 +282,7 @@ fn approval_is_stale_when_its_objects_change() {
     fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject { number: numbers[1] }));
     assert!(refused(&staff("bob"), numbers[1]).ends_with("decided on already"));
     fixture.done(&operator(), remove_user("ada"));
-    assert_eq!(refused(&operator(), numbers[2]), "there is no person ada, or its time here is over");
+    assert_eq!(refused(&operator(), numbers[2]), "the user ada does not exist, or their access has ended");
     fixture.advance(approval::LIFETIME_MS);
     fixture.heartbeat();
     assert!(refused(&staff("bob"), numbers[0]).ends_with("is over: plan it again"));

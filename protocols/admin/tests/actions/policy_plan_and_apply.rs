@@ -155,7 +155,7 @@ async fn plan_shows_price_notices_and_requirements() {
     );
     assert_eq!((planned.told, planned.needs.len()), (1, 1));
     assert!(
-        planned.needs[0].starts_with("--reason, because renew, class standard gets dearer"),
+        planned.needs[0].starts_with("--reason, because renew, class standard rises from"),
         "{planned:?}"
     );
     let quiet = ApplyPolicy {
@@ -242,7 +242,7 @@ async fn price_list_errors_name_their_rows() {
         diagnostics_of(&node, text).await,
         [
             "4: create = \"12.5\": EUR has 2 decimals; write it as \"12.50\"",
-            "5: currency: \"EURO\" is no currency that can be used; write it as \"EUR\"",
+            "5: currency: \"EURO\" is not a supported currency; write it as \"EUR\"",
             "6: cost: there is no such key here",
             "9: promotion spring ends on 2027-02-01, before it begins on 2027-03-01",
         ]
@@ -324,7 +324,7 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
     let view = node.backend.store().view();
     let alpha = crate::actions::domain_lifecycle::actor(&node, "alpha");
     let refusal = availability(&view, &ViewCache::default(), &alpha, "a.launch").unwrap().unwrap();
-    assert!(refusal.to_string().contains("open to everybody from 2027-04-01"), "{refusal}");
+    assert!(refusal.to_string().contains("general availability begins on 2027-04-01"), "{refusal}");
 }
 
 #[tokio::test]
@@ -378,8 +378,8 @@ async fn reports_all_conflicts_with_the_state_at_their_rows() {
         "7: price: must name registrars that are there: bravo is not",
         "8: a price is for a registrar or for a group",
         "9: price: must name a phase that is in phases: landrash is not",
-        "10: renew, class standard gets dearer",
-        "11: restore, class standard gets dearer",
+        "10: renew, class standard rises from",
+        "11: restore, class standard rises from",
         "13: price: must have one for renew in EUR, class gold, at 2028-01-01",
         "13: price: must have one for transfer in EUR, class gold, at 2028-01-01",
         "16: notice_days",

@@ -92,7 +92,7 @@ async fn expired_certificate_is_refused_with_its_reason() {
     client.expect(&thin("a.example"), 2501).await;
     let mut late = server.connect_with(Some(Fingerprint([6; 32]))).await;
     let response = late.expect(&login("pinned", "pinned-secret"), 2200).await;
-    assert!(response.contains("or has ended"), "{response}");
+    assert!(response.contains("or has expired"), "{response}");
     let response = late.expect(&login("pinned", "wrong-secret"), 2200).await;
-    assert!(!response.contains("or has ended"), "{response}");
+    assert!(!response.contains("or has expired"), "{response}");
 }

@@ -199,7 +199,7 @@ pub(crate) fn verification_status(_: &impl Read, status: &Option<VerificationSta
             format!("waits outside of the zone, case {case}")
         }
         VerificationStatus::Lapsed { missing } => {
-            format!("deleted, since its holder had not proved: {missing}")
+            format!("deleted, since its registrant had not proved: {missing}")
         }
     }))
 }

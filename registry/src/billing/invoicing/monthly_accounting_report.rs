@@ -244,8 +244,7 @@ impl MonthReport {
         }
         for (currency, units) in tax.into_iter().filter(|(_, units)| *units != 0) {
             let difference = Money { units, currency };
-            self.mismatches
-                .push(format!("the tax that was booked and that on invoices differ by {difference}"));
+            self.mismatches.push(format!("the posted tax and the invoiced tax differ by {difference}"));
         }
         for ((id, currency), units) in sold.into_iter().filter(|(_, units)| *units != 0) {
             let handle = registrar::handle_of(view, id)?;

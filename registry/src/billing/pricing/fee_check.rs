@@ -118,7 +118,7 @@ pub fn check_fees(
     };
     let policy = &found.tld.policy;
     if !policy.is_priced() {
-        return nothing("nothing costs anything in this zone".into());
+        return nothing("this TLD has no fees".into());
     }
     let Some((currency, _)) = account_in(view, policy, client.registrar)? else {
         let currency = policy.currencies.first().copied();

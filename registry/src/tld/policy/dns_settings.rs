@@ -71,7 +71,7 @@ impl From<ZoneNameServer> for String {
 pub enum ParseNameServerError {
     #[error("{0}")]
     Name(crate::types::domain_name::NameError),
-    #[error("{0:?} is no address")]
+    #[error("{0:?} is not an IP address")]
     Address(String),
 }
 

@@ -126,8 +126,7 @@ fn currency(key: &str, value: &SpannedValue, reader: &mut PolicyReader) -> Optio
     let code = reader.text(key, value)?;
     let found = Currency::parse(&code);
     if found.is_none() {
-        reader
-            .error(value.at, format!("{key}: {code:?} is no currency that can be used; write it as \"EUR\""));
+        reader.error(value.at, format!("{key}: {code:?} is not a supported currency; write it as \"EUR\""));
     }
     found
 }
@@ -178,7 +177,7 @@ fn amounts(key: &str, value: &SpannedValue, reader: &mut PolicyReader) -> Option
     let fields = reader.table(key, value)?;
     let amount = |(code, units): &(&str, &SpannedValue)| {
         let Some(currency) = Currency::parse(code) else {
-            reader.error(units.at, format!("{code} is no currency that can be used"));
+            reader.error(units.at, format!("{code} is not a supported currency"));
             return None;
         };
         Some((currency, amount(code, units, currency, reader)?))
@@ -258,7 +257,7 @@ fn price(key: &str, value: &SpannedValue, of: Currency, reader: &mut PolicyReade
             let period = |(years, units): &(String, SpannedValue)| {
                 let number = years.parse().ok().filter(|years| (1..=99).contains(years));
                 if number.is_none() {
-                    reader.error(units.at, format!("{key}: {years:?} is no number of years"));
+                    reader.error(units.at, format!("{key}: {years:?} is not a number of years"));
                 }
                 Some((number?, amount(key, units, of, reader)?))
             };
@@ -343,7 +342,7 @@ fn phase(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<Laun
         reader.error(fields.at, "this phase ends before it begins");
     }
     if phase.as_deref().is_some_and(|name| name != SUNRISE && name.trim().eq_ignore_ascii_case(SUNRISE)) {
-        reader.error(fields.at, "write \"sunrise\" in lower case: no other phase closes the zone");
+        reader.error(fields.at, "write \"sunrise\" in lower case: no other phase closes the TLD");
     }
     Some(LaunchPhase { phase: phase?, from: from?, until: until? })
 }
