@@ -24,7 +24,8 @@ const TERM: u64 = 1;
 pub fn bootstrap_from_state(
     store: &Store,
     log: &Log,
-    (id, raft): (u64, String),
+    id: u64,
+    raft: String,
     incarnation: u128,
 ) -> Result<(), StorageError> {
     let index = store.view().header().index;

@@ -108,7 +108,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         let index = announced.index;
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
         let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await?;
-        let sent = self.parts((vote, transfer, index), source, permit).await;
+        let sent = self.parts(vote, transfer, index, source, permit).await;
         if sent.is_err() {
             // this releases the snapshot first, so the next attempt uses a newer one
             C::sleep(self.snapshot_sender.record_failure(self.id)).await;
@@ -118,7 +118,9 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
     async fn parts(
         &self,
-        (vote, transfer, index): (Vote, u64, u64),
+        vote: Vote,
+        transfer: u64,
+        index: u64,
         source: Arc<storage::Snapshot>,
         permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {

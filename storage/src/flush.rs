@@ -174,9 +174,7 @@ impl Store {
             });
 
             let writer = TableWriter::open(&w, meta, current.layout)?;
-            writer
-                .merge(old, (paced.fuse(), changes.rows), written)
-                .map_err(|e| e.with_row(meta.name, &[]))?;
+            writer.merge(old, paced.fuse(), changes.rows, written).map_err(|e| e.with_row(meta.name, &[]))?;
             if is_cancelled {
                 return Ok(None);
             }

@@ -74,10 +74,11 @@ impl<'a> MergedRows<'a> {
     pub(crate) fn new(
         source: &ReadSource<'a>,
         meta: TableMeta,
-        (low, high): Bounds,
+        bounds: Bounds,
         direction: Direction,
     ) -> Result<MergedRows<'a>, StorageError> {
         let slot = source.catalog().slot(meta)?;
+        let (low, high) = bounds;
         let (from, until) = if direction == Direction::Ascending { (low, high) } else { (high, low) };
         let from = from.as_ref().map(Vec::as_slice);
         let mut rows = MergedRows { cursors: Vec::new(), returned: 0, direction, until, table: meta.name };

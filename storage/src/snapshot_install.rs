@@ -338,7 +338,8 @@ impl<'a> StateFileBuilder<'a> {
             }
 
             table.append(key, value)?;
-            (self.rows, self.table_rows) = (self.rows + 1, self.table_rows + 1);
+            self.rows += 1;
+            self.table_rows += 1;
             self.digest = self.digest.wrapping_add(state_digest::hash_row(meta.id, key, value));
             match &mut self.previous {
                 Some((id, k)) => {

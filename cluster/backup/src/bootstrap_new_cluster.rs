@@ -102,7 +102,7 @@ impl RestoreTarget {
 
         let (first, address) = staging.first_voter();
         let first = numbers[&first];
-        raft::bootstrap_from_state(&store, &log, (first, address.to_string()), random()?)?;
+        raft::bootstrap_from_state(&store, &log, first, address.to_string(), random()?)?;
         drop((store, log));
 
         Ok(RestoredCluster {

@@ -90,7 +90,7 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
                                 id,
                                 &certificate,
                             );
-                            serve_registered(&connections, (id, peer), lost, stream, service).await;
+                            serve_registered(&connections, id, peer, lost, stream, service).await;
                         }
                         Err(error) => {
                             tracing::debug!(%peer, %error, "refused: not a node of this cluster");
@@ -170,7 +170,8 @@ impl Drop for ConnectionGuard<'_> {
 /// certificate is no longer accepted.
 async fn serve_registered<S: PeerService>(
     connections: &Connections,
-    (id, peer): (u64, SocketAddr),
+    id: u64,
+    peer: SocketAddr,
     lost: impl Future<Output = PeerCertificateStatus>,
     stream: TlsStream<TcpStream>,
     service: S,
@@ -257,11 +258,8 @@ async fn serve_connection<S: PeerService>(
     while let Some(head) = frame::read_header(&mut reader).await? {
         // The permits come before the payload is read, which bounds the memory that a peer can take.
         let bytes = u32::try_from(head.length).unwrap_or(u32::MAX);
-        let (Ok(permit), Ok(space)) =
-            (in_flight.clone().acquire_owned().await, byte_budget.clone().acquire_many_owned(bytes).await)
-        else {
-            break;
-        };
+        let Ok(permit) = in_flight.clone().acquire_owned().await else { break };
+        let Ok(space) = byte_budget.clone().acquire_many_owned(bytes).await else { break };
         let request = frame::read_payload(&mut reader, head).await?;
 
         let responses = responses.clone();

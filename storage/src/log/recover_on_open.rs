@@ -49,7 +49,9 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
 
     started.sort_by_key(|found| found.segment.number);
     if let Some([a, b]) = started.array_windows().find(|[a, b]| a.segment.number == b.segment.number) {
-        let (a, b, number) = (&a.segment.file.name, &b.segment.file.name, a.segment.number);
+        let number = a.segment.number;
+        let a = &a.segment.file.name;
+        let b = &b.segment.file.name;
         return Err(StorageError::corrupt(format!(
             "the log files {a} and {b} are both segment {number}: one is a copy, so remove it"
         )));
@@ -139,7 +141,8 @@ fn resume(
             dir.mark_full(&indexed.segment, bytes)?;
         }
         index.segments.push_front(indexed);
-        (cut, previous) = (cut.min(cut_there), found.begin.previous);
+        cut = cut.min(cut_there);
+        previous = found.begin.previous;
     }
 
     spare.extend(started.into_iter().map(|found| found.segment.file));

@@ -54,7 +54,8 @@ impl Chunk {
     }
 
     /// The memory that one more row would use.
-    pub(crate) fn size_of((key, value): Row<'_>) -> usize {
+    pub(crate) fn size_of(row: Row<'_>) -> usize {
+        let (key, value) = row;
         key.len() + value.map_or(0, <[u8]>::len) + ROW_OVERHEAD
     }
 
@@ -124,7 +125,8 @@ impl Chunk {
     }
 
     /// Appends a row. Its key must be the highest.
-    pub(crate) fn push(&mut self, (key, value): Row<'_>) {
+    pub(crate) fn push(&mut self, row: Row<'_>) {
+        let (key, value) = row;
         let key_len = offset(key.len()) | if value.is_none() { TOMBSTONE } else { 0 };
         self.slots.push(Slot { start: offset(self.bytes.len()), key_len });
         self.tags.push(tag(key));

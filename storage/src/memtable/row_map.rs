@@ -43,15 +43,17 @@ impl RowMap {
         hides_rows: bool,
     ) -> RowMap {
         let mut next = self.clone();
-        let mut size = (0, 0);
+        let mut rows = 0;
+        let mut bytes = 0;
         for row in newer.clone() {
-            size = (size.0 + 1, size.1 + Chunk::size_of(row));
+            rows += 1;
+            bytes += Chunk::size_of(row);
             next.has_tombstones |= row.1.is_none();
         }
-        next.merge_into(0, newer, size, hides_rows);
+        next.merge_into(0, newer, rows, bytes, hides_rows);
         for (n, limit) in RUN_BYTES_MAX.into_iter().enumerate() {
             let Some(full) = next.runs[n].take_if(|run| run.bytes > limit) else { break };
-            next.merge_into(n + 1, full.iter(), (full.rows, full.bytes), hides_rows);
+            next.merge_into(n + 1, full.iter(), full.rows, full.bytes, hides_rows);
         }
         next
     }
@@ -59,7 +61,7 @@ impl RowMap {
     /// All rows in one run.
     pub(crate) fn to_run(&self) -> Arc<SortedRun> {
         let merge = |newer: Arc<SortedRun>, older: Arc<SortedRun>| {
-            Arc::new(older.merged(newer.iter(), (newer.rows, newer.bytes), true))
+            Arc::new(older.merged(newer.iter(), newer.rows, newer.bytes, true))
         };
         self.runs.iter().flatten().cloned().reduce(merge).unwrap_or_default()
     }
@@ -68,12 +70,13 @@ impl RowMap {
         &mut self,
         n: usize,
         newer: impl Iterator<Item = Row<'a>>,
-        size: (usize, usize),
+        rows: usize,
+        bytes: usize,
         hides_rows: bool,
     ) {
         let keeps_tombstones = hides_rows || self.runs[n + 1..].iter().any(Option::is_some);
         let empty = SortedRun::default();
-        let run = self.runs[n].as_deref().unwrap_or(&empty).merged(newer, size, keeps_tombstones);
+        let run = self.runs[n].as_deref().unwrap_or(&empty).merged(newer, rows, bytes, keeps_tombstones);
         self.runs[n] = (run.rows > 0).then(|| Arc::new(run));
     }
 }

@@ -49,15 +49,16 @@ impl SortedRun {
         self.range((0, 0), self.end())
     }
 
-    /// This run with newer rows, which replace those with the same key. They must be in key order; `size` is their
-    /// number and their bytes. If nothing lies below this run, `keeps_tombstones` can be `false`.
+    /// This run with newer rows, which replace those with the same key. They must be in key order; `rows` and
+    /// `bytes` are their size. If nothing lies below this run, `keeps_tombstones` can be `false`.
     pub(crate) fn merged<'a>(
         &self,
         newer: impl Iterator<Item = Row<'a>>,
-        size: (usize, usize),
+        rows: usize,
+        bytes: usize,
         keeps_tombstones: bool,
     ) -> SortedRun {
-        let mut out = RunBuilder::new(self.rows + size.0, self.bytes + size.1, keeps_tombstones);
+        let mut out = RunBuilder::new(self.rows + rows, self.bytes + bytes, keeps_tombstones);
         let mut newer = newer.peekable();
         for (n, chunk) in self.chunks.iter().enumerate() {
             let last = (n < self.separators.len()).then(|| self.separators.key(n));

@@ -44,6 +44,7 @@ fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<St
                 "converting the state file to feature level {BLOCKS_SINCE}"
             );
         }
+
         w.delete_table(definition(meta))?;
         let mut writer = TableWriter::open(&w, meta, Layout::Blocks)?;
         let mut rows = table.scan(Bound::Unbounded, Direction::Ascending)?;
@@ -55,9 +56,9 @@ fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<St
             }
         }
         writer.finish()?;
-
         put_row_count(&w, meta, table.rows)?;
     }
+
     put_format(&w, Layout::Blocks)?;
     w.commit()?;
     StateFile::open(plain.db.clone(), plain.catalog.clone()).map(Some)

@@ -67,7 +67,8 @@ impl<'w> TableWriter<'w> {
     pub(crate) fn merge<'a>(
         mut self,
         old: Option<&FileTable>,
-        (changes, count): (impl Iterator<Item = Row<'a>>, usize),
+        changes: impl Iterator<Item = Row<'a>>,
+        count: usize,
         mut written: impl FnMut(Row<'a>, bool),
     ) -> Result<(), StorageError> {
         let mut changes = changes.peekable();
