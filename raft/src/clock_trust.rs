@@ -11,7 +11,7 @@
 
 use crate::{network_trait::Network, openraft_type_config::TypeConfig, shared_node_state::Node};
 use openraft::type_config::TypeConfigExt;
-use registry::Timestamp;
+use registry::{DAY_MS, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,7 +26,7 @@ pub const SKEW_MAX_MS: i64 = 2_000;
 /// The largest accepted jump of the wall clock against the monotonic clock.
 pub const JUMP_MAX_MS: i64 = 10_000;
 /// The longest gap in state time that the operator need not confirm.
-pub const GAP_MAX_MS: i64 = 30 * 24 * 3_600_000;
+pub const GAP_MAX_MS: i64 = 30 * DAY_MS;
 /// How long a response stays valid.
 const REPORT_TTL: Duration = Duration::from_secs(10);
 
@@ -98,7 +98,7 @@ impl fmt::Display for ClockState {
             ClockState::Gap { by_ms } => write!(
                 f,
                 "{} days after the last command: check it, then `namingo-admin clock accept`",
-                by_ms / (24 * 3_600_000)
+                by_ms / DAY_MS
             ),
             ClockState::Behind { by_ms } => write!(
                 f,
@@ -352,7 +352,7 @@ mod tests {
     #[test]
     fn skewed_clock_blocks_proposals_and_reports_no_gap() {
         let clocks = ClockMonitor::new(ClockTolerance::Strict);
-        let year = Timestamp(400 * 24 * 3_600_000);
+        let year = Timestamp(400 * DAY_MS);
         assert_eq!(
             clocks.evaluate(&samples(&[(2, -year.0), (3, -year.0)]), 3, true, SECOND),
             ClockState::Off

@@ -107,8 +107,8 @@ fn describe_row(table: &str, key: &[u8]) -> String {
     if table.is_empty() {
         return String::new();
     }
-    let hex: Vec<String> = key.iter().take(64).map(|byte| format!("{byte:02x}")).collect();
-    format!(" in table {table}, key {}{}", hex.concat(), if key.len() > 64 { "…" } else { "" })
+    let hex = data_encoding::HEXLOWER.encode(&key[..key.len().min(64)]);
+    format!(" in table {table}, key {hex}{}", if key.len() > 64 { "…" } else { "" })
 }
 
 #[cfg(test)]
