@@ -194,7 +194,7 @@ async fn poll_voters<C: TypeConfig, N: Network>(
                     tracing::warn!(
                         peer = id,
                         by_ms,
-                        "the founding waits, because the clocks differ: correct them"
+                        "bootstrap is waiting because the clocks differ: correct them"
                     );
                 }
                 return Ok(RoundOutcome::Wait);
@@ -206,7 +206,7 @@ async fn poll_voters<C: TypeConfig, N: Network>(
             }
             Err(error) => {
                 if should_log {
-                    tracing::warn!(peer = id, at = %member.raft, %error, "the founding waits for a voter");
+                    tracing::warn!(peer = id, at = %member.raft, %error, "bootstrap is waiting for a voter");
                 }
                 return Ok(RoundOutcome::Wait);
             }
@@ -239,5 +239,5 @@ async fn request_hello<C: TypeConfig, N: Network>(
     member: &InitialMember,
 ) -> Result<Hello, PeerCallError> {
     let asked = node.call_at(id, &member.node_info(), &PeerRequest::Hello, RESPONSE_TIMEOUT).await;
-    asked.inspect_err(|error| tracing::debug!(peer = id, %error, "a founder does not answer yet"))
+    asked.inspect_err(|error| tracing::debug!(peer = id, %error, "an initial voter has not responded yet"))
 }

@@ -149,8 +149,9 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         let Inner { node, members, .. } = &*self.inner;
         members.bootstrap.set_initial_members(initial_members);
         let own = initial_members.get(&node.id).cloned();
-        let own = own
-            .ok_or_else(|| StartError::Config(format!("node {} is not on the list of founders", node.id)))?;
+        let own = own.ok_or_else(|| {
+            StartError::Config(format!("node {} is not one of the initial voters", node.id))
+        })?;
         let voters: BTreeMap<u64, InitialMember> = initial_members
             .iter()
             .filter(|(_, f)| f.role == RaftRole::Voter)

@@ -25,9 +25,9 @@ pub const EDGE_REQUEST: u8 = 0xE0;
 /// Why a request to another node failed.
 #[derive(Debug, thiserror::Error)]
 pub enum AppRequestError {
-    #[error("a request has at most {BYTES_MAX} octets, this one {0}")]
+    #[error("a request has at most {BYTES_MAX} bytes, but this one has {0}")]
     RequestTooLong(usize),
-    #[error("the answer has {0} octets, at most {BYTES_MAX} are carried")]
+    #[error("a response has at most {BYTES_MAX} bytes, but this one has {0}")]
     ResponseTooLong(usize),
     #[error(transparent)]
     Call(#[from] PeerCallError),
@@ -43,7 +43,7 @@ enum DispatchError {
     NotAMember(u64),
     #[error("this node is still starting; try again")]
     Starting,
-    #[error("a request has at most {BYTES_MAX} octets")]
+    #[error("a request has at most {BYTES_MAX} bytes")]
     TooLong,
 }
 

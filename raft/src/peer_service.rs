@@ -52,7 +52,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::TransferLeader(rpc)
                 if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() =>
             {
-                encode_error("this node may not lead now: look at its clock and its disk")
+                encode_error("this node may not lead now: check its clock and its disk")
             }
             PeerRequest::TransferLeader(rpc) => {
                 encode_result(self.node.raft.handle_transfer_leader(rpc).await)

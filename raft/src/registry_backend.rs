@@ -96,7 +96,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             Outcome::Done(Reply::Checkpoint { index, .. }) => {
                 self.inner.digests.compare_all(index, recompute).await
             }
-            outcome => Err(Unavailable::Storage(format!("a mark had the outcome {outcome:?}"))),
+            outcome => Err(Unavailable::Storage(format!("a checkpoint had the outcome {outcome:?}"))),
         }
     }
 }

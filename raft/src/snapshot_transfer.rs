@@ -144,7 +144,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             }
             if is_too_slow(sent, C::now() - began) {
                 let reason =
-                    format!("node {} took {sent} octets of a snapshot in {:?}", self.id, C::now() - began);
+                    format!("node {} received {sent} bytes of a snapshot in {:?}", self.id, C::now() - began);
                 tracing::warn!(reason, "cancelled a transfer that is too slow");
                 return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
             }

@@ -17,8 +17,8 @@ pub enum StartError {
     #[error("consensus can't start: {0}")]
     Raft(String),
     /// This node has no log, but the cluster knows it with one. What it had acknowledged is lost.
-    #[error("node {id} has lost its log and what it acknowledged: {}, and what it acknowledged then it can't stand for any \
-         more; replace it: `namingo-admin cluster replace-node {id}`", describe_other_log(*known_by))]
+    #[error("node {id} has lost its log and what it acknowledged: {}; replace it: \
+         `namingo-admin cluster replace-node {id}`", describe_other_log(*known_by))]
     LogLost {
         id: u64,
         /// The node that knows it; `None` if the node's own state does.

@@ -44,7 +44,7 @@ pub(crate) enum InvalidMessage {
     OwnCandidacy,
     #[error("its part of a snapshot is too long")]
     PartTooLong,
-    #[error("its new address is none")]
+    #[error("its new address is invalid")]
     BadAddress,
     #[error("it acts as the leader but was not elected")]
     NotElected,

@@ -52,7 +52,7 @@ pub(super) async fn read_response<R: AsyncRead + Unpin>(from: &mut R) -> io::Res
 }
 
 fn too_long(length: usize) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("a frame of {length} octets"))
+    io::Error::new(io::ErrorKind::InvalidData, format!("a frame of {length} bytes"))
 }
 
 /// Writes a frame without flushing.

@@ -184,7 +184,7 @@ fn node_stops_on_request_while_bootstrapping() {
     let ready = http(example.at(1, 7090), "GET", "/readyz").unwrap();
     assert_eq!(ready, (503, "not serving yet\n".to_owned()));
     assert_eq!(http(example.at(1, 7090), "GET", "/healthz").unwrap().0, 200);
-    alone.until("says whom it waits for", || alone.log().contains("founding waits for a voter"));
+    alone.until("says whom it waits for", || alone.log().contains("bootstrap is waiting for a voter"));
     let status = alone.stop();
     assert!(status.success(), "{status}; {}", alone.log());
 }
