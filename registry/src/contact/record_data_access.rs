@@ -21,7 +21,7 @@ impl Rule for ContactReveal {
         self.handle.clone()
     }
 
-    /// A registrar's people may read their registrar's contacts and need no reason.
+    /// A registrar's users may read their registrar's contacts and need no reason.
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         if matches!(ctx.by, Actor::Registrar(_)) {
             return Err(Refusal::NotOperator.into());

@@ -51,7 +51,7 @@ const YEARS_MAX: u8 = 99;
 /// a later key.
 macro_rules! policy {
     ($(#[doc = $remark:literal] $key:ident: $type:ty = $usual:expr, $touches:ident $(, $since:literal)?;)*) => {
-        /// The policy of a zone. The order is replicated: append only.
+        /// The policy of a TLD. The order is replicated: append only.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         pub struct Policy { $(#[doc = $remark] $(#[serde(with = $since)])? pub $key: $type,)* }
 
