@@ -29,7 +29,7 @@ fn open(disk: &SimDisk) -> Store {
 impl World {
     fn new(seed: u64) -> World {
         let disk = SimDisk::new();
-        World { store: open(&disk), disk, rows: Rows::new(), random: seed }
+        World { store: open(&disk), disk, rows: Rows::new(), random: seed + test_support::seed() }
     }
 
     fn below(&mut self, limit: u64) -> u64 {

@@ -318,7 +318,7 @@ fn check_range(view: &View, m: &Model, a: &Bound<Name>, b: &Bound<Name>) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(256))]
 
     #[test]
     fn store_matches_map_model(steps in proptest::collection::vec(step(), 1..40)) {

@@ -74,7 +74,7 @@ fn inputs(registry: &TestCluster, tlds: &[&str]) -> RstInputs {
         launch: false,
         idn: rst::RstIdn::default(),
         cases: Vec::new(),
-        seed: std::env::var("NAMINGO_SEED").map_or(1, |seed| seed.parse().unwrap()),
+        seed: test_support::seed(),
     }
 }
 

@@ -110,7 +110,7 @@ fn mutated_tables_are_accepted_or_refused_with_a_line() {
     ];
     let real = ["de", "th", "und-Hebr", "und-Taml"].into_iter().filter(|_| end.is_some());
     seeds.extend(real.filter_map(reference_data::source).map(|text| ("t.xml", text)));
-    let mut random = Random(number("NAMINGO_SEED").unwrap_or(1));
+    let mut random = Random(test_support::seed());
     assert!(seeds.iter().all(|(file, text)| exercise(file, text, &mut random)));
     let mut rounds = 0;
     let mut accepted = 0;

@@ -1,17 +1,8 @@
 //! Properties, with a fixed seed.
 
 use crate::{COLUMNS, loose, read, strict, utf16};
-use proptest::{
-    collection::vec,
-    prelude::*,
-    sample::select,
-    test_runner::{Config, RngSeed},
-};
+use proptest::{collection::vec, prelude::*, sample::select};
 use spreadsheet::{CsvCell, CsvRecords, CsvWriter, TableReader, TableSource};
-
-fn seeded() -> Config {
-    Config { cases: 500, rng_seed: RngSeed::Fixed(4180), failure_persistence: None, ..Config::default() }
-}
 
 #[derive(Clone, Debug)]
 struct Dialect {
@@ -90,7 +81,7 @@ fn texts() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(seeded())]
+    #![proptest_config(ProptestConfig::with_cases(500))]
 
     #[test]
     fn a_table_in_any_dialect_reads_as_the_clean_one(

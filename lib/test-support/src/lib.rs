@@ -8,4 +8,4 @@ mod seed;
 #[cfg(feature = "tls")]
 pub use accept_any_certificate::AcceptAnyCertificate;
 pub use outside_data::{epp_schema, shared};
-pub use seed::{seed, seeds};
+pub use seed::{assert_reached, seed, seeds};

@@ -20,6 +20,13 @@ pub fn seeds(count: u64) -> Range<u64> {
     first..first + count
 }
 
+/// Asserts that generated inputs reached a rare case, so that a generator can't go blind unnoticed. Only the committed
+/// seed must reach it: another one may miss it by chance, which says nothing about the product.
+#[track_caller]
+pub fn assert_reached(is_reached: bool, case: &str) {
+    assert!(is_reached || seed() != 0, "the generated inputs never reached this case: {case}");
+}
+
 fn number(variable: &str) -> Option<u64> {
     let text = env::var(variable).ok()?;
     Some(text.parse().unwrap_or_else(|_| panic!("{variable} must be a number, not {text:?}")))

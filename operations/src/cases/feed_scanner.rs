@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn changed_input_is_read_alike_in_any_chunks() {
-        let mut seed = 39_usize;
+        let mut seed = test_support::seed() as usize;
         let mut next = |max: usize| {
             seed = seed.wrapping_mul(1_103_515_245).wrapping_add(12_345);
             (seed >> 16) % max

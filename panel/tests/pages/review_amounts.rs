@@ -51,7 +51,7 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
          promotion = [{{ name = \"launch\", on = [\"create\", \"renew\"], percent = 35, from = 2026-01-01T00:00:00Z, until = 2026-12-01T00:00:00Z, limit = 2 }}]\n",
         5 * (seed % 2),
         if seed % 4 == 3 { 0 } else { 5 },
-        if seed == 4 { 10 } else { 0 },
+        if seed % SEEDS == 4 { 10 } else { 0 },
         price(),
         price(),
         price(),
@@ -138,7 +138,7 @@ fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, 
 #[tokio::test]
 async fn the_review_shows_what_is_booked_or_reserved() {
     let mut with_money = BTreeMap::<&str, u32>::new();
-    for seed in 0..SEEDS {
+    for seed in test_support::seeds(SEEDS) {
         let harness = Harness::new();
         let mut random = Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1));
         create_tld(&harness, seed, &mut random);
@@ -198,10 +198,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
         "cancel",
         "approve create",
     ] {
-        assert!(
-            with_money.get(kind).is_some_and(|count| *count > 0),
-            "no {kind} moved money: {with_money:?}"
-        );
+        test_support::assert_reached(with_money.get(kind).is_some_and(|count| *count > 0), kind);
     }
 }
 

@@ -237,7 +237,7 @@ async fn import_all(node: &Node, all: &[ObjectRecord]) {
 #[tokio::test]
 async fn export_and_import_preserve_any_registry() {
     let mut kinds = std::collections::BTreeSet::new();
-    for seed in 0..6 {
+    for seed in test_support::seeds(6) {
         let node = empty().await;
         node.create_registrars(&["alpha", "beta", "gamma"]).await;
         (0..3).for_each(|n| node.create_contact(&format!("c-{n}")));
@@ -264,6 +264,6 @@ async fn export_and_import_preserve_any_registry() {
         other.stop().await;
     }
     for reached in ["addPeriod", "redemptionPeriod", "pendingRestore", "pending", "serverApproved"] {
-        assert!(kinds.contains(reached), "no history reached {reached}: {kinds:?}");
+        test_support::assert_reached(kinds.contains(reached), reached);
     }
 }

@@ -43,7 +43,7 @@ fn check(program: &str, arguments: &[&str], text: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn axfr_ixfr_file_and_tables_agree() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let mut clients = Vec::new();
     for _ in 0..registrar.nodes.len() {
         clients.push(Secondary::start(&registrar).await);
@@ -88,7 +88,7 @@ fn is_apex(line: &str) -> bool {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_providers_get_zone_transfers() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let mut client = Secondary::start(&registrar).await;
     registrar.publish();
     let asked = [("example", true, "NOERROR"), ("test", true, "NOTAUTH"), ("example", false, "REFUSED")];
@@ -106,7 +106,7 @@ async fn only_providers_get_zone_transfers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_catalog_lists_the_zones() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let mut client = Secondary::start(&registrar).await;
     registrar.publish();
     let (_, lines) = client.axfr("main.catalog.invalid").await;
@@ -125,7 +125,7 @@ async fn a_catalog_lists_the_zones() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ixfr_never_waits_for_axfr() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let mut client = Secondary::start(&registrar).await;
     (0..2000).for_each(|_| registrar.send_random_command());
     registrar.publish();
@@ -146,7 +146,7 @@ async fn ixfr_never_waits_for_axfr() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let client = Secondary::start(&registrar).await;
     registrar.publish();
     let port = client.at.port().to_string();
@@ -193,7 +193,7 @@ async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
 
 #[tokio::test]
 async fn notify_leaves_from_the_address_of_the_primary() {
-    let mut registrar = Registrar::new();
+    let mut registrar = Registrar::new(test_support::seed());
     let secondary = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
     registrar.add_secondary(secondary.local_addr().unwrap());
     registrar.publish();

@@ -167,7 +167,8 @@ fn count_entries(view: &View, counts: &mut BTreeMap<String, u64>) {
 #[test]
 fn ledger_balances_at_every_index_across_leaders() {
     let target_count = number("NAMINGO_BOOKS").unwrap_or(3000);
-    let mut seed = 0;
+    let first_seed = test_support::seed();
+    let mut seed = first_seed;
     let mut commands = 0;
     let mut lives = 0;
     let mut entries = BTreeMap::new();
@@ -192,10 +193,10 @@ fn ledger_balances_at_every_index_across_leaders() {
         lives += report.unwrap_or_else(|failure| panic!("{failure}")).boots;
         seed += 1;
     }
-    println!("{commands} commands in {seed} runs, {lives} lives of nodes: {entries:?}");
+    println!("{commands} commands in {} runs, {lives} lives of nodes: {entries:?}", seed - first_seed);
     for kind in
         ["create discounted", "create credit", "renew at a new price", "renew credit", "payment credit"]
     {
-        assert!(entries.contains_key(kind), "no {kind} among {entries:?}");
+        test_support::assert_reached(entries.contains_key(kind), kind);
     }
 }

@@ -3,7 +3,7 @@
 //! processes are killed, machines lose power, and clients keep sending commands. The same seed gives exactly the same
 //! run.
 //!
-//! `NAMINGO_SEED=s` runs one seed and prints its end. `NAMINGO_SEEDS=n` runs that many, from `NAMINGO_FIRST_SEED`
+//! `NAMINGO_SEED=s` runs one seed and prints its end. `NAMINGO_SEEDS=n` runs that many, from `PROPTEST_RNG_SEED`
 //! on. The simulation has no real time, files, threads or processes.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
@@ -219,11 +219,7 @@ fn number(name: &str) -> Option<u64> {
 
 /// The seeds that the environment asks for, or the first `default` ones.
 fn seeds(default: u64) -> Range<u64> {
-    let (first, count) = match number("NAMINGO_SEED") {
-        Some(seed) => (seed, 1),
-        None => (number("NAMINGO_FIRST_SEED").unwrap_or(0), number("NAMINGO_SEEDS").unwrap_or(default)),
-    };
-    first..first + count
+    test_support::seeds(number("NAMINGO_SEEDS").unwrap_or(default))
 }
 
 #[test]
@@ -255,7 +251,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
 #[test]
 fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
     let cycles = number("NAMINGO_CYCLES").unwrap_or(12);
-    let report = run_scenario(1, Mutant::None, async |world: &Arc<World>| {
+    let report = run_scenario(test_support::seed(), Mutant::None, async |world: &Arc<World>| {
         under_load(world, async |world| {
             for _ in 0..cycles {
                 let pause = world.lock().rng.between(200, 3_000);
@@ -270,7 +266,7 @@ fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
     });
     let report = report.unwrap_or_else(|failure| panic!("{failure}"));
     println!("{cycles} cycles: {report}");
-    assert!(report.acknowledged as u64 > 20 * cycles, "cycles in which nothing happens prove nothing");
+    test_support::assert_reached(report.acknowledged as u64 > 20 * cycles, "20 commands in each cycle");
 }
 
 #[test]

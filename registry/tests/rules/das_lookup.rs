@@ -147,7 +147,7 @@ fn word(view: &View, cache: &ViewCache, text: &str) -> DasStatus {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 128, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(128))]
 
     #[test]
     fn in_memory_lookup_agrees_with_the_rules(

@@ -147,8 +147,6 @@ fn the_new_settings_wait_for_the_upgrade() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(36), ..ProptestConfig::default() })]
-
     /// A damaged line is refused or gives a record inside the zone, whose domain then counts as taken.
     #[test]
     fn damaged_records_never_panic(line in 0..4_usize, edits in proptest::collection::vec((0..60_usize, "[ \"\\\\;().@*0-9aé]{0,2}"), 1..4)) {

@@ -72,7 +72,8 @@ impl Simulation {
     fn bootstrap() -> Simulation {
         let node = |skew| Node { store: Store::memory(ALL), behind: Vec::new(), skew };
         let nodes = [node(0), node(-SECOND), node(SECOND)];
-        let mut years = Simulation { nodes, leader: 0, now: START, index: 0, rng: 7, last: None };
+        let mut years =
+            Simulation { nodes, leader: 0, now: START, index: 0, rng: test_support::seed(), last: None };
         for (by, command) in
             bootstrap_commands().into_iter().chain([(operator(), create_registrar(registrar("delta")))])
         {

@@ -47,7 +47,7 @@ promotion = [
 ]
 "#;
 
-/// A small random generator. It gives the same history in every run.
+/// A small random generator.
 struct Rng(u64);
 
 impl Rng {
@@ -189,12 +189,11 @@ fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
 fn assert_corrected(fixture: &Fixture) {
     let all: Vec<_> =
         entries(&fixture.view(), RegistrarId(4), euro(0).currency, None).map(Result::unwrap).collect();
-    assert!(all.iter().any(|fee| all.iter().any(|refund| refund.entry.charge == Some(fee.key))));
-    assert!(
-        all.iter().any(
-            |posted_entry| posted_entry.entry.reverses().is_some() && posted_entry.entry.charge.is_some()
-        )
-    );
+    let has_refund = all.iter().any(|fee| all.iter().any(|refund| refund.entry.charge == Some(fee.key)));
+    test_support::assert_reached(has_refund, "a refunded fee");
+    let has_reversal =
+        all.iter().any(|posted| posted.entry.reverses().is_some() && posted.entry.charge.is_some());
+    test_support::assert_reached(has_reversal, "a reversal that refers to a charge");
 }
 
 /// One of four tokens; it can be there already.
@@ -268,7 +267,7 @@ fn ledger_balances_after_every_command() {
     let mut history =
         History { fixture, log: Vec::new(), books: Reconciliation::default(), done: BTreeMap::new() };
     bootstrap_commands().into_iter().chain(first()).for_each(|(by, command)| history.run(&by, command));
-    let mut rng = Rng(7);
+    let mut rng = Rng(7 + test_support::seed());
     let set = set_policy(&history.fixture, "example", prices(&mut rng));
     history.run(&operator(), set);
     for nth in 0..commands {
@@ -300,7 +299,9 @@ fn ledger_balances_after_every_command() {
         "domain_class",
         "token_create",
     ];
-    assert!(verbs.iter().all(|command| history.done.contains_key(command)), "{:?}", history.done);
+    for command in verbs {
+        test_support::assert_reached(history.done.contains_key(command), command);
+    }
     assert_corrected(&history.fixture);
     assert_eq!(replica_digest(&history.log, &mut rng), history.fixture.view().header().digest);
 }

@@ -9,7 +9,7 @@ use crate::{
 use proptest::{
     prelude::*,
     strategy::ValueTree,
-    test_runner::{Config, RngAlgorithm, TestRng, TestRunner},
+    test_runner::{Config, RngSeed, TestRunner},
 };
 use registry::{
     Command, DomainName, Outcome, Timestamp,
@@ -189,9 +189,8 @@ fn command(fixture: &Fixture, name: &str, action: Action, other: usize) -> Comma
 }
 
 /// Runs two years, so that names expire in the second. The leader counts after every `count_every` commands.
-fn simulate(seed: u8, count_every: usize) -> (Fixture, Tally) {
-    let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
-    let mut runner = TestRunner::new_with_rng(Config::default(), rng);
+fn simulate(seed: u64, count_every: usize) -> (Fixture, Tally) {
+    let mut runner = TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
     // each name gets a few commands in a row, so that they meet its grace periods
     let step = (prop::option::weighted(0.3, 0..80usize), action(), 0..3usize, 1..DAY / 3);
     let fixture = Fixture::new();
@@ -243,7 +242,7 @@ fn simulate(seed: u8, count_every: usize) -> (Fixture, Tally) {
 
 #[test]
 fn the_reports_equal_an_independent_count() {
-    for (seed, count_every) in [(1, 40), (2, usize::MAX)] {
+    for (seed, count_every) in test_support::seeds(2).zip([40, usize::MAX]) {
         let (fixture, tally) = simulate(seed, count_every);
         let mut seen = BTreeMap::<&str, i64>::new();
         for month in std::iter::successors(Some(Month::of(START)), |month| Some(month.next())).take(24) {
@@ -261,6 +260,6 @@ fn the_reports_equal_an_independent_count() {
             own().for_each(|((.., column), sum)| *seen.entry(column).or_default() += sum);
         }
         eprintln!("seed {seed}: {seen:?}");
-        assert_eq!(seen.len(), 15, "every column that commands can fill");
+        test_support::assert_reached(seen.len() == 15, "every column that commands can fill");
     }
 }

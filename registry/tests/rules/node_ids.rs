@@ -92,7 +92,7 @@ fn the_feature_level_only_rises() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 32, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(32))]
 
     /// No number may be allocated twice, whatever was removed and whatever the asking node knows.
     #[test]

@@ -299,7 +299,7 @@ fn every_other_end_frees_the_name_and_the_money() {
 fn random_histories_keep_variants_with_one_owner() {
     let names =
         ["maße", "masse", "maßß", "massß", "maßss", "massss"].map(|label| ascii(&format!("{label}.example")));
-    let mut random = 0x2545_F491_4F6C_DD1D_u64;
+    let mut random = 0x2545_F491_4F6C_DD1D + test_support::seed();
     let mut pairs = 0;
     let mut below = |end: usize| {
         random ^= random << 13;
@@ -338,5 +338,5 @@ fn random_histories_keep_variants_with_one_owner() {
         }
         balance_and_held(&fixture);
     }
-    assert!(pairs > 20, "only {pairs} states had registered variants");
+    test_support::assert_reached(pairs > 20, "over 20 states with registered variants");
 }

@@ -136,7 +136,7 @@ fn follow_differences(view: &View, zone: &DomainName, (mut serial, mut content):
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(200))]
 
     #[test]
     fn zones_match_the_registry(events in vec(event(), 1..90), split in 20..60usize) {

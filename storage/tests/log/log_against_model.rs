@@ -84,7 +84,7 @@ fn entries(first: u64, n: u8, b: u8) -> Vec<(u64, Arc<[u8]>)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(256))]
 
     #[test]
     fn log_matches_list_model(

@@ -241,7 +241,7 @@ fn dry_run_and_import_refuse_the_same_objects() {
     fixture.import("live");
     let mut domains = 0;
     for seed in 0..8 {
-        let mut faulty = FaultyFiles { rng: seed, ..FaultyFiles::default() };
+        let mut faulty = FaultyFiles { rng: seed + test_support::seed(), ..FaultyFiles::default() };
         faulty.write(&fixture, seed);
         let expected = faulty.refused();
         let tried = fixture.json(1, "import try files");

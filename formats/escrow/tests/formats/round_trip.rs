@@ -252,8 +252,7 @@ fn without_controls(text: &mut String) {
 
 #[test]
 fn export_then_import_is_the_identity() {
-    let config = ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() };
-    let mut runner = TestRunner::new_with_rng(config, TestRunner::deterministic().new_rng());
+    let mut runner = TestRunner::new(ProptestConfig::with_cases(64));
     let result = runner.run(&(vec(object(), 0..12), text()), |(objects, text)| {
         for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit, DataFormat::PlainCsv] {
             let mut objects = sorted(objects.clone());

@@ -177,7 +177,7 @@ fn no_damaged_archive_causes_a_panic() {
         read(bytes);
         Ok(())
     };
-    TestRunner::deterministic().run(&(changes, 0..3 * tar.len()), damage).unwrap();
+    TestRunner::default().run(&(changes, 0..3 * tar.len()), damage).unwrap();
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn errors_say_what_and_where() {
 
 #[test]
 fn damaged_files_are_read_or_refused() {
-    let mut state = 53_u64;
+    let mut state = test_support::seed();
     let mut below = |max: usize| {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (state >> 33) as usize % max

@@ -44,7 +44,7 @@ fn keys() -> Keys {
 }
 
 impl Registrar {
-    pub fn new() -> Registrar {
+    pub fn new(seed: u64) -> Registrar {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let nodes = [(); 3].map(|()| {
             let read = clock.clone();
@@ -52,8 +52,14 @@ impl Registrar {
         });
         let trids = SvTridGenerator::new(1, 0xb007);
         let follower = ZoneFollower::default();
-        let mut new =
-            Registrar { nodes, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
+        let mut new = Registrar {
+            nodes,
+            clock,
+            trids,
+            follower,
+            random: 88_172_645_463_325_252 + seed,
+            by: Actor::System,
+        };
         new.bootstrap();
         new.by = Actor::Registrar(RegistrarId(2));
         new
@@ -156,7 +162,7 @@ impl Registrar {
         }
     }
 
-    /// A random number below `end`: xorshift, the same in every run.
+    /// A random number below `end`: xorshift.
     fn random_below(&mut self, end: u64) -> u64 {
         self.random ^= self.random << 13;
         self.random ^= self.random >> 7;

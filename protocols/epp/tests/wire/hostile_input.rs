@@ -100,7 +100,7 @@ fn damaged(frame: &[u8], rng: &mut SeededRng) -> Vec<u8> {
 #[test]
 fn no_bytes_make_the_parser_panic() {
     let count = env_number("NAMINGO_MUTATIONS", 20_000);
-    let mut rng = seeded_rng(env_number("NAMINGO_SEED", 1));
+    let mut rng = seeded_rng(test_support::seed());
     let golden = golden();
     for nth in 0..count {
         let bytes = match nth % 2 {

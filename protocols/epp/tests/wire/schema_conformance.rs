@@ -91,7 +91,7 @@ pub fn env_number(name: &str, default: u64) -> u64 {
 #[test]
 fn parser_and_schemas_agree_on_mutations() {
     let count = env_number("NAMINGO_MUTATIONS", 3_000);
-    let seed = env_number("NAMINGO_SEED", 1);
+    let seed = test_support::seed();
     let golden = golden();
     let mut rng = seeded_rng(seed);
     let mut frames = Vec::new();

@@ -244,7 +244,7 @@ fn due_rows_of_poison(fixture: &Fixture) -> Vec<(i64, u8)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
     fn batching_does_not_change_outcomes(picks in proptest::collection::vec(0..6usize, 1..12)) {

@@ -5,7 +5,7 @@ use crate::{
     refusals::registrant_verification::{decide, verifying},
     zone_publication::{dns, publish, published},
 };
-use proptest::{collection::vec, prelude::*, test_runner::RngSeed};
+use proptest::{collection::vec, prelude::*};
 use registry::{
     Outcome,
     cases::MeasureKind,
@@ -170,7 +170,7 @@ fn staff() -> Actor {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, rng_seed: RngSeed::Fixed(39), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
     fn ending_everything_in_any_order_leaves_no_trace(

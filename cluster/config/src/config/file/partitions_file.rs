@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn a_mutated_file_is_refused_or_round_trips() {
-        let mut seed = 1_u64;
+        let mut seed = test_support::seed();
         let mut accepted = 0;
         let mut below = |limit: usize| {
             seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
