@@ -4,10 +4,12 @@
 
 mod cli_prints_and_reads_in_one_place;
 mod doc_links;
+mod layers;
 mod module_cycles;
 mod mutation_script_is_current;
 mod named_feature_levels;
 mod no_orphaned_test_files;
+mod repeatable_tests;
 mod source_scanner;
 mod typed_errors;
 
@@ -45,87 +47,6 @@ const WRAPPED_CRATES: [(&str, &[&str]); 5] = [
     ("redb", &["storage", "bench"]),
     ("bincode", &["storage"]),
     ("pgp", &["formats/openpgp"]),
-];
-
-/// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: &[(&str, &[&str])] = &[
-    ("storage", &[]),
-    ("registry", &["storage"]),
-    ("config", &["tls-provider"]),
-    ("raft", &["storage", "registry"]),
-    ("upgrade", &["storage", "registry"]),
-    ("tls-provider", &[]),
-    ("acme", &["net", "tls-provider"]),
-    ("net", &["tls-provider"]),
-    ("job", &[]),
-    ("translations", &[]),
-    ("command-log", &[]),
-    ("epp", &["command-log", "net", "registry", "storage"]),
-    ("whois", &["net", "registry", "storage"]),
-    ("rdap", &["net", "registry", "storage", "translations"]),
-    ("das", &["net", "registry", "storage"]),
-    ("dns", &["net", "registry", "storage"]),
-    ("backup", &["tls-provider", "config", "upgrade", "raft", "registry", "storage"]),
-    (
-        "panel",
-        &[
-            "finance",
-            "command-log",
-            "lgr",
-            "mail",
-            "net",
-            "operations",
-            "registry",
-            "storage",
-            "spreadsheet",
-            "translations",
-        ],
-    ),
-    (
-        "operations",
-        &[
-            "finance",
-            "config",
-            "command-log",
-            "escrow",
-            "lgr",
-            "net",
-            "openpgp",
-            "registry",
-            "storage",
-            "spreadsheet",
-        ],
-    ),
-    ("admin", &["config", "escrow", "net", "operations", "registry", "storage"]),
-    ("spreadsheet", &[]),
-    ("finance", &["registry", "spreadsheet", "translations"]),
-    ("lgr", &["registry", "storage"]),
-    ("escrow", &["spreadsheet"]),
-    ("openpgp", &[]),
-    ("delivery", &["escrow", "openpgp"]),
-    ("mail", &["finance", "tls-provider", "job", "registry", "storage", "translations"]),
-    ("epp-client", &["tls-provider"]),
-    ("rst", &["delivery", "escrow", "openpgp", "epp-client"]),
-    (
-        "namingo-admin",
-        &[
-            "finance",
-            "admin",
-            "backup",
-            "config",
-            "delivery",
-            "epp-client",
-            "escrow",
-            "mail",
-            "net",
-            "openpgp",
-            "operations",
-            "registry",
-            "rst",
-            "storage",
-            "spreadsheet",
-        ],
-    ),
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
@@ -171,8 +92,7 @@ fn assert_none(found: &[String], rule: &str) {
     assert!(found.is_empty(), "{rule}:\n  {}", found.join("\n  "));
 }
 
-/// Returns the dependencies of each crate with their kind. `None` is a normal dependency.
-fn manifests() -> BTreeMap<String, Vec<(String, Option<String>)>> {
+fn cargo_metadata() -> serde_json::Value {
     let cargo = env::var_os("CARGO").map_or_else(|| PathBuf::from("cargo"), PathBuf::from);
     let output = Command::new(cargo)
         .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
@@ -180,7 +100,12 @@ fn manifests() -> BTreeMap<String, Vec<(String, Option<String>)>> {
         .output()
         .expect("cargo runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let metadata: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    serde_json::from_slice(&output.stdout).expect("JSON")
+}
+
+/// Returns the dependencies of each crate with their kind. `None` is a normal dependency.
+fn manifests() -> BTreeMap<String, Vec<(String, Option<String>)>> {
+    let metadata = cargo_metadata();
     let word = |value: &serde_json::Value| value.as_str().map(str::to_owned);
     let crates = metadata["packages"].as_array().expect("packages").iter().map(|package| {
         let dependencies = package["dependencies"].as_array().expect("dependencies").iter();
@@ -211,21 +136,6 @@ fn external_crates_stay_in_their_wrappers() {
         });
         assert_none(&found.collect::<Vec<_>>(), &format!("{foreign} is named only in {homes:?}"));
     }
-}
-
-#[test]
-fn crates_use_only_what_is_below_them() {
-    let manifests = manifests();
-    let ours: BTreeSet<&str> = manifests.keys().map(String::as_str).collect();
-    for &(name, allowed) in MAY_USE {
-        let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
-        for (dependency, _) in dependencies {
-            let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());
-            assert!(fine, "{name} uses {dependency}; it may use {allowed:?}");
-        }
-    }
-    let ruled = MAY_USE.iter().map(|(name, _)| *name).chain(["namingo-node", "tests", "bench"]);
-    assert_eq!(ruled.collect::<BTreeSet<_>>(), ours, "every crate has a rule here");
 }
 
 #[test]
