@@ -13,7 +13,7 @@ mod repeatable_tests;
 mod source_scanner;
 mod typed_errors;
 
-use source_scanner::{files, functions, lines_with, root, rust};
+use source_scanner::{code_lines, files, functions, lines_with, root, rust};
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,7 +22,7 @@ use std::{
     process::Command,
 };
 
-/// Maximum lines in a file.
+/// Maximum lines in a file. Blank lines and comments count for neither limit.
 const FILE_LINES: usize = 600;
 /// Maximum lines in a function.
 const FUNCTION_LINES: usize = 90;
@@ -226,11 +226,12 @@ fn files_and_functions_stay_short() {
         }
     };
     for source in rust() {
-        let lines = source.text.lines().count();
+        let code = source.code();
+        let lines = code_lines(&code).count();
         if lines > FILE_LINES {
             too_long(source.path.clone(), lines, FILE_LINES);
         }
-        for (name, lines) in functions(&source.code()) {
+        for (name, lines) in functions(&code) {
             if lines > FUNCTION_LINES {
                 too_long(format!("{}: {name}", source.path), lines, FUNCTION_LINES);
             }

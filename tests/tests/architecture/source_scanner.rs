@@ -114,12 +114,17 @@ pub fn lines_with(code: &str, word: &str) -> Vec<usize> {
     code.lines().enumerate().filter(|(_, line)| has(line)).map(|(at, _)| at + 1).collect()
 }
 
+/// The lines of [`SourceFile::code`] that count for a length: those that were neither blank nor a comment.
+pub fn code_lines(code: &str) -> impl Iterator<Item = &str> {
+    code.lines().filter(|line| !line.trim().is_empty())
+}
+
 /// Returns names and lengths of functions. As rustfmt formats them, the closing brace has the same indentation as the
 /// first line.
 pub fn functions(code: &str) -> Vec<(String, usize)> {
     let mut open: Vec<(usize, &str, usize)> = Vec::new();
     let mut closed = Vec::new();
-    for (at, line) in code.lines().enumerate() {
+    for (at, line) in code_lines(code).enumerate() {
         let text = line.trim();
         let indent = line.len() - line.trim_start().len();
         if let Some(name) = function_start(text) {
@@ -159,4 +164,10 @@ fn functions_are_measured_from_their_first_line_to_their_brace() {
     let code = "impl A {\n    pub fn b(&self) {\n        if c {\n        }\n    }\n    fn d(\n        e: F,\n    );\n}\n\
                 fn g() {}\nasync fn h<I>(\n    j: I,\n) {\n    k\n}\n";
     assert_eq!(functions(code), [("b".to_owned(), 4), ("h".to_owned(), 5)]);
+}
+
+#[test]
+fn blank_lines_and_comments_add_no_length() {
+    let code = without_comments("fn a() {\n    b();\n\n    // why\n    c();\n}\n");
+    assert_eq!(functions(&code), [("a".to_owned(), 4)]);
 }
