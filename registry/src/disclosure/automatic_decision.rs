@@ -35,7 +35,7 @@ pub enum Triage {
     Granted(LegalBasis, Claims),
 }
 
-/// Evaluates a request against the policy of its TLD. `holder`: the domain's current registrant.
+/// Evaluates a request against the policy of its TLD. `registrant_contact`: the domain's current registrant.
 pub fn evaluate(
     policy: &Policy,
     registrant_contact: Option<&Contact>,
