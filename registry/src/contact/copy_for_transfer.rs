@@ -53,6 +53,7 @@ impl ContactCopy {
         if original.sealed != self.based_on || availability(ctx, &self.handle)?.is_some() {
             return Err(RuleError::Superseded);
         }
+
         let found_false = original.refuted_claims();
         let of_registry = original.statuses.iter().filter(|status| !status.is_client_status());
         let mut copy = Contact {
@@ -74,6 +75,7 @@ impl ContactCopy {
         copy.verification.drop_references(Claims::ALL);
         // after a key rotation, the same values have other hashes
         copy.refute(found_false);
+
         let id = ContactId(ctx.next_id());
         write(ctx, id, None, Some(&mut copy))?;
         Ok(id)

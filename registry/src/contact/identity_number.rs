@@ -97,6 +97,7 @@ impl IdentityCheck {
         if !IdentityCheck::is_needed(db, command)? {
             return Ok(());
         }
+
         let of_registrant = |handle: &Option<String>| -> Result<_, RuleError> {
             let found = handle.as_deref().map(|handle| by_handle(db, handle)).transpose()?.flatten();
             found.map_or(Ok(None), |(_, contact)| {
@@ -118,6 +119,7 @@ impl IdentityCheck {
             }
             _ => {}
         }
+
         Ok(())
     }
 
@@ -164,11 +166,13 @@ pub(super) fn ensure_still_eligible(
     if !has_moved && !update.changes_identity {
         return Ok(());
     }
+
     let tlds = db.cached(TLD.meta(), TldCache::load)?;
     for (tld_name, tld) in tlds.names().filter(|(_, tld)| tld.policy.restricts_registrants()) {
         if !is_registrant_in(db, id, &tld_name)? {
             continue;
         }
+
         if has_moved {
             ensure_country(&tld.policy, &old.handle, &new.public)?;
         }
@@ -182,6 +186,7 @@ pub(super) fn ensure_still_eligible(
             )?;
         }
     }
+
     Ok(())
 }
 
@@ -220,10 +225,12 @@ fn ensure_number(
     if !required.is_required() {
         return Ok(());
     }
+
     let Some((kind, pattern)) = kind.and_then(|kind| Some((kind, required.pattern(kind)?))) else {
         let kinds = Vec::from_iter(required.patterns().map(|(kind, _)| kind.as_str())).join(" or ");
         return Err(Refusal::IdentityMissing { handle: handle.into(), kinds }.into());
     };
+
     let check = check.filter(|check| check.data == fingerprint(sealed));
     match check.and_then(|check| check.patterns.get(pattern.as_str())) {
         Some(true) => Ok(()),

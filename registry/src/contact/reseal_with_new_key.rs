@@ -59,6 +59,7 @@ pub fn reseal(
 ) -> Result<ResealedParts, SealError> {
     let handle = &contact.handle;
     let false_now = contact.refuted_claims();
+
     let mut again = |sealed: &Sealed| {
         let plain = open(keys, repository, handle, sealed)?;
         let sealed = personal_data::seal(keys, repository, handle, random(), &plain)?;
@@ -67,6 +68,7 @@ pub fn reseal(
     };
     let (sealed, values) = again(&contact.sealed)?;
     let waiting = contact.pending_email.as_ref().map(|waiting| again(&waiting.data.sealed)).transpose()?;
+
     let mut references = Vec::new();
     for claim in Claim::ALL {
         if let Some(reference) =
@@ -76,12 +78,14 @@ pub fn reseal(
             references.push((claim, seal_reference(keys, repository, handle, random(), &plain)?));
         }
     }
+
     let is_present =
         |old: &RefutedValue| false_now.has(old.claim) && old.value == contact.hashes.get(old.claim);
     let refuted = contact.refuted.iter().map(|old| match is_present(old) {
         true => RefutedValue { claim: old.claim, epoch: sealed.epoch, value: values.get(old.claim) },
         false => *old,
     });
+
     Ok(ResealedParts {
         refuted: refuted.collect(),
         sealed,

@@ -91,6 +91,8 @@ impl UpdatedContactData {
     ) -> Result<UpdatedContactData, SealError> {
         let handle = &contact.handle;
         let mut prepare = |data: &ContactData| PreparedContact::new(keys, repository, handle, random(), data);
+
+        // An update that names no address must not drop one that waits for its confirmation.
         let waiting = contact
             .pending_email
             .as_ref()
@@ -99,6 +101,7 @@ impl UpdatedContactData {
         if !names_email && let Some(email) = &waiting {
             new.email.clone_from(email);
         }
+
         let data = prepare(&new)?;
         let was = ClaimHashes::new(keys, data.sealed.epoch, old)?;
         let changed = Claims::ALL.without(data.hashes.equal_claims(&was));
@@ -108,14 +111,17 @@ impl UpdatedContactData {
             (true, true) if waiting.as_ref() == Some(&new.email) => EmailChange::Pending,
             (true, true) => EmailChange::New,
         };
+
         let is_kept =
             email != EmailChange::Same && contact.verification.verified_claim(Claim::Email).is_some();
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
+
         let is_false = |old: &&super::RefutedValue| {
             seal_and_hash::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
         };
         let refuted = contact.refuted.iter().filter(is_false).map(|old| old.claim).collect();
         let kept = kept.transpose()?.map(Box::new);
+
         Ok(UpdatedContactData {
             based_on: contact.row,
             data,
@@ -147,6 +153,7 @@ impl Rule for ContactUpdate {
         } else {
             load_sponsored(ctx, &self.handle)?
         };
+
         if self.has_only_statuses() && old.statuses.is_tolerated_repeat(ctx, &self.add, &self.rem)? {
             return Ok(Reply::Ok);
         }
@@ -163,14 +170,19 @@ impl Rule for ContactUpdate {
         if self.is_empty() {
             return Err(Refusal::NothingToDo.into());
         }
+
         let mut new = old.clone();
         let lock = Status::ClientTransferProhibited.as_str();
         if old.pending_transfer().is_some() && self.add.iter().any(|word| word == lock) {
             return Err(Refusal::StatusConflict { status: lock.into() }.into());
         }
         new.statuses = old.statuses.apply_update(ctx, &self.add, &self.rem)?;
+
         if let Some(data) = &self.data {
             ensure_linked_only_by(ctx, &DOMAIN_CONTACT, id, old.sponsor, &old.handle)?;
+
+            // The node merged and sealed this data before it entered the log, so it fits only that version of the
+            // contact.
             if data.based_on != old.row {
                 return Err(RuleError::Superseded);
             }
@@ -180,6 +192,7 @@ impl Rule for ContactUpdate {
             identity_number::ensure_still_eligible(ctx, id, &old, data)?;
             self.apply_data(ctx, data, &mut new)?;
         }
+
         verification::attest(ctx, &mut new, &self.proofs)?;
         if let Some(authinfo) = &self.authinfo {
             new.authinfo =
@@ -188,10 +201,12 @@ impl Rule for ContactUpdate {
         if new.statuses.has(Status::ServerTransferProhibited) {
             new.end_transfer(ctx, TransferStatus::ServerCancelled, TransferEndCause::Lock)?;
         }
+
         new.touch(ctx);
         write(ctx, id, Some(&old), Some(&mut new))?;
         self.follow_up(ctx, id, &old, &new)?;
         notify_operation(ctx, &new, OperatorAction::Update);
+
         let needs_confirmation =
             matches!(&self.data, Some(data) if matches!(data.email, EmailChange::New | EmailChange::Pending));
         Ok(if needs_confirmation && new.pending_email.is_some() {
@@ -242,6 +257,7 @@ impl ContactUpdate {
     ) -> Result<(), RuleError> {
         let hours = repository_settings::load(ctx)?.settings.email_change_hours;
         let is_attested = self.proofs.iter().any(|proof| proof.claims.has(Claim::Email));
+
         let lost = match data.with_current_email.as_deref().filter(|_| hours > 0 && !is_attested) {
             Some(kept) => {
                 new.set_data(kept.clone());
@@ -269,6 +285,7 @@ impl ContactUpdate {
                 Claims::NONE
             }
         };
+
         new.verification.forget(data.changed.without(lost));
         new.refute(data.refuted.without(lost));
         Ok(())
@@ -302,10 +319,12 @@ impl ContactUpdate {
                 contact_email(to, id, new, MailNoticeKind::OldAddress, until),
             )?;
         }
+
         if let Some(data) = &self.data {
             verification::revise(ctx, id, new, data.changed)?;
         }
         verification::close_verified(ctx, id, new)?;
+
         let lost = old.verification.verified().without(new.verification.verified());
         if !lost.is_empty() {
             verification::recheck_all(ctx, id, new, RecheckReason::Changed(lost))?;
@@ -315,6 +334,7 @@ impl ContactUpdate {
         {
             verification::resend_request(ctx, id, new)?;
         }
+
         Ok(())
     }
 }

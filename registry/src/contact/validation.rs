@@ -129,11 +129,13 @@ pub fn diagnose<'a>(data: &'a ContactData) -> Vec<ContactDiagnostic<'a>> {
     };
     let whole =
         |bad: bool, error, element| bad.then_some(ContactDiagnostic { fault: error, element, text: "" });
+
     let mut kinds = data.postal.iter().enumerate();
     let repeated = kinds.any(|(i, p)| data.postal.iter().take(i).any(|earlier| earlier.kind == p.kind));
     let email =
         ContactDiagnostic { fault: ContactDataError::EmailSyntax, element: "email", text: &data.email };
     let nothing = data.disclose.as_ref().is_some_and(|disclose| disclose.items.is_empty());
+
     let found = [
         whole(data.postal.is_empty(), ContactDataError::PostalMissing, "postalInfo"),
         whole(repeated, ContactDataError::PostalRepeated, "postalInfo"),

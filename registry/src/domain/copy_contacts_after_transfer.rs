@@ -53,10 +53,12 @@ impl Rule for ContactsCopy {
             return Err(RuleError::Superseded);
         }
         ctx.remove_key(&COPY_QUEUE, name)?;
+
         let Some(old) = found else { return Ok(Reply::Ok) };
         if !old.foreign_contacts(ctx)?.into_iter().eq(self.copies.iter().map(|copy| copy.original)) {
             return Err(RuleError::Superseded);
         }
+
         let mut new = old.clone();
         let mut handles = Vec::new();
         for copy in &self.copies {
@@ -65,16 +67,19 @@ impl Rule for ContactsCopy {
             links.filter(|link| **link == copy.original).for_each(|link| *link = id);
             handles.push((contact::handle_of(ctx, copy.original)?, copy.handle.clone()));
         }
+
         let tld = tld::for_domain(ctx, name)?;
         if !old.stage.is_deleted() {
             verification::on_contact_copy(ctx, name, &tld, &old, &new)?;
             verification::on_transfer(ctx, name, &tld, &mut new)?;
         }
+
         if new != old {
             new.touch(ctx);
             write(ctx, name, Some(&old), Some(&mut new))?;
             variant_sets::follow_registrant(ctx, &tld, name, &old, &new, true)?;
         }
+
         if !handles.is_empty() {
             let domain = new.state(ctx, name, &tld, ctx.at)?;
             ctx.notify(new.sponsor, PollMessage::ContactsCopied { domain, handles });

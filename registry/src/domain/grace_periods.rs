@@ -99,12 +99,14 @@ impl Domain {
             period: Some((self.expiry, to)),
             agreed,
         })?;
+
         let before = std::mem::replace(&mut self.expiry, to);
         if let DomainStage::OnHold { until } = self.stage {
             // a prohibition kept it on hold for years, and it is still expired: extend the hold by the same time
             let later = until.plus_ms(to.0 - before.0);
             self.stage = if to > ctx.at { DomainStage::Active } else { DomainStage::OnHold { until: later } };
         }
+
         if grace_days > 0 {
             let until = ctx.at.plus_ms(days(grace_days));
             self.graces.push(GracePeriod { service, until, years, before, after: to, charge, refundable });

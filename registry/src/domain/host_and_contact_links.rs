@@ -84,6 +84,7 @@ pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     object: &str,
 ) -> Result<(), RuleError> {
     let others = || RuleError::from(Refusal::LinkedByOthers { object: object.into() });
+
     let mut waits = 0;
     let mut first = None;
     for (n, name) in links(ctx, index, id).enumerate() {
@@ -101,6 +102,7 @@ pub(crate) fn ensure_linked_only_by<I: ObjectId>(
             first.get_or_insert(name);
         }
     }
+
     match first {
         // running a domain's task means examining all links again
         Some(_) if waits > OVERDUE_MAX => Err(others()),

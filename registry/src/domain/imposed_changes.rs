@@ -67,6 +67,7 @@ pub(crate) fn replacement(
             NameServers::Objects(servers.to_vec())
         }
     };
+
     let mut draft = domain.clone();
     NameServerSet::default().put_into(&mut draft);
     draft.add_name_servers(ctx, name, &tld.policy, &requested)?;

@@ -112,6 +112,7 @@ pub(crate) fn run_task(
     old: &Domain,
 ) -> Result<&'static str, RuleError> {
     let tld = tld::for_domain(ctx, name)?;
+
     // if both are due at the same instant, the transfer comes first
     if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) {
         let mut new = old.clone();
@@ -120,9 +121,11 @@ pub(crate) fn run_task(
         variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
         return Ok("transfer_deadline");
     }
+
     if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
         return Ok("urs_expiry");
     }
+
     match (&old.stage, tld.policy.at_expiry) {
         (DomainStage::PendingCreate(_), _) => purge(ctx, name, old).map(|()| "create_deadline"),
         (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
@@ -144,6 +147,7 @@ pub(crate) fn run_task(
             if !host::unlink_subordinates(ctx, name)? {
                 return Ok("purge_hosts");
             }
+
             let message = match deleted_by {
                 DeletedBy::Sponsor { cltrid, svtrid } => PollMessage::DomainDeleted {
                     name: name.to_string(),

@@ -32,12 +32,14 @@ impl Rule for DomainSetClass {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         ctx.by.ensure_reason()?;
+
         let (name, old) = load_sponsored(ctx, &self.name)?;
         let class = (self.class != STANDARD).then(|| self.class.as_str().into());
         let mut new = Domain { class, ..old.clone() };
         if new.class == old.class {
             return Err(invalid(format!("{name} is in the class {} already", self.class)));
         }
+
         let tld = tld::for_domain(ctx, &name)?;
         let gaining = old.pending_transfer().map(|transfer| transfer.gaining);
         for registrar in [old.sponsor].into_iter().chain(gaining) {
@@ -48,8 +50,10 @@ impl Rule for DomainSetClass {
                 registrar,
             )?;
         }
+
         new.touch(ctx);
         write(ctx, &name, Some(&old), Some(&mut new))?;
+
         let domain = new.state(ctx, &name, &tld, ctx.at)?;
         ctx.notify(new.sponsor, PollMessage::DomainClassChanged { domain, class: self.class.clone() });
         Ok(Reply::Ok)
@@ -69,6 +73,7 @@ impl DomainSetClass {
         let currency = account_in(ctx, policy, registrar)?.map_or(*first, |(currency, _)| currency);
         let buyer = buyer(ctx, policy, registrar)?;
         let new = self.class.as_str();
+
         let rows = policy.price.iter().filter(|row| [old, new, STANDARD].contains(&&*row.class));
         let of_phases = policy.phases.iter().flat_map(|phase| [phase.from, phase.until]);
         let changes = rows.flat_map(|row| [row.from, row.until]).flatten().chain(of_phases);
@@ -86,6 +91,7 @@ impl DomainSetClass {
                 }
             }
         }
+
         Ok(())
     }
 }

@@ -82,6 +82,7 @@ pub(crate) fn move_batch(
             break;
         }
     }
+
     let domains = names.iter().map(|name| find_without_hosts(ctx, name)).collect::<Result<Vec<_>, _>>()?;
     for (name, old) in names.iter().zip(&domains) {
         let Some(old) = old else { continue };
@@ -90,6 +91,7 @@ pub(crate) fn move_batch(
             purge(ctx, name, old)?;
             continue;
         }
+
         let mut new = old.clone();
         let tld = tld::for_domain(ctx, name)?;
         ensure_renewable(ctx, name, old, to, ctx.at)?;
@@ -97,6 +99,7 @@ pub(crate) fn move_batch(
         new.touch(ctx);
         write(ctx, name, Some(old), Some(&mut new))?;
     }
+
     Ok(names.len())
 }
 

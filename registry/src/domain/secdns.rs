@@ -70,6 +70,7 @@ impl Domain {
     ) -> Result<(), RuleError> {
         rem.ensure_interface(form)?;
         add.ensure_interface(form)?;
+
         match form {
             DnssecInterface::Ds => {
                 // keys from before the TLD switched to DS records

@@ -109,6 +109,7 @@ pub(super) fn follow_transfer(
     if old.sponsor == new.sponsor {
         return Ok(());
     }
+
     for (variant, was) in companions(ctx, tld, name, old)? {
         if was.pending_create().is_some() {
             purge(ctx, &variant, &was)?;
@@ -117,6 +118,7 @@ pub(super) fn follow_transfer(
         if was.statuses.has(Status::ServerTransferProhibited) {
             continue;
         }
+
         let mut moved = was.clone();
         let handover = moved.change_sponsor(ctx, &variant, tld, new.sponsor)?;
         let info = handover.info(ctx, ObjectKind::Domain, &variant)?;
@@ -125,6 +127,7 @@ pub(super) fn follow_transfer(
         moved.touch(ctx);
         write(ctx, &variant, Some(&was), Some(&mut moved))?;
     }
+
     Ok(())
 }
 
@@ -141,6 +144,7 @@ pub(super) fn follow_registrant(
     if old.registrant == new.registrant {
         return Ok(());
     }
+
     for (variant, was) in companions(ctx, tld, name, old)? {
         let mut changed = Domain { registrant: new.registrant, ..was.clone() };
         match (was.stage.is_deleted(), is_copy) {
@@ -151,6 +155,7 @@ pub(super) fn follow_registrant(
                 verification::on_registrant_change(ctx, &variant, tld, &was, &mut changed)?;
             }
         }
+
         changed.touch(ctx);
         write(ctx, &variant, Some(&was), Some(&mut changed))?;
         let domain = changed.state(ctx, &variant, tld, ctx.at)?;
@@ -159,5 +164,6 @@ pub(super) fn follow_registrant(
             PollMessage::DomainOperated { domain, operation: OperatorAction::Update },
         );
     }
+
     Ok(())
 }

@@ -31,30 +31,36 @@ pub(crate) fn write(
         new.graces.retain(|grace| grace.until > ctx.at);
     }
     let new = ctx.save(&DOMAIN, name, name, old, new)?;
+
     let sponsor = |d: &Domain| (d.sponsor, name.clone());
     let contact = |id: ContactId| (id, name.clone());
     let host = |id: HostId| (id, name.clone());
     ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
+
     let lost_contacts = contacts(old).filter(|id| contacts(new).all(|kept| kept != *id)).map(|id| id.0);
     let lost_hosts = hosts(old).filter(|id| hosts(new).all(|kept| kept != *id)).map(|id| id.0);
     lost_contacts.chain(lost_hosts).try_for_each(|id| crate::retention::forget_unused(ctx, id))?;
+
     ctx.reindex(&DOMAIN_TRANSFER, transfer_keys(name, old), transfer_keys(name, new))?;
     let deadline = |d: &Domain| Some((d.pending_create()?.until.0, name.clone()));
     ctx.reindex(&PENDING_CREATE, old.and_then(deadline), new.and_then(deadline))?;
+
     if old.is_some() != new.is_some()
         && idn::is_a_label(name.label())
         && let NameLocation::Registrable { tld, .. } = tld::locate(ctx, name)?
     {
         idn::sync_label(ctx, tld.id, name.label(), None)?;
     }
+
     scheduler::reschedule(
         ctx,
         &TaskTarget::Domain(name.clone()),
         old.and_then(Domain::next_task),
         new.and_then(Domain::next_task),
     )?;
+
     if let Some(old) = old {
         crate::zone::on_domain_change(ctx, name, old, new)?;
         crate::restriction::follow_domain(ctx, name, old, new)?;
@@ -62,6 +68,7 @@ pub(crate) fn write(
     if old.and_then(Domain::delegation) != new.and_then(Domain::delegation) {
         ctx.emit(Event::Delegation { name: name.clone() });
     }
+
     Ok(())
 }
 

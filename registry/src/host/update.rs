@@ -53,16 +53,19 @@ impl Rule for HostUpdate {
         {
             return Ok(Reply::Ok);
         }
+
         old.statuses.ensure_update_allowed(ctx.by, old.name.as_str(), &self.rem.statuses)?;
         let status = Status::ServerUpdateProhibited;
         restriction::ensure_not_covered(ctx, id.0, Some(sponsor), old.name.as_str(), status)?;
         if self.new_name.is_none() && self.add == HostAddRem::default() && self.rem == HostAddRem::default() {
             return Err(Refusal::NothingToDo.into());
         }
+
         let mut new = Host { sponsor, ..old.clone() };
         if let Some(name) = &self.new_name {
             rename(ctx, id, &mut new, name)?;
         }
+
         self.change_addresses(&mut new)?;
         ensure_addresses_allowed(&new.name, new.superordinate.is_some(), &new.addresses)?;
         validate_addresses(ctx, &new.addresses)?;
@@ -71,10 +74,12 @@ impl Rule for HostUpdate {
                 Refusal::GlueMissing { about: CommandField::Object, host: new.name.to_string() }.into()
             );
         }
+
         new.statuses = old.statuses.apply_update(ctx, &self.add.statuses, &self.rem.statuses)?;
         new.updater = ctx.by.registrar().or(old.updater);
         new.updated = Some(ctx.at);
         write(ctx, id, Some(&old), Some(&mut new))?;
+
         if new.name != old.name {
             notify_linking_sponsors(ctx, id, &new, old.name.as_str())?;
         }

@@ -64,6 +64,7 @@ pub(super) fn index(
     let key = (tld, label.to_owned());
     let old = ctx.get(&IDN_LABEL, &key)?;
     let was = old.clone().unwrap_or_default();
+
     let sets: Vec<_> = state.coming(ctx)?.into_iter().chain(state.active(ctx)?).collect();
     let new = u_label(label).filter(|_| is_used).map(|unicode| {
         let preferred = table.or(was.table.as_ref().map(IdnTableRef::tag));
@@ -76,6 +77,7 @@ pub(super) fn index(
             indexes: sets.iter().map(|set| set.variants.index_label(&unicode)).collect(),
         }
     });
+
     let indexes = new.as_ref().map(|new| new.indexes.clone()).unwrap_or_default();
     for index in was.indexes.symmetric_difference(&indexes) {
         let set_key = (tld, index.clone());
@@ -87,6 +89,7 @@ pub(super) fn index(
         };
         ctx.set_row(&VARIANT_SET, &set_key, old_set.as_ref(), Some(&set).filter(|set| !set.0.is_empty()))?;
     }
+
     ctx.set_row(&IDN_LABEL, &key, old.as_ref(), new.as_ref())
 }
 

@@ -136,17 +136,21 @@ pub(crate) fn next_task(db: &impl Read, tld: TldId) -> Result<Option<ScheduledTa
 pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<&'static str, RuleError> {
     let mut state = IdnState::load(ctx, tld)?;
     let mut change = state.change.clone().ok_or(RuleError::Superseded)?;
+
     let first = change.last_domain.clone().unwrap_or_else(|| DomainName::prefix_bound(A_LABELS.0));
     let names = (Bound::Excluded(first), Bound::Excluded(DomainName::prefix_bound(A_LABELS.1)));
     let names: Vec<_> = ctx.row_keys(&DOMAIN, names).take(STEP_LABELS).collect::<Result<_, _>>()?;
+
     let first = change.last_entry.clone().unwrap_or_else(|| A_LABELS.0.to_owned());
     let entries = (Bound::Excluded((tld, first)), Bound::Excluded((tld, A_LABELS.1.to_owned())));
     let entries = ctx.row_keys(&LABEL_ENTRY, entries).take(STEP_LABELS - names.len());
     let entries: Vec<_> = entries.collect::<Result<_, _>>()?;
+
     let own = names.iter().filter(|name| name.is_child_of(&change.tld)).map(DomainName::label);
     for label in own.chain(entries.iter().map(|(_, label)| label.as_str())) {
         label_rows::index(ctx, &state, tld, label, true, None)?;
     }
+
     if names.len() + entries.len() < STEP_LABELS {
         state.switch(change.tables);
     } else {
@@ -157,6 +161,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, tld: TldId) -> Result<&'static
         change.next = Timestamp(ctx.header().state_time).max(ctx.at);
         state.change = Some(change);
     }
+
     write(ctx, tld, Some(&state))?;
     Ok("idn_index")
 }

@@ -47,6 +47,7 @@ pub(crate) fn ensure_valid(
     if choice.is_none() && (tld.policy.idn.is_empty() && !is_idn || !name.as_str().contains(PREFIX)) {
         return Ok(());
     }
+
     let set = IdnState::load(db, tld.id)?.active(db)?.unwrap_or_default();
     let chosen = choice.map(|choice| {
         let tables = || Vec::from_iter(set.tables.iter().map(|(table, _)| table.tag())).join(", ");
@@ -57,12 +58,14 @@ pub(crate) fn ensure_valid(
     let Some((_, first)) = chosen.or(set.tables.first()) else {
         return if is_idn { Err(Refusal::IdnUnsupported { name: text() }.into()) } else { Ok(()) };
     };
+
     if is_idn && u_label(name.label()).is_none() {
         return Err(Refusal::FakeALabel { name: text() }.into());
     }
     let labels: Vec<_> =
         name.labels().map(|label| u_label(label).unwrap_or_else(|| label.to_owned())).collect();
     let label = labels[0].as_str();
+
     // tables that were compiled later know more characters
     let idna = set.tables.iter().map(|(_, table)| &table.idna).find(|idna| idna.validate(label).is_ok());
     let idna = idna.unwrap_or(&first.idna);
@@ -70,6 +73,7 @@ pub(crate) fn ensure_valid(
         .and_then(|()| idna.validate(label))
         .and_then(|()| idna.validate_bidi(&labels))
         .map_err(|fault| Refusal::IdnaInvalid { name: text(), fault })?;
+
     let error = match chosen {
         Some((table, compiled)) => compiled.validate(label).err().map(|error| (table, error)),
         None if !is_idn || set.accepting(label, None).is_some() => None,

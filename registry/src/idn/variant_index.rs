@@ -42,6 +42,7 @@ impl VariantIndex {
                 }
             }
         }
+
         let mut index = VariantIndex::default();
         while let Some((smallest, mut waiting)) = neighbours.pop_first() {
             let mut set = vec![smallest];
@@ -53,6 +54,7 @@ impl VariantIndex {
             }
             index.add_set(&set)?;
         }
+
         index.reduce_sequences();
         Ok(index)
     }

@@ -66,6 +66,7 @@ impl Matcher {
             }
             to
         };
+
         match self {
             _ if from == 0 => 0,
             Matcher::Start => from & 1,

@@ -64,6 +64,7 @@ impl Rule for ImportBatch {
         if self.items.iter().any(|item| item.epoch().is_some_and(|epoch| Some(epoch) != self.epoch)) {
             return Err(state_refusal("has data that was sealed with other keys than it says".into()).into());
         }
+
         let mut refused = Vec::new();
         let mut counts = old.counts;
         let mut resolver = Resolver::new(&old);
@@ -75,6 +76,7 @@ impl Rule for ImportBatch {
                 Err(stop) => return Err(stop),
             }
         }
+
         counts.refused += refused.len() as u64;
         let next = old.batches + 1;
         ctx.replace(&IMPORT, &self.import, &old, &Import { batches: next, counts, ..old.clone() })?;

@@ -44,6 +44,7 @@ impl ImportedContact {
         if !is_handle(&self.handle) {
             return Err(Refusal::HandleSyntax { handle: self.handle.clone() }.into());
         }
+
         let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         if let Some((_, old)) = by_handle(ctx, &self.handle)? {
             let has_same_origin = old.roid == resolved.roid && old.created == resolved.created;
@@ -60,10 +61,13 @@ impl ImportedContact {
                 Err(Refusal::Exists { object: self.handle.clone() }.into())
             };
         }
+
         if let Some(error) = self.data.summary.errors.first() {
             return Err(Refusal::ContactInvalid { fault: *error }.into());
         }
         let authinfo = self.authinfo.stored_unchecked(tld::authinfo_until(ctx, ctx.at)?);
+
+        // Nothing may be refused from here on: the batch goes on after a refused item, without undoing its writes.
         resolved.reserve_roid(ctx);
         let mut new = Contact {
             handle: self.handle.clone(),
@@ -86,6 +90,7 @@ impl ImportedContact {
             authinfo,
             row: ctx.row,
         };
+
         let id = ContactId(ctx.next_id());
         Ok(write(ctx, id, None, Some(&mut new))?)
     }

@@ -149,6 +149,7 @@ impl Resolver<'_> {
                 format!("{roid:?} is not of the form NAME-SUFFIX, with a suffix of 1 to 8 characters");
             return Err(invalid("roid", reason));
         }
+
         let created = provenance.created.unwrap_or(ctx.at);
         for (field, date) in [
             ("created", Some(created)),
@@ -159,9 +160,11 @@ impl Resolver<'_> {
                 return Err(invalid(field, format!("{date} is in the future")));
             }
         }
+
         if let Some(status) = provenance.statuses.iter().find(|status| !allowed.contains(status)) {
             return Err(invalid("status", format!("{} does not exist for this object", status.as_str())));
         }
+
         let sponsor = self.registrar(ctx, &provenance.sponsor)?;
         Ok(ResolvedProvenance {
             roid: provenance.roid.as_deref().map(Into::into),

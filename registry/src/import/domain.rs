@@ -104,9 +104,11 @@ impl ImportedDomain {
                 resolved.roid.is_some() && old.roid == resolved.roid && old.created == resolved.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
         }
+
         if self.expiry < resolved.created {
             return Err(invalid("expiry", format!("{} is before its creation", self.expiry)));
         }
+
         let (registrant, contacts) = self.contacts(ctx, resolver, &tld, resolved.sponsor)?;
         let mut transfer = resolved.transfer;
         if let Some(pending) = transfer.as_mut().filter(|it| it.status == TransferStatus::Pending) {
@@ -119,6 +121,7 @@ impl ImportedDomain {
             pending.years = years_between(self.expiry, to);
             pending.unanswered = domain::unanswered_status(&tld.policy);
         }
+
         let class = self.class(ctx, &tld, &name, resolved.sponsor)?;
         let mut new = Domain {
             id: DomainId::NONE,
@@ -146,11 +149,14 @@ impl ImportedDomain {
             authinfo: self.authinfo.stored_unchecked(tld.policy.authinfo_until(ctx.at)),
             row: ctx.row,
         };
+
         let servers = known_servers(ctx, resolver, &tld, &self.name_servers)?;
         new.add_name_servers(ctx, &name, &tld.policy, &servers)?;
         let (old, secdns) = self.split_outdated_ds(&tld);
         new.change_dnssec(&name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
         new.ds.extend(old);
+
+        // The ROID and the id are taken last: the batch goes on after a refused item, without undoing its writes.
         resolved.reserve_roid(ctx);
         new.id = DomainId(ctx.next_id());
         write(ctx, &name, None, Some(&mut new))?;
@@ -197,6 +203,7 @@ impl ImportedDomain {
                 found.or(resolver.is_dry_run.then_some(ContactId(ASSUMED_ID))).ok_or_else(missing)?,
             )
         };
+
         if tld.policy.required_contacts(ctx, sponsor)?.is_none() {
             return match (&self.registrant, self.contacts.first()) {
                 (Some(handle), _) => Err(Refusal::RegistrantForbidden { handle: handle.clone() }.into()),
@@ -206,6 +213,7 @@ impl ImportedDomain {
                 (None, None) => Ok((None, Vec::new())),
             };
         }
+
         let registrant =
             self.registrant.as_ref().map(|handle| find(CommandField::Registrant, handle)).transpose()?;
         let mut contacts = Vec::new();
@@ -219,6 +227,7 @@ impl ImportedDomain {
                 return Err(Refusal::TooManyContacts { handle: handle.clone(), max: CONTACTS_MAX }.into());
             }
         }
+
         Ok((registrant, contacts))
     }
 
@@ -243,6 +252,7 @@ impl ImportedDomain {
                 resolved.updated.filter(|_| !Feature::ImportRestartsPeriods.is_on_at(level)).unwrap_or(at);
             until.unwrap_or_else(|| since.plus_ms(i64::from(days) * DAY_MS))
         };
+
         for rgp in &self.rgp {
             return match *rgp {
                 ImportedRgpStatus::Grace { .. } => continue,
@@ -257,12 +267,14 @@ impl ImportedDomain {
                 }
             };
         }
+
         if self.is_deleted && Feature::ImportRestartsPeriods.is_on_at(level) && policy.redemption_days > 0 {
             return DomainStage::Redemption { until: end(None, policy.redemption_days), deleted_by };
         }
         if self.is_deleted {
             return DomainStage::PendingDelete { until: end(None, policy.pending_delete_days), deleted_by };
         }
+
         if self.expiry <= at && policy.at_expiry == AtExpiry::Hold && policy.expired_hold_days > 0 {
             // nobody needs a message that it expired: that was some time ago
             let until = self.expiry.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS);
@@ -271,6 +283,7 @@ impl ImportedDomain {
                 Some(until).filter(|until| !Feature::ImportRestartsPeriods.is_on_at(level) || *until > at);
             return DomainStage::OnHold { until: end(until, policy.expired_hold_days) };
         }
+
         DomainStage::Active
     }
 
@@ -280,6 +293,7 @@ impl ImportedDomain {
         let charge = EventKey { row: ctx.row, n: u16::MAX };
         let mut after = self.expiry;
         let mut graces = Vec::new();
+
         for rgp in self.rgp.iter().rev() {
             let ImportedRgpStatus::Grace { service, until, years } = *rgp else { continue };
             let last = resolved.updated.unwrap_or(resolved.created);
@@ -292,6 +306,7 @@ impl ImportedDomain {
                 BillableService::Renew | BillableService::Restore => (last, policy.renew_grace_days),
             };
             let until = until.unwrap_or_else(|| since.plus_ms(i64::from(days) * DAY_MS));
+
             let (before, years) = match service {
                 BillableService::Create => {
                     (resolved.created, years.unwrap_or_else(|| years_between(resolved.created, after)))
@@ -301,6 +316,7 @@ impl ImportedDomain {
             graces.push(GracePeriod { service, until, years, before, after, charge, refundable: None });
             after = before;
         }
+
         graces.reverse();
         graces
     }

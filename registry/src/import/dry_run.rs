@@ -49,6 +49,7 @@ pub fn dry_run(
         counts: ImportCounts::default(),
         adopted: Vec::new(),
     };
+
     let mut tx = view.draft();
     let writer = JournalWriter::dry(tx.header().index + 1, at);
     let rule = |ctx: &mut RuleContext<'_>| {
@@ -73,6 +74,7 @@ fn dry_run_item(
         ImportItem::Host(host) => DomainName::parse(&host.name).ok(),
         _ => None,
     };
+
     // The existing domain: the item itself, or its superordinate domain.
     let (exists, domain) = match (item, &name) {
         (ImportItem::Registrar(new), _) => (registrar::by_handle(view, &new.handle)?.is_some(), None),
@@ -84,10 +86,12 @@ fn dry_run_item(
         }
         _ => (false, None),
     };
+
     // An earlier batch imported it. Without a ROID, only its id shows that.
     if domain.is_some_and(|domain| resolver.created(&domain) && is_covered(resolver, name.as_ref())) {
         return Ok(DryRunResult::Existing);
     }
+
     Ok(match (item.import(ctx, resolver), item, &name) {
         (Err(RuleError::Refused(reason)), ..) => DryRunResult::Refused(reason),
         (Err(stop), ..) => return Err(stop),

@@ -43,9 +43,11 @@ impl ImportedHost {
         if !are_supported(ctx)? {
             return Err(Refusal::HostsUnsupported.into());
         }
+
         let name = parse_name(ctx, CommandField::Object, &self.name)?;
         let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         let superordinate = tld::locate(ctx, &name)?.superordinate_domain().cloned();
+
         let old = host::by_name(ctx, &name)?;
         let adopts_hosts = Feature::ImportAdoptsHosts.is_on(ctx)?;
         let is_adopted = |old: &Host| adopts_hosts && old.superordinate.is_none() && superordinate.is_some();
@@ -57,6 +59,7 @@ impl ImportedHost {
                 || resolved.roid.is_some() && old.roid == resolved.roid && old.created == resolved.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
         }
+
         let addresses = if let Some(superordinate_name) = &superordinate {
             let missing = || Refusal::SuperordinateMissing { domain: superordinate_name.to_string() };
             match (domain::by_name(ctx, superordinate_name)?, &self.superordinate) {
@@ -72,6 +75,8 @@ impl ImportedHost {
         } else {
             Vec::new()
         };
+
+        // Nothing may be refused from here on: the batch goes on after a refused item, without undoing its writes.
         resolved.reserve_roid(ctx);
         let mut new = Host {
             name,
@@ -86,6 +91,7 @@ impl ImportedHost {
             roid: resolved.roid,
             row: ctx.row,
         };
+
         let id = old.as_ref().map_or_else(|| HostId(ctx.next_id()), |(id, _)| *id);
         Ok(write(ctx, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
     }

@@ -110,6 +110,7 @@ impl Rule for ImportBegin {
         if self.tlds.is_empty() || self.tlds.len() > TLDS_MAX {
             return Err(state_refusal(format!("fills 1 to {TLDS_MAX} zones")).into());
         }
+
         let last = newest(ctx)?;
         let number = last.map_or(1, |(number, _)| number + 1);
         let mut tlds = Vec::new();
@@ -117,6 +118,7 @@ impl Rule for ImportBegin {
         if let Some(new_tld) = &self.new_tld {
             adopted = new_tld.create_above_hosts(ctx)?;
         }
+
         for text in &self.tlds {
             if let Some(other) = load_tld(ctx, text)?.1.import.filter(|other| *other != number) {
                 adopted.extend(close(ctx, other)?);
@@ -125,10 +127,12 @@ impl Rule for ImportBegin {
             tld::write(ctx, &name, Some(&old), &mut Tld { import: Some(number), ..old.clone() })?;
             tlds.push(name);
         }
+
         let (kept, others): (Vec<_>, Vec<_>) = unadopted_hosts(ctx, &adopted)?
             .into_iter()
             .partition(|host| host.domain.parent().is_some_and(|tld_name| tlds.contains(&tld_name)));
         others.iter().try_for_each(|host| host.adopt(ctx))?;
+
         let new = Import {
             tlds,
             source: self.source,

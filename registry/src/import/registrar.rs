@@ -39,11 +39,13 @@ impl ImportedRegistrar {
         if registrar::by_handle(ctx, &self.handle)?.is_some() {
             return Ok(());
         }
+
         validate_profile(ctx, &self.profile, None)?;
         let created = self.created.unwrap_or(ctx.at);
         if created > ctx.at || self.updated.is_some_and(|updated| updated > ctx.at) {
             return Err(invalid("created", "a date is in the future"));
         }
+
         let mut new = Registrar {
             handle: self.handle.clone(),
             created,
@@ -60,6 +62,7 @@ impl ImportedRegistrar {
             status_tolerance: false,
             row: ctx.row,
         };
+
         let id = RegistrarId(ctx.next_id());
         Ok(write(ctx, id, None, &mut new)?)
     }

@@ -40,12 +40,14 @@ impl ImportedLabel {
             return Err(Refusal::NotRegistrable { name: name.to_string() }.into());
         };
         resolver.ensure_covers(&tld_name)?;
+
         let key = (tld.id, name.label().to_owned());
         tld::write_pending(ctx, &key)?;
         let class = self.class.as_ref().map_or(Ok(None), |class| priced_class(&tld, class))?;
         if self.kind.is_none() && class.is_none() {
             return Ok(());
         }
+
         let new = LabelEntry {
             kind: self.kind,
             since: self.since.unwrap_or(ctx.at).min(ctx.at),
@@ -55,6 +57,7 @@ impl ImportedLabel {
         let Some(old) = ctx.get(&LABEL_ENTRY, &key)? else {
             return Ok(tld::put_label_entry(ctx, &key, None, &new)?);
         };
+
         if !Feature::ImportMergesLabels.is_on(ctx)? {
             return Ok(());
         }

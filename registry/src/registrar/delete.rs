@@ -32,6 +32,7 @@ impl Rule for RegistrarDelete {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, old) = load_as_operator(ctx, &self.handle)?;
         scheduler::ensure_none_overdue(ctx)?;
+
         let in_use = |reason: &str| Refusal::RegistrarInvalid {
             field: old.handle.clone(),
             reason: format!("can't be deleted: {reason}"),
@@ -47,6 +48,7 @@ impl Rule for RegistrarDelete {
         if let Some(reason) = first_use(ctx, id, &old.handle)? {
             return Err(in_use(&reason).into());
         }
+
         for (key, account) in &accounts {
             ctx.remove(&ACCOUNT, key, account)?;
         }
@@ -57,6 +59,7 @@ impl Rule for RegistrarDelete {
         if let Some(queue) = ctx.get(&POLL_QUEUE, &id)? {
             ctx.remove(&POLL_QUEUE, &id, &queue)?;
         }
+
         ctx.save(&REGISTRAR, &id, &old.handle, Some(&old), None)?;
         ctx.update_lookup(&REGISTRAR_HANDLE, id, Some(fold_handle(&old.handle)), None)?;
         ctx.update_lookup(&REGISTRAR_IANA, id, old.profile.iana_id, None)?;
@@ -77,6 +80,7 @@ fn first_use(db: &impl Read, id: RegistrarId, handle: &str) -> Result<Option<Str
     if let Some((name, _)) = tld::all(db)?.into_iter().find(|(_, tld)| tld.policy.names_registrar(handle)) {
         return Ok(Some(format!("the policy of {name} names it")));
     }
+
     let is_named = |sponsor, creator, updater, transfer: Option<Transfer>| {
         let is_party = transfer.is_some_and(|transfer| transfer.gaining == id || transfer.losing == id);
         id == sponsor || id == creator || Some(id) == updater || is_party

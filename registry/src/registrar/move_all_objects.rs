@@ -85,11 +85,13 @@ impl Rule for RegistrarMoveAll {
             let reason = "must be another registrar".into();
             return Err(Refusal::RegistrarInvalid { field: "to".into(), reason }.into());
         }
+
         let old = ctx.get(&BULK_MOVE, &from)?;
         let mut new = old.filter(|old| old.to == to).unwrap_or(BulkMove { to, ..BulkMove::default() });
         if let Some(other) = old.filter(|old| old.to != to) {
             other.notify(ctx, from)?;
         }
+
         let more = if self.is_first(ctx)? { true } else { new.move_batch(ctx, from)? };
         match (old, more) {
             (None, false) => {}
@@ -97,6 +99,7 @@ impl Rule for RegistrarMoveAll {
             (Some(old), false) => ctx.remove(&BULK_MOVE, &from, &old)?,
             (Some(old), true) => ctx.replace(&BULK_MOVE, &from, &old, &new)?,
         }
+
         if !more {
             new.notify(ctx, from)?;
         }
@@ -114,6 +117,7 @@ impl BulkMove {
         if domains > 0 {
             return Ok(true);
         }
+
         let rows = rows_after(ctx, &CONTACT, self.last_contact)?;
         for (id, contact) in rows.iter().filter(|(_, contact)| contact.sponsor == from) {
             contact::reassign(ctx, *id, contact, to)?;
@@ -123,6 +127,7 @@ impl BulkMove {
             self.last_contact = *last;
             return Ok(true);
         }
+
         let rows = rows_after(ctx, &HOST, self.last_host)?;
         // a subordinate host moves together with its domain
         for (id, host) in rows.iter().filter(|(_, host)| host.sponsor == from && host.superordinate.is_none())

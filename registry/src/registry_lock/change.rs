@@ -67,9 +67,11 @@ impl Rule for RegistryLockAct {
         if matches!(ctx.by, Actor::Registrar(_)) {
             return Err(self.refuse("it can't be changed over EPP: use the control panel"));
         }
+
         let (name, found) = domain::load_sponsored(ctx, &self.name)?;
         let old = by_name(ctx, &name)?;
         let mut new = old.clone().unwrap_or_default();
+
         let event = match &self.action {
             LockAction::Request(change) => {
                 self.request(ctx, &name, &found, &mut new, change)?;
@@ -81,6 +83,7 @@ impl Rule for RegistryLockAct {
                 let mut pending = pending.ok_or(Refusal::LinkInvalid)?;
                 pending.confirmed.retain(|other| other != contact);
                 pending.confirmed.push(*contact);
+
                 if !confirms {
                     Some(LockEvent::Declined)
                 } else if pending.change == LockChange::Lock && pending.confirmed.len() < new.contacts.len() {
@@ -115,6 +118,7 @@ impl Rule for RegistryLockAct {
                 Some(LockEvent::Locked)
             }
         };
+
         save(ctx, &name, &found, old.as_ref(), &new, event)?;
         Ok(Reply::Ok)
     }
@@ -136,6 +140,7 @@ impl RegistryLockAct {
         if lock.request.is_some() {
             return Err(self.refuse("another request waits: cancel that first"));
         }
+
         let change = match (change, lock.since) {
             (NewLockChange::Lock(_), Some(_)) => return Err(self.refuse("the domain has one already")),
             (NewLockChange::Lock(_), None)
@@ -158,6 +163,7 @@ impl RegistryLockAct {
             }
             (NewLockChange::Remove, _) => LockChange::Remove,
         };
+
         self.count_request(ctx)?;
         let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
         let number = ctx.row.0;
@@ -170,6 +176,7 @@ impl RegistryLockAct {
             // past the daily quota: each mail needs its own link, and an unlock can't wait for a day
             mail::to_requester(ctx, MailNotice { name, names: 1, registrar, until: Some(until), ..notice });
         }
+
         lock.request = Some(LockRequest {
             sponsor: found.sponsor,
             number,
@@ -217,6 +224,7 @@ fn carry_out(
     if request.sponsor != found.sponsor || request.change == LockChange::Lock && found.stage.is_deleted() {
         return Err(Refusal::LinkInvalid.into());
     }
+
     Ok(match request.change {
         LockChange::Lock => {
             (lock.since, lock.renews) = (Some(ctx.at), Some(fee::charge(ctx, name, found)?));

@@ -88,6 +88,7 @@ pub fn causes(
         }
         all.extend(row.iter().flat_map(|row| row.causes_of(status)).map(|cause| (status, cause)));
     }
+
     let waits = domain.pending_transfer().is_none() && domain.is_locked(policy, at);
     let computed = [
         (verification::is_suspended(db, name, domain, policy)?, Status::ServerHold, Cause::Verification),
@@ -97,6 +98,7 @@ pub fn causes(
     all.extend(
         computed.into_iter().filter(|(applies, ..)| *applies).map(|(_, status, cause)| (status, cause)),
     );
+
     all.sort_unstable();
     Ok(all)
 }
@@ -117,6 +119,7 @@ pub(crate) fn update_staff_statuses(
     if ctx.by.registrar().is_some() || add.len() + rem.len() == 0 || !Feature::StatusCauses.is_on(ctx)? {
         return domain.statuses.apply_update(ctx, add, rem);
     }
+
     let all = causes(ctx, name, domain, &tld::for_domain(ctx, name)?.policy, ctx.at)?;
     let causes_of = |word: &str| -> Vec<Cause> {
         all.iter().filter(|(status, _)| status.as_str() == word).map(|(_, cause)| *cause).collect()
@@ -129,6 +132,7 @@ pub(crate) fn update_staff_statuses(
     };
     let is_skipped = |word: &&String| is_of_others(word) || (lifts_any && is_absent(word));
     let own: Vec<String> = rem.iter().filter(|word| !is_skipped(word)).cloned().collect();
+
     if let Some(status) = rem.first().filter(|_| own.is_empty() && add.is_empty()) {
         let causes: Vec<String> = causes_of(status).iter().map(ToString::to_string).collect();
         return Err(Refusal::StatusHeld {
@@ -138,6 +142,7 @@ pub(crate) fn update_staff_statuses(
         }
         .into());
     }
+
     let Some(old) = by_name(ctx, name)? else { return domain.statuses.apply_update(ctx, add, &own) };
     let new = Restrictions { staff: old.staff.apply_update(ctx, add, &own)?, ..old.clone() };
     write(ctx, name, Some(&old), Some(&new))?;
