@@ -91,6 +91,7 @@ impl Rule for UsageCount {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
+
         if let Some((from, to)) = &self.cursors {
             let old = ctx.get(&USAGE_CURSOR, &0)?;
             // another leader has already counted these rows
@@ -102,18 +103,21 @@ impl Rule for UsageCount {
                 None => ctx.insert(&USAGE_CURSOR, &0, to)?,
             }
         }
+
         for (key, more) in self.days.iter().take(DAYS_MAX) {
             match ctx.get(&USAGE, key)? {
                 Some(old) => ctx.replace(&USAGE, key, &old, &old.plus(*more))?,
                 None => ctx.insert(&USAGE, key, more)?,
             }
         }
+
         for (key, more) in &self.verification {
             match ctx.get(&VERIFY_COUNT, key)? {
                 Some(old) => ctx.replace(&VERIFY_COUNT, key, &old, &old.saturating_add(*more))?,
                 None => ctx.insert(&VERIFY_COUNT, key, more)?,
             }
         }
+
         Ok(Reply::Ok)
     }
 }
@@ -148,6 +152,7 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, StorageError> {
     let from = view.get(&USAGE_CURSOR, &0)?.unwrap_or_default();
     let has_sums = view.has(&USAGE, &(ALL, EVER))?;
     let tlds: Vec<_> = tld::all(view)?.into_iter().map(|(name, tld)| (name, tld.id)).collect();
+
     let mut days = BTreeMap::new();
     let mut to = from;
     let mut scanned = 0;
@@ -167,10 +172,12 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, StorageError> {
             break;
         }
     }
+
     if !has_sums && scanned < ROWS_MAX {
         // the journal has been counted up to this view, so the sums can begin with what there is now
         count_all_domains(view, &tlds, &mut days)?;
     }
+
     // each count writes a journal row itself, which alone is no reason for another count
     let goes_on = !days.is_empty() || !verification.is_empty() || scanned == ROWS_MAX;
     Ok(goes_on.then(|| UsageCount { verification, ..UsageCount::of_days(Some((from, to)), days) }))
@@ -206,12 +213,14 @@ fn add_to_totals(
     days: &mut BTreeMap<DayKey, Usage>,
 ) -> Result<(), StorageError> {
     let Event::Domain { name, change } = event else { return Ok(()) };
+
     let mut add = |of: Option<u64>, usage: Usage| {
         if let Some(of) = of {
             let old = days.entry((of, EVER)).or_default();
             *old = old.plus(usage);
         }
     };
+
     let come = Usage { registered: 1, ..Usage::default() };
     let gone = Usage { gone: 1, ..Usage::default() };
     let tld = tld_of(name, tlds);
@@ -225,6 +234,7 @@ fn add_to_totals(
         }
         RecordChange::Updated { .. } => [(); 3],
     };
+
     Ok(())
 }
 
@@ -235,6 +245,7 @@ fn add_to_day(
     days: &mut BTreeMap<DayKey, Usage>,
 ) -> Result<(), StorageError> {
     let Event::Domain { name, change } = event else { return Ok(()) };
+
     let day = day_of(row.due.unwrap_or(row.at));
     let mut add = |registrar: Option<RegistrarId>, usage: Usage| {
         if let Some(registrar) = registrar {
@@ -242,6 +253,7 @@ fn add_to_day(
             *old = old.plus(usage);
         }
     };
+
     let one = Usage::default();
     match change {
         // an imported domain was registered long ago
@@ -254,6 +266,7 @@ fn add_to_day(
         RecordChange::Updated { .. } => {}
         RecordChange::Deleted { was, .. } => add(was.sponsor, Usage { gone: 1, ..one }),
     }
+
     Ok(())
 }
 

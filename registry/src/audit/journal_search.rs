@@ -48,6 +48,7 @@ pub fn page(
         (Some(before), Some(end)) => Bound::Excluded(before.min(end)),
         (before, end) => before.or(end).map_or(Bound::Unbounded, Bound::Excluded),
     };
+
     let mut page = AuditPage::default();
     for (seen, item) in db.range_rev(&JOURNAL, (Bound::Unbounded, end)).enumerate() {
         let (key, row) = item?;
@@ -57,12 +58,14 @@ pub fn page(
         if page.rows.len() >= limit || seen >= SCANNED_MAX {
             return Ok(page);
         }
+
         // the next page starts below the last row examined
         page.next = Some(key);
         if filter.matches(&row) {
             page.rows.push((key, row));
         }
     }
+
     Ok(AuditPage { next: None, ..page })
 }
 

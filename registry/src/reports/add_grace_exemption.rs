@@ -102,6 +102,7 @@ impl Rule for AgpExempt {
         let AgpExempt { month, requested, granted, .. } = *self;
         let (_, tld) = load_tld(ctx, &self.tld)?;
         let registrar = registrar::acting_for(ctx, ctx.by, Some(&self.registrar))?;
+
         if month.next().start() > ctx.at {
             return Err(invalid("month", "the limit applies when a month is over; decide then"));
         }
@@ -114,6 +115,7 @@ impl Rule for AgpExempt {
                 format!("only {} deletions of {month} were charged and not refunded", self.charges.len());
             return Err(invalid("granted", &reason));
         }
+
         for &charge in &self.charges {
             let posted = find_entry(ctx, charge)?.ok_or(RuleError::Superseded)?;
             if !is_exemptable(ctx, &posted, tld.id, month)? {
@@ -122,6 +124,7 @@ impl Rule for AgpExempt {
             let money = Money { units: -posted.entry.money.units, ..posted.entry.money };
             ManualEntry { registrar: self.registrar.clone(), money, corrects: Some(charge) }.apply(ctx)?;
         }
+
         let reason =
             if let Actor::Operator { reason, .. } = ctx.by { reason.to_string() } else { String::new() };
         let row = AgpExemption { registrar, month, requested, granted, decided: ctx.at, reason };

@@ -101,6 +101,7 @@ impl JournalCounter<'_> {
                 _ => {}
             }
         }
+
         if let Some(Reply::DomainRestored { report_until: None }) = reply(row) {
             self.add(&row.object, row.at, self.sponsor(row)?, Figure::Restored, 1);
         }

@@ -154,6 +154,7 @@ pub fn month_figures(
     let rows = db.range(&FIGURES, (tld, month, RegistrarId::NONE)..=(tld, month, RegistrarId::MAX));
     let rows = rows.map(|item| item.map(|((.., registrar), figures)| (registrar, figures)));
     let mut all: BTreeMap<RegistrarId, Figures> = rows.collect::<Result<_, _>>()?;
+
     let mut add = |registrar, figure, count: u64| {
         all.entry(registrar).or_default().add(figure, i64::try_from(count).unwrap_or(i64::MAX));
     };
@@ -162,16 +163,19 @@ pub fn month_figures(
             add(registrar, Figure::AttemptedAdds, count);
         }
     }
+
     for (registrar, disputes) in staff_figures(db, tld, month)?.disputes {
         add(registrar, Figure::DisputesWon, disputes.won.into());
         add(registrar, Figure::DisputesLost, disputes.lost.into());
         add(registrar, Figure::DisputesUndecided, disputes.undecided.into());
     }
+
     for exemption in agp_exemptions(db, tld, month)? {
         add(exemption.registrar, Figure::ExemptionRequests, 1);
         add(exemption.registrar, Figure::ExemptionsGranted, (exemption.granted > 0).into());
         add(exemption.registrar, Figure::ExemptedDomains, exemption.granted.into());
     }
+
     all.retain(|registrar, figures| *registrar != RegistrarId::NONE && !figures.is_empty());
     Ok(all)
 }

@@ -121,6 +121,7 @@ pub fn transactions_report(db: &impl Read, tld: &Tld, month: Month) -> Result<Ic
             all.entry(id).or_default();
         }
     }
+
     let row = |name: String, id: String, figures: &Figures| -> Vec<String> {
         [name, id]
             .into_iter()
@@ -129,6 +130,7 @@ pub fn transactions_report(db: &impl Read, tld: &Tld, month: Month) -> Result<Ic
     };
     let names = ["registrar-name", "iana-id"].map(String::from).into_iter();
     let mut rows = vec![names.chain(columns.iter().map(|(name, _)| name.clone())).collect()];
+
     let mut totals = Figures::default();
     for (id, figures) in all {
         // a deleted registrar never had a domain, and can have only attempts
@@ -140,6 +142,7 @@ pub fn transactions_report(db: &impl Read, tld: &Tld, month: Month) -> Result<Ic
         let iana_id = found.profile.iana_id.map(|id| id.to_string()).unwrap_or_default();
         rows.push(row(found.profile.name, iana_id, &figures));
     }
+
     rows.push(row("Totals".into(), String::new(), &totals));
     Ok(IcannReport { rows, missing })
 }
@@ -150,12 +153,14 @@ pub fn activity_report(db: &impl Read, tld: &Tld, month: Month) -> Result<IcannR
     let dns = staff_figures(db, tld.id, month)?.dns;
     let mut missing = unless_closed(db, month)?;
     missing.extend(dns.is_empty().then_some(MissingReportData::DnsFigures));
+
     let text = |sum: Option<u64>| sum.map(|sum| sum.to_string()).unwrap_or_default();
     let counted = |wanted: Counter| {
         let own = totals.iter().filter(|((counter, _), _)| *counter == wanted);
         own.map(|(_, total)| *total).reduce(u64::saturating_add)
     };
     let entered = |of: fn(&DnsCounts) -> u64| text(dns.values().map(of).reduce(u64::saturating_add));
+
     let first = [
         ("operational-registrars", operational_registrars(db, tld.id, month)?.to_string()),
         ("zfa-passwords", "CZDS".into()),
@@ -169,6 +174,7 @@ pub fn activity_report(db: &impl Read, tld: &Tld, month: Month) -> Result<IcannR
     ];
     let commands =
         COMMAND_COLUMNS.iter().map(|(name, counter)| (*name, counted(*counter).unwrap_or(0).to_string()));
+
     let (names, values) =
         first.into_iter().chain(commands).map(|(name, value)| (name.to_owned(), value)).unzip();
     Ok(IcannReport { rows: vec![names, values], missing })

@@ -105,6 +105,7 @@ fn close_months(view: &View, mut from: FiguresCursor) -> Result<Vec<FiguresCount
     if scheduler::is_due(view, running.start().plus_ms(-1))? {
         return Ok(Vec::new());
     }
+
     let tld_of =
         |domain: &DomainName| tlds.iter().find(|(name, _)| domain.is_child_of(name)).map(|(_, tld)| tld.id);
     let mut tally = Tally::default();
@@ -114,11 +115,15 @@ fn close_months(view: &View, mut from: FiguresCursor) -> Result<Vec<FiguresCount
             tally.add(tld, &Holding::of(domain), 1);
         }
     }
+
     let mut changes = changes_since(view, first.next(), &tld_of)?;
     let registrars = registrar::all(view)?;
     let months: Vec<_> = std::iter::successors(Some(first), |month| Some(month.next()))
         .take_while(|month| *month < running)
         .collect();
+
+    // The tally is that of today. Undoing each month's changes, newest first, gives the totals at the end of the
+    // month before.
     let mut totals = Vec::new();
     for month in months.into_iter().rev() {
         for (key, change) in changes.remove(&month.next()).unwrap_or_default().0 {
@@ -132,6 +137,7 @@ fn close_months(view: &View, mut from: FiguresCursor) -> Result<Vec<FiguresCount
         }
         totals.push((month, rows));
     }
+
     let command = |(month, rows)| {
         let to = FiguresCursor { closed: Some(month), ..from };
         FiguresCount { from: std::mem::replace(&mut from, to), to, rows }
@@ -160,6 +166,7 @@ fn changes_since(
         if row.at < first.start() {
             break;
         }
+
         for event in row.events.iter().rev() {
             let Event::Domain { name, change } = event else { continue };
             if matches!(change, RecordChange::Updated { was, .. }
@@ -168,11 +175,13 @@ fn changes_since(
                 continue;
             }
             let Some(tld) = tld_of(name) else { continue };
+
             let after = match (change, earlier.remove(name)) {
                 (RecordChange::Deleted { .. }, _) => None,
                 (_, Some(known)) => Some(known),
                 (_, None) => domain::by_name(view, name)?.map(Holding::of),
             };
+
             let tally = changes.entry(Month::of(effective(&row))).or_default();
             after.iter().for_each(|after| tally.add(tld, after, 1));
             if let RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. } = change {
@@ -182,5 +191,6 @@ fn changes_since(
             }
         }
     }
+
     Ok(changes)
 }

@@ -83,6 +83,7 @@ impl Counter {
             [DomainTransferRequest, DomainTransferApprove, DomainTransferReject, DomainTransferCancel];
         let of_contact =
             [ContactTransferRequest, ContactTransferApprove, ContactTransferReject, ContactTransferCancel];
+
         Some(match command {
             Command::CommandWithTerms(bid) => match &bid.command {
                 Purchase::Create(_) => DomainCreate,
@@ -200,12 +201,14 @@ impl QueryCount {
             if month > Month::of(now) || month.next() < Month::of(now) || !tlds.contains(&tld) {
                 continue;
             }
+
             let key = (tld, month, node, boot);
             if let std::collections::btree_map::Entry::Vacant(vacant) = stored.entry(key) {
                 let boots = db.row_keys(&NODE_COUNTS, (tld, month, node, 0)..=(tld, month, node, u64::MAX));
                 let has_room = boots.take(BOOTS_MAX).count() < BOOTS_MAX;
                 vacant.insert(db.get(&NODE_COUNTS, &key)?.or_else(|| has_room.then(NodeCounts::default)));
             }
+
             let seconds = (now.0 - month.start().0).unsigned_abs() / 1000 + 1;
             let is_possible = count <= seconds * PER_SECOND_MAX
                 && (!is_edge || counter <= Counter::Rdap && registrar == RegistrarId::NONE);
@@ -215,6 +218,7 @@ impl QueryCount {
                 None => implausible += 1,
             }
         }
+
         Ok(implausible)
     }
 }

@@ -98,6 +98,7 @@ impl Rule for StaffFiguresSet {
             let last = Month::of(ctx.at);
             return Err(invalid("month", &format!("a month from {first} to {last}")));
         }
+
         let key = (tld.id, self.month);
         let old = ctx.get(&STAFF_FIGURES, &key)?;
         let mut new = old.clone().unwrap_or_default();
@@ -122,6 +123,7 @@ impl Rule for StaffFiguresSet {
                 new.disputes.retain(|_, counts| *counts != DisputeCounts::default());
             }
         }
+
         match old {
             Some(old) => ctx.replace(&STAFF_FIGURES, &key, &old, &new)?,
             None => ctx.insert(&STAFF_FIGURES, &key, &new)?,

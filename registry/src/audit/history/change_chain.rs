@@ -81,6 +81,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
     fn step(&mut self, position: Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
         let (key, after) = position;
         let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
+
         let mut before = after.clone();
         let mut secrets = Vec::new();
         let mut next = None;
@@ -109,8 +110,10 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
                 }
             });
         }
+
         let Some(next) = next else { return Ok(None) };
         self.next = next;
+
         secrets.sort_unstable();
         secrets.dedup();
         Ok(Some(ChainLink { key, row, before, after, secrets }))

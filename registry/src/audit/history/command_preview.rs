@@ -84,9 +84,11 @@ impl PreviewDraft {
         let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
         let parties = self.parties(by, command)?;
         let held_before = self.held(&parties)?;
+
         let (outcome, events) =
             apply::execute_command(&mut self.tx, &mut writer, by, command, billing::post_charges)?;
         self.tx.keep();
+
         let difference = |(registrar, after): (RegistrarId, Money)| {
             let is_same =
                 |(id, money): &&(RegistrarId, Money)| (*id, money.currency) == (registrar, after.currency);
@@ -102,6 +104,7 @@ impl PreviewDraft {
             reserved: self.held(&parties)?.into_iter().filter_map(difference).collect(),
             notices: Vec::new(),
         };
+
         for event in events {
             match event {
                 Event::Charge(payment) => found.charges.push(payment),
@@ -112,10 +115,12 @@ impl PreviewDraft {
                 other => found.objects.extend(diff_event(&self.tx, &other)?),
             }
         }
+
         // the rows of the draft get other keys when they are really written
         for object in &mut found.objects {
             object.before = object.before.filter(|(index, _)| *index <= self.view_index);
         }
+
         Ok(found)
     }
 
@@ -191,11 +196,13 @@ fn diff_record<R: RecordWithHistory>(
             (ChangeKind::Deleted, Some((**previous).clone()), Vec::new(), Some(*before))
         }
     };
+
     let fields = |values: &Option<R::Previous>| {
         values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(db))
     };
     let now = now.filter(|_| change_kind != ChangeKind::Deleted);
     let mut changes = changes(fields(&previous)?, fields(&now)?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
+
     Ok(ObjectDiff { kind: R::KIND, name: name.to_string(), change_kind, changes, before })
 }

@@ -161,11 +161,13 @@ fn entry<R: RecordWithHistory>(
         (_, None) => ChangeKind::Deleted,
         _ => ChangeKind::Changed,
     };
+
     let fields = |values: &Option<R::Previous>| {
         values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(view))
     };
     let mut changes = changes(fields(&before)?, fields(&after)?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
+
     let (by, reason) = field_text::actor(view, &row.by)?;
     Ok(HistoryEntry {
         row: key,

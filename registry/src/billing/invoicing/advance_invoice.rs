@@ -75,11 +75,14 @@ pub(crate) fn invoice_payment(
     {
         return Ok(());
     }
+
     let rate = seller.rate(ctx.at).unwrap_or_default();
     let Some(mut invoice) = new_invoice(ctx.at, seller, registrar, buyer, paid.currency) else {
         return Ok(());
     };
     let item = |price, rate| InvoiceItem { rate, ..payment_item(price) };
+
+    // A reversal corrects the newest advances first, each at the rate at which it was taxed.
     if paid.units < 0 {
         let mut gross = -paid.units;
         for (key, advance) in list_open(ctx, registrar, paid.currency)?.into_iter().rev().take(REVERSED_MAX) {
@@ -95,12 +98,14 @@ pub(crate) fn invoice_payment(
         }
         return Ok(());
     }
+
     let net = without_tax(taxable_part(ctx, accounts, &invoice, paid.units)?, rate);
     if net > 0 && rate > 0 {
         invoice.items = InvoiceItems::from([(item(net, rate), 1)]);
         let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, &mut invoice)?;
         ctx.insert(&ADVANCE, &(registrar, paid.currency, year, nth), &AdvancePayment { left: net, rate })?;
     }
+
     Ok(())
 }
 

@@ -35,6 +35,7 @@ pub(super) fn sum_month(
         Ok(tax) => tax == TaxTreatment::Standard,
         Err(missing) => return Ok(Err(missing)),
     };
+
     let mut items = InvoiceItems::new();
     let mut credits = BTreeMap::<InvoiceNumber, InvoiceItems>::new();
     let mut tlds = BTreeMap::new();
@@ -56,12 +57,14 @@ pub(super) fn sum_month(
             without_rate = Some(posted.at());
             return Ok(());
         };
+
         *items.entry(item).or_default() += 1;
         Ok(())
     })?;
     if let Some(at) = without_rate {
         return Ok(Err(MissingInvoiceData::TaxRate(at)));
     }
+
     let advances = if is_taxed { deductible(db, registrar, currency, net(&items))? } else { BTreeMap::new() };
     let rate = rates.get(&currency).copied();
     Ok(Ok(MonthClose { registrar, currency, month, items, credits, advances, rate }))
@@ -98,11 +101,13 @@ fn for_each_price(
         if posted.row.at < month.start() {
             break;
         }
+
         let entry = &posted.entry;
         let units = posted.entry.money.units;
         if !entry.kind.is_invoiced() || entry.month != month || units == 0 || reversed.remove(&posted.key) {
             continue;
         }
+
         match (entry.reverses(), entry.charge_at(posted.key)) {
             (Some(original), _) if load_entry(db, original)?.entry.month == month => {
                 _ = reversed.insert(original);
@@ -116,11 +121,14 @@ fn for_each_price(
             },
         }
     }
+
+    // The refunds that are left have no charge in this month.
     for (charge, units) in refunded {
         if let Some(posted) = charge_of(db, charge)? {
             visit(&posted, -units)?;
         }
     }
+
     Ok(())
 }
 
@@ -181,10 +189,12 @@ impl InvoiceFinder {
         if !entry.kind.is_invoiced() {
             return Ok(None);
         }
+
         let own = billed(db, posted)?;
         if entry.money.units <= 0 {
             return Ok(own);
         }
+
         let corrected = match (entry.reverses(), entry.charge) {
             (Some(original), _) => Some(load_entry(db, original)?),
             (None, Some(charge)) => charge_of(db, charge)?,

@@ -64,6 +64,7 @@ pub(super) fn tax_or_missing(
     let (registrar, currency, month) = key;
     let Some(buyer) = registrar::by_id(db, registrar)? else { return Ok(Err(MissingInvoiceData::Address)) };
     let Some(address) = &buyer.profile.address else { return Ok(Err(MissingInvoiceData::Address)) };
+
     let is_malformed = |number: &str| !vat_number_syntax::is_well_formed(number, &address.country);
     let is_foreign = seller.currency.is_some_and(|tax_currency| tax_currency != currency);
     Ok(match (tax(seller, &buyer), seller.highest_rate(month)) {

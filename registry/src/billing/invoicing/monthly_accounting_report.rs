@@ -132,6 +132,7 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
         sums.add(month, &posted?);
     }
     report.compare_accounts(view, month, &sums)?;
+
     let invoices: Vec<Invoice> = view
         .range(&INVOICE, ..)
         .map(|item| item.map(|(_, invoice)| invoice))
@@ -139,6 +140,7 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
         .collect::<Result<_, _>>()?;
     report.compare_invoices(view, month, &sums, &invoices)?;
     report.compare_numbers(view, month)?;
+
     report.warnings.extend(missing_tax_currency(&invoices));
     match blocked_invoices(view, month, &ExchangeRates::new()) {
         Ok(blocked) => {
@@ -155,6 +157,7 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
             .warnings
             .push("the seller's details are missing: enter them with `namingo-admin billing seller`".into()),
     }
+
     Ok(report)
 }
 
@@ -189,6 +192,7 @@ impl MonthReport {
             let opening = closing - of(&sums.moved);
             let money = |units| Money { units, currency: key.2 };
             *totals.entry(key.2).or_default() += closing;
+
             let name = name_of(view, key)?;
             if let Some(stated) = sums.stated.get(&key).filter(|stated| **stated != (opening, closing)) {
                 let [from, to, first, last] = [opening, closing, stated.0, stated.1].map(money);
@@ -199,6 +203,7 @@ impl MonthReport {
                 let since = below_zero_since(view, RegistrarId(key.1), key.2, month.next().start())?;
                 self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
             }
+
             if opening != 0 || closing != 0 || of(&sums.moved) != 0 {
                 let opening = money(opening);
                 let moved = money(of(&sums.moved));
@@ -206,6 +211,7 @@ impl MonthReport {
                 self.accounts.push(AccountMonth { name, opening, moved, closing });
             }
         }
+
         for (currency, units) in totals.into_iter().filter(|(_, units)| *units != 0) {
             self.mismatches.push(format!("all accounts together are off by {}", Money { units, currency }));
         }
@@ -220,6 +226,7 @@ impl MonthReport {
         sums: &Sums,
         invoices: &[Invoice],
     ) -> Result<(), StorageError> {
+        // The invoices are subtracted from the ledger's sums, so whatever remains is a difference.
         let mut tax = sums.tax.clone();
         let mut sold = sums.sold.clone();
         let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
@@ -228,6 +235,7 @@ impl MonthReport {
             if Month::of(invoice.issued) == month {
                 *tax.entry(invoice.currency).or_default() -= sign * invoice.tax_amount();
             }
+
             if invoice.month != month || invoice.is_advance() {
                 continue;
             }
@@ -238,10 +246,12 @@ impl MonthReport {
                 *union.entry((invoice.registrar, vat_id, invoice.currency)).or_default() +=
                     sign * invoice.net();
             }
+
             if invoice.number.is_credit && invoice.corrects.is_none() {
                 self.warnings.push(format!("the credit note {} names no invoice", invoice.number));
             }
         }
+
         for (currency, units) in tax.into_iter().filter(|(_, units)| *units != 0) {
             let difference = Money { units, currency };
             self.mismatches.push(format!("the posted tax and the invoiced tax differ by {difference}"));

@@ -236,12 +236,19 @@ impl Rule for MonthClose {
         if self.month.next().start() > ctx.at {
             return Err(Refusal::MonthOpen { month: self.month.to_string() }.into());
         }
+
         // charges that are still due in that month come first
         scheduler::ensure_none_overdue(ctx)?;
+
+        // An empty month gets no invoice, so it can be closed without the seller's details.
         let is_empty =
             self.items.is_empty() && self.credits.is_empty() && Feature::SkipEmptyMonths.is_on(ctx)?;
         let seller = (!is_empty).then(|| load_seller(ctx)).transpose()?;
         let buyer = registrar::by_id(ctx, self.registrar)?.ok_or(RuleError::Superseded)?;
+
+        // The caller added up the month on a view that may be outdated. The month must still be the account's
+        // oldest open one, with the same sum. It is closed before any document is issued, because `issue` leaves
+        // open months out of the amount payable.
         let mut accounts = AccountChanges::default();
         let account = accounts.get_mut(ctx, AccountOwner::Registrar(self.registrar), self.currency)?;
         let charged = net(&self.items) - self.credits.values().map(net).sum::<i64>();
@@ -250,10 +257,12 @@ impl Rule for MonthClose {
             _ => return Err(RuleError::Superseded),
         };
         account.closed = Some(self.month);
+
         let Some(seller) = seller else {
             accounts.write(ctx)?;
             return Ok(Reply::Invoiced { numbers: Vec::new() });
         };
+
         let blank = new_invoice(ctx.at, seller, self.registrar, buyer, self.currency);
         let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(RuleError::Superseded)? };
         let mut documents = self.own_documents(ctx, &blank)?;
@@ -262,15 +271,19 @@ impl Rule for MonthClose {
             // credit notes first: the tax that they give back lowers what the invoice demands
             documents.sort_by_key(|document| !document.number.is_credit);
         }
+
         let mut numbers = Vec::new();
         for mut document in documents {
             let number = issue(ctx, &mut accounts, &mut document)?;
+
+            // Documents that correct another one don't count as the month's own.
             if document.corrects.is_none() {
                 ctx.insert(&BILLED, &(self.registrar, self.currency, self.month), &number)?;
             }
             numbers.push(number);
         }
         numbers.sort_unstable();
+
         accounts.write(ctx)?;
         Ok(Reply::Invoiced { numbers })
     }
@@ -293,6 +306,7 @@ impl MonthClose {
         };
         let (credited, mut items): (InvoiceItems, InvoiceItems) =
             self.items.clone().into_iter().partition(|(item, _)| is_credited(item));
+
         let mut all = Vec::new();
         let mut of = None;
         if !items.is_empty() {
@@ -304,11 +318,13 @@ impl MonthClose {
             let items = credited.into_iter().map(|(item, n)| (InvoiceItem { price: -item.price, ..item }, n));
             all.push(Invoice { corrects: of, items: items.collect(), ..blank.as_credit_note() });
         }
+
         // the standard rate is never 0 (EN 16931, BR-S-05)
         let untaxed = all
             .iter_mut()
             .filter(|new| Feature::InvoicesWithoutVat.is_on_at(level) && new.is_untaxed_domestic());
         untaxed.for_each(|document| document.tax = TaxTreatment::Outside);
+
         Ok(all)
     }
 
@@ -385,6 +401,7 @@ pub(super) fn issue(
 ) -> Result<InvoiceNumber, StorageError> {
     invoice.number = next_number(ctx, invoice.number)?;
     let is_credit = invoice.number.is_credit;
+
     let tax = invoice.tax_amount();
     if tax != 0 {
         let units = if is_credit { tax } else { -tax };
@@ -399,10 +416,12 @@ pub(super) fn issue(
             },
         )?;
     }
+
     let account = accounts.get_mut(ctx, AccountOwner::Registrar(invoice.registrar), invoice.currency)?;
     let balance = account.invoiced_balance();
     let is_settled = is_credit || invoice.is_advance();
     invoice.payable = if is_settled { 0 } else { (-balance).clamp(0, (invoice.net() + tax).max(0)) };
+
     ctx.insert(&INVOICE, &invoice.number.key(), invoice)?;
     if Feature::InvoicesByEmail.is_on(ctx)? {
         crate::mail::send_invoice(ctx, invoice.registrar, invoice.number)?;

@@ -132,6 +132,7 @@ impl Rule for SellerSet {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
+
         if self.seller.rates.iter().any(|(_, rate)| *rate > 10_000) {
             return Err(invalid("rates", "100 percent at most"));
         }
@@ -141,11 +142,13 @@ impl Rule for SellerSet {
         if self.seller.invoice_day > DAY_MAX {
             return Err(invalid("invoice_day", "a day that every month has: 1 to 28, or 0 for none"));
         }
+
         let old = ctx.get(&SELLER, &0)?;
         match &old {
             Some(old) => ctx.replace(&SELLER, &0, old, &self.seller)?,
             None => ctx.insert(&SELLER, &0, &self.seller)?,
         }
+
         if Feature::SellerTextChecks.is_on(ctx)? {
             self.seller.ensure_printable()?;
         }
@@ -157,6 +160,7 @@ impl Rule for SellerSet {
             self.seller.ensure_xml_safe()?;
             bank_account::validate_all(&self.seller.bank_accounts)?;
         }
+
         Ok(Reply::Ok)
     }
 }

@@ -186,6 +186,7 @@ impl AccountChanges {
                 ctx.emit(Event::Notice { to, message: poll_message });
                 mail::to_registrar(ctx, to, MailNoticeKind::Balance)?;
             }
+
             let key = owner.key(currency);
             match old {
                 Some(old) if old != new => ctx.replace(&ACCOUNT, &key, &old, &new)?,
@@ -193,6 +194,7 @@ impl AccountChanges {
                 None => ctx.insert(&ACCOUNT, &key, &new)?,
             }
         }
+
         Ok(())
     }
 }

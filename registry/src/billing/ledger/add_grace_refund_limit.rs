@@ -112,6 +112,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, key: MonthKey) -> Result<&'sta
         }
         None => u32::MAX,
     };
+
     let beyond = names.deleted.saturating_sub(free);
     let count = if beyond > 0 { beyond } else { names.deleted }.min(STEP);
     for n in (names.deleted - count + 1..=names.deleted).rev() {
@@ -130,6 +131,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, key: MonthKey) -> Result<&'sta
             });
         }
     }
+
     let left = change(ctx, key, |names| names.deleted -= count)?;
     if left.deleted == 0 {
         scheduler::reschedule(ctx, &TaskTarget::AddGrace(registrar, zone, month), Some(end_of(month)), None)?;

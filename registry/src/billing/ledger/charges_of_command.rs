@@ -208,6 +208,7 @@ impl RuleContext<'_> {
     fn price(&mut self, item: &BillableItem<'_>) -> Result<Option<Quote>, StorageError> {
         let policy = &item.tld.policy;
         let Some(first) = policy.currencies.first() else { return Ok(None) };
+
         let account = account_in(self, policy, item.registrar)?;
         let is_scheduled = *self.by == crate::Actor::System;
         let currency = match account {
@@ -224,6 +225,7 @@ impl RuleContext<'_> {
                 return Ok(None);
             }
         };
+
         let discount = self.charges.discount.clone();
         let order = Order {
             tld: item.tld,
@@ -235,6 +237,7 @@ impl RuleContext<'_> {
             phase: None,
             discount: discount.as_ref(),
         };
+
         self.charges.fee_over = policy.fee_over.get(currency);
         self.charges.fee_balance = Some(policy.fee_balance);
         match order.quote_in(self, currency) {
@@ -340,12 +343,14 @@ impl PendingCharges {
         if let Some(no) = self.obstacle.take() {
             return Err(no.into());
         }
+
         let Some(buyer) = ctx.by.registrar() else { return Ok(()) };
         let Some(currency) = self.purchases(buyer).next().map(|line| line.entry.money.currency) else {
             return Ok(());
         };
         let units = -self.purchases(buyer).map(|line| line.entry.money.units).sum::<i64>();
         let total = Money { units, currency };
+
         let is_expensive = self.purchases(buyer).any(|line| !line.is_standard)
             || self.fee_over.is_some_and(|max| units > max);
         match &ctx.terms.fee {
@@ -368,11 +373,13 @@ impl PendingCharges {
                 }
             }
         }
+
         let available = self.accounts.get_mut(ctx, AccountOwner::Registrar(buyer), currency)?.available();
         if units > 0 && units > available {
             let available = Money { units: available, currency };
             return Err(Refusal::InsufficientFunds { name: name(), available, total }.into());
         }
+
         Ok(())
     }
 
@@ -394,12 +401,14 @@ impl PendingCharges {
                     post(ctx, accounts, line.entry.clone())?;
                 }
             }
+
             let is_charged = matches!(line.mode, ChargeMode::Charge | ChargeMode::Agreed);
             if is_charged && kind == LedgerEntryKind::Create && line.grace_days > 0 {
                 let ends = ctx.at.plus_ms(i64::from(line.grace_days) * DAY_MS);
                 add_grace_refund_limit::count_kept(ctx, registrar, tld, Month::of(ends), 1)?;
             }
         }
+
         Ok(())
     }
 

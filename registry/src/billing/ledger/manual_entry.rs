@@ -57,6 +57,7 @@ impl Rule for ManualEntry {
         if self.money.units == 0 {
             return Err(invalid("amount", "an entry moves something"));
         }
+
         let mut posted = entry(registrar, LedgerEntryKind::Manual, self.money);
         match self.corrects.map(|of| self.find_corrected(ctx, registrar, of)).transpose()? {
             Some(Corrected::Charge(charge, found)) => {
@@ -69,6 +70,7 @@ impl Rule for ManualEntry {
             }
             None => {}
         }
+
         let mut accounts = AccountChanges::default();
         post(ctx, &mut accounts, posted)?;
         accounts.write(ctx)?;

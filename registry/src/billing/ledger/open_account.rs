@@ -76,6 +76,7 @@ fn ensure_renewable_in(
         {
             continue;
         }
+
         let pricing = policy.pricing(currency, &buyer, ctx.at);
         let mut classes = policy.price.iter().filter(|row| row.currency == was).map(|row| &*row.class);
         if let Some(class) = classes.find(|class| pricing.parts(class, PricedCommand::Renew, 1).is_none()) {
@@ -84,5 +85,6 @@ fn ensure_renewable_in(
             return Err(invalid("currency", &reason));
         }
     }
+
     Ok(())
 }

@@ -73,6 +73,7 @@ impl Rule for RecordPayment {
         if !(1..=REFERENCE_MAX).contains(&reference.chars().count()) || reference.contains(char::is_control) {
             return Err(invalid("reference", "one line of 1 to 140 characters"));
         }
+
         let key = (self.money.currency, reference.to_owned());
         if ctx.has(&PAYMENT, &key)? {
             return Err(Refusal::Exists { object: format!("the payment {reference}") }.into());
@@ -82,6 +83,7 @@ impl Rule for RecordPayment {
         if Feature::PaymentIndex.is_on(ctx)? {
             add_to_order(ctx, position)?;
         }
+
         let mut accounts = AccountChanges::default();
         if self.money.units > 0 {
             accounts.get_mut(ctx, AccountOwner::Registrar(registrar), key.0)?.warned = BalanceAlert::None;
@@ -92,6 +94,7 @@ impl Rule for RecordPayment {
         };
         post(ctx, &mut accounts, paid)?;
         advance_invoice::invoice_payment(ctx, &mut accounts, registrar, self.money)?;
+
         accounts.write(ctx)?;
         Ok(Reply::Ok)
     }

@@ -69,7 +69,9 @@ impl Reconciliation {
             mismatches.push(format!("the entry {at:?} does not follow the one before: {entry:?}"));
         }
         registrar_sum.last = Some(at);
+
         self.accounts.entry(entry.counterparty().key(currency)).or_default().balance -= units;
+
         let Some(charge) = entry.charge_at(at) else { return };
         let known = self.charges.entry(key(charge)).or_default();
         if units <= 0 && entry.kind != LedgerEntryKind::Manual {
@@ -78,6 +80,7 @@ impl Reconciliation {
             known.back += units;
             self.touched.push(key(charge));
         }
+
         if known.back < 0 {
             mismatches.push(format!("more refunds of the charge {charge:?} were taken back than were made"));
         }
@@ -124,6 +127,7 @@ impl Reconciliation {
                 let key = AccountOwner::Registrar(domain.sponsor).key(quote.money.currency);
                 *held.entry(key).or_default() += quote.money.units;
             }
+
             for grace in domain.open_graces(now) {
                 let Some(refundable) = grace.refundable else { continue };
                 let charge = self.charges.get(&key(grace.charge)).copied().unwrap_or_default();
@@ -132,6 +136,7 @@ impl Reconciliation {
                 }
             }
         }
+
         for item in db.range(&ACCOUNT, ..) {
             let (key, account) = item?;
             let expected = held.get(&key).copied().unwrap_or_default();
@@ -140,6 +145,7 @@ impl Reconciliation {
                     .push(format!("the account {key:?} holds {}, transfers need {expected}", account.held));
             }
         }
+
         for charge in std::mem::take(&mut self.touched) {
             let expected = self.charges.get(&charge).map_or(0, |charge| charge.back);
             let recorded = db.get(&REFUNDED, &charge)?.unwrap_or_default();
@@ -148,6 +154,7 @@ impl Reconciliation {
                     .push(format!("{recorded} is noted as given back of {charge:?}, it was {expected}"));
             }
         }
+
         Ok(())
     }
 }

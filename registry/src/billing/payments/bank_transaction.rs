@@ -117,6 +117,7 @@ impl BankImport {
             if db.has(&BANK_REFERENCE, &new.booking.key())? {
                 return Ok(None);
             }
+
             let NewBankTransaction { booking, payer, .. } = new;
             let is_by_hand = |posted: &PostedEntry| {
                 posted.entry.money == booking.money
@@ -125,6 +126,7 @@ impl BankImport {
                     && payer.as_ref().is_none_or(|payer| payer.registrar == posted.entry.registrar)
             };
             let is_known = by_hand.iter().any(is_by_hand) || self.resembles_imported(db, new)?;
+
             Ok(Some(match payer {
                 Some(payer) if account(db, payer.registrar, booking.money.currency)?.is_none() => {
                     BankState::Unassigned
@@ -134,6 +136,7 @@ impl BankImport {
                 None => BankState::Unassigned,
             }))
         };
+
         self.transactions.iter().map(state).collect()
     }
 
@@ -197,6 +200,7 @@ impl Rule for BankImport {
                 format!("at most {BANK_TRANSACTIONS_MAX} payments at a time; export a shorter period");
             return Err(invalid("statement", &reason));
         }
+
         let mut number = ctx.range_rev(&BANK_TRANSACTION, ..).next().transpose()?.map_or(0, |(last, _)| last);
         for (new, state) in self.transactions.iter().zip(self.plan(ctx)?) {
             let booking = &new.booking;
@@ -205,6 +209,7 @@ impl Rule for BankImport {
             if ctx.has(&BANK_REFERENCE, &booking.key())? {
                 continue;
             }
+
             number += 1;
             if let BankState::Posted(payer) = &state {
                 post(ctx, number, booking, payer)?;
@@ -215,6 +220,7 @@ impl Rule for BankImport {
             ctx.insert(&BANK_REFERENCE, &booking.key(), &number)?;
             ctx.insert(&BANK_TRANSACTION, &number, &BankTransaction { booking: booking.clone(), state })?;
         }
+
         Ok(Reply::Ok)
     }
 }
@@ -246,6 +252,7 @@ fn post(
     if payer.invoices.len() > INVOICES_MAX {
         return Err(invalid("invoice", &format!("a payment names at most {INVOICES_MAX} invoices")));
     }
+
     let mut invoices = Vec::new();
     for named in &payer.invoices {
         let found = invoice(ctx, *named)?
@@ -255,10 +262,13 @@ fn post(
         };
         invoices.push(found.filter(|_| !named.is_credit).ok_or_else(missing)?);
     }
+
+    // `RecordPayment` refuses a reference that was used before.
     let mut reference = booking.reference.clone();
     if ctx.has(&PAYMENT, &(money.currency, reference.clone()))? {
         reference = format!("{reference} (transaction {number})");
     }
+
     RecordPayment { registrar: registrar::handle_of(ctx, payer.registrar)?, money, reference }.apply(ctx)?;
     Ok(apply_payment(ctx, &invoices, money.units)?)
 }

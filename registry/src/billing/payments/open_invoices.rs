@@ -109,6 +109,7 @@ pub fn totals(
 ) -> Result<BTreeMap<Currency, BillingTotals>, StorageError> {
     let mut all = BTreeMap::<Currency, BillingTotals>::new();
     let now = Timestamp(db.header().state_time);
+
     for one in accounts {
         let sums = all.entry(one.currency).or_default();
         sums.revenue -=
@@ -117,6 +118,7 @@ pub fn totals(
         sums.overdue += one.overdue(now);
         sums.prepaid += one.account.balance.max(0);
     }
+
     for (is_credit, sign) in [(false, 1), (true, -1)] {
         for found in invoices(db, is_credit, None) {
             let found = found?;
@@ -128,6 +130,7 @@ pub fn totals(
             }
         }
     }
+
     Ok(all)
 }
 
@@ -159,11 +162,13 @@ fn allocate(
         debt -= open;
         all.push((found, open));
     }
+
     // a payment was reversed without naming its invoice
     for (found, open) in &mut all {
         let more = (found.payable - *open).min(debt).max(0);
         (*open, debt) = (*open + more, debt - more);
     }
+
     all.retain(|(_, open)| *open > 0);
     Ok(all)
 }

@@ -169,6 +169,7 @@ pub(crate) fn exceeds_approval_threshold(
     let Some(discount) = &create.terms.discount else { return Ok(false) };
     let Ok(name) = CommandField::Object.parse_name(&create.tld) else { return Ok(false) };
     let Some(tld) = tld::by_name(db, &name)? else { return Ok(false) };
+
     let policy = &tld.policy;
     let buyer = Buyer::default();
     let max = i64::from(policy.token_alone.0);
@@ -181,6 +182,7 @@ pub(crate) fn exceeds_approval_threshold(
         // without a price beside it, nobody can tell how much it gives away
         list.is_none_or(|list| is_too_much(list.units)) || looks_ahead && highest.is_some_and(is_too_much)
     };
+
     Ok(match discount {
         Discount::Percent(percent) => i64::from(*percent) > max,
         Discount::Price(prices) => classes(db, &name, &tld, &create.terms)?
@@ -210,6 +212,7 @@ fn highest_price(
             && row.phase.as_ref().is_none_or(|phase| phases.contains(phase))
     };
     let rows = || policy.price.iter().filter(can_count).filter(|row| row.price(command).is_some());
+
     // a row that has begun and never ends replaces the older ones for the same buyers
     let mut newest = BTreeMap::<_, Option<Timestamp>>::new();
     for row in rows().filter(|row| row.until.is_none() && row.from <= Some(first)) {
@@ -218,6 +221,7 @@ fn highest_price(
     }
     let is_current =
         |row: &&PriceRow| newest.get(&(&row.whom, &row.phase)).is_none_or(|from| *from <= row.from);
+
     let prices = || rows().filter(is_current).filter_map(|row| row.price(command));
     let follows_standard = class != STANDARD && prices().any(|price| *price == Price::Standard);
     let standard = follows_standard.then(|| highest_price(policy, terms, currency, STANDARD, command, now));
@@ -294,6 +298,7 @@ impl Rule for TokenCreate {
         let missing = |object: &str| Refusal::NotFound { about: CommandField::Object, object: object.into() };
         let name = CommandField::Object.parse_name(&self.tld)?;
         let tld = tld::by_name(ctx, &name)?.ok_or_else(|| missing(&self.tld))?;
+
         if self.uses == 0 {
             return Err(invalid("uses", "one or more"));
         }
@@ -309,14 +314,17 @@ impl Rule for TokenCreate {
         if Feature::UnusableTokensRefused.is_on(ctx)? {
             self.terms.ensure_usable(&name, &tld.policy)?;
         }
+
         let number = |handle: &String| match registrar::by_handle(ctx, handle) {
             Ok(found) => found.map(|(id, _)| id).ok_or_else(|| missing(handle).into()),
             Err(error) => Err(RuleError::Storage(error)),
         };
         let registrars = self.registrars.iter().map(number).collect::<Result<_, RuleError>>()?;
+
         if ctx.has(&TOKEN, &self.hash.0)? {
             return Err(Refusal::Exists { object: "the token".into() }.into());
         }
+
         let id = ctx.next_id();
         let created = ctx.at;
         let token = AllocationToken {

@@ -110,12 +110,15 @@ pub fn check_fees(
         Err(RuleError::Refused(no)) => return nothing(no.to_string()),
         Err(stop) => return Err(stop),
     };
+
+    // A registered domain has its own price class. The label's entry counts only while the name is free.
     let domain = domain::find_effective(view, &found.name)?;
     let label_entry = tld::label_entry(view, &found.tld, &found.name)?;
     let class = match &domain {
         Some(domain) => domain.class.as_deref(),
         None => label_entry.as_ref().and_then(|label_entry| label_entry.class.as_deref()),
     };
+
     let policy = &found.tld.policy;
     if !policy.is_priced() {
         return nothing("this TLD has no fees".into());
@@ -129,6 +132,7 @@ pub fn check_fees(
         let reason = Some(format!("priced in {currency}"));
         return Ok(DomainFees { currency: Some(currency), reason, ..DomainFees::default() });
     }
+
     let priced = PricedDomain {
         tld: &found.tld,
         label: found.name.label(),
@@ -158,6 +162,7 @@ pub fn pending_transfer(
     let Some(transfer) = domain.pending_transfer().filter(|transfer| transfer.years > 0) else {
         return Ok(None);
     };
+
     let tld = tld::for_domain(view, &name)?;
     let bill = |currency, lines| (transfer.years, FeeData { currency, lines, account: None });
     if registrar == transfer.gaining {
@@ -166,9 +171,11 @@ pub fn pending_transfer(
             bill(held.money.currency, vec![FeeLine { is_delayed: true, ..fee }])
         }));
     }
+
     if registrar != transfer.losing {
         return Ok(None);
     }
+
     // a grace period is shorter than a year, so only one automatic renewal can be refunded
     let renewal = domain
         .open_graces(Timestamp(view.header().state_time))
@@ -240,6 +247,7 @@ impl PricedDomain<'_> {
             Ok(years) => years,
             Err(error) => return Ok(refused(&error.to_string())),
         };
+
         let token = match (self.client.token, service) {
             (Some(token), BillableService::Create | BillableService::Transfer) => {
                 // a reservation has no effect on a registered name
@@ -275,6 +283,7 @@ impl PricedDomain<'_> {
             }
             _ => None,
         };
+
         let order = Order {
             tld: self.tld,
             class: self.class,
@@ -285,6 +294,7 @@ impl PricedDomain<'_> {
             phase,
             discount: token.as_ref().and_then(|token| token.terms.discount.as_ref()),
         };
+
         let period = Some(years).filter(|years| *years > 0);
         match order.quote_in(view, self.currency) {
             Ok(quote) => {
@@ -318,6 +328,7 @@ impl PricedDomain<'_> {
     ) -> Result<CommandFee, RuleError> {
         let (min, max) = self.tld.policy.create_years;
         let years = years(view, query.period, min.max(1), u8::MAX)?;
+
         let taken = match self.label_entry.and_then(|label_entry| label_entry.kind) {
             Some(ReservationType::Blocked) => Some("blocked"),
             Some(ReservationType::Reserved) => Some("reserved"),
@@ -327,11 +338,13 @@ impl PricedDomain<'_> {
         if let (Some(reason), Ok(years)) = (taken, &years) {
             return Ok(CommandFee { years: Some(*years), ..refused(reason) });
         }
+
         let years = years.and_then(|years| {
             let sold = (min..=max).contains(&years);
             if sold { Ok(years) } else { Err(PeriodError::NotSold { min, max }) }
         });
         let mut fee = self.priced(view, BillableService::Create, years, at, phase)?;
+
         let early = self.tld.policy.early_access.as_ref().and_then(|early| early.fee(self.currency, at));
         if let Some(units) = early.filter(|_| fee.reason.is_none()) {
             fee.lines.push(line(LedgerEntryKind::EarlyAccess, Money { units, currency: self.currency }, 0));

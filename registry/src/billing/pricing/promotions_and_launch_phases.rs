@@ -63,6 +63,7 @@ impl Discount {
                 total += part.total();
                 continue;
             }
+
             left -= count;
             let cheap = i64::from(count);
             let full = i64::from(part.years - count);
@@ -77,6 +78,7 @@ impl Discount {
                 }
             };
         }
+
         Some(total)
     }
 }

@@ -123,16 +123,19 @@ impl Order<'_> {
             Some(phase) => Some(phase),
         };
         let pricing = PricingContext { rows: &policy.price, currency, buyer: &buyer, phase, at: self.at };
+
         let none = || Refusal::NotForSale { class: self.class.into(), years: self.years, currency };
         let early = policy.early_access.as_ref().filter(|_| self.service == BillableService::Create);
         if early.is_some_and(|early| early.lacks_currency(currency, self.at)) {
             // nobody can avoid the early access fee by paying in another currency
             return Err(none().into());
         }
+
         let parts =
             pricing.parts(self.class, PricedCommand::from(self.service), self.years).ok_or_else(none)?;
         let list = parts.iter().map(PricePart::total).sum();
         let first = parts.first().map_or(0, |part| part.row);
+
         let mut best = (list, PricedBy::List(first));
         if let Some(discount) = self.discount {
             // a token never raises the price
@@ -154,6 +157,7 @@ impl Order<'_> {
                 }
             }
         }
+
         let is_standard = parts.iter().all(|part| part.class == STANDARD);
         Ok(Quote {
             money: Money { units: best.0, currency },
