@@ -84,6 +84,7 @@ impl Rule for BrandingSet {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
+
         let Branding { name, color, logo } = &self.branding;
         let is_name = |name: &str| {
             (1..=NAME_MAX).contains(&name.trim().chars().count()) && !name.contains(char::is_control)
@@ -103,6 +104,7 @@ impl Rule for BrandingSet {
         if let Some((_, field, reason)) = checks.into_iter().find(|(is_valid, ..)| !is_valid) {
             return Err(Refusal::RepositoryInvalid { field: field.into(), reason: reason.into() }.into());
         }
+
         match ctx.get(&tables::BRANDING, &0)? {
             Some(old) => ctx.replace(&tables::BRANDING, &0, &old, &self.branding)?,
             None => ctx.insert(&tables::BRANDING, &0, &self.branding)?,

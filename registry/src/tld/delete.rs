@@ -34,6 +34,7 @@ impl Rule for TldDelete {
         let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
         let old = by_name(ctx, &name)?.ok_or_else(missing)?;
         scheduler::ensure_none_overdue(ctx)?;
+
         let in_use = |reason: String| Refusal::TldInvalid {
             field: name.to_string(),
             reason: format!("can't be deleted: {reason}"),
@@ -41,6 +42,7 @@ impl Rule for TldDelete {
         if let Some(reason) = first_use(ctx, &name, &old)? {
             return Err(in_use(reason).into());
         }
+
         let rows = ctx.range(&LABEL_ENTRY, (old.id, String::new())..);
         let own = rows.take_while(|row| row.as_ref().map_or(true, |((tld, _), _)| *tld == old.id));
         let labels: Vec<_> = own.take(LIST_ENTRIES_MAX + 1).collect::<Result<_, _>>()?;
@@ -49,6 +51,7 @@ impl Rule for TldDelete {
                 in_use(format!("its lists have more than {LIST_ENTRIES_MAX} names; empty them")).into()
             );
         }
+
         for (key, entry) in &labels {
             ctx.remove(&LABEL_ENTRY, key, entry)?;
             idn::sync_label(ctx, old.id, &key.1, None)?;
@@ -58,6 +61,7 @@ impl Rule for TldDelete {
             ctx.remove(&SUSPENSION_LIMIT, &name, &limit)?;
         }
         zone::remove(ctx, &name)?;
+
         ctx.save(&TLD, &name, &name, Some(&old), None)?;
         Ok(Reply::Ok)
     }
@@ -78,6 +82,7 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
     if let Some((_, reason)) = uses.into_iter().find(|(is_used, _)| *is_used) {
         return Ok(Some(reason.into()));
     }
+
     let below = |kind: &str, other: &DomainName| {
         other.is_subdomain_of(name).then(|| format!("the {kind} {other} is below it"))
     };

@@ -86,6 +86,7 @@ impl Rule for SettingsSet {
             mail_domains,
             retention,
         } = &self.settings;
+
         retention.validate()?;
         let is_listed = |domain: &str| {
             DomainName::parse(domain).is_ok_and(|name| name.as_str() == domain && !name.is_single_label())
@@ -105,6 +106,7 @@ impl Rule for SettingsSet {
         if let Some((_, field, reason)) = wrong.into_iter().find(|(is_wrong, ..)| *is_wrong) {
             return Err(Refusal::RepositoryInvalid { field: field.into(), reason: reason.into() }.into());
         }
+
         ctx.replace(
             &tables::REPOSITORY,
             &0,
@@ -115,6 +117,7 @@ impl Rule for SettingsSet {
             // so an approval notices that somebody else has changed the settings
             ctx.emit(Event::Settings(Box::new(old.settings)));
         }
+
         Ok(Reply::Ok)
     }
 }
@@ -154,6 +157,7 @@ impl Rule for RepositoryCreate {
         if ctx.has(&tables::REPOSITORY, &0)? {
             return Err(Refusal::RepositoryExists.into());
         }
+
         let invalid = |field: &str, reason: &str| Refusal::RepositoryInvalid {
             field: field.into(),
             reason: reason.into(),
@@ -164,6 +168,7 @@ impl Rule for RepositoryCreate {
         if !roid::is_suffix(&self.roid_suffix) {
             return Err(invalid("roid_suffix", "1 to 8 letters, digits and underscores").into());
         }
+
         let repository = Repository {
             name: self.name.clone(),
             roid_suffix: self.roid_suffix.clone(),

@@ -101,6 +101,7 @@ impl<'v> DasLookup<'v> {
         if self.domains.may_contain(&key, scratch)? && !(*is_due && self.is_gone(name)?) {
             return Ok(DasStatus::Registered);
         }
+
         // the rules decide about A-labels, their variants, lengths and patterns
         let concerns_tables = !tld.policy.idn.is_empty()
             && (name.windows(4).any(|part| part == b"xn--")
@@ -108,12 +109,14 @@ impl<'v> DasLookup<'v> {
         if concerns_tables || tld.policy.restricts_labels() {
             return das(self.view, &String::from_utf8_lossy(name));
         }
+
         if has_reserved_hyphens(label) {
             return Ok(DasStatus::Invalid);
         }
         if tld.import.is_some() {
             return Ok(DasStatus::Reserved);
         }
+
         // a change to the lists that is being written is overdue work
         let is_pending = *is_due && crate::tld::pending_change(self.view, tld.id)?.is_some();
         let unlisted =
@@ -121,6 +124,7 @@ impl<'v> DasLookup<'v> {
         if !is_pending && !self.view.key_filter(&LABEL_ENTRY)?.may_contain(&(tld.id, label), scratch)? {
             return Ok(unlisted);
         }
+
         let label = String::from_utf8_lossy(label);
         Ok(match crate::tld::label_entry_by_id(self.view, tld.id, &label)?.and_then(|mark| mark.kind) {
             Some(ReservationType::Reserved | ReservationType::Token) => DasStatus::Reserved,

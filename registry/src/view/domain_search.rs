@@ -92,6 +92,7 @@ pub fn domains(
 ) -> Result<DomainPage, RuleError> {
     let tlds = cache.tlds(db)?;
     let mut domains = Vec::new();
+
     let search = Search { needs_domains: true, ..Search::new(db, cache, filter)? };
     let next = search.run(from, max.clamp(1, DOMAINS_MAX), |name, domain| {
         let (Some(domain), NameLocation::Registrable { tld, .. }) = (domain, tlds.locate(&name)) else {
@@ -106,6 +107,7 @@ pub fn domains(
         });
         Ok(())
     })?;
+
     Ok(DomainPage { domains, next })
 }
 
@@ -184,6 +186,7 @@ impl<'s> Search<'s> {
         } else {
             (String::new(), text)
         };
+
         let missing =
             |about, object: &str| RuleError::from(Refusal::NotFound { about, object: object.to_owned() });
         let tld = |text: &String| {
@@ -199,6 +202,7 @@ impl<'s> Search<'s> {
             let found = contact::by_handle(db, handle)?;
             found.map(|(id, _)| id).ok_or_else(|| missing(CommandField::Contact, handle))
         };
+
         Ok(Search {
             db,
             cache,
@@ -263,6 +267,7 @@ impl<'s> Search<'s> {
         let from = from.unwrap_or_default().max(&*self.prefix);
         let at = Timestamp(self.db.header().state_time);
         let names_only = !self.needs_domains && self.needs_names_only() && !scheduler::is_due(self.db, at)?;
+
         let mut cost = 0;
         let mut found = 0;
         for name in self.names(DomainName::prefix_bound(from)) {
@@ -273,6 +278,7 @@ impl<'s> Search<'s> {
             if found == max || cost >= COST_MAX {
                 return Ok(Some(name.to_string()));
             }
+
             cost += 1;
             if !self.matches_name(&name) {
                 continue;
@@ -286,6 +292,7 @@ impl<'s> Search<'s> {
             }
             found += 1;
         }
+
         Ok(None)
     }
 

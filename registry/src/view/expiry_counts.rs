@@ -30,12 +30,14 @@ pub fn expiries_by_week<const WEEKS: usize>(
             *count += 1;
         }
     };
+
     if let Some(id) = registrar {
         for name in indexed_domains(db, &DOMAIN_SPONSOR, id) {
             add(domain::by_name(db, &name?)?);
         }
         return Ok(weeks);
     }
+
     let last = now.0 + WEEKS as i64 * WEEK_MS;
     for key in db.keys(&DUE, ..) {
         let (at, _, object) = key?;
@@ -46,5 +48,6 @@ pub fn expiries_by_week<const WEEKS: usize>(
             add(domain::by_name(db, &name)?);
         }
     }
+
     Ok(weeks)
 }

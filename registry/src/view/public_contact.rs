@@ -46,10 +46,12 @@ pub(super) fn entity_in(
     let mut is_registrant = false;
     let mut roles = BTreeSet::new();
     let mut publish = BTreeSet::new();
+
     for name in domains_of_contact(db, id).take(OTHER_LINKS_MAX) {
         if is_registrant && reads >= LINKS_MAX {
             break;
         }
+
         let name = name?;
         reads += 1;
         let Some(found) = tlds.registrable(name.as_str().as_bytes()) else { continue };
@@ -62,11 +64,13 @@ pub(super) fn entity_in(
         }
         roles.extend(domain.contacts.iter().filter(|(_, other)| *other == id).map(|(role, _)| *role));
     }
+
     let suffix = &cache.repository(db)?.roid_suffix;
     // Other roles show only what the registrar discloses. If that is no name, they can't be linked to the registrant.
     if view_of(db, suffix, id, contact, &BTreeSet::new())?.roid.is_none() {
         roles.clear();
     }
+
     let contact = view_of(db, suffix, id, contact, &publish)?;
     let is_shown = contact.roid.is_some() && (is_registrant || !roles.is_empty());
     Ok((is_shown.then_some(PublicEntity { contact, is_registrant, roles }), reads))

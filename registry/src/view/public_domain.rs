@@ -89,6 +89,7 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         return Ok(None);
     };
     let Some(domain) = find_effective(db, name)? else { return Ok(None) };
+
     let suffix = &cache.repository(db)?.roid_suffix;
     let at = Timestamp(db.header().state_time);
     Ok(Some(PublicDomain {

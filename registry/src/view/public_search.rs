@@ -181,6 +181,7 @@ impl Run<'_> {
             if self.is_full() {
                 return Ok(Some(SearchPosition { host: name.to_string(), ..SearchPosition::default() }));
             }
+
             self.cost += 2;
             let is_match = match filter {
                 NameServerFilter::Name(pattern) => self.matches(pattern, &name),
@@ -193,6 +194,7 @@ impl Run<'_> {
                 return Ok(Some(next));
             }
         }
+
         Ok(None)
     }
 
@@ -230,10 +232,12 @@ impl Run<'_> {
                 let domain = name.to_string();
                 return Ok(Some(SearchPosition { host, domain, ..SearchPosition::default() }));
             }
+
             self.cost += 1;
             // a domain with several matching name servers is listed once
             self.add_domain(&name, |domain| first_name_server(domain, filter) == Some(host))?;
         }
+
         Ok(None)
     }
 
@@ -251,6 +255,7 @@ impl Run<'_> {
             self.results
                 .extend(Some(SearchResult::Registrar(self.cache.registrar(db, id)?)).filter(&is_match));
         }
+
         for row in db.range(&CONTACT, ContactId(from.contact.unwrap_or(0))..) {
             let (id, contact) = row?;
             if self.is_full() {
@@ -265,6 +270,7 @@ impl Run<'_> {
                     .extend(found.map(|found| SearchResult::Contact(Box::new(found))).filter(&is_match));
             }
         }
+
         Ok(None)
     }
 }

@@ -29,6 +29,7 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
             if was.registrant.is_some() || was.verification.is_some() {
                 names.push(name.clone());
             }
+
             // even if the domain is not in the zone: others may use its servers
             let Some(old) = &was.attributes else { return Ok(Some(names)) };
             let new = db.get(&DOMAIN, name)?.map(|domain| domain.attributes).unwrap_or_default();
@@ -70,5 +71,6 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
         }
         _ => {}
     }
+
     Ok((names.len() <= AFFECTED_MAX).then_some(names))
 }

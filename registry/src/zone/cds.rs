@@ -98,10 +98,12 @@ impl CdsApply {
                 None => return Ok(CdsVerdict::Ignore),
             },
         };
+
         present.sort_unstable();
         let is_known = accepted.as_ref().map_or(new.ds.is_empty(), |accepted| accepted.ds == new.ds);
         let is_first = accepted.is_none();
         let is_fresh = accepted.is_none_or(|accepted| new.is_newer_than(&accepted));
+
         Ok(match lock {
             _ if present == new.ds && (is_known || !is_fresh) => CdsVerdict::Ignore,
             _ if present == new.ds => CdsVerdict::Remember,

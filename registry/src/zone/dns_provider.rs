@@ -124,6 +124,7 @@ impl Rule for ProviderSet {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
+
         let invalid = |reason: String| Refusal::ProviderInvalid { provider: self.name.clone(), reason };
         let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if !(1..=32).contains(&self.name.len()) || !self.name.bytes().all(plain) {
@@ -137,6 +138,7 @@ impl Rule for ProviderSet {
                 return Err(invalid(format!("there is no zone {zone}")).into());
             }
         }
+
         let old = ctx.get(&PROVIDER, &self.name)?;
         match (old, &self.secret) {
             (None, None) => return Err(missing(&self.name)),
@@ -152,6 +154,7 @@ impl Rule for ProviderSet {
                     own_key: self.own_key.clone(),
                     zones: self.zones.clone().unwrap_or_default(),
                 };
+
                 let (key, _) = new.key(&self.name);
                 let is_label = |label: &str| {
                     (1..=63).contains(&label.len()) && label.bytes().all(|b| plain(b) || b == b'_')
@@ -162,6 +165,7 @@ impl Rule for ProviderSet {
                 if let Some((other, _)) = providers(ctx)?.iter().find(|(name, it)| it.key(name).0 == key) {
                     return Err(invalid(format!("the key of {other} is called {key} already")).into());
                 }
+
                 ctx.insert(&PROVIDER, &self.name, &new)?;
             }
             (Some(old), None) => {
@@ -173,6 +177,7 @@ impl Rule for ProviderSet {
                 ctx.replace(&PROVIDER, &self.name, &old, &new)?;
             }
         }
+
         Ok(Reply::Ok)
     }
 }

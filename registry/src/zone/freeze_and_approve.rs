@@ -41,6 +41,7 @@ impl Rule for ZoneDecide {
         let name = CommandField::Object.parse_name(&self.zone)?;
         let missing = || self.refuse("it is not published: its policy's key dns names no name servers");
         let old = ctx.get(&ZONE, &name)?.ok_or_else(missing)?;
+
         let mut new = old.clone();
         match (self.decision, &old.held) {
             (ZoneDecision::Freeze, _) if old.frozen => {
@@ -58,6 +59,7 @@ impl Rule for ZoneDecide {
             (ZoneDecision::Discard, Some(_)) => new.held = None,
             (ZoneDecision::RaiseSerial(min), _) => self.raise(&mut new, min, ctx)?,
         }
+
         write(ctx, &name, Some(&old), &new)?;
         Ok(Reply::Ok)
     }

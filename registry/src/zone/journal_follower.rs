@@ -73,11 +73,13 @@ impl ZoneFollower {
         if restore_hold::since(view)?.is_some() {
             return Ok(FollowerStep::default());
         }
+
         let tlds: BTreeMap<DomainName, PublishedZone> = view.range(&ZONE, ..).collect::<Result<_, _>>()?;
         let policies = view.cached(TLD.meta(), TldCache::load)?;
         self.zones.retain(|name, _| policies.get(name).is_some());
         self.add_new_zones(&tlds, &policies, view.header().index);
         self.zones.iter_mut().for_each(|(name, pending)| pending.forget_published(tlds.get(name)));
+
         let reads_on = self.read_journal(view)?;
         let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };
         for (name, pending) in &mut self.zones {
@@ -86,6 +88,7 @@ impl ZoneFollower {
             if zone.is_some_and(PublishedZone::is_stopped) || tld.import.is_some() {
                 continue;
             }
+
             let names = pending.next(view, name, tld)?;
             step.more |= pending.sweep.is_some();
             let upto = if pending.is_done(&names) && !reads_on { self.read } else { None };
@@ -94,6 +97,7 @@ impl ZoneFollower {
                 step.publish.push(ZonePublish { zone: name.clone(), names, upto });
             }
         }
+
         Ok(step)
     }
 
@@ -196,6 +200,7 @@ impl PendingWork {
                     }
                     last = Some(name);
                 }
+
                 Some(match last {
                     Some(last) => Sweep::Domains { after: Some(last) },
                     None => {
@@ -215,6 +220,7 @@ impl PendingWork {
                 last.map(|after| Sweep::Nodes { after })
             }
         };
+
         Ok(())
     }
 }

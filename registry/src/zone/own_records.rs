@@ -134,12 +134,14 @@ impl OwnRecord {
         if line.len() > LINE_MAX || !line.bytes().all(|b| b == b'\t' || (b' '..=b'~').contains(&b)) {
             return Err(RecordError::Form);
         }
+
         let words = split(line)?;
         let (first, mut rest) = words.split_first().ok_or(RecordError::Form)?;
         let owner = absolute(first, zone)?;
         if owner != zone.as_str() && !owner.ends_with(&format!(".{zone}")) {
             return Err(RecordError::Outside(owner));
         }
+
         let mut ttl_s = None;
         let name = loop {
             let (word, after) = rest.split_first().ok_or(RecordError::Form)?;
@@ -152,6 +154,7 @@ impl OwnRecord {
         };
         let found = TYPES.iter().find(|(known, ..)| *known == name);
         let (_, rtype, fields, example) = *found.ok_or(RecordError::Type(name))?;
+
         let mut data = Vec::new();
         for field in fields {
             let count = if matches!(field, Field::Strings | Field::Hex) { rest.len().max(1) } else { 1 };
@@ -162,6 +165,7 @@ impl OwnRecord {
         if !rest.is_empty() {
             return Err(RecordError::Data(example));
         }
+
         // BIND refuses the whole zone otherwise
         let (expected, digest) = match (rtype, data.as_slice()) {
             (SSHFP, [_, 1, digest @ ..]) => (20, digest.len()),
@@ -172,6 +176,7 @@ impl OwnRecord {
         if digest != expected {
             return Err(RecordError::DigestLength(expected));
         }
+
         let record = OwnRecord { owner, ttl_s, rtype, data };
         record.ds().map_or(Ok(()), |ds| ds.validate()).map_err(RecordError::Ds)?;
         Ok(record)
@@ -198,6 +203,7 @@ impl Field {
             Ok(length) => Ok([vec![length], bytes].concat()),
             Err(_) => Err(RecordError::LongString),
         };
+
         Ok(match self {
             Field::U8 => word.parse::<u8>().ok().map(|number| vec![number]),
             Field::U16 => word.parse::<u16>().ok().map(|number| number.to_be_bytes().to_vec()),
@@ -344,6 +350,7 @@ impl DnsPolicy {
         let of_type = || siblings().filter(|record| record.rtype == new.rtype);
         let ttl = |record: &OwnRecord| record.ttl_s.unwrap_or(self.ttl_s.ns);
         let is_server = self.servers.iter().any(|server| server.name.as_str() == new.owner);
+
         if of_type().any(|record| record.data == new.data) {
             Some(RecordError::Repeated)
         } else if siblings().any(|record| record.rtype == CNAME || new.rtype == CNAME)

@@ -115,6 +115,7 @@ pub(super) fn check_apex<D: Read>(
     if dns.servers.is_empty() {
         return Ok(Some(ZoneCheckFailure::NoServers));
     }
+
     let mut contradiction = None;
     for server in
         dns.servers.iter().map(|server| &server.name).filter(|name| name.is_subdomain_of(draft.zone))
@@ -123,6 +124,7 @@ pub(super) fn check_apex<D: Read>(
         if addresses.is_none_or(|addresses| addresses.is_empty()) {
             return Ok(Some(ZoneCheckFailure::NoAddress { server: server.clone() }));
         }
+
         let registered = records_of_name::registered(draft.db, &draft.tlds, server)?.unwrap_or_default();
         let configured = records_of_name::set_by_policy(&draft.tlds, server).unwrap_or_default();
         let differs = !configured.is_empty()
@@ -133,6 +135,7 @@ pub(super) fn check_apex<D: Read>(
             contradiction.get_or_insert(ZoneCheckFailure::Contradiction { server: server.clone() });
         }
     }
+
     Ok(contradiction)
 }
 

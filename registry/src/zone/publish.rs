@@ -50,16 +50,20 @@ impl Rule for ZonePublish {
         ctx.by.ensure_operator()?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: self.zone.to_string() };
         let tld = tld::by_name(ctx, &self.zone)?.ok_or_else(missing)?;
+
         let old = ctx.get(&ZONE, &self.zone)?;
         let was = old.clone().unwrap_or_else(|| PublishedZone::new(tld.id, ctx.at));
         let is_unwanted = was.serial.is_none() && tld.policy.dns.servers.is_empty();
         if was.is_stopped() || is_unwanted || self.names.len() > BATCH_MAX {
             return Err(RuleError::Superseded);
         }
+
         let mut draft = ZoneDraft::new(&*ctx, &self.zone, tld.id)?;
         draft.visit_apex(&was.dns, &tld.policy.dns)?;
         self.names.iter().try_for_each(|name| draft.visit(name))?;
         let delegations = draft.delegations(was.delegations);
+
+        // A failed check is no refusal, because that would undo the hold on which staff have to decide.
         if let Some(failure) =
             publication_checks::check_version(&mut draft, &was, &tld.policy, delegations, ctx.at)?
         {
@@ -67,6 +71,7 @@ impl Rule for ZonePublish {
             write(ctx, &self.zone, old.as_ref(), &PublishedZone { held, ..was.clone() })?;
             return Ok(Reply::Ok);
         }
+
         let changes = draft.changes();
         let nodes = draft.nodes;
         let mut new = PublishedZone {
@@ -80,6 +85,7 @@ impl Rule for ZonePublish {
         if new.serial.is_some() && !(changes.is_empty() && is_incremental) {
             new.advance_serial(ctx, changes, is_incremental)?;
         }
+
         let opens = was.serial.is_none() && self.upto.is_some();
         if opens {
             new.serial = Some(soa_serial::next(None, ctx.at));
@@ -89,6 +95,7 @@ impl Rule for ZonePublish {
             // the zone above, if there is one, has to update its delegation
             ctx.emit(Event::Delegation { name: self.zone.clone() });
         }
+
         write_nodes(ctx, &self.zone, tld.id, nodes)?;
         write(ctx, &self.zone, old.as_ref(), &new)?;
         Ok(Reply::Ok)

@@ -21,6 +21,7 @@ pub(super) fn delegation(
     if !name.is_child_of(zone) {
         return Ok(Default::default());
     }
+
     if let Some(inner) = tlds.get(name) {
         let servers =
             db.get(&ZONE, name)?.filter(|inner| inner.serial.is_some()).map(|inner| inner.dns.servers);
@@ -33,12 +34,14 @@ pub(super) fn delegation(
         }
         return Ok(if servers.is_empty() { Default::default() } else { (servers, ds) });
     }
+
     let Some(domain) = db.get(&DOMAIN, name)? else { return Ok(Default::default()) };
     let Some(delegation) = domain.delegation() else { return Ok(Default::default()) };
     let policy = tlds.get(zone).map(|tld| &tld.policy);
     if policy.map_or(Ok(false), |policy| verification::is_suspended(db, name, &domain, policy))? {
         return Ok(Default::default());
     }
+
     let mut servers: Vec<_> = delegation.attributes.iter().map(|server| server.name.clone()).collect();
     for id in delegation.hosts {
         servers.push(host::load_linked(db, *id)?.name);

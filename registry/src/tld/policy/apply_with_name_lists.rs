@@ -82,12 +82,14 @@ impl Rule for PolicyApply {
         let reply = self.policy.rule().apply(ctx)?;
         let name = CommandField::Object.parse_name(&self.object())?;
         let tld = by_name(ctx, &name)?.ok_or(RuleError::Superseded)?;
+
         if !self.labels.is_empty() && staged_list_upload::pending(ctx, tld.id)?.is_some() {
             return Err(staged_list_upload::still_writing().into());
         }
         if let Some(number) = self.staged {
             staged_list_upload::commit(ctx, number, &name, &tld)?;
         }
+
         if self.labels.len() > LIST_ENTRIES_MAX {
             return Err(invalid(format!("must differ in {LIST_ENTRIES_MAX} labels at most")).into());
         }
@@ -97,12 +99,14 @@ impl Rule for PolicyApply {
                 return Err(invalid(format!("must name classes with a price: {label} has none")).into());
             }
             validate_note(label, listed)?;
+
             let key = (tld.id, label.clone());
             let old = ctx.get(&LABEL_ENTRY, &key)?;
             let since = old.as_ref().map_or(ctx.at, |old| old.since);
             let ListEntry { kind, class, note } = listed.clone();
             put(ctx, &key, old, &LabelEntry { kind, since, note, class })?;
         }
+
         Ok(reply)
     }
 }

@@ -96,6 +96,7 @@ impl Policy {
         let is_complete = domain.registrant.is_some() && self.contacts.iter().all(has);
         let refuse =
             |field: &str, reason: String| Ok(Some(Refusal::TldInvalid { field: field.into(), reason }));
+
         if self.starts_requiring_contacts(old) && !is_complete {
             return refuse("data", format!("must wait until every name has its contacts: {name} lacks some"));
         }
@@ -110,6 +111,7 @@ impl Policy {
                 format!("must stay \"ds\": {name} has DS records, and their keys are not known"),
             );
         }
+
         // without a price, the name could not be renewed automatically
         if let Some(class) = domain.class.as_deref().filter(|class| self.drops_class(old, class)) {
             return refuse("price", format!("must keep the class {class}: {name} is in it"));
@@ -122,6 +124,7 @@ impl Policy {
             );
             return refuse("price", reason);
         }
+
         Ok(None)
     }
 

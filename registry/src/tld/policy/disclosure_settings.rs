@@ -107,6 +107,7 @@ impl Policy {
             let must = "be [], since data = \"minimum\" leaves personal data with the registrars".into();
             return vec![PolicyError { key, conflicts_with: "data", nth: None, must }];
         }
+
         let mut errors = Vec::new();
         for (n, row) in self.disclosure.iter().enumerate() {
             let is_same = |other: &LegalBasis| other.who == row.who && other.ground == row.ground;
@@ -126,6 +127,7 @@ impl Policy {
             let broken = rules.into_iter().filter(|(is_broken, _)| *is_broken);
             errors.extend(broken.map(|(_, must)| error(Some(n), must)));
         }
+
         errors
     }
 }

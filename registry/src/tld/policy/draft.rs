@@ -87,6 +87,7 @@ impl Rule for DraftSave {
         let tld_name = CommandField::Object.parse_name(&self.tld)?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: tld_name.to_string() };
         by_name(ctx, &tld_name)?.ok_or_else(missing)?;
+
         let invalid = |reason: String| Refusal::DraftInvalid { reason };
         if self.title.trim().is_empty() || self.title.chars().count() > TITLE_MAX {
             return Err(invalid(format!("needs a title of 1 to {TITLE_MAX} characters")).into());
@@ -95,6 +96,7 @@ impl Rule for DraftSave {
         if size > SIZE_MAX {
             return Err(invalid(format!("is too long: {} KiB at most", SIZE_MAX >> 10)).into());
         }
+
         let editor = ctx.by.user_name().unwrap_or("operator").to_owned();
         let (number, old) = match self.based_on {
             Some((number, version)) => {
@@ -113,6 +115,7 @@ impl Rule for DraftSave {
                 (last.map_or(1, |(number, _)| number + 1), None)
             }
         };
+
         let new = PolicyDraft {
             tld: self.tld.clone(),
             title: self.title.trim().to_owned(),
@@ -123,6 +126,7 @@ impl Rule for DraftSave {
             version: old.as_ref().map_or(1, |old| old.version.wrapping_add(1)),
             keys: self.keys.clone(),
         };
+
         match &old {
             Some(old) => ctx.replace(&DRAFT, &number, old, &new)?,
             None => ctx.insert(&DRAFT, &number, &new)?,

@@ -68,6 +68,7 @@ impl Policy {
         if !self.is_priced() {
             return Err(breach("currencies", "keep at least one currency").into());
         }
+
         // a policy from feature level 1 can have less notice
         let old = Policy { notice_days: old.notice_days_under_contract(), ..old.clone() };
         for change in changes {
@@ -81,6 +82,7 @@ impl Policy {
                 );
             }
         }
+
         early_rise(&old, now, changes).map_or(Ok(()), Err)
     }
 

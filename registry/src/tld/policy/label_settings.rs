@@ -112,10 +112,12 @@ impl Policy {
                 must("name each language tag once");
             }
         }
+
         if self.idn_only && self.idn.is_empty() {
             let must = "be false, since idn names no table".into();
             errors.push(PolicyError { key: "idn_only", conflicts_with: "idn", nth: None, must });
         }
+
         for (n, row) in self.patterns.iter().enumerate().take(PATTERNS_MAX) {
             let mut must = |must: String| errors.push(PolicyError::new("patterns", Some(n), must));
             if let Some(error) = row.pattern.error() {
@@ -127,6 +129,7 @@ impl Policy {
                 must(format!("name classes with a price: {class} has none"));
             }
         }
+
         errors
     }
 }

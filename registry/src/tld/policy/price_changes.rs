@@ -199,6 +199,7 @@ impl<'p> PriceComparison<'p> {
         let own = |row: &&&PriceRow| row.currency == currency && buyer.is_in_scope(&row.whom);
         let changed: Vec<_> = self.changed.iter().filter(own).copied().collect();
         let classes: BTreeSet<&str> = changed.iter().map(|row| &*row.class).collect();
+
         let mut all = Vec::new();
         for class in classes {
             let lists = [self.old, self.new].map(|policy| {
@@ -206,12 +207,15 @@ impl<'p> PriceComparison<'p> {
                 policy.price.iter().filter(applies).cloned().collect::<Vec<_>>()
             });
             let times = self.change_times(&lists);
+
+            // This runs inside a rule, so the work is estimated and limited before it is done.
             let lookups = times.len() * YEARS.count() * 8 * (lists[0].len() + lists[1].len());
             self.lookups += lookups + self.old.price.len() + self.new.price.len();
             if self.lookups > LOOKUPS_MAX {
                 let reason = "must change less at a time: apply a part of it first".into();
                 return Err(Refusal::TldInvalid { field: "price".into(), reason });
             }
+
             for command in PricedCommand::ALL {
                 let mut before = Vec::new();
                 for from in &times {
@@ -232,6 +236,8 @@ impl<'p> PriceComparison<'p> {
                             from: *from,
                         })
                     };
+
+                    // A difference that lasts over several of these times is listed only at the first.
                     let found = most_important(YEARS.filter_map(change).collect(), level);
                     let prices: Vec<_> =
                         found.iter().map(|change| (change.years, change.was, change.is)).collect();
@@ -242,6 +248,7 @@ impl<'p> PriceComparison<'p> {
                 }
             }
         }
+
         Ok(all)
     }
 }
@@ -302,6 +309,7 @@ pub fn price_notices(
     if comparison.changed.is_empty() {
         return Ok(notices);
     }
+
     let named: BTreeSet<_> = comparison.named().collect();
     let mut known: BTreeMap<BuyerSegment, Vec<PriceChange>> = BTreeMap::new();
     for (id, currency) in payers(db, comparison.new)? {
@@ -315,6 +323,7 @@ pub fn price_notices(
             let group: Option<Box<str>> = found.billing.group.map(Into::into);
             segment.group = group.filter(|group| named.contains(&PriceScope::Group(group.clone())));
         }
+
         let changes = match known.get(&segment) {
             Some(changes) => changes.clone(),
             None => {
@@ -327,6 +336,7 @@ pub fn price_notices(
             notices.entry(changes).or_default().push(id);
         }
     }
+
     Ok(notices)
 }
 

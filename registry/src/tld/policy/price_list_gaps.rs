@@ -116,6 +116,7 @@ impl Policy {
                 gaps.push(PolicyError::new("price", Some(n), must));
             }
         }
+
         let need =
             if command == PricedCommand::Renew { "names expire then" } else { "names can need it then" };
         for &(currency, class, at) in edges {
@@ -126,6 +127,7 @@ impl Policy {
                 gaps.push(PolicyError::new("price", self.row_at(currency, class, at), must));
             }
         }
+
         gaps
     }
 
@@ -179,6 +181,7 @@ impl Policy {
                 return Err(Refusal::TldInvalid { field: "promotion".into(), reason }.into());
             }
         }
+
         for ended in old.promotion.iter().filter(|ended| lacks(self, &ended.name)) {
             let key = (tld_id, ended.name.to_string());
             match ctx.get(&PROMOTION_ENDED, &key)? {
@@ -186,6 +189,7 @@ impl Policy {
                 None => ctx.insert(&PROMOTION_ENDED, &key, ended)?,
             }
         }
+
         Ok(())
     }
 }

@@ -30,9 +30,11 @@ impl Policy {
                 must,
             });
         };
+
         if !self.is_priced() && !self.price.is_empty() {
             add("price", Some(0), "come with the key currencies: without it, all names are free".into());
         }
+
         let buyer = Buyer::default();
         for currency in &self.currencies {
             let pricing = self.pricing(*currency, &buyer, Timestamp::LAST);
@@ -49,19 +51,23 @@ impl Policy {
                 }
             }
         }
+
         for (n, promotion) in self.promotion.iter().enumerate() {
             if self.promotion[..n].iter().any(|earlier| earlier.name == promotion.name) {
                 add("promotion", Some(n), format!("have each name once: {} is there twice", promotion.name));
             }
         }
+
         for (n, phase) in self.phases.iter().enumerate() {
             if self.phases[..n].iter().any(|other| other.from < phase.until && phase.from < other.until) {
                 add("phases", Some(n), format!("follow each other: {} overlaps another one", phase.phase));
             }
         }
+
         if self.agp_percent > 100 {
             add("agp_percent", None, "be 100 at most".into());
         }
+
         errors
     }
 

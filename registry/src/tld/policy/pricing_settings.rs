@@ -224,6 +224,7 @@ fn optional<T>(
 
 fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<PriceRow> {
     let of = fields.require("currency", reader).and_then(|value| currency("currency", value, reader));
+
     let class = optional(fields, "class", reader, PolicyReader::text).unwrap_or_else(|| STANDARD.into());
     let own = optional(fields, "registrar", reader, PolicyReader::text);
     let group = optional(fields, "group", reader, PolicyReader::text);
@@ -246,6 +247,7 @@ fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
         // a malformed price is reported already, and must not count as missing, too
         Some(price(command.as_str(), value, of?, reader).unwrap_or(Price::Year(0)))
     });
+
     let [create, renew, transfer, restore] = prices;
     Some(PriceRow { currency: of?, class, whom: scope, phase, from, until, create, renew, transfer, restore })
 }
@@ -296,6 +298,7 @@ fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
         fields.take(key).and_then(|n| reader.number(key, n, u32::MAX))
     };
     let years = fields.take("years").and_then(|value| reader.number("years", value, 99));
+
     let classes = fields.take("classes").and_then(|value| reader.texts("classes", value));
     let handles = fields.take("registrars").and_then(|value| reader.texts("registrars", value));
     let group = optional(fields, "group", reader, PolicyReader::text);

@@ -54,6 +54,7 @@ impl Policy {
     pub(super) fn registrant_errors(&self) -> Vec<PolicyError> {
         let error = |key, conflicts_with, must: String| PolicyError { key, conflicts_with, nth: None, must };
         let mut errors = Vec::new();
+
         let keys = [
             ("registrant_countries", !self.registrant_countries.0.is_empty()),
             ("registrant_identity", self.registrant_identity.is_required()),
@@ -65,15 +66,18 @@ impl Policy {
                 "be empty, since only data = \"maximum\" requires a registrant".into(),
             ));
         }
+
         for (kind, pattern) in self.registrant_identity.patterns() {
             let key = "registrant_identity";
             let must = pattern.error().map(|error| format!("have a regular expression in {kind}: {error}"));
             errors.extend(must.map(|must| error(key, key, must)));
         }
+
         if self.pending_create_days > 0 && self.early_access.is_some() {
             let must = "be 0, since the fee of early_access can't be reserved".into();
             errors.push(error("pending_create_days", "early_access", must));
         }
+
         errors
     }
 }

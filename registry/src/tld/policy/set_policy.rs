@@ -58,11 +58,13 @@ impl Rule for PolicySet {
         if old.row != self.revision {
             return Err(RuleError::Superseded);
         }
+
         self.policy.validate()?;
         refuse_first(self.policy.dns.record_errors(ctx, &name)?)?;
         self.policy.ensure_price_coverage(ctx, Some(&old.policy))?;
         self.policy.ensure_registrars_can_pay(ctx, &old.policy)?;
         ensure_registrars_exist(ctx, &self.policy)?;
+
         let mut prices = PriceComparison::new(&old.policy, &self.policy, ctx.at);
         let changes: Vec<_> = prices.all(ctx)?.into_iter().flat_map(|(_, changes)| changes).collect();
         self.ensure_price_notice(ctx, &old.policy, &changes)?;
@@ -71,15 +73,19 @@ impl Rule for PolicySet {
             self.policy.ensure_prices_kept(&old.policy, ctx.at, &changes)?;
         }
         self.policy.retire_promotions(ctx, old.id, &old.policy)?;
+
+        // Overdue tasks must still run under the old policy.
         scheduler::ensure_none_overdue(ctx)?;
         if let Some(key) = self.policy.key_needing_domain_scan(&old.policy) {
             self.check_changed_objects(ctx, &name, &old.policy, key)?;
         }
+
         write(ctx, &name, Some(&old), &mut Tld { policy: self.policy.clone(), ..old.clone() })?;
         idn::change_tables(ctx, &name, old.id, &old.policy.idn, &self.policy.idn)?;
         if self.policy.verify.is_empty() && !old.policy.verify.is_empty() {
             verification::end_all(ctx, &name)?;
         }
+
         announce(ctx, &name, &mut prices)?;
         fee_threshold_notices::announce(ctx, &name, &old.policy, &self.policy)?;
         Ok(Reply::Ok)

@@ -152,9 +152,11 @@ impl Policy {
                 errors.push(PolicyError { key, conflicts_with: related_key, nth, must: must.into() });
             }
         };
+
         if self.verify.is_empty() {
             return errors;
         }
+
         must(
             self.data == DataModel::Minimum,
             "verify",
@@ -164,6 +166,7 @@ impl Policy {
         );
         must(self.verify.len() > LEVELS_MAX, "verify", "verify", None, "have 10 levels at most");
         must(self.risk.len() > RISKS_MAX, "risk", "risk", None, "have 100 rows at most");
+
         for (n, level) in self.verify.iter().enumerate() {
             let rises = n == 0 || self.verify[n - 1].from < level.from;
             must(
@@ -175,6 +178,7 @@ impl Policy {
             );
             must(level.want.is_empty(), "verify", "verify", Some(n), "want something at each level");
         }
+
         for (n, risk) in self.risk.iter().enumerate() {
             let lists = matches!(risk.fact, RiskFactor::Label | RiskFactor::Registrar);
             must(
@@ -185,6 +189,7 @@ impl Policy {
                 "have `in` for label and registrar, and only there",
             );
         }
+
         must(self.verify_days < 7, "verify_days", "verify_days", None, "be 7 or more");
         let longest = self.verify_remind_days.iter().max().copied().unwrap_or_default();
         must(
@@ -201,6 +206,7 @@ impl Policy {
             None,
             "have 5 reminders at most",
         );
+
         must(
             !(1..=SUSPENSION_LIMIT_MAX).contains(&self.verify_brake),
             "verify_brake",
@@ -208,6 +214,7 @@ impl Policy {
             None,
             "be 1 to 10000",
         );
+
         errors
     }
 }

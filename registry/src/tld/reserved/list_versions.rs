@@ -94,6 +94,7 @@ fn merged<R: Read>(
     let mut stored = db.range(&LABEL_ENTRY, keys).peekable();
     let mut staged =
         pending.map(|(number, _)| staged_entries(db, number, after)).into_iter().flatten().peekable();
+
     let mut next = move || -> Result<Option<(String, LabelEntry)>, StorageError> {
         let order = match (stored.peek(), staged.peek()) {
             (Some(Ok(((_, one), _))), Some(Ok((other, _)))) => one.cmp(other),
@@ -108,6 +109,7 @@ fn merged<R: Read>(
             None => old,
         })
     };
+
     std::iter::from_fn(move || next().transpose())
         .filter(|item| !item.as_ref().is_ok_and(|(_, entry)| entry.is_empty()))
 }

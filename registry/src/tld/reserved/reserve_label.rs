@@ -235,6 +235,7 @@ fn find(
     let tld = ctx
         .get(&TLD, &tld_name)?
         .ok_or_else(|| Refusal::NotFound { about: CommandField::Object, object: tld_name.to_string() })?;
+
     let bad = || Refusal::LabelSyntax { label: label.into() };
     let name = DomainName::parse(&format!("{label}.{tld_name}")).map_err(|_| bad())?;
     if label.contains('.')
@@ -242,6 +243,7 @@ fn find(
     {
         return Err(bad().into());
     }
+
     let key = (tld.id, name.label().to_owned());
     staged_list_upload::write_pending(ctx, &key)?;
     Ok((key, name))

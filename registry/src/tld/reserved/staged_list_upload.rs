@@ -103,6 +103,7 @@ impl Rule for ListStage {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         CommandField::Object.parse_name(&self.upload.tld)?;
+
         let (number, old) = match list_change(ctx, &self.upload.tld)? {
             Some((number, old)) if old.upload == self.upload && old.is_staged(ctx.at) => (number, Some(old)),
             _ if self.offset > 0 => return Err(RuleError::Superseded),
@@ -111,6 +112,7 @@ impl Rule for ListStage {
                 (ctx.row.0, None)
             }
         };
+
         let mut new = old.clone().unwrap_or_else(|| ListChange {
             upload: self.upload.clone(),
             stored: 0,
@@ -120,6 +122,7 @@ impl Rule for ListStage {
             next: ctx.at,
         });
         new.next = ctx.at.plus_ms(KEPT_MS);
+
         if self.offset > new.stored {
             return Err(RuleError::Superseded);
         }
@@ -127,6 +130,7 @@ impl Rule for ListStage {
             new.append(&self.labels)?;
             ctx.insert(&LIST_PART, &(number, new.last.clone()), &ListPart(self.labels.clone()))?;
         }
+
         write(ctx, number, old.as_ref(), Some(&new))?;
         Ok(Reply::Ok)
     }
