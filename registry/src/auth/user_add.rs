@@ -52,11 +52,13 @@ impl Rule for UserAdd {
                 "somebody has it, or had it; the journal names people, so names are never used again";
             return Err(invalid("name", reason).into());
         }
+
         if self.role.is_staff() != registrar.is_none() {
             let whose = if self.role.is_staff() { "the registry" } else { "a registrar" };
             return Err(invalid("role", format!("{} is for people of {whose}", self.role)).into());
         }
         ensure_role_exists(ctx, self.role)?;
+
         if self.until.is_some_and(|until| until <= ctx.at) {
             return Err(invalid("until", "it is over already").into());
         }
@@ -64,6 +66,7 @@ impl Rule for UserAdd {
         if ctx.keys(&USER_BY_TENANT, tenant_range(registrar)).count() >= USERS_MAX {
             return Err(invalid("name", format!("there are {USERS_MAX} people already; remove some")).into());
         }
+
         let mut new = User {
             name: self.name.clone(),
             registrar,
@@ -81,6 +84,7 @@ impl Rule for UserAdd {
         if let Some(certificate) = self.certificate {
             super::user_update::add_certificate(ctx, &mut new, certificate)?;
         }
+
         write(ctx, None, &mut new)?;
         Ok(Reply::Ok)
     }

@@ -47,6 +47,7 @@ impl Rule for UserUpdate {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let old = load_managed(ctx, &self.name)?;
         let mut new = old.clone();
+
         if let Some(role) = self.role {
             if role.is_staff() != old.role.is_staff() {
                 return Err(
@@ -63,6 +64,7 @@ impl Rule for UserUpdate {
             validate_language(language)?;
             new.language.clone_from(language);
         }
+
         if let Some(gone) = self.withdraw_certificate {
             let position = new.certificates.iter().position(|c| c.fingerprint == gone);
             let missing = || invalid("certificate", "it is not among those that are accepted");
@@ -72,15 +74,18 @@ impl Rule for UserUpdate {
             let position = new.unix_users.iter().position(|account| account == gone);
             new.unix_users.remove(position.ok_or_else(|| invalid("unix user", "it is not the person's"))?);
         }
+
         if let Some(certificate) = self.add_certificate {
             add_certificate(ctx, &mut new, certificate)?;
         }
         if let Some(account) = &self.add_unix_user {
             add_unix_user(ctx, &mut new, account)?;
         }
+
         if new == old {
             return Err(Refusal::NothingToDo.into());
         }
+
         write(ctx, Some(&old), &mut new)?;
         Ok(Reply::Ok)
     }

@@ -61,6 +61,7 @@ impl Rule for DomainCaseAct {
         let number = self.number;
         let old = load(ctx, number)?;
         self.validate(ctx, &old)?;
+
         let note = self.note.as_ref().map(|document| document.store(ctx)).transpose()?;
         let mut new = old.clone();
         match &self.action {
@@ -94,6 +95,7 @@ impl Rule for DomainCaseAct {
                 notices::closed(ctx, number, &new);
             }
         }
+
         write(ctx, number, Some(&old), &new)?;
         Ok(Reply::Ok)
     }

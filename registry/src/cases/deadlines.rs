@@ -64,9 +64,11 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'stati
             (old.due.map(alert), "case_deadline")
         }
     };
+
     if let Some(alert) = alert {
         ctx.emit(Event::StaffAlert(Box::new(alert)));
     }
+
     write(ctx, number, Some(&old), &new)?;
     Ok(task)
 }

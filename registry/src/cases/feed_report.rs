@@ -51,14 +51,17 @@ impl Rule for FeedReport {
                 "a feed reports abuse, of at most {FEED_BATCH_MAX} domains at a time"
             )));
         }
+
         for (name, evidence) in &self.listed {
             let Some(found) = domain::find(ctx, name)? else { continue };
             if !is_new_in_feed(ctx, &self.feed, name)? {
                 continue;
             }
+
             let key = (self.feed.clone(), name.clone());
             let earlier = ctx.get(&FEED_LISTED, &key)?;
             ctx.set_row(&FEED_LISTED, &key, earlier.as_ref(), Some(&found.id))?;
+
             let evidence = Some(evidence.store(ctx)?);
             if let Some((number, old)) = self.open_case(ctx, name, &found)? {
                 let mut new = old.clone();
@@ -72,6 +75,7 @@ impl Rule for FeedReport {
                 write(ctx, number, None, &case)?;
             }
         }
+
         Ok(Reply::Ok)
     }
 }

@@ -125,6 +125,7 @@ impl MeasureOrder {
         note: Option<u64>,
     ) -> Result<(), RuleError> {
         self.measure.validate(ctx)?;
+
         let kind = self.measure.kind();
         // a referral can be repeated, and name servers can be replaced again
         let is_repeat = |it: &CaseDomain| {
@@ -137,6 +138,7 @@ impl MeasureOrder {
                 "each of these domains has this measure already, or is no longer registered",
             ));
         }
+
         let mut sponsors = BTreeSet::new();
         let mut zones = BTreeSet::new();
         let load = |place: &usize| domain::load_sponsored(ctx, case.domains[*place].name.as_str());
@@ -147,6 +149,7 @@ impl MeasureOrder {
             if current.has_owner_of(&old) {
                 self.apply_to(ctx, number, case, &name, &current)?;
             }
+
             let entry = &mut case.domains[*place];
             entry.sponsor = old.sponsor;
             entry.first_measure.get_or_insert(ctx.at);
@@ -156,9 +159,12 @@ impl MeasureOrder {
             sponsors.insert(old.sponsor);
             zones.extend(name.parent());
         }
+
         if self.approves_shrink {
             zones.iter().try_for_each(|name| zone::approve_shrink(ctx, name))?;
         }
+
+        // The case advances first, because the notices of a referral state its new deadline.
         let sponsors: Vec<RegistrarId> = sponsors.into_iter().collect();
         self.advance(ctx, case, &sponsors);
         notices::measure(ctx, number, case, kind, &places)?;
@@ -198,6 +204,7 @@ impl MeasureOrder {
         let is_full = own.is_none() && row.all.len() >= RESTRICTIONS_MAX;
         let yields_at_expiry = case.category == Category::Urs;
         let mut own = own.unwrap_or(Restriction { yields_at_expiry, ..Restriction::default() });
+
         match &self.measure {
             Measure::Refer { .. } => return Ok(()),
             Measure::Transfer { registrar, registrant } => {
@@ -223,6 +230,7 @@ impl MeasureOrder {
                 own.name_servers = Some(domain::replacement(ctx, name, old, servers, ds)?);
             }
         }
+
         let new = restriction::set(ctx, name, old, Origin::Case(number), Some(own))?;
         notices::domain_changed(ctx, number, case, name, &new, self.measure.kind(), true)
     }
@@ -242,6 +250,7 @@ fn clear_way(
     if old.pending_create().is_some() {
         return Err(invalid(format!("{name} waits for the approval of its create: reject that instead")));
     }
+
     let tld = tld::for_domain(ctx, name)?;
     let in_the_way =
         |cause: Cause| matches!(cause, Cause::Staff | Cause::Case(_)) && cause != Cause::Case(number);
@@ -255,6 +264,7 @@ fn clear_way(
         let status = status.as_str().into();
         return Err(Refusal::StatusHeld { name, status, causes: causes.join(", ") }.into());
     }
+
     registry_lock::end(ctx, name, old)
 }
 

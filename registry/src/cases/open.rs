@@ -65,6 +65,7 @@ impl Rule for DomainCaseOpen {
         let source = if *ctx.by == Actor::System { CaseSource::Public } else { CaseSource::Staff };
         let received = self.received.unwrap_or(ctx.at);
         self.validate(ctx, &source, received)?;
+
         let evidence = self.evidence.as_ref().map(|document| document.store(ctx)).transpose()?;
         let mut case = DomainCase::new(ctx, self.category, source, evidence);
         (case.reference, case.received) = (self.reference.as_str().into(), received);
@@ -73,6 +74,7 @@ impl Rule for DomainCaseOpen {
         if case.source == CaseSource::Public {
             ensure_below_limits(ctx, &case)?;
         }
+
         let number = newest(ctx)? + 1;
         if let Some(reporter) = &self.reporter {
             let id = reporter.person.store(ctx)?;
@@ -87,9 +89,11 @@ impl Rule for DomainCaseOpen {
             };
             mail::send_or_queue(ctx, reporter.hashes, notice)?;
         }
+
         if let Some(order) = &self.measure {
             order.carry_out(ctx, number, &mut case, None)?;
         }
+
         write(ctx, number, None, &case)?;
         Ok(Reply::CaseOpened { number })
     }

@@ -189,6 +189,7 @@ impl Rule for DestinationSet {
                 Refusal::NotFound { about: CommandField::Object, object: self.tld.to_string() }.into()
             );
         }
+
         let error = match (&self.endpoint, self.channel) {
             (Endpoint::Sftp(sftp), Channel::Escrow | Channel::Brda) => sftp.first_error(),
             (Endpoint::Api(api), Channel::IcannApi) => api.first_error(),
@@ -197,6 +198,7 @@ impl Rule for DestinationSet {
         if let Some(error) = error {
             return Err(invalid(error));
         }
+
         let key = (self.tld.clone(), self.channel);
         let old = ctx.get(&DESTINATION, &key)?;
         let new = Destination {
@@ -208,6 +210,7 @@ impl Rule for DestinationSet {
             None => ctx.insert(&DESTINATION, &key, &new)?,
         }
         sealed_values::set(ctx, &credentials_key(&self.tld, self.channel), Some(&self.credentials))?;
+
         queue_deposit_report(ctx, &self.tld, midnight(ctx.at))?;
         Ok(Reply::Ok)
     }

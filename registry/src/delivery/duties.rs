@@ -83,6 +83,8 @@ fn of_kind(
         DeliveryKind::Brda => (18 * HOUR_MS, 6 * DAY_MS),
         DeliveryKind::TransactionsReport | DeliveryKind::ActivityReport => (5 * DAY_MS, 30 * DAY_MS),
     };
+
+    // The periods are visited newest first, so it is known whether a later deposit has replaced one.
     let current = kind.period_at(destination, now);
     let mut period = if kind.is_monthly() { current } else { kind.next_period(current) };
     let mut all = Vec::new();
@@ -96,6 +98,7 @@ fn of_kind(
         if deadline < from && !is_recent {
             break;
         }
+
         let id = DeliveryId { tld: tld.clone(), kind, period };
         let delivery = id.load(db)?;
         let status = match &delivery {
@@ -106,6 +109,7 @@ fn of_kind(
             Some(it) if it.error.is_some() => DutyStatus::Failing,
             _ => DutyStatus::Due,
         };
+
         let is_at_risk = match status {
             DutyStatus::Upcoming | DutyStatus::Delivered => false,
             DutyStatus::Due => now >= deadline.plus_ms(-before_ms),
@@ -113,6 +117,7 @@ fn of_kind(
         };
         let is_late = |it: &Delivery| it.revision == 0 && it.watermark.is_some_and(|at| at > period);
         let has_late_watermark = since < period && delivery.as_ref().is_some_and(is_late);
+
         // a full deposit makes up for the earlier ones
         is_replaced |= status == DutyStatus::Delivered && !kind.is_monthly();
         if deadline >= from || is_at_risk || period == current {
@@ -120,6 +125,7 @@ fn of_kind(
         }
         period = kind.period_at(destination, period.plus_ms(-1));
     }
+
     Ok(all)
 }
 

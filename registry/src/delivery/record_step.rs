@@ -99,6 +99,7 @@ impl DeliveryRecord {
         let receipt = |code: &Option<u16>, message: &str| {
             Some(DeliveryReceipt { at, code: *code, message: DeliveryStep::kept_text(message) })
         };
+
         match (&self.step, old.state) {
             (_, Delivered | Rejected) => None,
             (DeliveryStep::Start { revision, watermark }, state) => {

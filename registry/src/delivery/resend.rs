@@ -21,6 +21,7 @@ impl Rule for DeliveryResend {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         ctx.by.ensure_reason()?;
+
         let DeliveryId { tld, kind, period } = &self.id;
         let current = kind.period_at(&destination::load(ctx, tld, kind.channel())?, ctx.at);
         let is_report = kind.channel() == Channel::IcannApi;
@@ -30,6 +31,7 @@ impl Rule for DeliveryResend {
                 current.date()
             )));
         }
+
         let has_ended = |state| matches!(state, DeliveryState::Delivered | DeliveryState::Rejected);
         let Some(old) = self.id.load(ctx)?.filter(|old| has_ended(old.state)) else {
             return Err(invalid(format!(
@@ -37,6 +39,7 @@ impl Rule for DeliveryResend {
                 self.id
             )));
         };
+
         let new = match is_report {
             true => queued(Some(&old), old.revision, old.body.clone()),
             false => queued(Some(&old), old.revision.saturating_add(1), String::new()),

@@ -51,6 +51,7 @@ impl AccountRequest<'_> {
             reason: self.reason.to_owned(),
             ..owner
         };
+
         let copy =
             automatic.map(|(registrant, fields)| seal_copy(keys, &code, nonces[0], registrant, *fields));
         let command = DisclosureSubmit {

@@ -118,6 +118,7 @@ pub(super) fn receive(
     copy: Option<&DisclosedData>,
 ) -> Result<(), RuleError> {
     request.received = Some(ctx.at);
+
     let tld = tld::for_domain(ctx, &request.name)?;
     let found = load_registrant(ctx, &request.name)?;
     let contact = found.as_ref().map(|(_, contact)| contact);
@@ -142,6 +143,7 @@ pub(super) fn receive(
                 return Ok(());
             }
         };
+
     close(ctx, number, request, state, Vec::new())
 }
 
@@ -160,8 +162,10 @@ pub(super) fn grant(
         copy.registrant == id && copy.row == registrant_contact.row && copy.fields == fields
     };
     let copy = copy.filter(is_matching_copy).ok_or(RuleError::Superseded)?;
+
     request.documents.copy = Some(copy.sealed.clone());
     close(ctx, number, request, DisclosureState::Granted, deciders)?;
+
     let is_silent =
         request.wants_secrecy && request.terms.as_ref().is_some_and(|t| t.tell == NotifyWhen::Later);
     let quiet_period_ms = i64::from(repository_settings::load(ctx)?.settings.quiet_days) * 24 * HOUR_MS;
@@ -170,6 +174,7 @@ pub(super) fn grant(
         (answer.fields, answer.registrant, answer.notify_at, answer.is_notified) =
             (fields, Some(id), Some(notification_time), !is_silent);
     }
+
     if is_silent {
         Ok(())
     } else {

@@ -258,10 +258,12 @@ fn send_email(
     };
     let name = Some(request.name.clone());
     let notice = |to, contact| MailNotice { to, contact, kind, name, names: 1, registrar: None, until };
+
     if !matches!(kind, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. }) {
         mail::to_requester(ctx, notice(MailRecipient::Requester { request: number }, ContactId::NONE));
         return Ok(());
     }
+
     // a contact may be gone when a long secrecy period ends
     let Some(contact) = request.registrant() else { return Ok(()) };
     let Some(registrant) = ctx.get(&CONTACT, &contact)? else { return Ok(()) };
@@ -270,6 +272,7 @@ fn send_email(
         registrant.hashes.mail_hashes(),
         notice(MailRecipient::registrant(&registrant), contact),
     )?;
+
     if let (Some(period), Some(until)) = (&mut request.objection_period, until) {
         period.until = until;
     }
@@ -347,6 +350,7 @@ fn write(
         (Some(old), None) => ctx.remove(&DISCLOSURE, &number, old)?,
         (None, None) => {}
     }
+
     let under_way =
         |request: &DisclosureRequest| request.decision.is_none().then(|| (request.requester.key(), number));
     ctx.reindex(&DISCLOSURE_BY_REQUESTER, old.and_then(under_way), new.and_then(under_way))?;
@@ -357,6 +361,7 @@ fn write(
     let of_registrant =
         |request: &DisclosureRequest| request.registrant().map(|registrant| (registrant, number));
     ctx.reindex(&DISCLOSURE_BY_REGISTRANT, old.and_then(of_registrant), new.and_then(of_registrant))?;
+
     scheduler::reschedule(
         ctx,
         &TaskTarget::Disclosure(number),

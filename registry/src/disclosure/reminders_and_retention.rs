@@ -51,6 +51,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
         write(ctx, number, Some(&old), None)?;
         return Ok("disclosure_lapse");
     };
+
     let step = match &mut new.decision {
         None => {
             new.warnings += 1;
@@ -79,6 +80,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
             "disclosure_forget"
         }
     };
+
     write(ctx, number, Some(&old), Some(&new))?;
     Ok(step)
 }

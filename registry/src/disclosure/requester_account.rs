@@ -100,6 +100,7 @@ impl Rule for RequesterOpen {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_operator_with_reason(ctx.by)?;
+
         let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if !(2..=32).contains(&self.name.len()) || !self.name.bytes().all(is_allowed) {
             return Err(invalid("name", "2 to 32 lower-case letters, digits and hyphens"));
@@ -111,12 +112,14 @@ impl Rule for RequesterOpen {
         if !(1..=ORGANISATION_MAX).contains(&length) || self.organisation.chars().any(char::is_control) {
             return Err(invalid("organisation", "one line of 1 to 200 characters"));
         }
+
         if ctx.has(&REQUESTER, &self.name)? {
             return Err(Refusal::Exists { object: self.object() }.into());
         }
         if ctx.range(&REQUESTER, ..).take(ACCOUNTS_MAX).count() == ACCOUNTS_MAX {
             return Err(invalid("name", "there are 10,000 accounts already"));
         }
+
         let new = RequesterAccount {
             kind: self.kind,
             organisation: self.organisation.trim().into(),

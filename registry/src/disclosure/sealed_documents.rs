@@ -269,6 +269,7 @@ pub fn extract(data: &ContactData, fields: Claims) -> DisclosedFields {
         Some(extension) => format!("{} x{extension}", phone.number),
         None => phone.number.clone(),
     };
+
     let lines = |field: Claim| -> Vec<String> {
         match field {
             // of a legal person only the organization: its representative was not requested
@@ -285,6 +286,7 @@ pub fn extract(data: &ContactData, fields: Claims) -> DisclosedFields {
             Claim::Phone => data.voice.iter().map(phone).collect(),
         }
     };
+
     let unique = |field: Claim| {
         let mut seen: Vec<String> = Vec::new();
         for line in lines(field) {

@@ -83,6 +83,7 @@ impl Rule for DisclosurePropose {
         if let Some(field) = fields.without(old.allowed_fields()).iter().next() {
             return Err(Refusal::FieldNotAllowed { field: field.as_str().into() }.into());
         }
+
         let mut new = old.clone();
         new.documents.reason = Some(self.reason.clone());
         let by = decider_name(ctx.by);
@@ -97,12 +98,14 @@ impl Rule for DisclosurePropose {
             {
                 return Err(Refusal::TwoUsersRequired.into());
             }
+
             // an approval names a proposal by its time, so no two may have the same
             let at = old.proposal.as_ref().map_or(ctx.at, |before| ctx.at.max(before.at.plus_ms(1)));
             new.proposal = Some(DisclosureProposal { by, at, fields });
         } else {
             decide(ctx, self.number, &mut new, fields, self.copy.as_ref(), vec![by])?;
         }
+
         write(ctx, self.number, Some(&old), Some(&new))?;
         Ok(reply(self.number, &new))
     }

@@ -69,11 +69,13 @@ impl Rule for DisclosureSubmit {
         if self.fields.is_empty() || !is_legal_basis_name(&self.legal_basis) {
             return Err(Refusal::NothingToDo.into());
         }
+
         let who = match &self.requester {
             Requester::Individual(_) => RequesterKind::Anyone,
             Requester::Account(name) => requester_account::load_open(ctx, name)?.kind,
         };
         ensure_below_limit(ctx, &self.requester)?;
+
         let mut request = DisclosureRequest {
             requester: self.requester.clone(),
             requester_kind: who,
@@ -97,6 +99,7 @@ impl Rule for DisclosureSubmit {
                 ..DisclosureDocuments::default()
             },
         };
+
         // one entry of the log makes one request, and numbers of requests that lapsed are not used again
         let number = DisclosureId(ctx.row.0);
         match who {
@@ -105,6 +108,7 @@ impl Rule for DisclosureSubmit {
             }
             _ => receive(ctx, number, &mut request, self.copy.as_ref())?,
         }
+
         write(ctx, number, None, Some(&request))?;
         Ok(reply(number, &request))
     }

@@ -79,12 +79,16 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
     // state time never runs backwards
     let at = entry.at.max(Timestamp(tx.header().state_time));
     tx.set_state_time(at.0);
+
+    // A request can enter the log twice. The repeat gets the first outcome, and is not executed again.
     if let Some(outcome) = journal::remembered(tx, &request.svtrid)? {
         return Ok(outcome);
     }
+
     let is_background = matches!(request.command, Command::Heartbeat | Command::Tick { .. });
     journal::purge_outcomes(tx, if is_background { PURGE_MAX_IDLE } else { PURGE_MAX })?;
     tx.keep();
+
     let mut writer = JournalWriter::new(index, at, request);
     match &request.command {
         Command::Heartbeat => Ok(Outcome::Done(Reply::Ok)),
@@ -157,6 +161,7 @@ pub(crate) fn execute_command(
     pay: PaymentFn,
 ) -> Result<(Outcome, Vec<Event>), StorageError> {
     let Some(rule) = command.rule() else { return Ok((Outcome::Done(Reply::Ok), Vec::new())) };
+
     let mut steps = scheduler::OVERDUE_MAX;
     for _ in 0..=scheduler::OVERDUE_MAX {
         let admitted = |ctx: &mut RuleContext<'_>| {
@@ -167,6 +172,7 @@ pub(crate) fn execute_command(
             approval.map_or(Ok(()), |check| check.finish(ctx, command))?;
             Ok(reply)
         };
+
         let outcome = match attempt(tx, by, writer.at(), writer, None, admitted)? {
             Attempt::Done(reply, events) => return Ok((Outcome::Done(reply), events)),
             Attempt::Refused(refusal) => Outcome::Refused(refusal),
@@ -182,6 +188,7 @@ pub(crate) fn execute_command(
         };
         return Ok((outcome, Vec::new()));
     }
+
     Ok((Outcome::Expired, Vec::new()))
 }
 
@@ -222,6 +229,7 @@ pub(crate) fn attempt<T>(
         result
     }));
     IN_RULE.set(false);
+
     let events = std::mem::take(&mut ctx.events);
     let attempt = match result {
         Ok(Ok(done)) => return Ok(Attempt::Done(done, events)),
@@ -235,6 +243,7 @@ pub(crate) fn attempt<T>(
             Attempt::Panicked
         }
     };
+
     tx.undo();
     Ok(attempt)
 }

@@ -87,12 +87,14 @@ impl JournalRow {
                 | Event::StaffAlert(_)
                 | Event::Case(_) => continue,
             };
+
             let is_own = object.eq_ignore_ascii_case(&self.object);
             let named = |field: &str| if is_own { field.to_owned() } else { format!("{field} of {object}") };
             let describe =
                 |(field, was): (&str, Option<String>)| (named(field), was.unwrap_or_else(|| "none".into()));
             all.extend(fields.into_iter().map(describe));
         }
+
         Ok(all)
     }
 }
@@ -188,6 +190,7 @@ impl JournalWriter {
             outcome,
             events,
         };
+
         let key = self.write(tx, &row)?;
         remember(tx, request.svtrid, request.issued, key)?;
         tx.keep();
@@ -268,18 +271,21 @@ pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
     if head >= now {
         return Ok(());
     }
+
     // no outcome that is remembered from now on expires before this
     let horizon = now.saturating_add(EXPIRES_MS);
     let first = |until| (until, SvTrid { node: 0, boot: 0, seq: 0 });
     let next = tx.keys(&OUTCOME_UNTIL, first(head)..first(horizon)).take(limit + 1);
     let next: Vec<_> = next.collect::<Result<_, _>>()?;
     let (over, staying) = next.split_at(next.partition_point(|(until, _)| *until < now).min(limit));
+
     for (until, svtrid) in over {
         if let Some(key) = tx.get(&OUTCOME, svtrid)? {
             tx.remove(&OUTCOME, svtrid, &key)?;
         }
         tx.remove_key(&OUTCOME_UNTIL, &(*until, *svtrid))?;
     }
+
     let head = staying.first().map_or(horizon, |(until, _)| *until).cast_unsigned();
     match old_head {
         Some(old) => tx.replace(&OUTCOME_HEAD, &0, &old, &head),

@@ -190,6 +190,7 @@ impl RuleContext<'_> {
             new.set_row(self.row);
             &*new
         });
+
         let change = match (old, new) {
             (None, None) => return Ok(None),
             (None, Some(new)) => {
@@ -207,6 +208,7 @@ impl RuleContext<'_> {
                 RecordChange::Deleted { was: Box::new(old.snapshot()), before: old.row() }
             }
         };
+
         self.emit(R::event(name.clone(), change));
         Ok(new)
     }

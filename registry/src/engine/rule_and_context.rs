@@ -153,6 +153,7 @@ impl<'t> RuleContext<'t> {
             charges,
             objects_changed: 0,
         };
+
         let result = rule(&mut ctx);
         self.events = ctx.events;
         result

@@ -377,8 +377,10 @@ pub(crate) fn run_overdue(
             waiting.pop();
             continue;
         };
+
         let Some(left) = budget.checked_sub(1) else { return Ok(OverdueResult::Unfinished) };
         *budget = left;
+
         let task = |ctx: &mut RuleContext<'_>| {
             let command = run_task(ctx, &object)?;
             billing::post_task_charges(ctx)?;
@@ -401,6 +403,7 @@ pub(crate) fn run_overdue(
             }
         }
     }
+
     Ok(OverdueResult::Done)
 }
 

@@ -168,6 +168,7 @@ impl Rule for MailDone {
         if self.tries != old.as_ref().map(|old| old.tries) {
             return Err(RuleError::Superseded);
         }
+
         let mut cursor = load_cursor(ctx)?;
         if self.tries.is_none() {
             // another leader has already sent it
@@ -176,6 +177,7 @@ impl Rule for MailDone {
             }
             cursor.next = after(self.mail);
         }
+
         let waits = match &self.result {
             DeliveryResult::Refused { error } => defer(old.as_ref(), error, ctx.at),
             _ => None,
@@ -189,6 +191,7 @@ impl Rule for MailDone {
         if waits.is_none() {
             super::registrant_message::forget(ctx, self.mail)?;
         }
+
         (cursor.counts, cursor.day) = (cursor.counts_of(ctx.at), day_of(ctx.at));
         match self.result {
             DeliveryResult::Sent => cursor.counts.sent += 1,
@@ -196,11 +199,13 @@ impl Rule for MailDone {
             DeliveryResult::Refused { .. } if waits.is_none() => cursor.counts.given_up += 1,
             DeliveryResult::Refused { .. } | DeliveryResult::Outdated => {}
         }
+
         match self.provider_responded {
             Some(true) => cursor.provider_silence = None,
             Some(false) => cursor.provider_silence = Some(note_silence(ctx, cursor.provider_silence)),
             None => {}
         }
+
         store_cursor(ctx, &OutboxCursor { server_error: None, ..cursor })?;
         Ok(Reply::Ok)
     }
@@ -532,6 +537,7 @@ fn open_addressee(
         contact::open(keys, &repository, handle, sealed)
             .map(|data| Some(Addressee::Registrant(Box::new(data))))
     };
+
     Ok(match &notice.to {
         MailRecipient::Registrant { .. } | MailRecipient::PendingAddress { .. } => {
             let Some(contact) = view.get(&CONTACT, &notice.contact)? else { return Ok(Ok(None)) };

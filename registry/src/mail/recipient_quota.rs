@@ -133,18 +133,21 @@ pub(crate) fn send_or_queue(
     if new.waiting.is_empty() {
         new.next_send = new.next_allowed(ctx)?;
     }
+
     if let (MailNoticeKind::Objection { .. }, Some(until)) = (notice.kind, &mut notice.until) {
         // An objection period takes a third of the time for the decision. Its mail waits for another third at most, so
         // an urgent request can exceed the limit, once in eight hours.
         new.next_send = new.next_send.min(*until);
         *until = until.plus_ms((new.next_send.0 - ctx.at.0).max(0));
     }
+
     let until = notice.until;
     if new.waiting.is_empty() && new.next_send <= ctx.at {
         new.send(ctx, Mail { address, notices: vec![notice] });
     } else {
         new.enqueue(ctx, (address, notice))?;
     }
+
     write(ctx, mailbox, old.as_ref(), Some(&new))?;
     sweep(ctx, mailbox)?;
     Ok(until)
@@ -156,6 +159,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
         .get(&RECIPIENT_QUOTA, &mailbox)?
         .filter(|old| !old.waiting.is_empty())
         .ok_or(RuleError::Superseded)?;
+
     let mut new = old.clone();
     let mut moved = Vec::new();
     for (address, notice) in std::mem::take(&mut new.waiting) {
@@ -165,6 +169,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
             moved.push(notice);
         }
     }
+
     new.waiting.sort_by_key(|(_, notice)| Urgency::of(notice));
     // variants of an address may have different readers, so they never share a mail
     while let Some(&(address, _)) = new.waiting.first().filter(|_| new.next_send <= ctx.at) {
@@ -174,6 +179,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
         new.next_send = new.next_allowed(ctx)?;
     }
     write(ctx, mailbox, Some(&old), Some(&new).filter(|new| !new.is_outdated(ctx.at)))?;
+
     for notice in moved {
         if let Some(contact) =
             ctx.get(&CONTACT, &notice.contact)?.filter(|it| MailRecipient::registrant(it) != notice.to)
@@ -185,6 +191,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
             )?;
         }
     }
+
     Ok("mail_delayed")
 }
 

@@ -96,22 +96,26 @@ impl Rule for RegistrantMessage {
         if *ctx.by != Actor::System {
             return Err(Refusal::NotOperator.into());
         }
+
         let object = format!("contact form of {}", self.name);
         let missing = || Refusal::NotFound { about: CommandField::Object, object: object.clone() };
         let id = domain::find(ctx, &self.name)?.and_then(|domain| domain.registrant).ok_or_else(missing)?;
         if !tld::for_domain(ctx, &self.name)?.policy.contact_form {
             return Err(missing().into());
         }
+
         let registrant = contact::load_linked(ctx, id)?;
         let (mailbox, address) = registrant.hashes.mail_hashes();
         let hashes = (mailbox.for_messages(), address);
         if !recipient_quota::has_room_for_message(ctx, hashes.0)? {
             return Ok(Reply::Ok);
         }
+
         let number = ctx.row.0;
         let document = self.message.store(ctx)?;
         let stored = StoredMessage { received: ctx.at, document };
         ctx.insert(&REGISTRANT_MESSAGE, &number, &stored)?;
+
         let notice = MailNotice {
             to: MailRecipient::registrant(&registrant),
             contact: id,

@@ -321,6 +321,7 @@ impl AffectedDomains<'_> {
             self.state.cases.first().map_or((None, None), |case| (Some(case.hold), case.delete));
         let hold = hold.map(|at| at.to_string()).unwrap_or_default();
         let delete = delete.map(|at| at.to_string()).unwrap_or_default();
+
         match event {
             RegistrantEvent::Wanted => write!(
                 f,

@@ -92,6 +92,7 @@ impl Rule for SubjectErase {
         if !(1..=ERASE_MAX).contains(&(self.contacts.len() + self.versions.len())) {
             return Err(Refusal::NothingToDo.into());
         }
+
         for key in &self.versions {
             if legal_hold(ctx, key.0)?.is_some() {
                 return Err(RuleError::Superseded);
@@ -100,6 +101,7 @@ impl Rule for SubjectErase {
                 former_data::erase(ctx, *key, &old)?;
             }
         }
+
         for (id, row) in &self.contacts {
             let old = ctx.get(&CONTACT, id)?.filter(|old| old.row == *row).ok_or(RuleError::Superseded)?;
             if contact_use(ctx, *id, &old)?.is_some() {
@@ -111,6 +113,7 @@ impl Rule for SubjectErase {
                 former_data::erase(ctx, key, &last)?;
             }
         }
+
         self.drop_planned_data(ctx)?;
         Ok(Reply::Ok)
     }

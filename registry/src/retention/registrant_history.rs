@@ -65,6 +65,7 @@ pub fn holdings(
         if start >= end {
             continue;
         }
+
         let owner = change.after.and_then(|domain| Some((domain.sponsor?, domain.registrant.flatten())));
         match (owner, owners.last_mut()) {
             (Some(owner), Some((later, same))) if *same == owner && later.start == end => later.start = start,
@@ -73,6 +74,7 @@ pub fn holdings(
         }
         end = start;
     }
+
     let mut all = Vec::new();
     for (period, (registrar, registrant)) in owners.into_iter().rev() {
         match registrant {
@@ -95,10 +97,12 @@ fn split_by_data(
         Some(contact) => contact.handle.clone(),
         None => view.get(&FORMER_NAME, &id.0)?.unwrap_or_default(),
     };
+
     // another contact may have the handle now; its history leads on to this one's
     let newest = contact::by_handle(view, &handle)?.map(|(_, contact)| contact);
     let changes = history::changes_since(view, &handle, newest, period.start)?;
     let ends = changes.iter().rev().filter(|it| it.after.is_none() || it.secrets.contains(&"data"));
+
     let days = RetentionSettings::load(view)?.former_contact_days;
     let now = Timestamp(view.header().state_time);
     let holding = |period, data| Holding { period, registrar, handle: Some(handle.clone()), data };
@@ -108,6 +112,7 @@ fn split_by_data(
         if end.at <= start {
             continue;
         }
+
         let version = view.get(&FORMER_CONTACT, &(id, end.row.0, end.row.1))?;
         let data =
             version.filter(|version| now < version.ended.plus_days(days)).map(|version| version.sealed);
@@ -117,6 +122,7 @@ fn split_by_data(
             return Ok(all);
         }
     }
+
     all.push(holding(start..period.end, current.map(|contact| contact.sealed)));
     Ok(all)
 }

@@ -85,6 +85,7 @@ impl Rule for RetentionSweep {
             let reason = format!("at most {SWEEP_MAX} objects in one command");
             return Err(Refusal::RepositoryInvalid { field: "retention".into(), reason }.into());
         }
+
         let settings = RetentionSettings::load(ctx)?;
         let named = NamedObjects::load(ctx, ctx.at)?;
         for &id in &self.contacts {
@@ -96,6 +97,7 @@ impl Rule for RetentionSweep {
                 contact::write(ctx, id, Some(&old), None)?;
             }
         }
+
         for &id in &self.hosts {
             let Some(old) = ctx.get(&HOST, &id)? else { continue };
             let is_used = named.is_host_used(ctx, id, &old)?;
@@ -104,14 +106,17 @@ impl Rule for RetentionSweep {
                 host::purge_unused(ctx, id, &old, days)?;
             }
         }
+
         for number in registrant_message::expired(ctx, ctx.at, self.messages.len())? {
             registrant_message::erase(ctx, number)?;
         }
+
         for key in &self.versions {
             if let Some(old) = former_data::erasable(ctx, *key, settings, ctx.at)? {
                 former_data::erase(ctx, *key, &old)?;
             }
         }
+
         Ok(Reply::Ok)
     }
 }
@@ -145,6 +150,7 @@ pub fn next_sweep(
     let settings = RetentionSettings::load(db)?;
     let mut sweep = RetentionSweep::default();
     let named = NamedObjects::load(db, at)?;
+
     let next = match cursor {
         SweepCursor::Versions => {
             sweep.versions = former_data::expired(db, at, SWEEP_MAX)?;
@@ -181,5 +187,6 @@ pub fn next_sweep(
             None
         }
     };
+
     Ok((sweep, next))
 }

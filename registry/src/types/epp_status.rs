@@ -117,6 +117,7 @@ impl Statuses {
         let by_registrar = ctx.by.registrar().is_some();
         let is_yours = |status: Status| status.is_client_status() == by_registrar;
         let not_yours = |word: &String| Refusal::StatusNotSettable { status: word.clone() };
+
         let mut new = self;
         for word in rem {
             let absent = || Refusal::NotPresent { about: CommandField::Status, object: word.clone() };
@@ -129,6 +130,7 @@ impl Statuses {
             }
             new = new.without(status);
         }
+
         for word in add {
             let status = Status::parse(word).filter(|status| is_yours(*status));
             let status = status.ok_or_else(|| not_yours(word))?;
@@ -139,6 +141,7 @@ impl Statuses {
             }
             new = new.with(status);
         }
+
         Ok(new)
     }
 

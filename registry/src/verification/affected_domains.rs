@@ -119,23 +119,27 @@ pub(super) fn next_batch(
         });
         ctx.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((key.contact.successor(), DomainName::lowest()))))
     };
+
     let mut found = Vec::new();
     let mut last = None;
     for (n, link) in links.enumerate() {
         if found.len() == max || n == SCANNED_MAX {
             return Ok((found, last));
         }
+
         let (_, name) = link?;
         last = Some(name.clone());
         if !name.is_child_of(&key.tld) {
             continue;
         }
+
         let Some(domain) = domain::by_name(ctx, &name)? else { continue };
         domain::ensure_current(ctx, &name, &domain)?;
         if domain.registrant == Some(key.contact) && !domain.stage.is_deleted() && case.affects(&domain) {
             found.push((name, domain));
         }
     }
+
     Ok((found, None))
 }
 

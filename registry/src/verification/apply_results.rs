@@ -41,6 +41,7 @@ pub(crate) fn attest(
     if proofs.is_empty() {
         return Ok(());
     }
+
     let by = match ctx.by.registrar() {
         Some(id) if !registrar::by_id(ctx, id)?.is_some_and(|found| found.attests) => {
             return Err(Refusal::NotTrusted.into());
@@ -48,6 +49,7 @@ pub(crate) fn attest(
         Some(id) => Verifier::Registrar(id),
         None => Verifier::Registry,
     };
+
     let unfit = |proof: &Evidence| Refusal::EvidenceInsufficient {
         claims: proof.claims,
         means: proof.means.to_string(),
@@ -64,6 +66,7 @@ pub(crate) fn attest(
         if !refuted.is_empty() {
             return Err(Refusal::ClaimFalse { claims: refuted }.into());
         }
+
         for claim in proof.claims.iter() {
             let verified_claim = VerifiedClaim {
                 since: proof.at.min(ctx.at),
@@ -76,6 +79,7 @@ pub(crate) fn attest(
             contact.verification.set(claim, Some(verified_claim));
         }
     }
+
     Ok(())
 }
 
@@ -178,6 +182,7 @@ impl Rule for RegistrantResponse {
         let is_current = old.hashes.get(Claim::Email) == self.address;
         let is_pending =
             old.pending_email.as_ref().is_some_and(|new| new.data.hashes.get(Claim::Email) == self.address);
+
         let mut new = old.clone();
         match self.answer {
             LinkResponse::Confirm if is_pending => new.end_email_change(ctx, true),
@@ -200,6 +205,7 @@ impl Rule for RegistrantResponse {
             LinkResponse::Confirm if is_current => {}
             _ => return Err(Refusal::LinkInvalid.into()),
         }
+
         if self.answer == LinkResponse::Confirm {
             let since = ctx.at;
             let means = "link".into();
@@ -213,6 +219,7 @@ impl Rule for RegistrantResponse {
             };
             new.verification.set(Claim::Email, Some(verified_claim));
         }
+
         contact::write(ctx, id, Some(&old), Some(&mut new))?;
         match self.answer {
             LinkResponse::Confirm => close_verified(ctx, id, &new)?,
@@ -303,11 +310,13 @@ impl Rule for VerificationReview {
         if self.verified.union(self.failed).union(self.unclear).union(self.insufficient).is_empty() {
             return Err(Refusal::NothingToDo.into());
         }
+
         let asked = self
             .reviewable(ctx, id)?
             .ok_or_else(|| Refusal::CaseMissing { registrant: old.handle.clone() })?;
         let good = self.verified.intersection(asked);
         let wrong = self.failed.intersection(asked);
+
         let mut new = old.clone();
         new.clear_refuted(good);
         new.refute(wrong);
@@ -324,6 +333,7 @@ impl Rule for VerificationReview {
         if new != old {
             contact::write(ctx, id, Some(&old), Some(&mut new))?;
         }
+
         self.review(ctx, id, &new)?;
         close_verified(ctx, id, &new)?;
         if wrong.is_empty() {

@@ -45,6 +45,7 @@ pub fn list(
         }
     }
     found.sort_by_key(|(id, _, case)| (case.review.is_none() && !case.is_throttled, case.deadline(), *id));
+
     let mut items = Vec::new();
     for (id, tld_name, case) in found {
         if items.len() == max {
@@ -57,8 +58,10 @@ pub fn list(
         {
             continue;
         }
+
         let names = affected(db, id, &tld_name, Some(&case))?.count;
         items.push(CaseItem { registrant: contact.handle, tld: tld_name, case, names });
     }
+
     Ok(items)
 }

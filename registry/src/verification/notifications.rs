@@ -33,6 +33,7 @@ pub(super) fn notify(
             wanted: case.map_or(Claims::NONE, |case| case.wanted),
             state: Box::new(state),
         };
+
         match event {
             RegistrantEvent::Wanted | RegistrantEvent::Held => {
                 ctx.emit(Event::Notice { to: *to, message });
@@ -43,6 +44,7 @@ pub(super) fn notify(
             mail::to_registrar(ctx, *to, MailNoticeKind::Unverified)?;
         }
     }
+
     Ok(())
 }
 
@@ -66,6 +68,7 @@ pub(super) fn email_registrant(
     if !is_due || contact.refuted_claims().has(Claim::Email) {
         return Ok(());
     }
+
     let sponsor = names.sponsors.iter().find(|(_, (first, _))| Some(first) == names.first.as_ref());
     let notice = MailNotice {
         to: MailRecipient::registrant(contact),

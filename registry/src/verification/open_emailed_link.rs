@@ -183,11 +183,13 @@ fn open_one(db: &View, keys: &Keys, joined: &JoinedLink, number: ContactId) -> R
     let contact = db.get(&CONTACT, &number)?.ok_or_else(dead)?;
     // a change whose time is over counts as dropped
     let (_, contact) = contact::find_effective(db, &contact.handle)?.ok_or_else(dead)?;
+
     let repository = repository_settings::load(db)?.name;
     let is_for = |sealed| {
         let data = contact::open(keys, &repository, &contact.handle, sealed);
         data.is_ok_and(|data| joined.is_valid_for(keys, &data.email))
     };
+
     let confirms = |serial| link.purpose == LinkPurpose::Address && joined.serial(number) == Some(serial);
     let waiting = contact.pending_email.as_ref().filter(|waiting| confirms(waiting.serial));
     let waiting = waiting.filter(|waiting| is_for(&waiting.data.sealed)).map(|waiting| waiting.data.hashes);
@@ -197,6 +199,7 @@ fn open_one(db: &View, keys: &Keys, joined: &JoinedLink, number: ContactId) -> R
     if link.purpose == LinkPurpose::Stop && contact.pending_email.is_none() {
         return Err(dead());
     }
+
     Ok(OpenedLink {
         link,
         number,

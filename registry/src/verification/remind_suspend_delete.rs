@@ -92,20 +92,24 @@ pub(crate) fn run_task(
         TaskKind::Verification,
         &TaskTarget::Case(handle.into(), tld_name.clone()),
     )?;
+
     let (id, contact) = contact::by_handle(ctx, handle)?.ok_or(RuleError::Superseded)?;
     contact::ensure_current(ctx, &contact)?;
     let key = CaseKey::new(id, &contact, tld_name);
     let old = ctx.get(&CASE, &(id, tld_name.clone()))?.ok_or(RuleError::Superseded)?;
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     let policy = &tlds.get(tld_name).ok_or(RuleError::Superseded)?.policy;
+
     if old.is_suspended() && old.next >= old.deadline() {
         return delete(ctx, &key, &contact, &old);
     }
+
     let names = current_affected(ctx, &key, Some(&old))?;
     if names.count == 0 {
         end(ctx, &key, &contact, &old, CaseTransition::Empty)?;
         return Ok("verify_end");
     }
+
     if old.next < old.deadline() {
         let mut new = old.clone();
         new.schedule(ctx.at);
@@ -121,6 +125,7 @@ pub(crate) fn run_task(
         )?;
         return Ok("verify_reminder");
     }
+
     if !may_suspend(ctx, &key, policy, names.inside)? {
         let hold = policy.next_suspension_time(old.hold.plus_ms(DAY_MS));
         let new = VerificationCase { hold, next: hold, is_throttled: true, ..old.clone() };
@@ -135,6 +140,7 @@ pub(crate) fn run_task(
         })));
         return Ok("verify_brake");
     }
+
     suspend(ctx, &key, &contact, &old, &names)?;
     Ok("verify_hold")
 }
@@ -205,15 +211,19 @@ fn delete(
         }
         lapsed = true;
     }
+
     let mut current = contact.clone();
     if lapsed && contact.verification.lapsed != Some(ctx.at) {
         current.verification.lapsed = Some(ctx.at);
         contact::write(ctx, key.contact, Some(contact), Some(&mut current))?;
     }
+
+    // The task stays due, so it runs again for the next batch.
     if last.is_some() {
         write(ctx, key, Some(old), Some(&VerificationCase { after: last, ..old.clone() }))?;
         return Ok("verify_delete");
     }
+
     let left = current_affected(ctx, key, Some(old))?;
     if left.count == 0 {
         end(
@@ -225,6 +235,7 @@ fn delete(
         )?;
         return Ok("verify_delete");
     }
+
     let next = ctx.at.plus_ms(AGAIN_DAYS * DAY_MS);
     write(ctx, key, Some(old), Some(&VerificationCase { next, after: None, ..old.clone() }))?;
     let registrant = key.handle.clone();
@@ -288,10 +299,12 @@ pub(crate) fn run_tld_task(
 ) -> Result<&'static str, RuleError> {
     let old = ctx.get(&SUSPENSION_LIMIT, tld_name)?.ok_or(RuleError::Superseded)?;
     let (since, after) = old.ending.ok_or(RuleError::Superseded)?;
+
     let rows =
         ctx.range(&CASE, (Bound::Excluded((after, tld_name.clone())), Bound::Unbounded)).take(ROWS_MAX);
     let rows = rows.collect::<Result<Vec<_>, StorageError>>()?;
     let mut last = (rows.len() == ROWS_MAX).then(|| rows.last().map(|((id, _), _)| *id)).flatten();
+
     let here = rows.into_iter().filter(|((_, key), _)| key == tld_name);
     for (n, ((id, _), case)) in here.enumerate() {
         if n == ENDED_MAX {
@@ -304,6 +317,7 @@ pub(crate) fn run_tld_task(
             last = Some(id);
         }
     }
+
     let new = SuspensionLimit { ending: last.map(|id| (since, id)), ..old.clone() };
     write_limit(ctx, tld_name, Some(&old), &new)?;
     Ok("verify_end")

@@ -102,9 +102,11 @@ pub(crate) fn run_revocation_task(
     let limits =
         tlds.names().filter(|(_, tld)| !tld.policy.verify.is_empty()).map(|(_, tld)| tld.policy.verify_brake);
     let max = usize::try_from(limits.min().unwrap_or(u32::MAX)).unwrap_or(usize::MAX).min(SCANNED_MAX);
+
     let some = ctx.range(&CONTACT, (Bound::Excluded(old.after), Bound::Unbounded)).take(SCANNED_MAX);
     let some = some.collect::<Result<Vec<_>, StorageError>>()?;
     let is_over = some.len() < SCANNED_MAX;
+
     let mut last = old.after;
     let mut asked = 0;
     for (contact_id, contact) in some {
@@ -117,6 +119,7 @@ pub(crate) fn run_revocation_task(
             )?;
             return Ok("distrust");
         }
+
         let revoked = attested_claims(&contact, id, old.since);
         if !revoked.is_empty() {
             contact::ensure_current(ctx, &contact)?;
@@ -128,6 +131,7 @@ pub(crate) fn run_revocation_task(
         }
         last = contact_id;
     }
+
     ctx.count_changed(asked);
     write(ctx, id, Some(old), (!is_over).then_some(AttestationRevocation { after: last, ..old }))?;
     Ok("distrust")

@@ -76,11 +76,13 @@ impl Rule for CaseDecide {
         ctx.by.ensure_reason()?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: self.handle.clone() };
         let (id, contact) = contact::find(ctx, &self.handle)?.ok_or_else(missing)?;
+
         let wanted =
             self.tld.as_deref().map(|tld_name| CommandField::Object.parse_name(tld_name)).transpose()?;
         let tlds = cases_of(ctx, id)?.into_iter().map(|(tld_name, _)| tld_name);
         let tlds: Vec<_> =
             tlds.filter(|tld_name| wanted.as_ref().is_none_or(|wanted| wanted == tld_name)).collect();
+
         let mut found = false;
         for tld_name in tlds {
             let key = CaseKey::new(id, &contact, &tld_name);
@@ -99,6 +101,7 @@ impl Rule for CaseDecide {
                             Refusal::CaseInvalid { reason: format!("days must be 1 to {DAYS_MAX}") }.into()
                         );
                     }
+
                     let policy = tld::by_name(ctx, &tld_name)?.ok_or(RuleError::Superseded)?.policy;
                     let mut new = old.clone();
                     let more = i64::from(days) * DAY_MS;
@@ -108,6 +111,7 @@ impl Rule for CaseDecide {
                     }
                     new.schedule(ctx.at);
                     write(ctx, &key, Some(&old), Some(&new))?;
+
                     let names = current_affected(ctx, &key, Some(&new))?;
                     let event =
                         if new.is_suspended() { RegistrantEvent::Held } else { RegistrantEvent::Wanted };
@@ -115,6 +119,7 @@ impl Rule for CaseDecide {
                 }
             }
         }
+
         if found { Ok(Reply::Ok) } else { Err(Refusal::CaseMissing { registrant: contact.handle }.into()) }
     }
 }
@@ -136,17 +141,20 @@ impl Rule for CaseOpen {
         ctx.by.ensure_reason()?;
         let (name, domain) = domain::load_sponsored(ctx, &self.name)?;
         let tld = tld::for_domain(ctx, &name)?;
+
         let invalid = |reason: String| Refusal::CaseInvalid { reason };
         let level = tld.policy.verify.iter().find(|level| *level.level == *self.level);
         let level = level.ok_or_else(|| {
             let known: Vec<_> = tld.policy.verify.iter().map(|level| &*level.level).collect();
             invalid(format!("the zone has no level {:?}; it has: {}", self.level, known.join(", ")))
         })?;
+
         let no_registrant = || invalid(format!("{name} has no holder"));
         let (id, above) = domain.registrant.zip(name.parent()).ok_or_else(no_registrant)?;
         if domain.stage.is_deleted() {
             return Err(invalid(format!("{name} is deleted already")).into());
         }
+
         let contact = contact::load_linked(ctx, id)?;
         contact::ensure_current(ctx, &contact)?;
         let key = CaseKey::new(id, &contact, &above);
@@ -155,6 +163,7 @@ impl Rule for CaseOpen {
         if missing.is_empty() {
             return Err(invalid(format!("{} has proved all that this level wants", contact.handle)).into());
         }
+
         let new = match &old {
             Some(old) => VerificationCase {
                 wanted: old.wanted.union(missing),
@@ -164,10 +173,12 @@ impl Rule for CaseOpen {
             None => new_case(ctx, &tld.policy, CaseReason::Report, level.level.clone(), missing),
         };
         write(ctx, &key, old.as_ref(), Some(&new))?;
+
         let outside = matches!(domain.verification, Some(VerificationStatus::Requested { case, outside: true }) if case == new.number);
         let status = Some(VerificationStatus::Requested { case: new.number, outside });
         let mut changed = domain::Domain { verification: status, ..domain.clone() };
         domain::write(ctx, &name, Some(&domain), Some(&mut changed))?;
+
         ctx.emit(
             new.event(&key, if old.is_some() { CaseTransition::Changed } else { CaseTransition::Opened }),
         );

@@ -110,12 +110,14 @@ pub(super) fn state_with<'c>(
         None if wanted.has(claim) => ClaimState::Wanted,
         None => ClaimState::Open,
     };
+
     let of_case = |(tld_name, case, names): (&DomainName, &VerificationCase, u32)| CaseState {
         tld: tld_name.clone(),
         names,
         hold: case.hold,
         delete: case.delete,
     };
+
     RegistrantState {
         handle: contact.handle.clone(),
         kind: contact.verification.kind,

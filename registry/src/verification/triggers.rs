@@ -60,6 +60,7 @@ impl Policy {
     ) -> Result<bool, StorageError> {
         let RiskSubject { id, contact, label, sponsor } = *subject;
         let signs = contact.summary.risk_signals;
+
         Ok(match risk.fact {
             RiskFactor::Abroad => {
                 let country = contact.public.preferred().map(|postal| &*postal.country);
@@ -126,10 +127,12 @@ pub(crate) fn request_verification(
     else {
         return Ok(());
     };
+
     let contact = contact::load_linked(ctx, id)?;
     contact::ensure_current(ctx, &contact)?;
     let key = CaseKey::new(id, &contact, &tld_name);
     let old = find(ctx, &key)?;
+
     let is_further = matches!(trigger, Trigger::Created | Trigger::RegistrantChanged { .. });
     let refuse = |claims: Claims| {
         let object = key.handle.clone();
@@ -138,11 +141,13 @@ pub(crate) fn request_verification(
     if let Some(suspended) = old.as_ref().filter(|old| is_further && old.is_suspended()) {
         return refuse(suspended.wanted);
     }
+
     let inherited = if let Trigger::RegistrantChanged { before } = trigger { before.as_ref() } else { None };
     let (on, reason) = trigger.reason();
     if !policy.verify_on.contains(&on) && inherited.is_none() {
         return Ok(());
     }
+
     let subject = RiskSubject { id, contact: &contact, label: name.label(), sponsor: domain.sponsor };
     let Some(level) = policy.level(ctx, &subject, ctx.at)? else {
         return Ok(());
@@ -154,6 +159,7 @@ pub(crate) fn request_verification(
     if is_further && level.names == PendingState::None {
         return refuse(missing);
     }
+
     let outside = level.names == PendingState::Out && matches!(trigger, Trigger::Created | Trigger::Restored)
         || inherited.is_some_and(|before| before.is_suspended() && old.is_some());
     let mut new = match &old {
@@ -167,16 +173,19 @@ pub(crate) fn request_verification(
     if let Some(before) = inherited {
         new.inherit(before, old.is_none(), ctx.at);
     }
+
     domain.verification = Some(VerificationStatus::Requested { case: new.number, outside });
     let has_grown = old.as_ref().is_some_and(|old| old.wanted != new.wanted);
     new.revision += u32::from(has_grown);
     if old.as_ref() != Some(&new) {
         write(ctx, &key, old.as_ref(), Some(&new))?;
     }
+
     if old.is_some() && !has_grown && !outside {
         return Ok(());
     }
     ctx.emit(new.event(&key, if old.is_some() { CaseTransition::Changed } else { CaseTransition::Opened }));
+
     let mut names = match &old {
         // the name's own row does not say yet that the case concerns it
         Some(_) => affected_without(ctx, &key, &new, name)?,
@@ -187,6 +196,7 @@ pub(crate) fn request_verification(
     names.sponsors.retain(|sponsor, _| *sponsor == domain.sponsor);
     names.sponsors.entry(domain.sponsor).and_modify(|(first, _)| first.clone_from(name));
     names.first = Some(name.clone());
+
     let (event, mail_kind) = match new.is_suspended() {
         true => (RegistrantEvent::Held, MailNoticeKind::Suspended),
         false => (RegistrantEvent::Wanted, MailNoticeKind::VerificationRequest),
@@ -211,11 +221,14 @@ pub(crate) fn on_registrant_change(
     let Some((before, tld_name)) = old.registrant.zip(name.parent()) else {
         return request_verification(ctx, name, tld, new, &Trigger::RegistrantChanged { before: None });
     };
+
     let before_id = before;
     let before = contact::load_linked(ctx, before_id)?;
     if let Some(id) = new.registrant {
         let contact = contact::load_linked(ctx, id)?;
         contact::ensure_current(ctx, &contact)?;
+
+        // The hashes are keyed, so those of different epochs can't be compared.
         let same = if contact.sealed.epoch == before.sealed.epoch {
             contact.hashes.equal_claims(&before.hashes)
         } else {
@@ -235,6 +248,7 @@ pub(crate) fn on_registrant_change(
             close_verified(ctx, id, &marked)?;
         }
     }
+
     let case = match tld.policy.verify.is_empty() {
         true => None,
         false => find(ctx, &CaseKey::new(before_id, &before, &tld_name))?.filter(|case| case.affects(old)),
@@ -259,10 +273,12 @@ pub(crate) fn on_renew(
     else {
         return Ok(());
     };
+
     let old = contact::load_linked(ctx, id)?;
     contact::ensure_current(ctx, &old)?;
     let subject = RiskSubject { id, contact: &old, label: name.label(), sponsor: domain.sponsor };
     let wanted = policy.level(ctx, &subject, ctx.at)?;
+
     let is_old = |claim: &Claim| {
         let verified_claim = old.verification.verified_claim(*claim);
         policy.verify_years > 0
@@ -270,16 +286,19 @@ pub(crate) fn on_renew(
                 .is_some_and(|verified_claim| verified_claim.since.plus_years(policy.verify_years) <= ctx.at)
     };
     let ended: Claims = wanted.into_iter().flat_map(|level| &level.want).copied().filter(is_old).collect();
+
     let proved = old.verification.verified().without(ended);
     if wanted.is_some_and(|level| !Claims::from(&level.want).without(proved).is_empty()) {
         // names share their registrant, and registrants sometimes a mailbox, so the order matters
         scheduler::ensure_none_before(ctx, TaskKind::Lifecycle, &TaskTarget::Domain(name.clone()))?;
     }
+
     if !ended.is_empty() {
         let mut new = old.clone();
         new.verification.forget(ended);
         contact::write(ctx, id, Some(&old), Some(&mut new))?;
     }
+
     request_verification(ctx, name, tld, domain, &Trigger::Renewed)
 }
 
@@ -327,13 +346,16 @@ pub(crate) fn on_contact_copy(
     if original == id || tld.policy.verify.is_empty() {
         return Ok(());
     }
+
     let before = find(ctx, &CaseKey::new(original, &contact::load_linked(ctx, original)?, &tld_name))?;
     let Some(case) = before.filter(|case| case.affects(old)) else { return Ok(()) };
+
     let case = VerificationCase { after: None, ..case };
     let contact = contact::load_linked(ctx, id)?;
     let key = CaseKey::new(id, &contact, &tld_name);
     write(ctx, &key, None, Some(&case))?;
     ctx.emit(case.event(&key, CaseTransition::Opened));
+
     let mut names = AffectedDomains::default();
     names.add(name, new.sponsor, !case.suspends(new));
     email_registrant(
@@ -480,6 +502,7 @@ pub(crate) fn recheck_all(
         let policy = &tld.policy;
         let old = find(ctx, &key)?;
         let names = current_affected(ctx, &key, None)?;
+
         let sponsor = names.sponsors.keys().next().copied().unwrap_or_default();
         let subject = RiskSubject { id, contact, label: "", sponsor };
         let level = policy.level(ctx, &subject, ctx.at)?;
@@ -498,6 +521,7 @@ pub(crate) fn recheck_all(
             RecheckReason::Bounced => (CaseReason::Bounce, Claims::only(Claim::Email)),
             RecheckReason::False(claims) => (CaseReason::False, claims),
         };
+
         let level = level.map_or_else(|| "".into(), |level| level.level.clone());
         let mut new = match &old {
             Some(old) => VerificationCase {
@@ -511,6 +535,7 @@ pub(crate) fn recheck_all(
                 VerificationCase { number: case.number + (n << 10), ..case }
             }
         };
+
         let is_false = matches!(recheck, RecheckReason::False(_));
         // if some names are out already, the others would follow at once, and only false data deserve that
         new.all |= is_false || !new.is_suspended();
@@ -522,15 +547,18 @@ pub(crate) fn recheck_all(
                 new.schedule(ctx.at);
             }
         }
+
         write(ctx, &key, old.as_ref(), Some(&new))?;
         ctx.emit(
             new.event(&key, if old.is_some() { CaseTransition::Changed } else { CaseTransition::Opened }),
         );
+
         let event = if is_false { RegistrantEvent::Failed } else { RegistrantEvent::Wanted };
         notify(ctx, &key, contact, Some(&new), &names, event)?;
         if matches!(recheck, RecheckReason::Changed(_) | RecheckReason::Revoked(_)) {
             email_registrant(ctx, &key, contact, &new, &names, MailNoticeKind::VerificationRequest)?;
         }
     }
+
     Ok(())
 }

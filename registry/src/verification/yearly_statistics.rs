@@ -36,6 +36,7 @@ pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, TldId)], counts: &mut
             *counts.entry((*id, Month::of(at).year(), what.into())).or_default() += u64::from(number);
         }
     };
+
     // registrars also get `held` about names that left earlier
     let mut is_leaving = false;
     for event in &row.events {
@@ -107,6 +108,7 @@ pub fn years(
             years.entry(year).or_default().counts.insert(what, number);
         }
     }
+
     for (year, answers) in answers {
         let half = answers.iter().map(|(_, number)| number).sum::<u64>() / 2;
         let mut seen = 0;
@@ -115,5 +117,6 @@ pub fn years(
             (seen > half).then_some(days)
         });
     }
+
     Ok(years)
 }

@@ -40,6 +40,7 @@ impl Rule for ApprovalGrant {
         if is_author {
             return Err(Refusal::ApprovalRequired.into());
         }
+
         let rule = command.rule().ok_or(Refusal::NothingToDo)?;
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
         let planned = ctx.on_behalf_of(&old.author, |ctx| {
@@ -53,9 +54,12 @@ impl Rule for ApprovalGrant {
         });
         let reply =
             planned.map_err(|stop| if matches!(stop, RuleError::Superseded) { stale() } else { stop })?;
+
+        // The approval holds only for the effects that the command had when it was planned.
         if fingerprint(&ctx.events) != old.fingerprint {
             return Err(stale());
         }
+
         decide(ctx, self.number, &old, true)?;
         Ok(reply)
     }

@@ -40,10 +40,12 @@ pub(super) fn add(
     else {
         return Ok((Vec::new(), 0));
     };
+
     let old = ctx.get(&DAILY_TOTALS, &user)?;
     let day = day_of(ctx.at);
     let today = old.clone().filter(|old| old.day == day);
     let mut new = today.unwrap_or(DailyTotals { day, ..DailyTotals::default() });
+
     new.domains = new.domains.saturating_add(domains);
     let mut sums = BTreeMap::new();
     for money in amounts {
@@ -51,6 +53,7 @@ pub(super) fn add(
         *total = total.saturating_add(money.units.saturating_abs());
         sums.insert(money.currency, Money { units: *total, ..*money });
     }
+
     match &old {
         Some(old) => ctx.replace(&DAILY_TOTALS, &user, old, &new)?,
         None => ctx.insert(&DAILY_TOTALS, &user, &new)?,

@@ -35,6 +35,7 @@ impl Rule for UserEmailSet {
             let reason = "only the user and the registry's staff can change it";
             return Err(invalid("e-mail address", reason).into());
         }
+
         let old = load(ctx, &self.name)?;
         let mut new = old.clone();
         new.remove_link(UserLinkKind::PasswordReset);
@@ -50,9 +51,11 @@ impl Rule for UserEmailSet {
             notify(ctx, &self.name, &old, UserMail::EmailChangeRequested);
             new.issue(ctx, &self.name, UserLinkKind::EmailConfirmation, self.email.clone())?;
         }
+
         if new == old {
             return Err(Refusal::NothingToDo.into());
         }
+
         store(ctx, &self.name, &new)?;
         // the user's history shows the change, and approvals notice it
         write(ctx, Some(&user), &mut user.clone())?;

@@ -56,6 +56,7 @@ impl Rule for CredentialsUpdate {
         if !panel_session::load_own_session(ctx, &self.user, &self.session)?.is_stepped_up(ctx.at) {
             return Err(Refusal::SessionExpired.into());
         }
+
         let mut user = old.clone();
         let mut sign_in = load(ctx, &self.user)?;
         match &self.edit {
@@ -82,6 +83,7 @@ impl Rule for CredentialsUpdate {
                 sign_in.passkeys.remove(position.ok_or(Refusal::NothingToDo)?);
             }
         }
+
         notify(ctx, &self.user, &sign_in, UserMail::CredentialsChanged);
         store(ctx, &self.user, &sign_in)?;
         write(ctx, Some(&old), &mut user)?;

@@ -83,6 +83,7 @@ impl Rule for SessionAuthenticate {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let user = panel_session::load_own_user(ctx, &self.user)?;
+
         let mut sign_in = load(ctx, &self.user)?;
         match &self.factor {
             SecondFactor::RecoveryCode(code) => {
@@ -98,6 +99,7 @@ impl Rule for SessionAuthenticate {
             }
         }
         store(ctx, &self.user, &sign_in)?;
+
         match &self.replaces {
             None => panel_session::start(ctx, &user, self.token),
             Some(old) => {

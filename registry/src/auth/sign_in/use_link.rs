@@ -84,10 +84,12 @@ impl Rule for UserLinkUse {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_node(ctx)?;
         let old = active_user(ctx, &self.name, ctx.at)?.ok_or(Refusal::LinkInvalid)?;
+
         let mut user = old.clone();
         let mut sign_in = load(ctx, &self.name)?;
         let link = sign_in.valid_link(self.serial, ctx.at).cloned().ok_or(Refusal::LinkInvalid)?;
         sign_in.remove_link(link.kind);
+
         match (link.kind, &self.action) {
             (
                 UserLinkKind::Invitation,
@@ -119,6 +121,7 @@ impl Rule for UserLinkUse {
             }
             _ => return Err(Refusal::LinkInvalid.into()),
         }
+
         store(ctx, &self.name, &sign_in)?;
         write(ctx, Some(&old), &mut user)?;
         Ok(Reply::Ok)

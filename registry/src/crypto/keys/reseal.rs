@@ -133,25 +133,31 @@ impl Rule for Reseal {
         if current(ctx)? != Some(self.epoch) {
             return Err(RuleError::Superseded);
         }
+
+        // A record that has changed since it was read is skipped, so that older content never overwrites it.
         for ResealedContact { id, row, parts } in &self.contacts {
             let Some(old) = ctx.get(&CONTACT, id)?.filter(|contact| contact.row == *row) else { continue };
             ctx.replace(&CONTACT, id, &old, &old.resealed(parts))?;
         }
+
         for ResealedPassword { registrar, old: from, sealed } in &self.passwords {
             let Some(old) = ctx.get(&REGISTRAR, registrar)?.filter(|r| r.password == *from) else { continue };
             ctx.replace(&REGISTRAR, registrar, &old, &Registrar { password: sealed.clone(), ..old.clone() })?;
         }
+
         for ResealedReport { domain, old: from, sealed } in &self.reports {
             if let Some(old) = ctx.get(&RESTORE_REPORT, domain)?.filter(|report| report == from) {
                 ctx.replace(&RESTORE_REPORT, domain, &old, sealed)?;
             }
         }
+
         for ResealedUser { name, row, password, totp_secret } in &self.users {
             let Some(old) = ctx.get(&USER, name)?.filter(|user| user.row == *row) else { continue };
             let password = password.clone();
             let totp_secret = totp_secret.clone();
             ctx.replace(&USER, name, &old, &User { password, totp_secret, ..old.clone() })?;
         }
+
         for (key, sealed) in &self.former_contacts {
             let Some(old) = ctx.get(&FORMER_CONTACT, key)? else { continue };
             ctx.replace(
@@ -161,15 +167,18 @@ impl Rule for Reseal {
                 &FormerVersion { sealed: sealed.clone(), ..old.clone() },
             )?;
         }
+
         for (name, from, new) in &self.sign_ins {
             if ctx.get(&USER_SIGN_IN, name)?.as_ref() == Some(from) {
                 ctx.replace(&USER_SIGN_IN, name, from, new)?;
             }
         }
+
         for ResealedProvider { provider, old: from, sealed } in &self.providers {
             let Some(old) = ctx.get(&PROVIDER, provider)?.filter(|p| p.secret == *from) else { continue };
             ctx.replace(&PROVIDER, provider, &old, &DnsProvider { secret: sealed.clone(), ..old.clone() })?;
         }
+
         for ResealedDisclosure { number, old: from, documents } in &self.requests {
             let Some(old) = ctx.get(&DISCLOSURE, number)?.filter(|r| r.documents == *from) else { continue };
             ctx.replace(
@@ -179,15 +188,18 @@ impl Rule for Reseal {
                 &DisclosureRequest { documents: documents.clone(), ..old.clone() },
             )?;
         }
+
         for ResealedValue { key, old, sealed } in &self.values {
             if sealed_values::get(ctx, key)?.as_ref() == Some(old) {
                 sealed_values::set(ctx, key, Some(sealed))?;
             }
         }
+
         for ResealedRequester { name, old: from, sealed } in &self.requesters {
             let Some(old) = ctx.get(&REQUESTER, name)?.filter(|r| r.owner == *from) else { continue };
             ctx.replace(&REQUESTER, name, &old, &RequesterAccount { owner: sealed.clone(), ..old.clone() })?;
         }
+
         Ok(Reply::Ok)
     }
 }
