@@ -256,6 +256,7 @@ impl MonthReport {
             let difference = Money { units, currency };
             self.mismatches.push(format!("the posted tax and the invoiced tax differ by {difference}"));
         }
+
         for ((id, currency), units) in sold.into_iter().filter(|(_, units)| *units != 0) {
             let handle = registrar::handle_of(view, id)?;
             let difference = Money { units, currency };
@@ -267,6 +268,7 @@ impl MonthReport {
                     .push(format!("{handle}: what was sold and what was invoiced differ by {difference}"));
             }
         }
+
         for ((id, vat_id, currency), units) in union {
             let registrar = registrar::handle_of(view, id)?;
             let net = Money { units, currency };

@@ -237,7 +237,7 @@ impl Rule for MonthClose {
             return Err(Refusal::MonthOpen { month: self.month.to_string() }.into());
         }
 
-        // charges that are still due in that month come first
+        // Overdue tasks run first, because their charges may belong to this month.
         scheduler::ensure_none_overdue(ctx)?;
 
         // An empty month gets no invoice, so it can be closed without the seller's details.
@@ -268,7 +268,7 @@ impl Rule for MonthClose {
         let mut documents = self.own_documents(ctx, &blank)?;
         documents.extend(self.credit_notes(ctx, &blank)?);
         if Feature::CreditNotesFirst.is_on(ctx)? {
-            // credit notes first: the tax that they give back lowers what the invoice demands
+            // The tax that credit notes give back lowers what the invoice demands.
             documents.sort_by_key(|document| !document.number.is_credit);
         }
 

@@ -121,7 +121,7 @@ impl Policy {
             if command == PricedCommand::Renew { "names expire then" } else { "names can need it then" };
         for &(currency, class, at) in edges {
             let has = |at| self.pricing(currency, &buyer, at).parts(class, command, 1).is_some();
-            // `price_faults` reports a price that never comes
+            // `price_errors` reports a price that never comes
             if !has(at) && has(Timestamp::LAST) {
                 let must = format!("have one for {word} in {currency}, class {class}, at {at}: {need}");
                 gaps.push(PolicyError::new("price", self.row_at(currency, class, at), must));

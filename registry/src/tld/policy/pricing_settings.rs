@@ -224,8 +224,8 @@ fn optional<T>(
 
 fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<PriceRow> {
     let of = fields.require("currency", reader).and_then(|value| currency("currency", value, reader));
-
     let class = optional(fields, "class", reader, PolicyReader::text).unwrap_or_else(|| STANDARD.into());
+
     let own = optional(fields, "registrar", reader, PolicyReader::text);
     let group = optional(fields, "group", reader, PolicyReader::text);
     if own.is_some() && group.is_some() {
@@ -236,12 +236,14 @@ fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
         (None, Some(group)) => PriceScope::Group(group),
         (None, None) => PriceScope::Everybody,
     };
+
     let phase = optional(fields, "phase", reader, PolicyReader::text);
     let from = optional(fields, "from", reader, PolicyReader::instant);
     let until = optional(fields, "until", reader, PolicyReader::instant);
     if from.zip(until).is_some_and(|(from, until)| until <= from) {
         reader.error(fields.at, "this price ends before it begins");
     }
+
     let prices = PricedCommand::ALL.map(|command| {
         let value = fields.take(command.as_str())?;
         // a malformed price is reported already, and must not count as missing, too
@@ -279,6 +281,7 @@ fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
         let until = until.date();
         reader.error(fields.at, format!("promotion {name} ends on {until}, before it begins on {from}"));
     }
+
     let on = match fields.take("on") {
         Some(value) => services(value, reader),
         None => Some(vec![BillableService::Create]),
@@ -294,12 +297,13 @@ fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
             None
         }
     };
+
     let number = |fields: &mut TableFields<'_>, reader: &mut PolicyReader, key| {
         fields.take(key).and_then(|n| reader.number(key, n, u32::MAX))
     };
     let years = fields.take("years").and_then(|value| reader.number("years", value, 99));
-
     let classes = fields.take("classes").and_then(|value| reader.texts("classes", value));
+
     let handles = fields.take("registrars").and_then(|value| reader.texts("registrars", value));
     let group = optional(fields, "group", reader, PolicyReader::text);
     if handles.as_ref().is_some_and(Vec::is_empty) && group.is_none() {
@@ -310,6 +314,8 @@ fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<
         .into_iter()
         .map(PriceScope::Registrar)
         .chain(group.map(PriceScope::Group));
+
+    // The `?`s come only after every key was read, so that all errors of a promotion are reported at once.
     Some(Promotion {
         limit: number(fields, reader, "limit"),
         limit_each: number(fields, reader, "limit_each"),
@@ -492,6 +498,7 @@ impl PolicyValue for Vec<Promotion> {
                 Discount::Percent(percent) => (Some(percent.to_string()), None),
                 Discount::Price(prices) => (None, Some(format_amounts(prices))),
             };
+
             let registrars: Vec<&str> = p
                 .whom
                 .iter()
@@ -501,6 +508,7 @@ impl PolicyValue for Vec<Promotion> {
                 .collect();
             let group =
                 p.whom.iter().find_map(|w| if let PriceScope::Group(g) = w { Some(quoted(g)) } else { None });
+
             let all = [
                 ("name", Some(quoted(&p.name))),
                 ("from", Some(instant(p.from))),
