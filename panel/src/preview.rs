@@ -332,7 +332,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let by = current.user.actor(&ticket.reason);
     let now = ctx.panel.services.backend.now();
 
-    // The ticket only says whether approval was needed at the preview, so the current rules are checked too.
+    // A critical command needs step-up even if its preview found that no second user has to approve it.
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
