@@ -583,4 +583,3 @@ pub fn connect_from(source: Ipv4Addr, at: SocketAddr) -> std::io::Result<TcpStre
     net::connect(&socket, &at)?;
     Ok(TcpStream::from(socket))
 }
-
