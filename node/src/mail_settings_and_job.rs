@@ -27,6 +27,7 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
 
     let login = config.login.as_ref().map(|(user, secret)| (user.clone(), file.resolve(secret)));
     if let Some((_, secret)) = &login {
+        // The password is read here only so that an unusable file is reported at startup.
         read_password(secret).map_err(|error| config_error(&error))?;
     }
 

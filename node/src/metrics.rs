@@ -227,6 +227,8 @@ impl Collector for RaftCollector {
         let NodeStats { status: s, has_quorum, ready, disk, memory, writes, fast_failovers, log_lines_lost } =
             (self.0)();
         let das_index = memory.fingerprints.unwrap_or_default();
+
+        // A leader that is cut off may still think that it leads, so it counts only with a quorum.
         let is_leader = u64::from(has_quorum && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
 

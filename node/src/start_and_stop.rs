@@ -239,6 +239,7 @@ pub async fn serve(
     let mut open = None;
     let stop = partition.map(|member| member.stop.clone());
     let serving = async {
+        // This wait runs inside the `select!` below, so that a node that never gets ready can still be stopped.
         become_ready(&jobs, bundle, section, demo).await?;
         let parts = public_servers::ServerDependencies {
             services,
@@ -269,6 +270,7 @@ pub async fn serve(
         member.table.fail(member.index, reason);
     }
 
+    // The servers stop first, because commands in progress still need consensus.
     stop_serving(&jobs, &trigger, open).await;
     let closed = step_down_and_close(&cluster, tasks, data).await;
     result.and_then(|then| closed.map(|()| then))

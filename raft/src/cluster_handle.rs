@@ -75,6 +75,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         startup_checks::ensure_no_gap(config.id, &log, &store)?;
         startup_checks::ensure_readable(&log, &store, &config.release)?;
 
+        // Recent outcomes are kept in memory, and are needed to recognize a command that is sent again.
         rebuild_outcomes(&store)?;
         let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
         let progress = Arc::new(ApplyProgress::new(store.applied()));
@@ -136,6 +137,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             inner.members.bootstrap.settle();
         }
 
+        // The reference is weak, so that this task doesn't keep the node alive.
         drop(C::spawn(leader_eligibility::watch(Arc::downgrade(&inner.eligibility))));
         Ok(Cluster { inner })
     }

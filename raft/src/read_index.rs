@@ -90,6 +90,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         // must accept every change
         let (configs, mut others) = self.quorum(&followers);
         let is_enough = |followers: &BTreeSet<u64>| {
+            // During a membership change, both the old and the new voters must have a majority.
             configs.iter().all(|voters| voters.intersection(followers).count() > voters.len() / 2)
         };
 

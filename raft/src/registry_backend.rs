@@ -143,6 +143,8 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 Some(SubmitResponse::TooManyProposals) => Some(Overload::Leader),
                 _ => None,
             };
+
+            // Only a command that can't be in the log may be refused for overload.
             if overloaded.is_some() && !self.sent && C::now() >= permit_deadline {
                 break;
             }
@@ -187,6 +189,8 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
             if id == node.id {
                 return self.inner.propose(command.clone(), node.now()).await;
             }
+
+            // A request that was never accepted can't be in the log, but one whose answer was lost can.
             match node.call_at(id, &leader, &request, SEND_TIMEOUT).await {
                 Ok(submitted) => submitted,
                 Err(
@@ -208,6 +212,7 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         };
 
         let answered = pin!(async {
+            // A deposed leader may have replicated the command already, so its outcome is unknown.
             match select(pin!(send), pin!(deposed)).await {
                 Either::Left((submitted, _)) => submitted,
                 Either::Right(((), _)) => SubmitResponse::Unknown,

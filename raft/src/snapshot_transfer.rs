@@ -139,6 +139,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             number += 1;
 
             self.yield_to_voter()?;
+
+            // The transfer pauses while the log advances, to leave capacity for writes.
             if self.leader_state.announced() != before {
                 C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
             }

@@ -102,6 +102,7 @@ impl<C: TypeConfig> StateMachine<C> {
             if let Payload::Normal(StampedRequest { request: command, .. }) = &entry.payload
                 && let Command::LevelRaise(raise) = &command.command
             {
+                // This check precedes the write, so that the node never stores a state that it can't read.
                 self.ensure_readable(raise.to)?;
             }
             let step = self.step(entry);

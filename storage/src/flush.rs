@@ -175,6 +175,8 @@ impl Store {
 
             let writer = TableWriter::open(&w, meta, current.layout)?;
             writer.merge(old, paced.fuse(), changes.rows, written).map_err(|e| e.with_row(meta.name, &[]))?;
+
+            // A cancelled merge succeeds with only some of the rows, so it must not be committed.
             if is_cancelled {
                 return Ok(None);
             }

@@ -85,8 +85,11 @@ impl RestoreTarget {
         drop(view);
 
         let mut commands = BootstrapCommands::new(&store, reason)?;
+
+        // The restored state may be outdated, so zones, mail and backups wait for the operator.
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
 
+        // Every node gets a new ID, so that none is mistaken for a node of the old cluster.
         let mut numbers = BTreeMap::new();
         for (old, role) in staging.nodes() {
             let allocate = NodeAllocate { role: role_of(role), at_least: highest };
@@ -103,6 +106,8 @@ impl RestoreTarget {
         let (first, address) = staging.first_voter();
         let first = numbers[&first];
         raft::bootstrap_from_state(&store, &log, first, address.to_string(), random()?)?;
+
+        // The files are closed first, because `complete` moves their directory.
         drop((store, log));
 
         Ok(RestoredCluster {

@@ -166,6 +166,7 @@ pub fn recover(
     copy(&old.store, &target.store)?;
     raft::rebuild_outcomes(&target.store)?;
 
+    // The state file ends at the last flush, so later writes exist only in the log.
     let recovered = RecoveredLog::open(&old.log, &old.store)?;
     loop {
         let entries = recovered.read(target.store.applied() + 1).map_err(BackupError::state)?;

@@ -146,6 +146,8 @@ impl Depositor {
 
         for _ in 0..STEPS_MAX {
             self.progress.report();
+
+            // The record is read again at each step, because the last step or another leader may have changed it.
             let record = self.load(id)?.unwrap_or_default();
             let is_current =
                 |it: &Spooled| it.attempt == record.attempt && it.packed_for == server.packed_for();
@@ -230,6 +232,8 @@ impl Depositor {
         std::thread::Builder::new().name("deposit".into()).spawn(move || drop(done.send(order.pack())))?;
         let packed = async { packed.await.map_err(|_| io::Error::other("its thread panicked"))? };
         let deposit = self.while_leading(packed, false).await;
+
+        // The midnight view would fail again, so the next attempt must use the current state.
         if matches!(deposit, Err(DeliveryError::Invalid(_))) && !self.invalid.contains(id) {
             self.invalid.push(id.clone());
         }

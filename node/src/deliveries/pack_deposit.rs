@@ -94,6 +94,8 @@ impl DepositOrder {
         let (verified, verdict) = self.pass(&header, scope, |xml| {
             let input = DepositInput::Stream(Box::new(xml.try_clone()?), Path::new("deposit.xml"));
             let verdict = escrow::verify_deposit(input, &expected);
+
+            // The verifier may stop early, but the writer must reach the end of the stream.
             io::copy(xml, &mut io::sink())?;
             Ok(verdict)
         })?;

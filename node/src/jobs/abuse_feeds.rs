@@ -115,6 +115,8 @@ impl Jobs {
             if bytes > BYTES_MAX {
                 return Err(FeedError::TooLarge);
             }
+
+            // Each chunk gets its own view, so that a slow download doesn't pin an old state.
             let view = self.cluster.store().view();
             let scan = tokio::task::spawn_blocking(move || scanner.push(&view, &chunk).map(|()| scanner));
             scanner = scan.await.map_err(JobError::from)??;

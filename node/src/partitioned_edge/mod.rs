@@ -50,6 +50,8 @@ async fn serve(
     open_files_and_huge_pages::prepare(&first.limits);
     let load =
         |(section, cluster): (&PartitionSection, _)| start_and_stop::load_bundle(cluster, section.node);
+
+    // Errors are kept per partition, so that one unusable bundle doesn't stop the others.
     let bundles: Vec<_> = file.partitions.iter().zip(clusters).map(load).collect();
     check_distinct(file, &bundles)?;
     let table = Arc::new(PartitionTable::new(&file.partitions));
@@ -91,6 +93,8 @@ async fn serve(
         };
         let cluster = clusters[index].clone();
         let sockets = socket_dir.map(|dir| dir.join(&section.name));
+
+        // The span has the error level, so that the partition is named at every log level.
         let span = tracing::error_span!("partition", name = section.name);
         // Opening a state file blocks, after a crash for a long time.
         members.spawn_blocking(move || {
@@ -106,6 +110,8 @@ async fn serve(
         failure = servers.wait_for_failure() => Err(failure),
         result = wait_for_members(&mut members) => result,
     };
+
+    // The servers stop first, because their open queries still read from the members.
     stop_servers.request();
     servers.join().await;
     stop_members.request();

@@ -66,6 +66,7 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
     let connections = Arc::new(Connections::default());
 
     loop {
+        // The permit is taken before accepting, so that excess connections wait in the kernel's backlog.
         let Ok(handshake) = handshakes.clone().acquire_owned().await else { return };
         match listener.accept().await {
             Ok((tcp, peer)) => {
@@ -85,6 +86,8 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
                     drop((handshake, permit));
                     match admitted {
                         Ok((id, certificate, stream)) => {
+                            // A connection can outlive the validity of its certificate, so the handshake's check
+                            // is not enough.
                             let lost = certificate_recheck::wait_until_revoked(
                                 &acceptor.certificate_status,
                                 id,
@@ -101,6 +104,8 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
             }
             Err(error) => {
                 tracing::warn!(%error, "a peer could not be accepted");
+
+                // An error such as a lack of file descriptors would repeat at once, and the loop would spin.
                 sleep(ACCEPT_PAUSE).await;
             }
         }

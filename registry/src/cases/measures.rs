@@ -142,6 +142,8 @@ impl MeasureOrder {
         let mut sponsors = BTreeSet::new();
         let mut zones = BTreeSet::new();
         let load = |place: &usize| domain::load_sponsored(ctx, case.domains[*place].name.as_str());
+
+        // All domains are loaded first, because a measure on one can change its variants.
         let before: Vec<_> = places.iter().map(load).collect::<Result<_, _>>()?;
         for (place, (name, old)) in places.iter().zip(before) {
             let (_, current) = domain::load_sponsored(ctx, name.as_str())?;
@@ -200,6 +202,8 @@ impl MeasureOrder {
         old: &Domain,
     ) -> Result<(), RuleError> {
         let row = restriction::by_name(ctx, name)?.unwrap_or_default();
+
+        // Each case has its own restriction, so that lifting it leaves those of other cases in force.
         let own = row.of(Origin::Case(number)).cloned();
         let is_full = own.is_none() && row.all.len() >= RESTRICTIONS_MAX;
         let yields_at_expiry = case.category == Category::Urs;

@@ -63,6 +63,8 @@ pub fn reseal(
     let mut again = |sealed: &Sealed| {
         let plain = open(keys, repository, handle, sealed)?;
         let sealed = personal_data::seal(keys, repository, handle, random(), &plain)?;
+
+        // The hashes are keyed, so they change with the epoch, too.
         let values = ClaimHashes::new(keys, sealed.epoch, &plain)?;
         Ok((sealed, values))
     };

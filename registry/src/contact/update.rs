@@ -103,6 +103,8 @@ impl UpdatedContactData {
         }
 
         let data = prepare(&new)?;
+
+        // The old data is hashed again, because its stored hashes may be of another key epoch.
         let was = ClaimHashes::new(keys, data.sealed.epoch, old)?;
         let changed = Claims::ALL.without(data.hashes.equal_claims(&was));
         let email = match (changed.has(Claim::Email), names_email) {
@@ -112,6 +114,7 @@ impl UpdatedContactData {
             (true, true) => EmailChange::New,
         };
 
+        // The rule may keep the verified address for now, and can't seal that version itself.
         let is_kept =
             email != EmailChange::Same && contact.verification.verified_claim(Claim::Email).is_some();
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
@@ -154,6 +157,7 @@ impl Rule for ContactUpdate {
             load_sponsored(ctx, &self.handle)?
         };
 
+        // This comes before the prohibitions, so that a tolerated repeat succeeds on a locked contact, too.
         if self.has_only_statuses() && old.statuses.is_tolerated_repeat(ctx, &self.add, &self.rem)? {
             return Ok(Reply::Ok);
         }
@@ -173,6 +177,8 @@ impl Rule for ContactUpdate {
 
         let mut new = old.clone();
         let lock = Status::ClientTransferProhibited.as_str();
+
+        // RFC 5733 forbids combining pendingTransfer with a transfer prohibition.
         if old.pending_transfer().is_some() && self.add.iter().any(|word| word == lock) {
             return Err(Refusal::StatusConflict { status: lock.into() }.into());
         }
@@ -193,6 +199,7 @@ impl Rule for ContactUpdate {
             self.apply_data(ctx, data, &mut new)?;
         }
 
+        // Evidence is applied after the data, because a change of data clears the affected claims.
         verification::attest(ctx, &mut new, &self.proofs)?;
         if let Some(authinfo) = &self.authinfo {
             new.authinfo =
@@ -261,6 +268,8 @@ impl ContactUpdate {
         let lost = match data.with_current_email.as_deref().filter(|_| hours > 0 && !is_attested) {
             Some(kept) => {
                 new.set_data(kept.clone());
+
+                // An address that is already pending keeps its serial, so that the link sent to it stays valid.
                 let before = new.pending_email.take().filter(|_| data.email != EmailChange::New);
                 let data = data.data.clone();
                 new.pending_email = Some(Box::new(match before {
@@ -278,6 +287,7 @@ impl ContactUpdate {
             None => {
                 new.pending_email = None;
                 if data.changed.has(Claim::Email) {
+                    // A new serial invalidates the links that were sent to the old address.
                     let serial = new.verification.serials.generate();
                     new.verification.serials.change_to(serial);
                 }

@@ -116,6 +116,8 @@ fn of_kind(
             DutyStatus::Failing | DutyStatus::Rejected | DutyStatus::Missed => is_recent && !is_replaced,
         };
         let is_late = |it: &Delivery| it.revision == 0 && it.watermark.is_some_and(|at| at > period);
+
+        // A destination that was added during the period could not have had a deposit from its start.
         let has_late_watermark = since < period && delivery.as_ref().is_some_and(is_late);
 
         // a full deposit makes up for the earlier ones

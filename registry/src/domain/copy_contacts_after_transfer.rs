@@ -55,6 +55,8 @@ impl Rule for ContactsCopy {
         ctx.remove_key(&COPY_QUEUE, name)?;
 
         let Some(old) = found else { return Ok(Reply::Ok) };
+
+        // The copies were prepared on an earlier view, and the domain's contacts may have changed since.
         if !old.foreign_contacts(ctx)?.into_iter().eq(self.copies.iter().map(|copy| copy.original)) {
             return Err(RuleError::Superseded);
         }

@@ -144,10 +144,12 @@ pub(crate) fn run_task(
             Ok("pending_delete")
         }
         (DomainStage::Redemption { deleted_by, .. } | DomainStage::PendingDelete { deleted_by, .. }, _) => {
+            // Hosts are unlinked in batches, so the task stays due until all are done.
             if !host::unlink_subordinates(ctx, name)? {
                 return Ok("purge_hosts");
             }
 
+            // The sponsor's delete was answered as pending, so its message must name that transaction.
             let message = match deleted_by {
                 DeletedBy::Sponsor { cltrid, svtrid } => PollMessage::DomainDeleted {
                     name: name.to_string(),

@@ -39,6 +39,7 @@ pub(crate) fn write(
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
 
+    // These objects were in use until now, so an older mark must not count toward their purge.
     let lost_contacts = contacts(old).filter(|id| contacts(new).all(|kept| kept != *id)).map(|id| id.0);
     let lost_hosts = hosts(old).filter(|id| hosts(new).all(|kept| kept != *id)).map(|id| id.0);
     lost_contacts.chain(lost_hosts).try_for_each(|id| crate::retention::forget_unused(ctx, id))?;

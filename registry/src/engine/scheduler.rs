@@ -74,6 +74,7 @@ impl TaskTarget {
 
 impl Key for TaskTarget {
     fn encode(&self, out: &mut Vec<u8>) {
+        // These tags are part of stored keys, so they must never change.
         match self {
             TaskTarget::Domain(name) => {
                 0u8.encode(out);
@@ -386,8 +387,11 @@ pub(crate) fn run_overdue(
             billing::post_task_charges(ctx)?;
             Ok((command, ctx.objects_changed))
         };
+
+        // A task runs at its due time, so that its result doesn't depend on how late it is.
         match attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)? {
             Attempt::Done((command, work), events) => {
+                // Changed objects count too, because a single task can change many.
                 *budget = budget.saturating_sub(work);
                 let outcome = Outcome::Done(Reply::Ok);
                 writer.write_task(

@@ -46,6 +46,8 @@ impl Rule for HostUpdate {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, old, sponsor) = load_sponsored(ctx, &self.name)?;
+
+        // This comes before the prohibitions, so that a tolerated repeat succeeds on a locked host, too.
         let has_only_statuses =
             self.new_name.is_none() && self.add.addresses.is_empty() && self.rem.addresses.is_empty();
         if has_only_statuses
@@ -62,6 +64,8 @@ impl Rule for HostUpdate {
         }
 
         let mut new = Host { sponsor, ..old.clone() };
+
+        // The rename comes first, because the new name decides whether the host may have addresses.
         if let Some(name) = &self.new_name {
             rename(ctx, id, &mut new, name)?;
         }

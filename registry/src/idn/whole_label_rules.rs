@@ -57,6 +57,7 @@ fn all_positions(label: &[char]) -> u64 {
 impl Matcher {
     fn advance(&self, label: &[char], anchor: Option<&Range<usize>>, from: u64) -> u64 {
         let step = |accepts: &dyn Fn(char) -> bool| {
+            // The position at the end of the label has no character to match.
             let mut open = from & !(1_u64 << label.len());
             let mut to = 0;
             while open != 0 {
@@ -89,6 +90,7 @@ impl Matcher {
                 let mut reached = (0..*min).fold(from, |at, _| inner.advance(label, anchor, at));
                 let mut new = reached;
                 for _ in *min..*max {
+                    // Only new positions are followed, so that the label's length bounds even an unlimited repeat.
                     new = inner.advance(label, anchor, new) & !reached;
                     if new == 0 {
                         break;

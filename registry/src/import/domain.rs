@@ -100,6 +100,7 @@ impl ImportedDomain {
         let (name, tld) = parse_registrable(ctx, resolver, &self.name)?;
         let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
         if let Some(old) = ctx.get(&DOMAIN, &name)? {
+            // The same domain is accepted again, so that an interrupted import can be repeated.
             let is_same =
                 resolved.roid.is_some() && old.roid == resolved.roid && old.created == resolved.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
@@ -152,6 +153,8 @@ impl ImportedDomain {
 
         let servers = known_servers(ctx, resolver, &tld, &self.name_servers)?;
         new.add_name_servers(ctx, &name, &tld.policy, &servers)?;
+
+        // Outdated DS records would be refused as new ones, so they are added after the validation.
         let (old, secdns) = self.split_outdated_ds(&tld);
         new.change_dnssec(&name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
         new.ds.extend(old);
@@ -219,6 +222,8 @@ impl ImportedDomain {
         let mut contacts = Vec::new();
         for (role, handle) in &self.contacts {
             let item = (*role, find(CommandField::Contact, handle)?);
+
+            // In a dry run, all missing contacts share one ID, so equal IDs don't prove a repeat.
             if contacts.contains(&item) && item.1 != ContactId(ASSUMED_ID) {
                 return Err(Refusal::ContactRepeated { role: *role, handle: handle.clone() }.into());
             }

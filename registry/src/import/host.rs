@@ -62,6 +62,8 @@ impl ImportedHost {
 
         let addresses = if let Some(superordinate_name) = &superordinate {
             let missing = || Refusal::SuperordinateMissing { domain: superordinate_name.to_string() };
+
+            // A dry run keeps no domains, so the superordinate one may be missing.
             match (domain::by_name(ctx, superordinate_name)?, &self.superordinate) {
                 (None, _) if !resolver.is_dry_run => return Err(missing().into()),
                 (Some(existing), Some(origin)) => {
@@ -92,6 +94,7 @@ impl ImportedHost {
             row: ctx.row,
         };
 
+        // An adopted host keeps its ID, because domains already link to it.
         let id = old.as_ref().map_or_else(|| HostId(ctx.next_id()), |(id, _)| *id);
         Ok(write(ctx, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
     }

@@ -123,6 +123,8 @@ impl Rule for ImportBegin {
             if let Some(other) = load_tld(ctx, text)?.1.import.filter(|other| *other != number) {
                 adopted.extend(close(ctx, other)?);
             }
+
+            // The TLD is loaded again, because closing the other import changes its row.
             let (name, old) = load_tld(ctx, text)?;
             tld::write(ctx, &name, Some(&old), &mut Tld { import: Some(number), ..old.clone() })?;
             tlds.push(name);

@@ -165,6 +165,8 @@ impl Rule for MailDone {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         let old = ctx.get(&OUTBOX, &self.mail)?;
+
+        // The number of tries acts as a version, so that no attempt is recorded twice.
         if self.tries != old.as_ref().map(|old| old.tries) {
             return Err(RuleError::Superseded);
         }

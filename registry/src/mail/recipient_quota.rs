@@ -170,6 +170,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
         }
     }
 
+    // The quota may not allow all notices, so the most urgent go first.
     new.waiting.sort_by_key(|(_, notice)| Urgency::of(notice));
     // variants of an address may have different readers, so they never share a mail
     while let Some(&(address, _)) = new.waiting.first().filter(|_| new.next_send <= ctx.at) {
@@ -180,6 +181,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
     }
     write(ctx, mailbox, Some(&old), Some(&new).filter(|new| !new.is_outdated(ctx.at)))?;
 
+    // This follows the write, because the new address may share this mailbox's quota row.
     for notice in moved {
         if let Some(contact) =
             ctx.get(&CONTACT, &notice.contact)?.filter(|it| MailRecipient::registrant(it) != notice.to)

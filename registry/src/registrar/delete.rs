@@ -31,6 +31,8 @@ impl Rule for RegistrarDelete {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (id, old) = load_as_operator(ctx, &self.handle)?;
+
+        // Overdue tasks may still charge this registrar or change what it sponsors.
         scheduler::ensure_none_overdue(ctx)?;
 
         let in_use = |reason: &str| Refusal::RegistrarInvalid {
@@ -39,6 +41,8 @@ impl Rule for RegistrarDelete {
         };
         let first = AccountOwner::Registrar(id).key(Currency::default());
         let rows = ctx.range(&ACCOUNT, first..);
+
+        // Errors are let through, so that a failed read is not taken for the end of its accounts.
         let own =
             rows.take_while(|row| row.as_ref().map_or(true, |(key, _)| (key.0, key.1) == (first.0, first.1)));
         let accounts: Vec<_> = own.collect::<Result<_, _>>()?;
@@ -66,6 +70,8 @@ impl Rule for RegistrarDelete {
         ctx.reindex(&REGISTRAR_NAME, [(fold_name(&old.profile.name), id)], [])?;
         // its id stays suspended for ever, so a command that was already on its way is refused
         ctx.reindex(&REGISTRAR_SUSPENDED, old.suspended.as_ref().map(|_| id), [id])?;
+
+        // The journal refers to the registrar by ID, so its handle must stay known.
         ctx.remember_name(id.0, &old.handle)?;
         Ok(Reply::Ok)
     }

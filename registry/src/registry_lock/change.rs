@@ -64,6 +64,7 @@ impl Rule for RegistryLockAct {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        // The lock must hold even if the registrar's EPP credentials are stolen.
         if matches!(ctx.by, Actor::Registrar(_)) {
             return Err(self.refuse("it can't be changed over EPP: use the control panel"));
         }
@@ -81,6 +82,8 @@ impl Rule for RegistryLockAct {
                 let is_valid = *ctx.by == Actor::System && new.contacts.contains(contact);
                 let pending = new.request.take().filter(|it| is_valid && it.number == *request);
                 let mut pending = pending.ok_or(Refusal::LinkInvalid)?;
+
+                // A contact who confirms twice must count only once.
                 pending.confirmed.retain(|other| other != contact);
                 pending.confirmed.push(*contact);
 

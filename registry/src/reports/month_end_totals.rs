@@ -161,6 +161,8 @@ fn changes_since(
 ) -> Result<BTreeMap<Month, Tally>, StorageError> {
     let mut changes = BTreeMap::<Month, Tally>::new();
     let mut earlier = BTreeMap::new();
+
+    // The journal stores previous values, so each version is rebuilt backward from the current row.
     for item in view.range_rev(&JOURNAL, ..) {
         let (_, row) = item?;
         if row.at < first.start() {

@@ -114,6 +114,8 @@ fn split_by_data(
         }
 
         let version = view.get(&FORMER_CONTACT, &(id, end.row.0, end.row.1))?;
+
+        // An expired version must stay hidden even if the sweep has not erased it yet.
         let data =
             version.filter(|version| now < version.ended.plus_days(days)).map(|version| version.sealed);
         all.push(holding(start..end.at.min(period.end), data));

@@ -86,6 +86,7 @@ impl Rule for RetentionSweep {
             return Err(Refusal::RepositoryInvalid { field: "retention".into(), reason }.into());
         }
 
+        // The candidates come from an earlier view, so each one is checked again.
         let settings = RetentionSettings::load(ctx)?;
         let named = NamedObjects::load(ctx, ctx.at)?;
         for &id in &self.contacts {
@@ -155,6 +156,8 @@ pub fn next_sweep(
         SweepCursor::Versions => {
             sweep.versions = former_data::expired(db, at, SWEEP_MAX)?;
             sweep.messages = registrant_message::expired(db, at, SWEEP_MAX - sweep.len())?;
+
+            // Marks left by an earlier setting must be cleared even when purging is off.
             let has_marks = db.row_keys(&UNUSED, ..).next().is_some();
             let is_on = has_marks || settings.unused_contact_days > 0 || settings.unused_host_days > 0;
             match sweep.len() {

@@ -69,6 +69,7 @@ pub(crate) fn attest(
 
         for claim in proof.claims.iter() {
             let verified_claim = VerifiedClaim {
+                // Evidence may be dated slightly ahead, but a verification must not begin in the future.
                 since: proof.at.min(ctx.at),
                 received: ctx.at,
                 method: proof.method,
@@ -179,6 +180,8 @@ impl Rule for RegistrantResponse {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         let (id, old) = contact::find(ctx, &self.handle)?.ok_or(Refusal::LinkInvalid)?;
+
+        // The contact's address may have changed since the link was sent.
         let is_current = old.hashes.get(Claim::Email) == self.address;
         let is_pending =
             old.pending_email.as_ref().is_some_and(|new| new.data.hashes.get(Claim::Email) == self.address);

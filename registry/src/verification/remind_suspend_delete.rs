@@ -104,6 +104,7 @@ pub(crate) fn run_task(
         return delete(ctx, &key, &contact, &old);
     }
 
+    // The domains may have been deleted or given to another registrant since the case was opened.
     let names = current_affected(ctx, &key, Some(&old))?;
     if names.count == 0 {
         end(ctx, &key, &contact, &old, CaseTransition::Empty)?;
@@ -236,6 +237,7 @@ fn delete(
         return Ok("verify_delete");
     }
 
+    // The cursor is reset, so that the next run visits the locked domains again.
     let next = ctx.at.plus_ms(AGAIN_DAYS * DAY_MS);
     write(ctx, key, Some(old), Some(&VerificationCase { next, after: None, ..old.clone() }))?;
     let registrant = key.handle.clone();

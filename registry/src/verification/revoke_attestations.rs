@@ -99,6 +99,8 @@ pub(crate) fn run_revocation_task(
 ) -> Result<&'static str, RuleError> {
     let old = ctx.get(&REVOCATION, &id)?.ok_or(RuleError::Superseded)?;
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
+
+    // Each revocation can lead to a suspension, so the strictest suspension limit sets the pace.
     let limits =
         tlds.names().filter(|(_, tld)| !tld.policy.verify.is_empty()).map(|(_, tld)| tld.policy.verify_brake);
     let max = usize::try_from(limits.min().unwrap_or(u32::MAX)).unwrap_or(usize::MAX).min(SCANNED_MAX);

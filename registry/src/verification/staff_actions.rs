@@ -86,6 +86,8 @@ impl Rule for CaseDecide {
         let mut found = false;
         for tld_name in tlds {
             let key = CaseKey::new(id, &contact, &tld_name);
+
+            // The case is read again with `find`, so that its overdue tasks run before the decision.
             let Some(old) = find(ctx, &key)? else { continue };
             found = true;
             match self.decision {

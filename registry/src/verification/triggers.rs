@@ -144,6 +144,8 @@ pub(crate) fn request_verification(
 
     let inherited = if let Trigger::RegistrantChanged { before } = trigger { before.as_ref() } else { None };
     let (on, reason) = trigger.reason();
+
+    // An inherited case applies whatever the triggers are, so that changing the registrant can't evade it.
     if !policy.verify_on.contains(&on) && inherited.is_none() {
         return Ok(());
     }
@@ -181,6 +183,7 @@ pub(crate) fn request_verification(
         write(ctx, &key, old.as_ref(), Some(&new))?;
     }
 
+    // The open case already asks for these claims, so another notice would say nothing new.
     if old.is_some() && !has_grown && !outside {
         return Ok(());
     }

@@ -30,6 +30,7 @@ pub struct VerificationStats {
 
 /// Adds a row of the journal to the counts. `tlds`: their names and ids.
 pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, TldId)], counts: &mut BTreeMap<CountKey, u64>) {
+    // A task that ran late belongs to the year in which it was due.
     let at = row.due.unwrap_or(row.at);
     let mut add = |tld_name: Option<&DomainName>, what: &str, number: u32| {
         if let Some((_, id)) = tlds.iter().find(|(name, _)| Some(name) == tld_name) {

@@ -179,6 +179,8 @@ impl<'s> Search<'s> {
         let text = filter.name.as_deref().unwrap_or_default().to_lowercase();
         let is_prefix = text.ends_with('*') && !text.starts_with('*');
         let text = text.trim_matches('*').to_owned();
+
+        // Names are stored as A-labels, so a Unicode prefix is not a range of keys.
         let (prefix, part) = if is_prefix && !text.is_ascii() {
             (String::new(), format!("^{text}"))
         } else if is_prefix {

@@ -43,7 +43,10 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
             if was.name.is_some()
                 && let Some((id, _)) = host::by_name(db, name)?
             {
+                // A rename changes the NS records of every domain that uses the host.
                 let users = db.keys(&DOMAIN_HOST, id.name_keys());
+
+                // One more than the limit is read, so that the check at the end sees the overflow.
                 for user in users.take(AFFECTED_MAX + 1) {
                     names.push(user?.1);
                 }

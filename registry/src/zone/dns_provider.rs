@@ -162,6 +162,8 @@ impl Rule for ProviderSet {
                 if key.len() > 253 || !key.split('.').all(is_label) {
                     return Err(invalid("the name of its key must be a domain name".into()).into());
                 }
+
+                // A TSIG signature identifies its key by name, so two providers can't share one.
                 if let Some((other, _)) = providers(ctx)?.iter().find(|(name, it)| it.key(name).0 == key) {
                     return Err(invalid(format!("the key of {other} is called {key} already")).into());
                 }
@@ -172,6 +174,7 @@ impl Rule for ProviderSet {
                 let zones = self.zones.as_ref().unwrap_or(&old.zones).clone();
                 let new = DnsProvider { secondaries: self.secondaries.clone(), zones, ..old.clone() };
                 if new.zones != old.zones {
+                    // Secondaries fetch the catalog zone again only if its serial rises.
                     super::remove::raise_catalog_serial(ctx)?;
                 }
                 ctx.replace(&PROVIDER, &self.name, &old, &new)?;

@@ -142,6 +142,7 @@ impl OwnRecord {
             return Err(RecordError::Outside(owner));
         }
 
+        // RFC 1035 allows the TTL and the class in either order, and both are optional.
         let mut ttl_s = None;
         let name = loop {
             let (word, after) = rest.split_first().ok_or(RecordError::Form)?;

@@ -86,6 +86,7 @@ impl Rule for ZonePublish {
             new.advance_serial(ctx, changes, is_incremental)?;
         }
 
+        // A new zone gets its serial only with the last batch, so that it is never served incomplete.
         let opens = was.serial.is_none() && self.upto.is_some();
         if opens {
             new.serial = Some(soa_serial::next(None, ctx.at));

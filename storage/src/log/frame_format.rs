@@ -159,6 +159,8 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     let (check, header) = FrameHeader::decode(&bytes);
     let bytes = (header.ops + header.items) as u64;
     let body_from = location.offset + HEADER as u64;
+
+    // Segment files are reused, so a frame with a valid checksum may be left from an earlier segment.
     if header.location != location || bytes > size - body_from {
         return Ok(None);
     }

@@ -47,6 +47,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
         }
     }
 
+    // Files are reused, so their names don't give the order of the segments.
     started.sort_by_key(|found| found.segment.number);
     if let Some([a, b]) = started.array_windows().find(|[a, b]| a.segment.number == b.segment.number) {
         let number = a.segment.number;
@@ -128,6 +129,7 @@ fn resume(
     while let Some(SegmentSummary { bytes, low, end, cut: cut_there }) = previous {
         number -= 1;
         let Some(found) = started.pop_if(|found| found.segment.number == number) else {
+            // A missing segment is harmless only if all its entries were purged or truncated.
             if end.min(cut) > metadata.keep_from() {
                 return Err(missing(number));
             }

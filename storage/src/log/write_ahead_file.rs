@@ -188,10 +188,12 @@ impl WriteGuard<'_> {
             file.dir.mark_full(&current, bytes)?;
         }
 
+        // An oversized buffer is dropped, so that one large batch doesn't hold its memory forever.
         if buffer.capacity() <= BUFFER_MAX {
             writer.buffer = buffer;
         }
 
+        // The index changes only after the sync, so that it never points to data that isn't durable.
         ops.iter().for_each(|op| writer.metadata.apply(op));
         let keep_from = writer.metadata.keep_from();
         // otherwise `recycle` would think that somebody is reading it
@@ -205,6 +207,7 @@ impl WriteGuard<'_> {
             (index.last(), index.free(keep_from))
         };
 
+        // This happens outside the index lock, so that readers don't wait for the disk.
         for segment in freed {
             file.recycle(segment, &mut writer.spare)?;
         }

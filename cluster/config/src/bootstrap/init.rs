@@ -95,6 +95,8 @@ pub(crate) fn write_cluster_files(
     let (authority, ca_pem) = CertificateAuthority::new(&manifest.cluster_name, &manifest.cluster_id)?;
     let ca = ca_pem.certificate.as_str();
     let subject = |identity| CertificateSubject { cluster_id: manifest.cluster_id.clone(), identity };
+
+    // This certificate is issued first, because every copy of the manifest records its fingerprint.
     let admin =
         authority.issue(&CertificatePurpose::Admin(&subject(PeerIdentity::Admin(OPERATOR.into()))))?;
     let manifest = BootstrapManifest { operator: Some(admin.fingerprint()?), ..manifest.clone() };

@@ -81,6 +81,7 @@ impl LegacyData {
         }
         let undecided = undecided.into_iter().map(convert_entry).collect::<Result<_, _>>()?;
 
+        // The vote is carried over, so that the node can't vote twice in one term.
         let meta = [LogMetaKey::Vote, LogMetaKey::Incarnation].map(|key| Some((key, log.get_meta(key)?)));
         Ok(LegacyData { store, head, undecided, meta: meta.into_iter().flatten().collect() })
     }

@@ -83,6 +83,8 @@ impl PreviewDraft {
         self.index += 1;
         let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
         let parties = self.parties(by, command)?;
+
+        // Reserving money posts no ledger entry, so it is found by comparing before and after.
         let held_before = self.held(&parties)?;
 
         let (outcome, events) =

@@ -96,8 +96,12 @@ impl Rule for UserLinkUse {
                 LinkAction::AcceptInvitation { password, totp_secret, recovery_codes, was_mailed },
             ) => {
                 (user.password, user.totp_secret) = (Some(password.clone()), Some(totp_secret.clone()));
+
+                // The last code belongs to the old secret, so it must not block a code of the new one.
                 panel_session::forget_last_code(ctx, &self.name)?;
                 sign_in.recovery_codes = second_factor::checked_codes(recovery_codes)?;
+
+                // Only an invitation that arrived by mail proves that the user reads this address.
                 match link.email {
                     Some(email) if *was_mailed => sign_in.email = Some(email),
                     Some(email) => {
@@ -117,6 +121,8 @@ impl Rule for UserLinkUse {
             }
             (UserLinkKind::EmailConfirmation, LinkAction::ConfirmEmail) => {
                 sign_in.email = link.email;
+
+                // An open reset link went to the previous address, so it must stop working.
                 sign_in.remove_link(UserLinkKind::PasswordReset);
             }
             _ => return Err(Refusal::LinkInvalid.into()),

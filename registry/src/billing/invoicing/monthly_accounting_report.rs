@@ -232,6 +232,8 @@ impl MonthReport {
         let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
         for invoice in invoices {
             let sign = if invoice.number.is_credit { -1 } else { 1 };
+
+            // Tax is posted when an invoice is issued, which can be after the month that it covers.
             if Month::of(invoice.issued) == month {
                 *tax.entry(invoice.currency).or_default() -= sign * invoice.tax_amount();
             }

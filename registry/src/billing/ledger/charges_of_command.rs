@@ -375,6 +375,8 @@ impl PendingCharges {
         }
 
         let available = self.accounts.get_mut(ctx, AccountOwner::Registrar(buyer), currency)?.available();
+
+        // A free command must succeed even if the account is overdrawn.
         if units > 0 && units > available {
             let available = Money { units: available, currency };
             return Err(Refusal::InsufficientFunds { name: name(), available, total }.into());

@@ -116,6 +116,8 @@ impl Reconciliation {
         let mut held = BTreeMap::<AccountKey, i64>::new();
         for item in db.range(&DOMAIN, ..) {
             let (name, domain) = item?;
+
+            // The gaining registrar pays for a transfer, so the money is reserved on its account.
             let pending = domain.pending_transfer().map(|transfer| transfer.gaining);
             if let Some((gaining, quote)) = pending.zip(domain.transfer_quote.as_ref()) {
                 *held.entry(AccountOwner::Registrar(gaining).key(quote.money.currency)).or_default() +=

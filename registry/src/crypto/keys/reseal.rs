@@ -130,6 +130,8 @@ impl Rule for Reseal {
         let others = others + self.values.len();
         let others = others + self.former_contacts.len() + self.sign_ins.len();
         ensure_batch_size(self.epoch, self.contacts.len() + self.passwords.len() + others)?;
+
+        // The batch was sealed before it entered the log, and the key may have been rotated since.
         if current(ctx)? != Some(self.epoch) {
             return Err(RuleError::Superseded);
         }

@@ -101,12 +101,15 @@ impl Rule for DraftSave {
         let (number, old) = match self.based_on {
             Some((number, version)) => {
                 let old = draft(ctx, number)?;
+
+                // Saving an outdated version would overwrite another editor's changes.
                 if old.version != version || old.tld != self.tld {
                     return Err(RuleError::Superseded);
                 }
                 (number, Some(old))
             }
             None => {
+                // Stale drafts go first, so that they don't count toward the limit.
                 remove_stale(ctx)?;
                 let last = ctx.range_rev(&DRAFT, ..).next().transpose()?;
                 if ctx.row_keys(&DRAFT, ..).count() >= DRAFTS_MAX {

@@ -203,6 +203,7 @@ impl<'p> PriceComparison<'p> {
         let mut all = Vec::new();
         for class in classes {
             let lists = [self.old, self.new].map(|policy| {
+                // The standard rows are included, because other classes fall back on them.
                 let applies = |row: &&PriceRow| own(&row) && [class, STANDARD].contains(&&*row.class);
                 policy.price.iter().filter(applies).cloned().collect::<Vec<_>>()
             });

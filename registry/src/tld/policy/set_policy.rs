@@ -55,6 +55,8 @@ impl Rule for PolicySet {
         let name = CommandField::Object.parse_name(&self.tld)?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
         let old = by_name(ctx, &name)?.ok_or_else(missing)?;
+
+        // The command replaces the whole policy, so an outdated one would undo another change.
         if old.row != self.revision {
             return Err(RuleError::Superseded);
         }

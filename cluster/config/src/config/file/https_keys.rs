@@ -155,6 +155,7 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
         );
     }
 
+    // Nodes share their ACME challenges, so the responder may be on another node.
     let has_responder = file.nodes.values().any(|node| !node.https.acme_http.is_empty());
     for (id, NodeSection { addresses, https, .. }) in &file.nodes {
         let error = |key: &str, reason: &str| Err(lines.error(&format!("node.{id}.{key}"), reason));
