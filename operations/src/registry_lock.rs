@@ -272,6 +272,8 @@ fn lock_view(
             contacts: if let LockChange::Contacts(ids) = &request.change { people(ids)? } else { Vec::new() },
             by: author(view, &request.by, context.actor().registrar().is_none())?,
             until: DateTime(request.until),
+
+            // A new lock needs the confirmation of every contact, and a later change that of only one.
             missing: if lock.since.is_none() { lock.contacts.len() - request.confirmed.len() } else { 1 },
         }),
     };

@@ -143,6 +143,8 @@ impl BackupCommand {
                 let (SelectedCluster { catalog, notice }, own_id) = source.select_with_own_id().await?;
                 let is_own =
                     catalog.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == own_id.as_ref());
+
+                // Pruning can't be undone, so an automatically chosen cluster must be the configured one.
                 if !notice.is_empty() && !is_own {
                     return Err(CliError::Failed(format!(
                         "{notice}Nothing was removed, because {} does not describe that cluster; name the one to \

@@ -44,6 +44,7 @@ impl RdapArgs {
             ));
         };
 
+        // The last colon may be inside a bracketed IPv6 address, and then no port is given.
         let (name, port) =
             host.rsplit_once(':').filter(|(_, port)| !port.ends_with(']')).unwrap_or((host, "443"));
         let tls = tls(&ca.map_or(Trust::System, Trust::File), None, rustls::ALL_VERSIONS);

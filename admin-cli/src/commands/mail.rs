@@ -83,6 +83,8 @@ impl MailCommand {
 
                 match client.call(&returned).await {
                     Ok(done) => render_bounce(&done),
+
+                    // This exit status makes the mail server keep the bounce and deliver it again later.
                     Err(error) if is_temporary(&error) => Ok(CommandOutput {
                         status: EX_TEMPFAIL,
                         ..CommandOutput::new(&error.to_string(), error.to_string())?

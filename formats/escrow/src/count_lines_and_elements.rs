@@ -127,10 +127,15 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
             (State::Until(_), _) => {}
             (State::Tag, b'/') if name.is_empty() => state = State::Text,
             (State::Tag, b'?') if name.is_empty() => state = State::Until(b"?>"),
+
+            // The window is reset so that the dashes that open a comment can't also close it.
             (State::Tag, b'-') if name == "!-" => (state, last) = (State::Until(b"-->"), [0; 3]),
             (State::Tag, b'[') if name == "!" => state = State::Until(b"]]>"),
+
+            // The prefix is dropped because each file chooses its own namespace prefixes.
             (State::Tag, b':') => name.clear(),
             (State::Tag, b' ' | b'\t' | b'\r' | b'\n' | b'/' | b'>') => {
+                // One name beyond the limit is stored, so that the check below can tell that it was exceeded.
                 if let Some(count) = counts.get_mut(&name) {
                     *count += 1;
                 } else if counts.len() <= NAMES_MAX {

@@ -88,12 +88,15 @@ impl Document<'_> {
         let is_credit = invoice.number.is_credit;
         let (root, code) =
             if is_credit { ("CreditNote", "CreditNoteTypeCode") } else { ("Invoice", "InvoiceTypeCode") };
+
+        // These are the UNTDID 1001 codes for a credit note, a prepayment invoice and a commercial invoice.
         let kind = match (is_credit, invoice.is_advance()) {
             (true, _) => "381",
             (false, true) => "386",
             (false, false) => "380",
         };
 
+        // The period's end date is inclusive, so it must lie within the month.
         let last = invoice.month.next().start().plus_ms(-1);
         let period =
             [leaf("StartDate", &invoice.month.start().date()), leaf("EndDate", &last.date())].concat();
@@ -109,6 +112,8 @@ impl Document<'_> {
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<{root} xmlns=\"urn:oasis:names:specification:ubl:schema:xsd:{root}-2\" \
              {COMMON}>"
         );
+
+        // The UBL schema fixes the order of these elements.
         let head = [
             leaf("CustomizationID", CUSTOMIZATION),
             leaf("ID", &invoice.number.to_string()),

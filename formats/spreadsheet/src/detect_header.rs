@@ -210,12 +210,14 @@ fn with_header(
         slots.push(slot);
     }
 
+    // Refused columns come first, so that they get their own reason and are never just ignored as unknown.
     for (names, reason) in &layout.refused {
         if let Some(cell) = unknown.iter().find(|cell| names.iter().any(|name| same_word(name, cell))) {
             return Err(Error::fatal(line, format!("the column {} {reason}", quoted(cell))));
         }
     }
 
+    // Trailing separators in the header must not raise the number of cells that a row needs.
     while slots.pop_if(|slot| *slot == ColumnSlot::Unnamed).is_some() {}
     let missing = header.missing(layout);
     let names = listed(unknown.iter().copied());

@@ -176,6 +176,8 @@ impl<'a> TableReader<'a> {
         };
         let has_break =
             |(at, cell): (usize, &String)| cell.contains(['\n', '\r']) && !is_literal(at, self.header());
+
+        // A line break in a value may come from a stray quote that swallowed the following rows.
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
             let min = if self.allows_short_rows() { self.layout.required() } else { width };
             record.check_quotes(self.format.separator, min)?;

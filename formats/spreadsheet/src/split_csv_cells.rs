@@ -120,6 +120,8 @@ fn split(
                 cell += line.ending;
                 (line, at) = (more()?.ok_or_else(unclosed)?, 0);
                 bytes += line.text.len() + 1;
+
+                // Without a limit, one stray quote would pull the rest of the file into memory.
                 if bytes > ROW_BYTES_MAX {
                     return Err(unclosed());
                 }
@@ -128,6 +130,8 @@ fn split(
             at += padding(&line.text[at..]);
             if at < line.text.len() && !line.text[at..].starts_with(separator) {
                 let mismatch = Error::in_row(opened, format!("the quotes don't match: {QUOTING}"));
+
+                // A mismatch on a later line is fatal, because it is no longer clear where the next row begins.
                 return Err(if opened == line.number { mismatch } else { unclosed() });
             }
         } else {

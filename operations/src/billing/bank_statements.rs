@@ -86,6 +86,8 @@ impl ImportStatement {
 
             let total = transactions.len();
             let days = days_with_changes(view, &transactions)?;
+
+            // Both lists are filtered alike, because they are paired by position below.
             transactions.retain(|new| days.contains(&new.booking.day));
             lines.retain(|line| days.contains(&line.day));
 

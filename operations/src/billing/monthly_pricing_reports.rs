@@ -186,6 +186,8 @@ fn by_domain(
         let at = DateTime(booked.at()).to_string();
         let entry = &booked.entry;
         let currency = entry.money.currency;
+
+        // Charges are negative in the ledger, and the report shows them as positive.
         let units = -entry.money.units;
         *totals.entry(currency).or_default() += units;
 
@@ -240,6 +242,8 @@ fn special_prices(
             slot.insert(policies(view, entry.tld)?);
         }
         let at = booked.at();
+
+        // The entry's row number refers to the price list that was in force when it was posted.
         let Some((_, policy)) = tlds[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
         let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != PriceScope::Everybody);
         let Some(column) = priced_command(entry.kind).filter(|_| is_own) else { continue };

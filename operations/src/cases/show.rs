@@ -221,6 +221,8 @@ impl Query for ShowDomainCase {
             let evidence: Evidence = open_document(context, &view, entry.document)?.unwrap_or_default();
             for url in evidence.urls {
                 let name = host_of(&url).map(|host| domain_above(&view, &host)).transpose()?.flatten();
+
+                // A case can span registrars, and each may see only the URLs of its own domains.
                 if own.is_none() || case.domains.iter().any(|it| Some(&it.name) == name.as_ref()) {
                     urls.push(defang(&url));
                 }

@@ -95,6 +95,8 @@ pub(crate) fn lifecycle_view(
     let scheduled = domain
         .next_task()
         .map(|next| NextDeadline { at: DateTime(next.at), what: describe_next(next, domain, policy) });
+
+    // A verification deadline belongs to the registrant's case, so the domain's own schedule lacks it.
     let of_case = case.as_ref().and_then(|case| case_deadline(case, domain));
 
     Ok(LifecycleView {

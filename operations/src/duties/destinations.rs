@@ -233,6 +233,8 @@ impl Mutation for SetSftpDestination {
         let invalid = |field: &'static str| {
             move |error: OpenPgpError| ApiError::bad_request(field, format!("{field}: {error}"))
         };
+
+        // The keys are tried now, so that an unusable one is refused before a deposit depends on it.
         new.recipient_fingerprint = try_recipient(&new.recipient_key).map_err(invalid("recipient_key"))?;
         new.signer_fingerprint = try_signer(&credentials.signing_key).map_err(invalid("signing_key"))?;
 

@@ -244,6 +244,8 @@ impl Importer {
             NameServers::Objects(domain.hosts)
         } else {
             let server = |server: escrow::HostAttrRecord| Ok((server.name, addresses(&server.addresses)?));
+
+            // A domain can't mix host objects and host attributes, so plain names become attributes too.
             let bare = domain.hosts.into_iter().map(|name| Ok((name, Vec::new())));
             let all = domain.attributes.into_iter().map(server).chain(bare);
             NameServers::Attributes(all.collect::<Result<_, ConvertError>>()?)

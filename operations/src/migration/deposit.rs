@@ -61,6 +61,8 @@ pub fn deposit_header(
     let (_, tld) = find_tld(view, name.as_str())?;
     let is_full = scope != DepositScope::Thin;
     let has_hosts = is_full && tld.policy.hosts == HostModel::Objects;
+
+    // A TLD that changed to minimum data may still have contacts from before.
     let has_contacts = scope == DepositScope::Full
         && (tld.policy.data != DataModel::Minimum || has_former_contacts(view, name)?);
 

@@ -40,6 +40,8 @@ impl Stream for ExportRegistry {
         let services = context.services();
         if self.contacts {
             context.ensure_permission(&context.view().await?, Permission::ContactReveal)?;
+
+            // Missing keys are caught here, because a later error can only break the stream.
             services.keys.current().map_err(|_| no_keys())?;
         }
 
@@ -55,6 +57,8 @@ impl Stream for ExportRegistry {
 
         let view = context.view().await?;
         let deposit_services = self.deposit.then(|| services.control.deposit_services(&view)).transpose()?;
+
+        // The channel is bounded so that a slow client can't make the export pile up in memory.
         let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
         let keys = services.keys.clone();
         let repository = services.repository.clone();

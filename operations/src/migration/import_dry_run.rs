@@ -72,6 +72,7 @@ impl Query for DryRunImport {
                 }
             }
 
+            // The refusals come from two passes, so they aren't in the order of the request yet.
             report.refused.sort();
             Ok(report)
         })

@@ -245,6 +245,8 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
             until.plus_days(policy.pending_delete_days),
             "has a redemption period that is over: it can't be restored",
         ),
+
+        // No text is needed, because the end of this stage is the purge, which is reported below.
         DomainStage::PendingDelete { until, .. } => (until, until, ""),
     };
 

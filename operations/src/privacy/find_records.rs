@@ -140,6 +140,8 @@ impl Subject {
 
     fn contacts(&self, view: &View, found: &mut Findings) -> Result<(), ApiError> {
         let RepositoryKeys { ring: keys, repository } = self.keys();
+
+        // Addresses are encrypted, so each contact must be opened to compare it.
         for row in view.range(&CONTACT, ..) {
             let (id, contact) = row?;
             let open = |sealed| contact::open(keys, repository, &contact.handle, sealed);
@@ -221,6 +223,8 @@ impl Subject {
         }
 
         let changes = history::history(view, ObjectKind::Contact, &contact.handle, None, history::PAGE_MAX)?;
+
+        // History is looked up by handle, which an earlier contact may have used.
         let own = changes.entries.iter().filter(|entry| entry.at > contact.created);
         fields.extend(own.map(|entry| field("changed", format!("{}, {}", entry.at, entry.command))));
         Ok(fields)

@@ -134,7 +134,10 @@ impl SftpDirectory<'_> {
             .map(|(name, text)| PrivateFile::create(self.work_folder.join(name), text))
             .collect::<io::Result<Vec<_>>>()?;
 
+        // Without brackets, sftp would read a colon of an IPv6 address as the start of a path.
         let host = if self.host.contains(':') { format!("[{}]", self.host) } else { self.host.to_owned() };
+
+        // An empty configuration and environment keep this machine's SSH settings and agent out of the session.
         let mut child = Command::new("sftp")
             .args(["-F", "/dev/null", "-b", BATCH, "-i", IDENTITY, "-P", &self.port.to_string()])
             .args(OPTIONS.iter().flat_map(|option| ["-o", *option]))

@@ -186,6 +186,7 @@ impl Notifier {
 
         let mut due = Vec::new();
         for (target, state) in self.monitor.states().iter_mut() {
+            // This node can't know which serials were announced while it wasn't notifying.
             if begins_to_notify {
                 state.notify_again(now);
             }

@@ -60,6 +60,8 @@ pub(crate) fn handle(
     }
 
     let ring = context.keys.ring(view)?;
+
+    // TSIG is verified first, because errors in response to a signed request must be signed too.
     let mut sequence = match ServerSequence::request(&ring.keys, &mut request, Time48::now()) {
         Ok(sequence) => sequence,
         Err(error) => {

@@ -74,6 +74,8 @@ where
     S: AsyncRead + AsyncWrite + Unpin,
 {
     let limits = service.limits;
+
+    // The login's frame limit applies at first, because the peer isn't authenticated yet.
     let mut frames = FrameStream::with_budget(
         stream,
         limits.login_frame_bytes_max,
@@ -97,6 +99,8 @@ where
 
     debug!(peer = %peer.address, "connected");
     let ended = session.run(&mut frames, shutdown).await;
+
+    // An orderly close would only wait again for a client that has stopped reading.
     let reads = !matches!(ended, Err(FrameError::Stalled));
     if let Err(cause) = ended {
         session.report_frame_error(&mut frames, &cause).await;

@@ -50,6 +50,8 @@ pub enum BounceParseError {
 pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
     let message = MessageParser::default().parse(bytes).ok_or(BounceParseError::NotMail)?;
     let text = message.body_text(0).unwrap_or_default().replace("\r\n", "\n");
+
+    // The copy of the original mail is split off so that its words aren't mistaken for the diagnosis.
     let (notice, copy) = text.split_at(line_where(&text, is_copy_marker).unwrap_or(text.len()));
     let explanation = explanation(notice);
 

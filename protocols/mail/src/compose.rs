@@ -99,6 +99,7 @@ pub(crate) fn prepare(
         };
     }
 
+    // The ID is derived from the outbox entry, so that a bounce can be traced back to it.
     let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
     Ok(DraftOutcome::Ready(Box::new(MailDraft {
         to,
@@ -158,6 +159,7 @@ fn registrant_mail(
         }
     };
 
+    // A notice may have become obsolete while the mail was queued.
     let mut notices = Vec::new();
     for notice in addressed {
         if is_current(view, notice)? {

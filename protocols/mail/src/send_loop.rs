@@ -114,11 +114,13 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
 
     /// Tries one mail. Returns whether there was one.
     async fn step(&self, state: &mut QueueState) -> Result<bool, MailError> {
+        // A result left from the last step is recorded first, or its mail would still look unsent.
         self.record_result(state).await?;
 
         let now = self.queue.backend.now();
         let mut cursor = std::mem::take(&mut state.cursor);
         let pick = self.read(move |view| {
+            // A restored registry may be a practice copy, so it sends nothing until an operator releases it.
             let next = if restore_hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
             Ok((cursor, next))
         });
@@ -205,6 +207,8 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
                 state.interrupted = Some(next.key);
                 error
             }
+
+            // These count as a try, so that one mail that keeps breaking the session can't block the queue.
             Err(error @ (DeliveryError::Interrupted(_) | DeliveryError::Unknown(_))) => {
                 let result = DeliveryResult::Refused { error: error.to_string().into() };
                 state.unanswered = Some((next.key, error));

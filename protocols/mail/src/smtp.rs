@@ -120,6 +120,7 @@ impl SmtpServer {
         let mut stream = connected.map_err(|e| failed("connecting", e))?;
 
         if let Some(tls) = tls.filter(|_| self.tls == SmtpTls::StartTls) {
+            // Going on without TLS would expose the password and the mail to anyone who strips the offer.
             if !stream.can_starttls() {
                 stream.abort().await;
                 return Err(SmtpConnectError::NoStartTls { server: format!("{self:?}") });
@@ -128,6 +129,7 @@ impl SmtpServer {
         }
 
         if let Some((user, file)) = &self.login {
+            // The file is read for each connection, so that a new password needs no restart.
             let credentials = Credentials::new(user.clone(), read_password(file)?);
             let mechanisms = [Mechanism::Plain, Mechanism::Login];
             if let Err(error) = stream.auth(&mechanisms, &credentials).await {

@@ -113,6 +113,7 @@ pub(crate) async fn respond<B: Backend>(
     let svtrids = &keys_of(service)?.svtrids;
 
     for _ in 0..ATTEMPTS {
+        // A stale view could disclose data under a policy or of a registrant that has since changed.
         let prepared = prepare(
             &backend.view(Freshness::Linearizable).await?,
             service,
@@ -175,6 +176,8 @@ fn prepare(
     let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(name) else { return Ok(None) };
 
     let ground = parameters.get("ground").unwrap_or_default();
+
+    // A ground that needs a decision by staff can't be answered within one query.
     let Some(terms) = tld.policy.legal_basis(account.kind, ground).filter(|terms| terms.people == 0) else {
         return Err(RdapError::Forbidden(
             "This TLD discloses nothing at once to your account on that ground. Send a disclosure request, which staff decide.".into(),

@@ -85,6 +85,8 @@ async fn respond_rdap<B: Backend>(
     *response.status_mut() = answer.status;
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(answer.media_type));
+
+    // RFC 7480 section 5.6 recommends this, so that clients in a browser can read the response.
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
     if answer.status == StatusCode::METHOD_NOT_ALLOWED {
         headers.insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
@@ -92,6 +94,8 @@ async fn respond_rdap<B: Backend>(
     if answer.status == StatusCode::UNAUTHORIZED {
         headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
     }
+
+    // A response to a token can contain personal data, which no cache may keep.
     if token.is_some() {
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }

@@ -136,6 +136,7 @@ pub(crate) async fn respond<B: Backend>(
     };
     let left = searchable.within(in_scope(repositories, &query, &parameters))?.0;
 
+    // The rate limit comes first, so that a limited client never queues for the shared turn.
     client.rate_limit.take(EXTRA_QUERIES).map_err(|seconds| RdapError::TooMany { seconds })?;
     let turn = timeout(WAIT_MAX, TURN.acquire()).await.ok().and_then(Result::ok).ok_or(RdapError::Busy)?;
 
@@ -164,6 +165,8 @@ pub(crate) async fn respond<B: Backend>(
         });
 
         let progress = Progress { within: page.next.as_ref().map(|_| index), left };
+
+        // A page covers one partition, so the search goes on at the start of the next.
         let next = page.next.or_else(|| (left != 0).then(SearchPosition::default));
         let next =
             next.map(|next| Cursor(page_number + 1, next, (!partitions.is_single()).then_some(progress)));

@@ -299,6 +299,7 @@ impl<'a> Harness<'a> {
         let server = server.to_string();
         let registrar = login.registrar.clone();
         let response = sent.map_err(|e| {
+            // The stream may be in the middle of a frame, so the next command needs a new session.
             *session = None;
             Failure::new("EPP_LOGIN_ERROR", "an answer", format!("{server}: {e}"))
         })?;

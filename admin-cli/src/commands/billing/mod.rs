@@ -230,6 +230,8 @@ impl BillingCommand {
                 let bytes =
                     found.bytes().ok_or_else(|| CliError::Failed("the node's PDF is damaged".into()))?;
                 crate::output::binary(&bytes)?;
+
+                // Any text after the bytes would become part of the PDF.
                 Ok(CommandOutput { text: String::new(), ..CommandOutput::data(&found, "")? })
             }
             BillingCommand::Invoice(InvoiceArgs { request, pdf: false }) => {

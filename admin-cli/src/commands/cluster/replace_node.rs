@@ -128,6 +128,8 @@ impl ReplaceNodeArgs {
 
             match leaderless {
                 None => return Err(problem),
+
+                // An election may be under way, for example if the old node was the leader.
                 Some(_) if Instant::now() < until => sleep(RETRY_DELAY).await,
                 Some(_) => {
                     let reason = "there is no leader, so no node can be replaced: start a majority of the voters, or see \"The \

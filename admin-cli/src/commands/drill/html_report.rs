@@ -89,6 +89,8 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
         let Some(at) = milestone.at_ms else { continue };
         let x = bar * at as f64 / 100.0;
         let y = LINE * (line as f64 + 1.0) - 4.0;
+
+        // A label near the right edge goes to the left of its line, so that it isn't cut off.
         let (anchor, shift) = if x > WIDTH * 0.7 { ("end", -4.0) } else { ("start", 4.0) };
         write!(
             page,

@@ -57,6 +57,7 @@ pub async fn check_external_references(
     for (n, item) in items.iter().enumerate() {
         for (kind, name) in dependencies(index, &item.object) {
             if kind != RecordKind::Registrar && !index.has(kind, &name) {
+                // Any registrar's domain may use a host, so a host's sponsor doesn't matter.
                 let sponsor = provenance_of(&item.object)
                     .filter(|_| kind != RecordKind::Host)
                     .map(|provenance| provenance.registrar.clone());

@@ -32,6 +32,8 @@ pub(super) fn read<E: From<SourceError>>(
     export.sponsored_rows::<E>(|location, row, registrar| {
         for role in &ROLES {
             let Some(mut contact) = contact(row, role) else { continue };
+
+            // A hash is enough to compare rows, so the details of all contacts need not stay in memory.
             let details = hasher.hash_one(role.details.map(|column| row.value(column)));
             let ids: Vec<_> = list(row, role.id).collect();
             let [id] = ids[..] else {

@@ -58,6 +58,7 @@ pub(super) fn read<E: From<SourceError>>(
         Ok(())
     })?;
 
+    // Hosts are emitted only now, because a superordinate domain may come after the domains that use its host.
     for (name, HostInfo { location, first_registrar, addresses }) in hosts {
         let mut suffixes = iter::successors(Some(name.as_str()), |name| Some(name.split_once('.')?.1));
         let superordinate = suffixes.find_map(|suffix| sponsors.get(suffix)).cloned();

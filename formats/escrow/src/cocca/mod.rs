@@ -126,6 +126,8 @@ impl CoccaExport {
         let mut reader = open(path, &table.layout())?;
 
         let mut lines = if log.is_enabled() { LineCensus::from_file(path)? } else { LineCensus::default() };
+
+        // The header is taken out before counting, because it is not a data line.
         lines.take(reader.header_line(), 1);
         log.found(&part, lines.count());
         log.skipped(&part, lines.take(0, reader.header_line()));
@@ -140,6 +142,8 @@ impl CoccaExport {
                 Err(error) if error.is_fatal => return Err(SourceError::at(&location, &error.message).into()),
                 Ok(row) if log.is_enabled() => {
                     let known = columns.iter().map(|column| row.exact(column));
+
+                    // A quoted value can contain line breaks, so one row may account for several lines.
                     span = count_lines_and_elements::line_span(
                         known.chain(row.ignored().map(|(_, value)| value)),
                     );

@@ -112,6 +112,8 @@ pub(super) fn domain(
 
     for role in &ROLES {
         let mut ids = list(row, role.id).map(str::to_owned).peekable();
+
+        // Contacts are imported by ID, so details without one would be lost.
         if ids.peek().is_none() && contact(row, role).is_some() {
             return Err(RecordError::DetailsWithoutId(role.id));
         }

@@ -108,6 +108,7 @@ impl<'t> CsvJoin<'t> {
             rows(table, log, |row| {
                 let mut own = Vec::new();
                 for found in family.keys.iter().filter_map(|field| children.get(&key(&row, field)?)) {
+                    // Parents with the same key share child rows, which must be counted only once.
                     if !found.has_parent.replace(true) {
                         found.rows.iter().for_each(|child| child.count_as_read(log));
                     }
@@ -126,6 +127,8 @@ impl<'t> CsvJoin<'t> {
                     at: log.at(&location),
                 };
                 let object = assembly.object(kind);
+
+                // A failed parse stops early, so its unread fields don't show what an import would lose.
                 if object.is_ok() {
                     own.iter().copied().chain([&row]).for_each(|row| row.report_unread(log));
                 }

@@ -342,6 +342,7 @@ impl CsvDepositWriter {
 
         domain.hosts.iter().try_for_each(|host| self.row("domainNameServers", &[name, host]))?;
         for server in &domain.attributes {
+            // A name server without addresses still needs a row, or it would be missing from the deposit.
             if server.addresses.is_empty() {
                 self.row("domainNameServersAddresses", &[name, &server.name, "", ""])?;
             }

@@ -205,6 +205,8 @@ impl<'t> ObjectRows<'_, 't> {
         self.read_children("domainNameServersAddresses", |row| {
             let name = row.required("csvHost:fName")?;
             let address = row.get("csvHost:fAddr");
+
+            // The table has one row per address, so a name server can occur several times.
             match domain.attributes.iter_mut().find(|server| server.name.eq_ignore_ascii_case(&name)) {
                 Some(server) => server.addresses.extend(address),
                 None => {

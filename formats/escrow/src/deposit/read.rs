@@ -69,6 +69,7 @@ impl Deposit {
         log: &Diagnostics,
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceSummary, E> {
+        // A separate pass counts the elements, so that anything the parser overlooks shows up as a difference.
         if log.is_enabled() {
             count_lines_and_elements::count_elements(&self.xml)?
                 .iter()
@@ -84,6 +85,8 @@ impl Deposit {
                 Some(kind) if kinds.contains(&kind) => {
                     let element = elements.read_subtree(start)?;
                     let object = object(kind, &element, at);
+
+                    // A failed parse stops early, so its unread elements don't show what an import would lose.
                     if object.is_ok() {
                         element.report_unread(log, at);
                     } else {

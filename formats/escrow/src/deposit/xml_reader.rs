@@ -125,6 +125,7 @@ impl XmlReader {
         let mut bytes = 0;
 
         loop {
+            // The whole subtree is held in memory, so its size must be bounded.
             if bytes > OBJECT_BYTES_MAX {
                 let limit = OBJECT_BYTES_MAX >> 20;
                 return Err(self.error(format!(
@@ -148,6 +149,7 @@ impl XmlReader {
                 XmlEvent::Text(text) => {
                     bytes += text.len();
                     if let Some(element) = open.last_mut() {
+                        // Entity references and CDATA sections split an element's text into several events.
                         element.content.push_str(&text);
                     }
                 }

@@ -50,6 +50,8 @@ pub(super) fn objects<E: From<SourceError>>(
         Some(sheet) => LineCensus::from_sheet(&table.path, sheet)?,
         None => LineCensus::from_file(&table.path)?,
     };
+
+    // The header is taken out before counting, because it is not a data line.
     lines.take(reader.header_line(), 1);
     log.found(&part, lines.count());
     log.skipped(&part, lines.take(0, reader.header_line()));
@@ -73,6 +75,7 @@ pub(super) fn objects<E: From<SourceError>>(
             Err(error) if error.is_fatal => return Err(SourceError::from_table(&file, error).into()),
             Err(error) => Err(RecordError::Row(error)),
             Ok(row) => {
+                // A line break in a value adds a line to a CSV file, but no row to a sheet.
                 if log.is_enabled() && table.sheet.is_none() {
                     let known = columns.iter().map(|column| row.exact(column));
                     span = count_lines_and_elements::line_span(

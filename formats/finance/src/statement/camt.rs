@@ -97,6 +97,8 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
 
     let parts: Vec<_> = children(entry, "NtryDtls").flat_map(|details| children(details, "TxDtls")).collect();
     let account = entry.parent().and_then(|statement| text(statement, &["Acct/Id/IBAN"])).unwrap_or_default();
+
+    // An IBAN has at most 34 characters.
     let account =
         account.chars().filter(char::is_ascii_alphanumeric).take(34).collect::<String>().to_ascii_uppercase();
 
@@ -127,12 +129,15 @@ fn entry_lines(entry: Node<'_, '_>) -> Result<Vec<StatementLine>, StatementError
     };
     let total = booked.units * direction;
     let reference = own(entry, "AcctSvcrRef");
+
+    // The sum is 128 bits wide so that a large batch can't overflow it.
     let adds_up =
         |shares: &Vec<i64>| shares.iter().map(|units| i128::from(*units)).sum::<i128>() == total.into();
 
     match parts.iter().map(share).collect::<Option<Vec<_>>>().filter(adds_up) {
         Some(shares) if parts.len() > 1 => {
             let one = |((n, part), units): ((usize, &Node<'_, '_>), i64)| {
+                // The transactions of a batch share the entry's reference, so their position tells them apart.
                 let named = reference.map(|entry| format!("{entry}/{}", n + 1));
                 let named = named.or_else(|| {
                     text(*part, &["Refs/AcctSvcrRef"]).filter(|it| is_reference(it)).map(Into::into)

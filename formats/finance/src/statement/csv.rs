@@ -110,6 +110,8 @@ fn parse_row(
     let units = match row.get("direction") {
         _ if !has_amount => {
             let side = |column| row.value(column).map_or(Ok(0), amount);
+
+            // A debit must reduce the amount whether or not the bank writes it with a minus sign.
             side("credit")? - side("debit")?.abs()
         }
         _ if !has_direction => amount(row.get("amount"))?,
@@ -119,6 +121,8 @@ fn parse_row(
     };
 
     let reference = row.value("transaction id").filter(|text| is_reference(text)).unwrap_or_default();
+
+    // Spreadsheets round long numbers to scientific notation, which no longer identifies a transaction.
     if reference.split_once("E+").is_some_and(|(_, exponent)| exponent.parse::<u8>().is_ok()) {
         return Err(RowError::LostDigits);
     }

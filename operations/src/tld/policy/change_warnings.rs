@@ -65,11 +65,14 @@ pub(crate) fn hidden_price_increases(
     }
 
     for running in old.promotion.iter().filter(|one| one.from <= now && now < one.until) {
+        // Extending a promotion takes nothing from registrars, so a later end counts as unchanged.
         let is_kept = |one: &Promotion| {
             Promotion { until: running.until, ..one.clone() } == *running && one.until >= running.until
         };
         if !new.promotion.iter().any(is_kept) {
             let name = &running.name;
+
+            // The end is exclusive, and the warning names the last day that is included.
             let last = running.until.plus_ms(-1).date();
             warnings
                 .push(format!("The promotion {name} is running, and registrars count on it until {last}."));

@@ -35,6 +35,8 @@ pub(super) fn find(
     for item in tld::domains(view, tld) {
         let (name, _) = item?;
         let label = unicode_label(&name);
+
+        // An IDN in a TLD without tables is checked against the first tables, although it broke the old rules too.
         let is_imported = !label.is_ascii() && old.idn.is_empty() && has_new_tables;
         if let Some(reason) = objection(new, tables, &label)
             && (is_imported || objection(old, &before, &label).is_none())
@@ -48,6 +50,7 @@ pub(super) fn find(
 
     let mut colliding = Rows::default();
     for (index, mut names) in by_index {
+        // ASCII names were left out of the map, but one can still be a variant of an IDN.
         if let Some(ascii) = tld.child(&index).filter(|name| !idn::is_a_label(name.label()))
             && domain::by_name(view, &ascii)?.is_some()
         {

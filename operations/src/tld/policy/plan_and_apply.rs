@@ -225,6 +225,8 @@ fn compare(
     let before = old.as_ref().map(|old| &old.policy);
     let at = Timestamp(view.header().state_time);
     diagnostics.extend(state_conflicts::find(view, by, &name, before, file)?);
+
+    // The checks above all run before this return, so that one attempt shows all their errors.
     if !diagnostics.is_empty() {
         return Ok(Err(diagnostics));
     }

@@ -258,6 +258,8 @@ impl GenerateServerConfig {
             // If several `--algorithm` options match the zone, the last one wins.
             let wanted =
                 requested.iter().rev().find(|(zone, _)| zone.as_ref().is_none_or(|zone| *zone == name));
+
+            // The present algorithm is the default, so that new files don't start an algorithm rollover.
             let algorithm =
                 wanted.map_or_else(|| present_algorithm(&name, status), |(_, algorithm)| Ok(*algorithm))?;
             let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();

@@ -84,6 +84,8 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
             Ok(accepted) => accepted,
             Err(cause) => {
                 warn!(service = "admin", %cause, "accept failed; trying again");
+
+                // An error such as running out of file descriptors would otherwise make this loop spin.
                 sleep(ACCEPT_BACKOFF).await;
                 continue;
             }
@@ -121,6 +123,9 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
                             "not served: the connection limit is reached"
                         );
                     };
+
+                    // The permits are held until here so that they also bound the connections that wait for a
+                    // slot.
                     drop(pending_permits);
                     return http::serve_connection(server, stream, caller, shutdown).await;
                 }
@@ -133,6 +138,7 @@ pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: 
         });
     }
 
+    // The listener closes first, so that new clients don't queue up during the drain.
     drop(socket);
     let drained = timeout(DRAIN_TIMEOUT, async {
         while let Some(ended) = sessions.join_next().await {

@@ -37,6 +37,8 @@ impl Client {
         let apex = self.apex(at, zone, true, true).await?;
         let mut check = ServerCheck { is_valid: true, expiration: None, apex };
         let keys = check.apex.dnskey.keys();
+
+        // Signatures of an unsupported algorithm can't be verified, which doesn't make them invalid.
         if !keys.iter().any(|key| is_supported(key.algorithm)) {
             return Ok(check);
         }

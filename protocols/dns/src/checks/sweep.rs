@@ -58,6 +58,7 @@ impl<B: Backend> Scanner<B> {
         let mut sweep = Sweep { progress, running, unfinished, changed, stored_at: Instant::now() };
 
         loop {
+            // Each page gets its own view, so that no snapshot stays open for the whole scan.
             let view = self.backend.view(Freshness::Local).await?;
             let after = sweep.progress.after.clone();
             let page = tokio::task::spawn_blocking(move || zone::scan_targets(&view, after, PAGE_ROWS));
@@ -68,9 +69,13 @@ impl<B: Backend> Scanner<B> {
                 }
 
                 sleep_until(next_at).await;
+
+                // The schedule lags by at most `BURST`, so that a stall isn't followed by a flood of queries.
                 next_at = (next_at + period).max(Instant::now().checked_sub(BURST).unwrap_or(next_at));
                 self.collect(&mut sweep, DOMAINS_MAX - 1).await?;
 
+                // Checks finish out of order, so each remembers the position from which a resumed scan would
+                // repeat it.
                 let before = sweep.progress.after.replace(target.name.clone());
                 sweep.unfinished.insert(target.name.clone(), before);
                 let scanner = Arc::clone(self);
@@ -81,6 +86,8 @@ impl<B: Backend> Scanner<B> {
             }
 
             sweep.progress.after = Some(last);
+
+            // A page without targets never reaches the check in the loop above.
             if !goes_on() {
                 return Ok(());
             }

@@ -183,6 +183,7 @@ impl SecondaryState {
                 self.notify_error = Some(format!("told of a new serial, it {reason}"));
             }
             (Request::Notify { .. }, _) => {
+                // A late response about an older serial must not count for the current one.
                 self.is_notified |= self.wanted == Some(serial);
                 if self.notify_error.take().is_some() {
                     (self.notifies_sent, self.queries_sent, self.next_query) = (0, 0, now + QUERY_DELAYS[0]);
@@ -192,6 +193,8 @@ impl SecondaryState {
             (_, Response::Error(reason)) => self.query_failed(&reason),
             (_, Response::Soa { serial, is_signed }) => {
                 (self.serial, self.is_signed) = (Some(serial), is_signed);
+
+                // The server may have missed notifications while it was failing.
                 if self.query_error.take().is_some() && self.behind_since.is_some() {
                     self.notify_again(now);
                 }

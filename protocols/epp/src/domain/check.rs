@@ -69,6 +69,7 @@ async fn execute(
         None => {}
     }
 
+    // The limit on names doesn't bound the work, because each name is priced for every command.
     let max = PRICES_PER_NAME * ctx.service.limits.checks_max;
     if names.len() * asks.len() > max {
         let reason = format!("at most {max} prices can be asked for in one command: names times commands");

@@ -52,6 +52,7 @@ impl ResponseContext<'_> {
         let preambles = self.service.preambles(false);
         let mut body = self.begin(if next.is_some() { &preambles.partial_search } else { &preambles.search });
         let paging_metadata = PagingMetadata {
+            // The total is known only if all results fit on the first page.
             total_count: (page_number == 1 && next.is_none()).then_some(results.len()),
             page_size: PAGE_SIZE,
             page_number,

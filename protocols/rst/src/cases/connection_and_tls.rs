@@ -93,6 +93,8 @@ pub fn connection(harness: &mut Harness<'_>) -> TestResult {
             };
 
         row(harness, "TLS 1.2", "EPP_TLS_REQUIRED_PROTOCOL_NOT_SUPPORTED", TLS_1_2, &STRONG_CIPHERS, true);
+
+        // All ciphers are offered, so that a refusal is due to the version.
         let both = [&STRONG_CIPHERS[..], &WEAK_CIPHERS].concat();
         row(harness, "TLS 1.1", "EPP_TLS_FORBIDDEN_PROTOCOL_SUPPORTED", TLS_1_1, &both, false);
         row(harness, "weak ciphers", "EPP_TLS_BAD_CIPHER", TLS_1_2, &WEAK_CIPHERS, false);

@@ -239,6 +239,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
         });
     } else {
         harness.row("a registrant", |harness| {
+            // A thin registry may refuse to create the contact, and the command still needs an ID.
             let registrant = harness.contact(client).unwrap_or_else(|_| "rst-unknown".to_owned());
             let error = "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_REGISTRANT_FOR_THIN_REGISTRY";
             let contacts = elements("registrant", [&*registrant]);

@@ -105,6 +105,7 @@ fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
         harness.refused(gaining, "EPP_TRANSFER_SERVER_ACCEPTS_INVALID_PERIOD", &request(10, &secret))
     });
 
+    // This follows the wrong requests, because a pending transfer would get them refused for another reason.
     harness.row("a correct request", |harness| {
         harness.accepted(gaining, "EPP_DOMAIN_TRANSFER_REQUEST_FAILED", &request(1, &secret))?;
         eventually(|| {
@@ -182,6 +183,8 @@ pub fn delete(harness: &mut Harness<'_>) -> TestResult {
             "EPP_UNEXPECTED_COMMAND_FAILURE",
             &object("create", "host", &create),
         )?;
+
+        // The host goes first, because a subordinate host blocks the delete (RFC 5731 section 3.2.2).
         let remove = object("delete", "host", &elements("name", [&*below]));
         harness.row("the host below it", |harness| {
             harness.accepted(TestRegistrar::One, "EPP_HOST_DELETE_RESPONSE_NOT_1000_OR_1001", &remove)?;
@@ -206,6 +209,8 @@ pub fn delete(harness: &mut Harness<'_>) -> TestResult {
         }
 
         let response = harness.send(TestRegistrar::One, &object("info", "domain", &name))?;
+
+        // The pending delete may have completed already.
         if response.code == 2303 {
             return Ok(());
         }

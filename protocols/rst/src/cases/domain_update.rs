@@ -51,6 +51,8 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
     };
 
     let test_table = TestDataTable::parse(include_str!("../../data/epp-16-ns-data.csv"));
+
+    // All rows change the same domain, so the expected set carries over from row to row.
     let mut set: Vec<String> = NAME_SERVERS.map(str::to_owned).into();
     harness.rows(&test_table, &[("$DOMAIN", domain)], skip, |harness, cells| {
         let action = cells.get("action");

@@ -36,6 +36,7 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
                 harness.parent(TestRegistrar::One, new)?;
             }
             if harness.run_row_command(TestRegistrar::One, cells, &to_name(&host, new))?.is_some() {
+                // The next row must address the host by its new name.
                 new.clone_into(&mut host);
                 let info = object("info", "host", &elements("name", [new]));
                 harness.accepted(TestRegistrar::One, "EPP_HOST_RENAME_OBJECT_NOT_RENAMED", &info)?;
@@ -54,6 +55,8 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
     harness.row("a host that another registrar's domain uses", |harness| {
         let new = format!("ns2.epp-23.rst.{}.icann", harness.rng.letters(18));
         let error = "EPP_HOST_RENAME_SERVER_INCORRECTLY_ACCEPTS_RENAME";
+
+        // RFC 5732 section 3.2.5 prescribes this code for an external host that another client uses.
         harness.expect(TestRegistrar::One, Expected::Codes(&[2305]), error, &to_name(&used, &new)).map(drop)
     });
     Ok(())

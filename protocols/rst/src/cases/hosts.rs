@@ -95,6 +95,8 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
             )?;
             let sent: Vec<&str> =
                 Some(cells.get("addr")).filter(|text| !text.is_empty()).into_iter().collect();
+
+            // Parsed addresses are compared, because an IPv6 address has several spellings.
             if parsed(&info.texts("addr")) != parsed(&sent) {
                 expect_values(PROPERTIES, "addresses", &info.texts("addr"), &sent)?;
             }

@@ -25,6 +25,8 @@ pub fn login(harness: &mut Harness<'_>) -> TestResult {
         harness.row(what, |_| match try_login(&server, tls, login) {
             // A server may also refuse the certificate during the handshake.
             Err(_) => Ok(()),
+
+            // 2400 is a server failure, which doesn't show that the credentials were checked.
             Ok((code, _)) if code >= 2000 && code != 2400 => Ok(()),
             Ok((code, message)) => {
                 let received = format!("{code} {message}");

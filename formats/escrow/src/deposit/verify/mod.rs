@@ -207,6 +207,8 @@ impl Verifier<'_> {
                 "watermark" | "rdeMenu" => self.object(&xml.read_subtree(start)?, &location, &file),
                 _ => xml.skip(&start, &Diagnostics::default())?,
             }
+
+            // A valid deposit has at most four children, so five are enough to reject it.
             order.extend((order.len() < 5).then_some(name));
         }
 
@@ -291,6 +293,8 @@ impl Verifier<'_> {
                     self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
                 }
                 Err(error) if is_valid => self.findings.invalid(location, error),
+
+                // Schema validation has already reported this object.
                 Err(_) => {}
             }
             return;

@@ -239,6 +239,8 @@ impl ObjectChecks {
         for (_, id) in &domain.contacts {
             self.refer(Space::Contact, id, 7, "RDE_DOMAIN_HAS_MISSING_CONTACT", name);
         }
+
+        // A thin deposit has no host objects to refer to.
         for host in domain.hosts.iter().filter(|_| !expected.is_thin) {
             let host = host.trim_end_matches('.').to_ascii_lowercase();
             self.refer(Space::Host, &host, 7, "RDE_DOMAIN_HAS_MISSING_NAMESERVER", name);

@@ -182,6 +182,8 @@ fn validate_as(element: &Element, kind: &str) -> Result<(), SchemaError> {
             let fits =
                 |child: &Element, it: &Particle| child.name == it.name && child.namespace == *namespace;
             let chosen = alternatives.iter().find(|it| children.peek().is_some_and(|child| fits(child, it)));
+
+            // If no alternative fits, the first stands in, so that a missing required child is still reported.
             let particle = chosen.unwrap_or(&alternatives[0]);
             let mut count = 0;
             while count < particle.max
@@ -228,6 +230,8 @@ fn is_valid(raw: &str, kind: &str) -> bool {
         "address" => (3..=45).contains(&length()),
         "pc" => length() <= 16,
         "cc" => length() == 2,
+
+        // Postal lines are a `normalizedString`, whose spaces count towards the length.
         "line" => (1..=255).contains(&raw.chars().count()),
         "optionalLine" => raw.chars().count() <= 255,
         "u8" => text.parse::<u8>().is_ok(),
@@ -242,6 +246,8 @@ fn is_valid(raw: &str, kind: &str) -> bool {
             has(part, 8, |c| c.is_ascii_alphanumeric())
                 && (place > 0 || !part.contains(|c: char| c.is_ascii_digit()))
         }),
+
+        // The ROID pattern of RFC 5730 allows underscores only before the hyphen.
         "roid" => text
             .rsplit_once('-')
             .is_some_and(|(own, suffix)| has(&own.replace('_', "0"), 80, is_word) && has(suffix, 8, is_word)),

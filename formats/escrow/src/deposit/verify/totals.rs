@@ -105,6 +105,8 @@ impl Verifier<'_> {
             ("IDN", has_idn),
         ];
         let required = || kinds.iter().filter(|(_, is_required)| *is_required).map(|(kind, _)| *kind);
+
+        // RFC 9022 has two namespaces for a kind of object, one for XML and one for CSV.
         let kind_of = |namespace: &String| {
             namespace.strip_prefix("rde").or(namespace.strip_prefix("csv")).map(str::to_owned)
         };

@@ -190,7 +190,10 @@ impl ZoneWatch {
         for (result, (at, role)) in join_all(checks).await.into_iter().zip(&unique) {
             let is_signed = result.as_ref().is_ok_and(|check| !check.apex.dnskey.is_empty());
             match (*role, result) {
+                // A missing route from this node says nothing about the server.
                 (_, Err(QueryError::NoRoute)) => {}
+
+                // A known signer stays one, so that it is still assessed when it stops signing or answering.
                 (Role::Secondary, result) if is_signed || zone.memory.signers.contains(at) => {
                     observations.push((Role::Signer, *at, result.ok()));
                 }
