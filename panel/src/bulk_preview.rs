@@ -128,6 +128,8 @@ fn preview_page(
         match &effects.outcome {
             Outcome::Done(_) => {
                 needs_approval |= requires_approval;
+
+                // The svTRID is fixed now, so that a repeated confirmation can recognize a command that is done.
                 planned.push((ctx.panel.services.svtrids.next(), fingerprint(&effects)));
                 commands.push((name.clone(), command));
                 included.push(Included { name, effects });
@@ -139,6 +141,8 @@ fn preview_page(
 
     let by = ctx.current_user()?.user.actor("");
     let at = ctx.panel.services.backend.now();
+
+    // The batch as a whole can exceed the daily limit even if no single command does.
     needs_approval |= exceeds_daily_holds(view, &by, batch.commands.iter().map(|(_, command)| command), at)?;
 
     let mut page = Page::new("domains", batch.title.clone())
@@ -300,6 +304,8 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         run_blocking(move || Ok((settled_outcomes(&task, &view, &ticket, known)?, ticket))).await?;
 
     let by = ctx.current_user()?.user.actor(&ticket.batch.reason);
+
+    // The steps go first, because they create the contacts and hosts that the commands refer to.
     match execute_steps(&ctx, &by, &ticket.before).await {
         Ok(None) => {}
         Ok(Some(failed)) => return retry(preview::failure_message(&ctx, &failed)),

@@ -156,6 +156,8 @@ async fn handle(
     let answer = async {
         let answer = match route {
             _ if !is_trusted => Err(PageError::CrossSite),
+
+            // Anonymous visitors get the same response for an unknown path as for a protected one.
             None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
             None => Err(PageError::NotFound),
             Some(route) => match route.access.check(&ctx) {
@@ -209,6 +211,8 @@ async fn build_context(
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
 
     let now = panel.services.backend.now();
+
+    // A node that lags may not know that a session was ended, so it accepts none.
     let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
     let token = session_secret(&parts.headers)
         .filter(|_| !is_behind && !is_public)

@@ -55,6 +55,7 @@ impl PrivacyCommand {
 
         match self {
             PrivacyCommand::Request { subject, erase } => {
+                // The records are read first, because they can't be shown once they are erased.
                 let records = client.call(&subject).await?;
                 let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count();
                 let receipt = match erase && erasable > 0 {

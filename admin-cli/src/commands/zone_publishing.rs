@@ -309,6 +309,8 @@ impl ProviderCommand {
                 };
 
                 let added = client.call(&add).await?;
+
+                // An operator who supplied the secret doesn't need it printed.
                 if add.key.is_some() {
                     return CommandOutput::new(
                         &added,
@@ -319,6 +321,7 @@ impl ProviderCommand {
             }
             ProviderCommand::List => list(client).await,
             ProviderCommand::Update { provider, all_zones } => {
+                // An empty list means all zones, so it is sent only if that was asked for.
                 let zones = (all_zones || !provider.zone.is_empty()).then(|| provider.zone.clone());
                 let change = UpdateProvider { servers: provider.servers(), name: provider.name, zones };
                 let receipt = client.call(&change).await?;

@@ -107,6 +107,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         return again("log-in-late");
     };
 
+    // Two keys slow down both one source that tries many names and many sources that try one name.
     let throttle_keys =
         vec![format!("address {}", net::source_block(ctx.peer)), format!("name {}", first.name)];
     let with_proof =
@@ -232,6 +233,8 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         return again("code-wrong");
     };
+
+    // The permit is held until a failure is recorded, so that parallel guesses can't outrun the throttle.
     drop(permit);
 
     let cookie = match second_factor::open_session(&ctx, user, proof, Some(*token)).await? {

@@ -77,6 +77,8 @@ impl Chart {
             series.iter().filter(|s| s.below == below).map(|s| s.values.get(at).copied().unwrap_or(0)).sum()
         };
         let highest = |below| (0..categories.len()).map(|at| sum(below, at)).max().unwrap_or(0);
+
+        // The minimum of one keeps the scale finite when all values are zero.
         let up = highest(false).max(1);
         let down = highest(true);
         let scale = PLOT_HEIGHT / (up + down) as f64;

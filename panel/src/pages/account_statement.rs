@@ -281,6 +281,8 @@ fn daily_table(
             } else {
                 let tld = entry.tld;
                 let units = entry.money.units;
+
+                // Entries come newest first, so a group's first entry has its final balance.
                 let balance = entry.balance;
                 groups.push(DayGroup { name, tld, number: 1, units, balance });
             }
@@ -359,6 +361,8 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
     let from = start_cursor(ctx)?;
     let tlds = tld_names(ctx)?;
     let newest = billing::entries(&ctx.view, id, currency, from).next().transpose()?;
+
+    // The cursor comes from the request, so it could point at another registrar's entry.
     if newest.as_ref().is_some_and(|posted| posted.entry.registrar != id) {
         return Err(PageError::NotFound);
     }

@@ -60,6 +60,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let mut found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
     // The journal keeps the filter of an export, so it must not be a personal name.
     let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
+
+    // Matches by personal data don't follow the cursor, so they would repeat on later pages.
     if from.is_none() {
         let by_data = find_own(&ctx, &text, ROWS).await?.into_iter().map(|(contact, _)| contact);
         let more: Vec<Contact> = by_data.filter(|contact| !found.items.contains(contact)).collect();
@@ -267,6 +269,8 @@ async fn page(
     let filter =
         view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
     let used_by = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, 20)?;
+
+    // The list above can't tell this, because it leaves out other registrars' domains.
     let is_linked = view::domains_of_contact(&ctx.view, id).next().is_some();
 
     let mut properties = vec![

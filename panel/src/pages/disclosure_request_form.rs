@@ -122,6 +122,8 @@ fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Pa
     };
 
     let mut page = page;
+
+    // No single field is named `fields`, so the error for the checkboxes needs an alert.
     if name == "fields" {
         page = page.block(Alert::new(Severity::Error, error));
     }
@@ -212,6 +214,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         }
     }
 
+    // Only the code's hash is stored, so this is the one chance to show it.
     let code = Card::new("code", ctx.t("ask-code")).section(Section::Lead(Inline::Code(text).into()));
     let sent = ctx.t_args("ask-sent", &[("address", application.email.into())]);
     Ok(Page::new("", ctx.t("ask-sent-title"))

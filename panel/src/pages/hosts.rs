@@ -152,6 +152,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let mut page = Page::new("hosts", host.name.to_string()).breadcrumb("/hosts", ctx.t("menu-hosts"));
     let to = path(&host.name);
     let name = host.name.to_string();
+
+    // A trial update lets the registry's own rules decide whether the button is offered.
     let probe = UpdateHost {
         name: name.clone(),
         add: vec!["clientDeleteProhibited".into()],

@@ -74,6 +74,7 @@ fn unpaid_page(
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
+    // Only staff may choose the registrar, or one registrar could list another's invoices.
     let handle = ctx.query.non_empty("registrar").filter(|_| ctx.is_staff());
     let registrar = match &handle {
         Some(handle) => Some(registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?.0),

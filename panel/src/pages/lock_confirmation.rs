@@ -42,6 +42,8 @@ fn page(ctx: &RequestContext, name: &DomainName) -> Page {
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let services = &ctx.panel.services;
+
+    // The link may reach a node that hasn't yet applied the request or its withdrawal.
     let view = services.backend.view(Freshness::Linearizable).await?;
     let (name, request, _) = find(&ctx, &view)?;
 

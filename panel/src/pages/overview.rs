@@ -246,6 +246,8 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
         let text = ctx.t("task-messages-text");
         let item =
             TodoItem { severity: Severity::Neutral, shape: Shape::Ring, title, text, when: Line::default() };
+
+        // Messages have no deadline, so they go after the tasks that have one.
         tasks.push((Timestamp::LAST, item));
     }
     tasks.extend(super::billing::balances::tasks(ctx)?);

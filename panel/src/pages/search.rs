@@ -41,6 +41,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::Redirect(to));
     }
     let is_empty = links.is_empty() && people.is_none();
+
+    // This is tried last, because it has to search the command logs.
     if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
         return Ok(PageResponse::Redirect(to));
     }

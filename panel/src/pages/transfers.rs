@@ -75,6 +75,9 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
         let mut found: Vec<TransferInfo> = Vec::new();
         for _ in 0..SCANS_MAX {
             let is_wanted = |row: &JournalRow| ended_transfer(row, own.as_deref()).is_some();
+
+            // The scan isn't limited to this registrar's rows, because the other party or a deadline can end a
+            // transfer.
             let part = paged_lists::journal(&view, None, next, PAST_ROWS - found.len(), is_wanted)?;
             found.extend(
                 part.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref())).cloned(),

@@ -130,6 +130,8 @@ impl CompareArgs {
 
         let import = import.map(|import| import.import);
         comparison.resolve_undecided(client, import).await?;
+
+        // This comes last, because comparing takes each matched object out of the spool.
         comparison.find_only_in_registry(client, import).await?;
         comparison.finish()
     }
@@ -205,6 +207,9 @@ impl Comparison {
     fn compare(&mut self, expected: &ExpectedState<'_>, item: SourceItem) -> Result<(), CliError> {
         let SourceItem { location, name, mut object, mut notes } = item;
         let kind = object.kind();
+
+        // The import's own changes are applied first, because they can alter the name that an object is stored
+        // under.
         self.rewrite.apply(expected.index, &mut object, &mut notes);
 
         let Some(stored) = self.stored.take(kind, &object.name())? else {
@@ -365,6 +370,7 @@ impl Comparison {
         }
         text += &[self.notes.text(), reading.text(), self.mismatches.text("Mismatches")].concat();
 
+        // Data that wasn't read was never compared, so it must not pass as equal.
         let passes = self.mismatches.count == 0 && reading.unread.is_empty();
         text += match (passes, has_notes) {
             (false, _) if self.mismatches.count == 0 => {

@@ -36,6 +36,8 @@ struct DryRunReport<'r> {
 
 pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, CliError> {
     let (input, notes) = ImportSource::open(client, files).await?;
+
+    // The import's digest depends on `--add-registrars`, so both values are tried.
     let resumed = input.find_interrupted(client, &[false, true]).await?.map(|import| import.import);
     let mut plan = ImportPlan::build(client, input.clone(), notes, resumed).await?;
     plan.refused.finish()?;

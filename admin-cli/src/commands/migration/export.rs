@@ -118,6 +118,8 @@ pub async fn receive(
 
     let streamed = client.stream(request, |piece| {
         rest.extend_from_slice(piece);
+
+        // A chunk can end in the middle of a line, whose start must wait for the next chunk.
         let Some(end) = rest.iter().rposition(|byte| *byte == b'\n') else { return Ok(()) };
         let whole: Vec<u8> = rest.drain(..=end).collect();
         for text in whole.split(|byte| *byte == b'\n').filter(|text| !text.is_empty()) {

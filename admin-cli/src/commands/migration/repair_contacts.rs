@@ -22,6 +22,8 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
             postal.name = org;
             changed.push(note(Changed, "has no name: it gets that of its organisation"));
         }
+
+        // The ISO 3166 code of the United Kingdom is GB.
         if postal.address.country.eq_ignore_ascii_case("UK") {
             postal.address.country = "GB".into();
             changed.push(note(Changed, "has the country UK: it becomes GB"));
@@ -45,6 +47,8 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
                 "has non-ASCII characters in its international address: it becomes the local one",
             ),
         });
+
+        // A contact can have only one local address, so an existing one wins.
         contact.postal.retain(|postal| !has_local || !is_foreign(postal));
         contact
             .postal

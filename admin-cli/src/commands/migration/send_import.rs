@@ -69,6 +69,8 @@ impl ImportArgs {
         let resumed = input.find_interrupted(client, &[self.add_registrars]).await?;
         let mut plan =
             ImportPlan::build(client, input.clone(), notes, resumed.as_ref().map(|it| it.import)).await?;
+
+        // This precedes `BeginImport`, so that a rejected plan leaves no import open.
         self.ensure_allowed(&plan)?;
 
         let (import, next) = match resumed {
@@ -170,6 +172,8 @@ impl ImportArgs {
                 }
 
                 part += 1;
+
+                // The name server phase revisits domains that were counted already.
                 position += if phase == ImportPhase::NameServers { 0 } else { items.len() };
                 if part <= next {
                     continue;

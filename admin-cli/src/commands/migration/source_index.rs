@@ -117,6 +117,8 @@ impl SourceIndex {
 
         *self.counts.entry(kind).or_default() += 1;
         let json = serde_json::to_vec(&object).map_err(|cause| CliError::Failed(cause.to_string()))?;
+
+        // A hash tells a harmless repeat from a conflict without keeping every object in memory.
         let mut hasher = DefaultHasher::new();
         json.hash(&mut hasher);
         let error = match self.objects.entry(kind).or_default().insert(name.clone(), hasher.finish()) {

@@ -166,6 +166,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let title = ctx.t("billing-drafts");
     let form = Form {
         action: "/close-month".into(),
+
+        // The fingerprint ties the confirmation to the drafts that the user has seen.
         fields: vec![hidden, Field::hidden("rates", rates), Field::hidden("reviewed", fingerprint(&draft))],
         button: ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]),
         hint: ctx.t("billing-issue-hint"),

@@ -133,6 +133,8 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     // The form holds one VAT rate and one currency's account, so the others are kept from the stored seller.
     let SetSeller { mut rates, mut alone, mut bank_accounts, .. } = old;
     let same_day = rates.iter().position(|(known, _)| known.0.date() == from.date());
+
+    // The form has only a date, so a rate of the same day keeps its exact start time.
     let from = same_day.map_or(DateTime(from), |at| rates.remove(at).0);
     rates.extend(
         form.non_empty("rate")

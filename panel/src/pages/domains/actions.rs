@@ -157,6 +157,7 @@ pub(super) async fn prepare(
             return Ok(Ok(RenewDomain { name: text, years, free: false, reason }.prepare_from(from)));
         }
         DomainAction::Restore => {
+            // A character takes up to four bytes in UTF-8.
             let report: String = form.get("report").chars().take(REPORT_MAX / 4).collect();
             return Ok(
                 RestoreDomain { name: text, free: false, reason }.prepare_with_report(&context, &report)
@@ -312,6 +313,8 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
                 Field::new("years", ctx.t("renew-for"), input("years", "1".into()))
                     .kind(FieldKind::Select(years))
                     .hint(until),
+
+                // The form carries the expiry that the user saw, so that sending it twice can't renew twice.
                 Field::hidden("from", input("from", domain.expiry.date())),
             ]
         }

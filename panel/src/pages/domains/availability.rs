@@ -113,6 +113,8 @@ fn availability_table(
 
         for (name, stored, offer) in all {
             let was_chosen = ctx.form.all("pick").any(|pick| pick == *stored);
+
+            // A premium name starts unchecked, so that buying it takes a deliberate choice.
             let is_chosen = if keeps_picks { was_chosen } else { offer.is_standard };
             let pick = Inline::Checkbox {
                 form: FORM,

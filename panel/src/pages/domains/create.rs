@@ -308,6 +308,8 @@ async fn review(
 
     if let [(name, stored)] = names {
         let mut after = new_hosts::create_commands(ctx, details.later.clone(), sponsor(ctx)).await?;
+
+        // The subordinate hosts don't exist when the domain is created, so an update attaches them afterwards.
         if !after.is_empty() {
             let add_name_servers = details.later.iter().map(|server| server.name.clone()).collect();
             let update = UpdateDomain { name: stored.clone(), add_name_servers, ..UpdateDomain::default() };

@@ -132,6 +132,8 @@ impl Subject {
         });
 
         let cells = report.rows.first().into_iter().flatten().zip(report.rows.last().into_iter().flatten());
+
+        // The first two columns of the transactions report identify the registrar and hold no figures.
         let rows = cells
             .skip(if kind == "transactions" { 2 } else { 0 })
             .filter(|(_, value)| !matches!(value.as_str(), "" | "0"));

@@ -116,6 +116,7 @@ impl DraftEditor {
         let command = save.prepare(&ctx.operation_context()?).await?.command;
         match services.backend.submit(command, by, services.svtrids.next()).await? {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {
+                // This node must catch up before the redirect, or the next page might not find the draft.
                 ctx.latest_view().await;
                 Ok(PageResponse::Redirect(path(number)))
             }
