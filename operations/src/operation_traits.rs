@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 
 /// A request that staff can send. The struct is the request's body. Only the catalog implements this trait.
 pub trait Operation: Serialize + DeserializeOwned + JsonSchema + Send + 'static {
-    /// The route below [`ROUTE_PREFIX`], such as `tld/create`.
+    /// The route below [`crate::ROUTE_PREFIX`], such as `tld/create`.
     const NAME: &'static str;
     const KIND: OperationKind;
     /// The caller needs one of these. If there are none, every user may send the request. The registry's rules check each

@@ -92,7 +92,7 @@ pub async fn preview(ctx: &RequestContext, batch: BulkProposal) -> PageResult {
     preview_with_steps(ctx, batch, Vec::new()).await
 }
 
-/// Like [`preview`], with commands that must run first, such as the creation of name servers that all domains get.
+/// Like [`preview()`], with commands that must run first, such as the creation of name servers that all domains get.
 pub async fn preview_with_steps(ctx: &RequestContext, batch: BulkProposal, before: Vec<Step>) -> PageResult {
     let ctx = ctx.clone();
     let view = ctx.latest_view().await;

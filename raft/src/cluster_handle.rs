@@ -220,7 +220,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.eligibility.status()
     }
 
-    /// Sets the addresses that this node's [`Status`] reports for its services. Only the first call counts.
+    /// Sets the addresses that this node's [`crate::RaftStatus`] reports for its services. Only the first call counts.
     pub fn set_service_addresses(&self, services: BTreeMap<String, String>) {
         self.inner.node.services.get_or_init(|| services);
     }

@@ -181,7 +181,7 @@ struct RegistryArgs {
     /// Which glue the zone holds
     #[arg(long, value_enum, default_value = "narrow")]
     glue_policy: GluePolicyArg,
-    /// A file with an <extension> that every login needs
+    /// A file with an `<extension>` that every login needs
     #[arg(long, value_name = "FILE")]
     login_extension: Option<PathBuf>,
     /// The registry only changes its provider, so it need not offer launch phases
@@ -207,7 +207,7 @@ struct IdnArgs {
     /// A TLD that takes no ASCII names; only the IDN cases run in it
     #[arg(long, value_name = "TLD", requires = "idn_labels")]
     idn_only: Vec<String>,
-    /// A file with the <extension> that names a table, with <!-- tag --> in it [default: idn-1.0]
+    /// A file with the `<extension>` that names a table, with <!-- tag --> in it [default: idn-1.0]
     #[arg(long, value_name = "FILE")]
     idn_extension: Option<PathBuf>,
 }

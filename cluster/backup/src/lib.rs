@@ -9,7 +9,7 @@
 //! archived log, any second can be restored. Contacts and passwords stay sealed in a backup, so a restore needs the
 //! exported keys.
 //!
-//! [`create`] and [`LogArchiver`] write backups, [`verify`] and [`prune`] maintain them. [`restore`] and [`recover`]
+//! [`create()`] and [`LogArchiver`] write backups, [`verify()`] and [`prune()`] maintain them. [`restore()`] and [`recover`]
 //! bootstrap a new cluster on a state. The node decides when to make backups.
 
 mod bootstrap_new_cluster;

@@ -1,7 +1,7 @@
 //! Reads `cluster.toml` and creates what `namingo-admin cluster init` needs: the certificate authority of a cluster,
 //! and a bundle for each node (certificate, key, sealing keys, bootstrap manifest) in its own directory.
 //!
-//! [`NodeBundle::load`] reads and checks a bundle. [`tls`] uses it for mutual TLS between nodes and with
+//! [`NodeBundle::load`] reads and checks a bundle. [`pki::tls`] uses it for mutual TLS between nodes and with
 //! administrators.
 //!
 //! Not here: sockets, consensus, storage. After the bootstrap, the replicated membership decides who belongs to the

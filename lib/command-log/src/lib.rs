@@ -2,7 +2,7 @@
 //! refused. They are stored in separate files for 90 days or up to 2 GiB. Nothing of this goes through the cluster's
 //! log. Refused logins have files and a size limit of their own, so that strangers can't push out registrars' commands.
 //!
-//! They contain no secrets and no personal data, since [`mask_personal_data`] removes both. Who may read them is decided elsewhere.
+//! They contain no secrets and no personal data, since `mask_personal_data` removes both. Who may read them is decided elsewhere.
 
 mod mask_personal_data;
 mod rotating_writer;

@@ -82,7 +82,7 @@ impl ServerIdentity {
     }
 
     /// Creates a server configuration that asks for a client certificate and accepts any or none. The login checks
-    /// later whose certificate it is, by its [`Fingerprint`](crate::Fingerprint).
+    /// later whose certificate it is, by its [`Fingerprint`].
     ///
     /// # Errors
     /// The certificate is malformed or does not match the key. The error names both files.

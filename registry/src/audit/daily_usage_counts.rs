@@ -50,7 +50,7 @@ impl Usage {
     }
 }
 
-/// Registrar and day since 1970. The registrar [`ALL`] stands for all together. The day [`EVER`] has the sums of all days;
+/// Registrar and day since 1970. The registrar `ALL` stands for all together. The day `EVER` has the sums of all days;
 /// there are also such rows for TLDs, by their number.
 pub type DayKey = (u64, i64);
 
@@ -123,7 +123,7 @@ impl Rule for UsageCount {
 }
 
 impl UsageCount {
-    /// Counts of registrars, together with their sums for [`ALL`].
+    /// Counts of registrars, together with their sums for `ALL`.
     pub fn of_days(
         cursors: Option<(UsageCursor, UsageCursor)>,
         mut days: BTreeMap<DayKey, Usage>,

@@ -86,7 +86,7 @@ pub(crate) fn seal(
     keys.seal(&contact_context(repository, &fold_handle(handle)), nonce, &codec::encode_record(data))
 }
 
-/// Decrypts what [`seal`] made.
+/// Decrypts what `seal` made.
 ///
 /// # Errors
 /// This node lacks the key, or the record can't be decrypted.

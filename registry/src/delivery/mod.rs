@@ -1,7 +1,7 @@
 //! What a TLD delivers to others: escrow deposits, thin deposits for ICANN (BRDA), and reports to ICANN.
 //!
 //! A [`Destination`] says where they go. A [`Delivery`] is the record of one of them: a command fixes its period and
-//! revision, the leader sends it, and a command records the receipt. [`duties`] compares the records with the calendar.
+//! revision, the leader sends it, and a command records the receipt. [`duties()`] compares the records with the calendar.
 
 mod destination;
 mod duties;

@@ -3,7 +3,7 @@
 //!
 //! A TLD's policy says who can get what on which legal basis, and how many users decide ([`crate::tld::LegalBasis`]).
 //! A missed deadline neither discloses nor refuses: staff must still decide. Everything that requesters, staff and
-//! registrants write is sealed ([`sealed_documents`]). Rules see only fields, dates and the legal basis.
+//! registrants write is sealed (`sealed_documents`). Rules see only fields, dates and the legal basis.
 
 mod account_request;
 mod automatic_decision;

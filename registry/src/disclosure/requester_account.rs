@@ -31,7 +31,7 @@ pub struct RequesterAccount {
     pub closed: Option<Timestamp>,
     /// The SHA-256 of its token.
     pub token: [u8; 32],
-    /// The name and address of its owner, as a [`super::Petition`].
+    /// The name and address of its owner, as a [`super::DisclosureApplication`].
     pub owner: Sealed,
 }
 

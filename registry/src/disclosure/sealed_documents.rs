@@ -58,7 +58,7 @@ impl DisclosureApplication {
 /// The sealed documents of a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureDocuments {
-    /// A [`Petition`].
+    /// A [`DisclosureApplication`].
     pub application: Option<Sealed>,
     /// What the registrant answered.
     pub objection: Option<Sealed>,

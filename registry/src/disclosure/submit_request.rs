@@ -33,7 +33,7 @@ pub struct DisclosureSubmit {
     pub is_urgent: bool,
     pub wants_secrecy: bool,
     pub code: CollectionCode,
-    /// A [`super::Petition`].
+    /// A [`super::DisclosureApplication`].
     pub application: Sealed,
     /// Needed if the policy discloses the data at once.
     pub copy: Option<DisclosedData>,

@@ -1,7 +1,7 @@
 //! Records with a history: domains, hosts, contacts, registrars, TLDs, users and roles.
 //!
-//! [`record!`] declares a record, together with a struct for the values that its fields had before a change.
-//! [`RuleContext::save`] writes a record and reports the change as an event. The record names the journal row of its last
+//! `record!` declares a record, together with a struct for the values that its fields had before a change.
+//! `RuleContext::save` writes a record and reports the change as an event. The record names the journal row of its last
 //! change, and each change names the row of the previous one. So a history needs no index. [`crate::audit::history`] reads it.
 
 use crate::{

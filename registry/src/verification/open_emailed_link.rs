@@ -148,7 +148,7 @@ impl JoinedLink {
 /// Checks a link that was made by [`joined_link`] or for a single contact. Contacts whose address has changed are left out.
 ///
 /// # Errors
-/// As [`open`].
+/// As [`open_link`].
 pub fn open_joined_link(db: &View, keys: &Keys, text: &str) -> Result<Vec<OpenedLink>, RuleError> {
     let dead = || RuleError::from(Refusal::LinkInvalid);
     let joined = JoinedLink::parse(text).filter(is_registrants).ok_or_else(dead)?;

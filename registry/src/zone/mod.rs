@@ -1,10 +1,10 @@
 //! The zones that name servers receive: which names are delegated, with which glue, under which serial.
 //!
-//! Only [`records_of_name`] decides which records a name has in a zone, based on the registry's tables. The published version
+//! Only `records_of_name` decides which records a name has in a zone, based on the registry's tables. The published version
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
-//! the journal, and [`ZonePublish`] updates the published version in batches. [`publication_checks`] checks each batch first.
+//! the journal, and [`ZonePublish`] updates the published version in batches. `publication_checks` checks each batch first.
 //!
-//! [`cds`] and [`mod@findings`] take in what the scanner sees at the name servers of domains.
+//! `cds` and `findings` take in what the scanner sees at the name servers of domains.
 //!
 //! [`DnsProvider`]s receive the zones. The DNS protocol itself is not here.
 

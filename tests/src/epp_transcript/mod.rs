@@ -1,6 +1,6 @@
 //! Scenarios: readable EPP sessions that are played against the real server.
 //!
-//! A file in `tests/epp` says who acts, at what time, and what is sent. Below that is the recorded response. [`play()`]
+//! A file in `tests/epp` says who acts, at what time, and what is sent. Below that is the recorded response. [`run_scenario`]
 //! runs a file with `epp::session::serve` over a pipe and `registry` without consensus. The text sets the clock, and
 //! identifiers are the same in every run. `tests/epp/README.md` explains the format.
 //!

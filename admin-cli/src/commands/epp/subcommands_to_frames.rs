@@ -99,7 +99,7 @@ pub enum EppSubcommand {
     /// Ask for the greeting.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha --xml hello")]
     Hello,
-    /// Send frames as they are: a file with one or more <epp> documents, or - for standard input. At most 64 MiB.
+    /// Send frames as they are: a file with one or more `<epp>` documents, or - for standard input. At most 64 MiB.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha send update.xml")]
     Send {
         /// The file with the frames

@@ -162,7 +162,7 @@ impl Jobs {
     }
 }
 
-/// Runs [`scan`] on another thread, so that it does not delay the servers.
+/// Runs [`scan()`] on another thread, so that it does not delay the servers.
 async fn scan_blocking(
     cluster: &RaftNode,
     keys: Arc<Keys>,

@@ -1,5 +1,5 @@
-//! Serves the admin API. [`unix_and_tls_listeners`] accepts connections, [`authenticate_caller`] identifies the
-//! caller, and [`http`] passes requests to [`operations::dispatch`].
+//! Serves the admin API. `unix_and_tls_listeners` accepts connections, `authenticate_caller` identifies the
+//! caller, and `http` passes requests to [`operations::dispatch`].
 
 mod authenticate_caller;
 mod http;

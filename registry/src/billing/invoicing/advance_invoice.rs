@@ -1,4 +1,4 @@
-//! Tax that is due when money comes in ([`super::VatAt::Payment`]). Each payment gets an advance invoice at once, and the
+//! Tax that is due when money comes in ([`crate::billing::VatAt::Payment`]). Each payment gets an advance invoice at once, and the
 //! monthly invoice deducts what was taxed already. A payment that the bank reverses gets a credit note.
 
 use super::{

@@ -63,7 +63,7 @@ pub struct ResealedValue {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResealedContact {
     pub id: ContactId,
-    /// [`Contact::row`] of the contact whose data this is.
+    /// [`crate::contact::Contact::row`] of the contact whose data this is.
     pub row: JournalKey,
     pub parts: ResealedParts,
 }

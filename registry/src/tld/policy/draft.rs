@@ -1,5 +1,5 @@
 //! Drafts: changes of a TLD's policy that users work on before they propose them. A draft changes nothing. When it is
-//! ready, its values become a [`super::PolicySet`], which a second user approves.
+//! ready, its values become a [`crate::tld::PolicySet`], which a second user approves.
 //!
 //! Values are text, as policy files write them, so that a half-finished draft can be kept.
 

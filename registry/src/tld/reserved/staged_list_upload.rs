@@ -1,7 +1,7 @@
 //! Changes to a TLD's lists that are too long for one command. They take three steps:
 //!
 //! 1. [`ListStage`] stores the new entries in parts. Nothing takes effect, and the same upload can be resumed.
-//! 2. [`super::PolicyApply`] commits them with the policy. From this command on, readers see all entries: they look
+//! 2. [`crate::tld::PolicyApply`] commits them with the policy. From this command on, readers see all entries: they look
 //!    into the parts first.
 //! 3. Scheduled tasks move one part at a time into the table of labels. Readers notice nothing, so any leader can finish
 //!    this at any pace.
