@@ -31,9 +31,7 @@ pub struct BeginImport {
 
 impl Mutation for BeginImport {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let byte =
-            |n: usize| self.source.get(2 * n..2 * n + 2).and_then(|hex| u8::from_str_radix(hex, 16).ok());
-        let bytes: Option<Vec<u8>> = (0..32).map(byte).collect();
+        let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(self.source.as_bytes()).ok();
         let source = bytes.and_then(|bytes| bytes.try_into().ok());
         let bad = || ApiError::bad_request("source", "a SHA-256 has 64 hexadecimal digits");
         let begin = import::ImportBegin { tlds: self.zones, source: source.ok_or_else(bad)?, new_tld: None };

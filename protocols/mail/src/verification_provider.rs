@@ -234,8 +234,7 @@ impl VerificationProvider {
     ) -> Result<(), SignatureError> {
         let secret = read_password(&self.secret)?;
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
-        let pair = |at: usize| signature.get(at..at + 2).and_then(|pair| u8::from_str_radix(pair, 16).ok());
-        let bytes: Option<Vec<u8>> = (0..signature.len()).step_by(2).map(pair).collect();
+        let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(signature.as_bytes()).ok();
         let signed = [time.as_bytes(), b".", body].concat();
         if bytes.is_none_or(|bytes| hmac::verify(&key, &signed, &bytes).is_err()) {
             return Err(SignatureError::Mismatch);
