@@ -152,6 +152,14 @@ pub async fn submit(world: &World, mut node: u64, by: Actor, command: Command) -
     None
 }
 
+/// Fails unless a command is known to have succeeded. An answer alone may also be a refusal or an expiry.
+pub fn ensure_done(outcome: Option<Outcome>, what: &str) -> Result<(), String> {
+    match outcome {
+        Some(Outcome::Done(_)) => Ok(()),
+        other => Err(format!("{what} came to {other:?}")),
+    }
+}
+
 async fn read(world: &World, node: u64, object: Object, linearizable: bool) {
     let Some((backend, group)) = world.node(node) else { return };
     let (begun, tld) = {

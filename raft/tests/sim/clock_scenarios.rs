@@ -183,7 +183,7 @@ fn a_node_a_year_ahead_neither_leads_nor_moves_state_time() {
             let led = world.leader().map(|node| node.id());
             world.lock().note(format_args!("name{n} {response:?}, led by {led:?}"));
         }
-        submit_checkpoint(world).await.ok_or("a node with a wrong clock stops the cluster")?;
+        client_workload::ensure_done(submit_checkpoint(world).await, "a command beside a wrong clock")?;
         let state_time = successor.store().view().header().state_time;
         assert!((state_time - world.true_ms()).abs() < 2_000, "{}", state_time - world.true_ms());
         // with a right clock it may lead again
@@ -212,7 +212,7 @@ fn a_leader_whose_clock_jumps_hands_over_before_it_stamps_anything() {
                 client_workload::create(&format!("name{n}.example")),
             )
             .await;
-            assert!(response.is_some(), "another leader takes it");
+            client_workload::ensure_done(response, "a command for the next leader")?;
         }
         assert_ne!(world.leader().ok_or("no leader")?.id(), leader);
         Ok(())
@@ -341,8 +341,8 @@ fn two_clocks_that_are_wrong_by_the_same_are_no_majority() {
             let moved = |node: &Node| matches!(node.clock_state(), ClockState::Jumped { .. });
             wait_until(world, id, moved).await?;
         }
-        accepted(world, submit_checkpoint(world)).await.ok_or("right clocks, and no command is taken")?;
-        Ok(())
+        let outcome = accepted(world, submit_checkpoint(world)).await;
+        client_workload::ensure_done(outcome, "a command after the clocks were corrected")
     });
 }
 

@@ -70,9 +70,8 @@ impl World {
             documentation_addresses: true,
             still_clock: false,
         };
-        client_workload::submit(self, 1, operator(), Command::RepositoryCreate(found))
-            .await
-            .ok_or("not founded")?;
+        let created = client_workload::submit(self, 1, operator(), Command::RepositoryCreate(found)).await;
+        client_workload::ensure_done(created, "the creation of the repository")?;
         let tld =
             TldCreate { name: "example".into(), roid_suffix: "EXAMPLE".into(), policy: Policy::default() };
         match client_workload::submit(self, 2, operator(), Command::TldCreate(Box::new(tld))).await {

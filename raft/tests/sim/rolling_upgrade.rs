@@ -21,6 +21,17 @@ use registry::{
 use std::{sync::Arc, time::Duration};
 
 const NEXT: u8 = feature_level::NEWEST + 1;
+/// An upgrade takes about ten rounds of faults. One that takes this many is stuck.
+const ROUNDS_MAX: u64 = 100;
+
+/// What the operator knows about the raise of the level.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Raise {
+    NotSent,
+    /// It may have taken effect, or still may.
+    Unknown,
+    Confirmed,
+}
 
 /// A command of the next release. Other tests of this program don't use it.
 fn next_level_command(label: &str) -> Command {
@@ -51,10 +62,26 @@ impl World {
     }
 }
 
+async fn raise_level(world: &World, node: u64, before: Raise) -> Result<Raise, String> {
+    let command = Command::LevelRaise(LevelRaise { to: NEXT });
+    let outcome = client_workload::submit(world, node, Actor::operator("simulation"), command).await;
+    world.lock().note(format_args!("the level rises: {outcome:?}"));
+
+    match outcome {
+        Some(Outcome::Done(_)) => Ok(Raise::Confirmed),
+        Some(Outcome::Refused(Refusal::LevelNotHigher { level: NEXT, .. })) if before == Raise::Unknown => {
+            Ok(Raise::Confirmed)
+        }
+        Some(Outcome::Expired) => Ok(before),
+        None => Ok(Raise::Unknown),
+        Some(other) => Err(format!("the raise of the level came to {other:?}")),
+    }
+}
+
 async fn upgrade(world: &Arc<World>) -> Result<(), String> {
     let begun = world.elapsed();
-    let mut raised = false;
-    for round in 0_u64.. {
+    let mut raise = Raise::NotSent;
+    for round in 0..ROUNDS_MAX {
         let until = world.elapsed() + Duration::from_millis(900);
         world.inject_faults(until).await?;
         // the fault phase ends with machines that are off
@@ -65,14 +92,14 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
         };
         match client_workload::submit_once(world, other, next_level_command(&format!("news{round}"))).await {
             Some(Outcome::Refused(Refusal::LevelNeeded { .. })) | None => {}
-            Some(Outcome::Done(_)) if raised => {}
+            Some(Outcome::Done(_)) if raise != Raise::NotSent => {}
             other => return Err(format!("news before the level was raised came to {other:?}")),
         }
         if world.elapsed() < begun + Duration::from_secs(6) {
             let reads = if world.lock().rng.permille(600) { NEXT } else { FIRST };
             world.install(node, reads);
             world.restart(node);
-        } else if !raised {
+        } else if raise != Raise::Confirmed {
             for id in NODES {
                 world.install(id, NEXT);
                 if world.node(id).is_none_or(|(node, _)| node.status().release.reads < NEXT) {
@@ -80,40 +107,39 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
                 }
             }
             if world.all_read_it() {
-                raised = true;
-                let operator = Actor::operator("simulation");
-                let outcome = client_workload::submit(
-                    world,
-                    node,
-                    operator,
-                    Command::LevelRaise(LevelRaise { to: NEXT }),
-                )
-                .await;
-                world.lock().note(format_args!("the level rises: {outcome:?}"));
+                raise = raise_level(world, node, raise).await?;
             }
         } else if world.elapsed() > begun + Duration::from_secs(12) {
             return Ok(());
         }
     }
-    Ok(())
+    Err(format!("the upgrade is not over after {ROUNDS_MAX} rounds"))
 }
 
-#[test]
-fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
+fn assert_upgrades(seed: u64) {
     feature_level::simulate_next_level(|command| match command {
         Command::ReserveLabel(mark) if mark.kind == ReservationType::Blocked => NEXT,
         _ => FIRST,
     });
+
+    let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
+        NODES.iter().for_each(|id| world.install(*id, FIRST));
+        under_load(world, upgrade).await?;
+        let operator = Actor::operator("simulation");
+        let used = client_workload::submit(world, 1, operator, next_level_command("at-last")).await;
+        client_workload::ensure_done(used, "news after the upgrade")
+    });
+    println!("seed {seed}: {}", report.unwrap_or_else(|failure| panic!("{failure}")));
+}
+
+#[test]
+fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
     for seed in super::seeds(3) {
-        let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
-            NODES.iter().for_each(|id| world.install(*id, FIRST));
-            under_load(world, upgrade).await?;
-            let used = client_workload::submit_once(world, 1, next_level_command("at-last")).await;
-            match used {
-                Some(Outcome::Done(_)) => Ok(()),
-                other => Err(format!("after the upgrade, news came to {other:?}")),
-            }
-        });
-        println!("seed {seed}: {}", report.unwrap_or_else(|failure| panic!("{failure}")));
+        assert_upgrades(seed);
     }
+}
+
+#[test]
+fn a_raise_of_the_level_that_gets_no_answer_is_repeated() {
+    assert_upgrades(70_003);
 }
