@@ -1,15 +1,16 @@
 //! Finds the names whose records in some zone may change because of a journal event.
 
 use crate::{
-    ObjectId,
+    ContactId, ObjectId,
     domain::HostAttribute,
     engine::{
         event::Event,
         record_with_history::RecordChange,
-        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST},
+        tables::{CASE, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST},
     },
     host, tld,
     types::domain_name::DomainName,
+    verification::CaseTransition,
 };
 use storage::{Read, StorageError};
 
@@ -52,17 +53,24 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
                 }
             }
         }
-        Event::Case(step) if step.changes_zone => {
-            let of = step.contact;
-            let links = db.keys(&DOMAIN_CONTACT, of.name_keys());
-            for link in links.take(AFFECTED_MAX + 1) {
-                names.push(link?.1);
-            }
+        // A case that lapses doesn't delete a domain that is pending restore, so that one returns to the zone.
+        Event::Case(step) if step.changes_zone || step.step == CaseTransition::Lapsed => {
+            add_domains_of(db, step.contact, &mut names)?;
         }
         // a zone is delegated from the zone above it
         Event::Tld { name, change } => {
             let was = if let RecordChange::Updated { was, .. } = change { was.policy.clone() } else { None };
             let is = tld::by_name(db, name)?.map(|tld| tld.policy);
+
+            // Suspensions end with the policy, while the cases are closed later by a scheduled task.
+            if was
+                .as_ref()
+                .zip(is.as_ref())
+                .is_some_and(|(was, is)| !was.verify.is_empty() && is.verify.is_empty())
+            {
+                add_domains_with_cases(db, name, &mut names)?;
+            }
+
             for dns in was.into_iter().chain(is).map(|policy| policy.dns) {
                 // own records can replace glue, or be the DS records of a zone inside this one
                 names.extend(
@@ -76,4 +84,32 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
     }
 
     Ok((names.len() <= AFFECTED_MAX).then_some(names))
+}
+
+/// Adds the domains of a contact, until there are too many names.
+fn add_domains_of(
+    db: &impl Read,
+    contact: ContactId,
+    names: &mut Vec<DomainName>,
+) -> Result<(), StorageError> {
+    let room = (AFFECTED_MAX + 1).saturating_sub(names.len());
+    for link in db.keys(&DOMAIN_CONTACT, contact.name_keys()).take(room) {
+        names.push(link?.1);
+    }
+    Ok(())
+}
+
+/// Adds the domains of every registrant with an open verification case in a TLD.
+fn add_domains_with_cases(
+    db: &impl Read,
+    tld: &DomainName,
+    names: &mut Vec<DomainName>,
+) -> Result<(), StorageError> {
+    for key in db.row_keys(&CASE, ..) {
+        let (contact, case_tld) = key?;
+        if case_tld == *tld {
+            add_domains_of(db, contact, names)?;
+        }
+    }
+    Ok(())
 }
