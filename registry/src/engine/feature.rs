@@ -118,6 +118,10 @@ features! {
          don't say when it ends.";
     StateFileBlocks = storage::codec::BLOCKS_SINCE,
         "Each node converts its state file to a smaller and faster format.";
+
+    SavedHostsPurgedInOrder = 4,
+        "After downtime, a redirected domain loses a purged name server that was saved for the rollback \
+         before any later change, so its registrar gets the same poll messages as without downtime.";
 }
 
 impl Feature {

@@ -118,10 +118,14 @@ impl Restrictions {
         self.all.iter().filter_map(|(_, restriction)| restriction.name_servers.as_ref())
     }
 
+    /// The hosts of the registrar's saved name servers and of every replacement.
+    pub(crate) fn hosts(&self) -> impl Iterator<Item = &HostId> {
+        self.saved.iter().chain(self.replacements()).flat_map(|set| &set.hosts)
+    }
+
     /// The hosts that the domain doesn't use now, but may get back. They stay linked, so that nobody deletes them.
     fn spare_links(&self, name: &DomainName, domain: &Domain) -> BTreeSet<(HostId, DomainName)> {
-        let hosts = self.saved.iter().chain(self.replacements()).flat_map(|set| &set.hosts);
-        hosts.filter(|id| !domain.hosts.contains(id)).map(|id| (*id, name.clone())).collect()
+        self.hosts().filter(|id| !domain.hosts.contains(id)).map(|id| (*id, name.clone())).collect()
     }
 
     fn put(&mut self, origin: Origin, new: Option<Restriction>) {

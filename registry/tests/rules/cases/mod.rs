@@ -1,5 +1,6 @@
 //! Tests cases, registry locks and the causes of server statuses.
 
+mod downtime;
 mod locks;
 mod measures;
 mod overlap;
