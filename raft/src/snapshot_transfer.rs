@@ -140,7 +140,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
             self.yield_to_voter()?;
 
-            // The transfer pauses while the log advances, to leave capacity for writes.
+            // The transfer slows down while the log advances, to leave capacity for writes.
             if self.leader_state.announced() != before {
                 C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
             }

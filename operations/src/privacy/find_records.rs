@@ -141,7 +141,6 @@ impl Subject {
     fn contacts(&self, view: &View, found: &mut Findings) -> Result<(), ApiError> {
         let RepositoryKeys { ring: keys, repository } = self.keys();
 
-        // Addresses are encrypted, so each contact must be opened to compare it.
         for row in view.range(&CONTACT, ..) {
             let (id, contact) = row?;
             let open = |sealed| contact::open(keys, repository, &contact.handle, sealed);

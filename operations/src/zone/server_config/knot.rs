@@ -62,7 +62,6 @@ impl fmt::Display for KnotConfig<'_> {
             writeln!(f, "  - id: \"transfer {0}\"\n    key: {0}\n    action: transfer", key.name)?;
         }
 
-        // Knot needs a policy to be defined before the zone that refers to it.
         if server.signs() {
             server.zones.iter().try_for_each(|zone| self.write_policy(f, zone))?;
         }
