@@ -35,8 +35,7 @@ fn registrar(
     data: Option<RstDataModel>,
 ) -> RstRegistrar {
     let own = CertificateDer::from_pem_file(certificate).unwrap();
-    let fingerprint: String =
-        digest(&SHA256, &own).as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    let fingerprint = data_encoding::HEXLOWER.encode(digest(&SHA256, &own).as_ref());
     let (done, output) = registry.admin(1, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
     assert!(done, "{output}");
     let identity = Identity { certificate: certificate.to_owned(), key: certificate.with_extension("key") };

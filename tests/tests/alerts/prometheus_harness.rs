@@ -1,5 +1,6 @@
 //! Debian's Prometheus, with the project's own rules, watching real nodes.
 
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::{
     collections::BTreeSet,
     fs,
@@ -138,7 +139,7 @@ impl Prometheus {
 
     /// The values of an expression with their labels. Empty while Prometheus does not answer.
     pub fn query(&self, expression: &str) -> Vec<serde_json::Value> {
-        let query: String = expression.bytes().map(|byte| format!("%{byte:02X}")).collect();
+        let query = utf8_percent_encode(expression, NON_ALPHANUMERIC);
         let found = self.get(&format!("/api/v1/query?query={query}")).unwrap_or_default();
         assert!(found["status"] != "error", "{expression}: {found}");
         found["data"]["result"].as_array().cloned().unwrap_or_default()
