@@ -238,7 +238,7 @@ impl Report {
         let mib = |bytes: u64| bytes >> 20;
         println!("A transfer of a zone with {} delegations (AXFR with TSIG)", grouped(self.delegations));
         println!("  time              {:.2} s", transfer.seconds);
-        println!("  octets            {}", grouped(transfer.octets));
+        println!("  bytes             {}", grouped(transfer.octets));
         println!("  records           {}", grouped(transfer.records));
         println!(
             "  node's memory     {} MiB before, {} MiB at most",

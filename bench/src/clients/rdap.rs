@@ -114,7 +114,7 @@ impl Head {
         let body = head.lines().find_map(length).ok_or_else(strange)?;
         if end + 4 + body > READ_BYTES {
             return Err(io::Error::other(format!(
-                "a body of {body} octets, expected are at most {READ_BYTES}"
+                "a body of {body} bytes exceeds the limit of {READ_BYTES}"
             )));
         }
         Ok(Some(Head { status, bytes: end + 4, body }))

@@ -187,7 +187,7 @@ fn print(rows: &[Row], json: bool) -> BenchResult {
         println!("{}", serde_json::to_string_pretty(rows)?);
         return Ok(());
     }
-    println!("{:<58} {:>6} {:>8} {:>8} {:>8} {:>8}", "", "status", "octets", "p50 ms", "p99", "worst");
+    println!("{:<58} {:>6} {:>8} {:>8} {:>8} {:>8}", "", "status", "bytes", "p50 ms", "p99", "worst");
     for Row { who, page, status, octets: bytes, times } in rows {
         println!(
             "{:<58} {status:>6} {bytes:>8} {:>8.2} {:>8.2} {:>8.2}",

@@ -106,7 +106,7 @@ impl Session {
             let Some(header) = self.buffer[..filled].first_chunk::<HEADER>() else { continue };
             let length = u32::from_be_bytes(*header) as usize;
             if length > RESPONSE_MAX {
-                return Err(io::Error::other(format!("a frame of {length} octets")));
+                return Err(io::Error::other(format!("a frame of {length} bytes")));
             }
             if filled >= length.max(HEADER) {
                 return Ok(&self.buffer[HEADER..length.max(HEADER)]);
