@@ -100,18 +100,30 @@ fn at(element: &'static str, text: impl fmt::Display) -> OffendingElement {
     Some((element, text.to_string()))
 }
 
+/// Phrases in stored reasons, each with the phrase to show instead.
+const REWORDED: &[(&str, &str)] = &[
+    ("is no proposal any more", "is no longer proposed"),
+    ("was proposed anew meanwhile", "was replaced by a newer proposal"),
+    ("the journal names people", "the journal refers to users by name"),
+    ("it is not the person's", "it does not belong to this user"),
+    ("it stands for a person already", "it already belongs to a user"),
+    ("people of registrars", "users of registrars"),
+    ("is for people of", "is for users of"),
+    ("people already;", "users already;"),
+    ("the registry's people", "the registry's staff"),
+    ("has no holder", "has no registrant"),
+    ("the zone has no prices", "the TLD has no prices"),
+    ("the zone has no level", "the TLD has no level"),
+    ("does not fill the zone", "does not include the TLD"),
+    ("the zone's policy", "the TLD's policy"),
+    ("a zone inside another one lies", "a TLD inside another one must be"),
+];
+
 /// The text to show for a stored reason. The stored text is part of the digest, so it can't be reworded itself.
-fn reworded(stored: &str) -> &str {
-    match stored {
-        "is no proposal any more" => "is no longer proposed",
-        "was proposed anew meanwhile; rotate again" => "was replaced by a newer proposal; rotate again",
-        "somebody has it, or had it; the journal names people, so names are never used again" => {
-            "somebody has it, or had it; the journal refers to users by name, so names are never used again"
-        }
-        "it is not the person's" => "it does not belong to this user",
-        "it stands for a person already" => "it already belongs to a user",
-        "people of registrars use the control panel" => "users of registrars use the control panel",
-        other => other,
+fn reworded(stored: &str) -> String {
+    match REWORDED.iter().find(|(old, _)| stored.contains(*old)) {
+        Some((old, new)) => stored.replacen(*old, new, 1),
+        None => stored.to_owned(),
     }
 }
 
@@ -249,7 +261,8 @@ refusals! {
     // policy
     RegistrarInvalid { field: String, reason: String } =>
         "registrar_invalid", 2005, None, "registrar {field}: {reason}";
-    TldInvalid { field: String, reason: String } => "tld_invalid", 2005, None, "TLD {field}: {reason}";
+    TldInvalid { field: String, reason: String } =>
+        "tld_invalid", 2005, None, "TLD {field}: {}", reworded(reason);
     TldOverlaps { tld: String } =>
         "names_below_tld", 2305, None,
         "{tld} can't become a TLD: it is registered as a domain, or has subordinate hosts";
@@ -382,7 +395,7 @@ refusals! {
     PhaseUnknown { phase: String } =>
         "phase_unknown", 2004, None, "the TLD has no launch phase {phase}, or it has ended";
     MoneyInvalid { field: String, reason: String } =>
-        "money_invalid", 2005, None, "the value for {field} is wrong: {reason}";
+        "money_invalid", 2005, None, "the value for {field} is wrong: {}", reworded(reason);
     ZoneState { zone: String, reason: String } => "zone_state", 2304, None, "the zone {zone}: {reason}";
     ProviderInvalid { provider: String, reason: String } =>
         "provider_invalid", 2005, None, "provider {provider}: {reason}";
@@ -416,12 +429,13 @@ refusals! {
     LinkInvalid => "link_dead", 2202, None, "this link is invalid or has expired";
     CaseMissing { registrant: String } =>
         "case_missing", 2303, None, "{registrant} has no open verification case that this applies to";
-    CaseInvalid { reason: String } => "case_invalid", 2005, None, "{reason}";
+    CaseInvalid { reason: String } => "case_invalid", 2005, None, "{}", reworded(reason);
     // imports
     ImportInProgress { name: String } =>
         "moving_in", 2306, None, "{name}: an import into this TLD is in progress; try again when it has finished";
-    ImportState { reason: String } => "import_state", 2304, None, "the import {reason}";
-    ImportInvalid { field: String, reason: String } => "import_invalid", 2005, None, "{field}: {reason}";
+    ImportState { reason: String } => "import_state", 2304, None, "the import {}", reworded(reason);
+    ImportInvalid { field: String, reason: String } =>
+        "import_invalid", 2005, None, "{field}: {}", reworded(reason);
     // disclosure requests
     TwoUsersRequired =>
         "second_person", 2201, None,
@@ -437,7 +451,8 @@ refusals! {
         "request_answered", 2304, None, "request {number} has already been decided";
     RequesterInvalid { field: String, reason: String } =>
         "requester_invalid", 2005, None, "{field} of the account: {reason}";
-    RoleInvalid { role: String, reason: String } => "role_invalid", 2005, None, "the role {role} {reason}";
+    RoleInvalid { role: String, reason: String } =>
+        "role_invalid", 2005, None, "the role {role} {}", reworded(reason);
     DraftInvalid { reason: String } => "draft_invalid", 2005, None, "the draft {reason}";
     DeliveryInvalid { reason: String } => "delivery_invalid", 2306, None, "{reason}";
     // delegations

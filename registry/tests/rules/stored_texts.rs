@@ -148,4 +148,7 @@ fn stored_reason_is_reworded_for_display() {
     let reason = "was proposed anew meanwhile; rotate again".into();
     let refusal = Refusal::KeyEpochInvalid { epoch: 2, reason };
     assert_eq!(refusal.to_string(), "key epoch 2 was replaced by a newer proposal; rotate again");
+
+    let refusal = Refusal::CaseInvalid { reason: "a.test has no holder".into() };
+    assert_eq!(refusal.to_string(), "a.test has no registrant");
 }

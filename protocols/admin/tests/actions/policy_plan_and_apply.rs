@@ -228,7 +228,7 @@ async fn reports_all_errors_with_their_lines() {
     let suffix = diagnostics_of(&node, "zone = \"swift\"\nroid_suffix = \"A-B\"").await;
     assert_eq!(suffix, ["2: roid_suffix = \"A-B\": must be 1 to 8 letters, digits and underscores"]);
     let nested = diagnostics_of(&node, "zone = \"a.b.example\"\nroid_suffix = \"A\"").await;
-    assert_eq!(nested, ["1: TLD name: a zone inside another one lies exactly one label below it"]);
+    assert_eq!(nested, ["1: TLD name: a TLD inside another one must be exactly one label below it"]);
 }
 
 #[tokio::test]
