@@ -111,6 +111,9 @@ const REWORDED: &[(&str, &str)] = &[
     ("is for people of", "is for users of"),
     ("people already;", "users already;"),
     ("the registry's people", "the registry's staff"),
+    ("people decide", "users decide"),
+    ("lies in the zone", "is in the TLD"),
+    ("fills 1 to 1000 zones", "must include 1 to 1000 TLDs"),
     ("has no holder", "has no registrant"),
     ("the zone has no prices", "the TLD has no prices"),
     ("the zone has no level", "the TLD has no level"),
@@ -120,7 +123,7 @@ const REWORDED: &[(&str, &str)] = &[
 ];
 
 /// The text to show for a stored reason. The stored text is part of the digest, so it can't be reworded itself.
-fn reworded(stored: &str) -> String {
+pub fn reworded(stored: &str) -> String {
     match REWORDED.iter().find(|(old, _)| stored.contains(*old)) {
         Some((old, new)) => stored.replacen(*old, new, 1),
         None => stored.to_owned(),

@@ -82,7 +82,9 @@ pub(crate) fn locate_refusal(file: &PolicyFile, refusal: &Refusal) -> FileDiagno
         Refusal::TldInvalid { field, reason } if field == "roid_suffix" && file.has(field) => {
             file.diagnostic(field, &format!("be {reason}"))
         }
-        Refusal::TldInvalid { field, reason } if file.has(field) => file.at_key(field, reason),
+        Refusal::TldInvalid { field, reason } if file.has(field) => {
+            file.at_key(field, &registry::engine::refusal::reworded(reason))
+        }
         Refusal::PriceNotice { .. } => FileDiagnostic::at(file.line("price"), refusal.to_string()),
         refusal => FileDiagnostic::at(file.line("zone"), refusal.to_string()),
     }
