@@ -55,7 +55,7 @@ fn reported_expiries(fixture: &Fixture) -> Vec<Timestamp> {
 }
 
 #[test]
-fn from_level_4_a_domain_that_is_purged_later_still_reports_the_loss() {
+fn a_domain_that_is_purged_later_still_reports_the_loss() {
     for (level, messages) in [(3, 0), (4, 1), (NEWEST, 1)] {
         let fixture = redirected(level, domain(PURGED), &[HOST], &[SINKHOLE]);
         return_from_downtime(&fixture, PURGED);
@@ -64,7 +64,7 @@ fn from_level_4_a_domain_that_is_purged_later_still_reports_the_loss() {
 }
 
 #[test]
-fn from_level_4_the_message_has_the_expiry_at_the_time_of_the_loss() {
+fn the_message_has_the_expiry_at_the_time_of_the_loss() {
     for (level, years) in [(3, 4), (4, 2), (NEWEST, 2)] {
         let fixture = redirected(level, thick(RENEWED), &[HOST], &[SINKHOLE]);
         return_from_downtime(&fixture, RENEWED);
@@ -73,7 +73,7 @@ fn from_level_4_the_message_has_the_expiry_at_the_time_of_the_loss() {
 }
 
 #[test]
-fn from_level_4_the_host_of_an_overridden_redirect_is_lost_in_order() {
+fn the_host_of_an_overridden_redirect_is_lost_in_order() {
     for (level, years) in [(3, 4), (4, 2), (NEWEST, 2)] {
         let fixture = redirected(level, thick(RENEWED), &[], &[HOST, SINKHOLE]);
         return_from_downtime(&fixture, RENEWED);
@@ -82,7 +82,7 @@ fn from_level_4_the_host_of_an_overridden_redirect_is_lost_in_order() {
 }
 
 #[test]
-fn from_level_4_a_rollback_restores_no_host_whose_purge_is_overdue() {
+fn a_rollback_restores_no_host_whose_purge_is_overdue() {
     for (level, hosts) in [(3, 1), (4, 0), (NEWEST, 0)] {
         let fixture = redirected(level, thick(RENEWED), &[HOST], &[SINKHOLE]);
         fixture.advance(600 * DAY);
