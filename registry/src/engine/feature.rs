@@ -122,6 +122,8 @@ features! {
     SavedHostsPurgedInOrder = 4,
         "After downtime, a redirected domain loses a purged name server that was saved for the rollback \
          before any later change, so its registrar gets the same poll messages as without downtime.";
+    CoverEndsWithOverduePurge = 4,
+        "After downtime, a domain whose purge is overdue no longer protects its hosts and registrant from changes.";
 }
 
 impl Feature {

@@ -6,7 +6,7 @@
 
 use super::{Origin, Restrictions, by_name};
 use crate::{
-    DomainName, RegistrarId, domain,
+    DomainName, Feature, RegistrarId, domain,
     domain::Domain,
     engine::{
         refusal::{Refusal, RuleError},
@@ -73,7 +73,7 @@ pub(crate) fn with_cover(
 /// Checks that a registrar may change a host or a contact.
 ///
 /// # Errors
-/// [`Refusal::StatusProhibits`] with `status`; [`RuleError::Overdue`] if a domain must lock again first.
+/// [`Refusal::StatusProhibits`] with `status`; [`RuleError::Overdue`] if a domain has an overdue task.
 pub(crate) fn ensure_not_covered(
     ctx: &RuleContext<'_>,
     id: u64,
@@ -84,7 +84,11 @@ pub(crate) fn ensure_not_covered(
     if ctx.by.registrar().is_none() {
         return Ok(());
     }
-    if covering(ctx, id, host_sponsor)?.is_some() {
+    if let Some(name) = covering(ctx, id, host_sponsor)? {
+        // The domain's overdue tasks run first, because its purge would end the cover.
+        if Feature::CoverEndsWithOverduePurge.is_on(ctx)? {
+            domain::find(ctx, &name)?;
+        }
         return Err(Refusal::StatusProhibits { name: object.into(), status: status.as_str().into() }.into());
     }
     candidates(ctx, id).try_for_each(|name| registry_lock::ensure_current(ctx, &name?))

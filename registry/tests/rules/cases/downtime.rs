@@ -90,3 +90,13 @@ fn a_rollback_restores_no_host_whose_purge_is_overdue() {
         assert_eq!(stored(&fixture, RENEWED).hosts.len(), hosts, "level {level}");
     }
 }
+
+#[test]
+fn a_domain_whose_purge_is_overdue_protects_no_host() {
+    for (level, is_renamed) in [(3, false), (4, true), (NEWEST, true)] {
+        let fixture = redirected(level, domain(PURGED), &[], &[SINKHOLE]);
+        fixture.set(START.plus_years(3));
+        let outcome = fixture.run(&ALPHA, rename_host(SINKHOLE, "other.invalid"));
+        assert_eq!(matches!(outcome, registry::Outcome::Done(_)), is_renamed, "level {level}: {outcome:?}");
+    }
+}
