@@ -313,7 +313,6 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
                 Field::new("years", ctx.t("renew-for"), input("years", "1".into()))
                     .kind(FieldKind::Select(years))
                     .hint(until),
-
                 // The form carries the expiry that the user saw, so that sending it twice can't renew twice.
                 Field::hidden("from", input("from", domain.expiry.date())),
             ]
