@@ -38,7 +38,7 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
     change(&server, "alpha", allow(&["192.0.2.0/24"]));
     for password in ["alpha-secret", "wrong-secret"] {
         let response = outside.expect(&login("alpha", password), 2200).await;
-        assert!(response.contains("may not come from 198.51.100.9"), "{response}");
+        assert!(response.contains("may not connect from 198.51.100.9"), "{response}");
     }
     outside.expect(&login("beta", "beta-secret"), 1000).await;
     server.connect_from("::ffff:192.0.2.8").await.expect(&login("alpha", "alpha-secret"), 1000).await;
@@ -47,7 +47,7 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
         AccessChange { disallow_from: allow(&["192.0.2.0/24"]).allow_from, ..allow(&["2001:db8::/48"]) };
     change(&server, "alpha", only);
     let response = inside.expect(&thin("b.example"), 2501).await;
-    assert!(response.contains("may not come from 192.0.2.7"), "{response}");
+    assert!(response.contains("may not connect from 192.0.2.7"), "{response}");
     inside.assert_closed().await;
     inside.assert_schema_valid();
     outside.assert_schema_valid();
