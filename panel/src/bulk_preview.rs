@@ -120,12 +120,27 @@ fn preview_page(
         batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
     );
 
+    let has_same_price_alone = |command: &Command, in_batch: &CommandPreview| -> Result<bool, PageError> {
+        if in_batch.charges.is_empty() {
+            return Ok(true);
+        }
+        let mut dry_run = DryRun::new(ctx, view, &batch.reason)?;
+        dry_run.run_steps(&before)?;
+        let (alone, _) = dry_run.run(command)?;
+        Ok(review_summary::cost(ctx, &alone) == review_summary::cost(ctx, in_batch))
+    };
+
     // All commands share one dry run, so each sees the funds that the earlier ones leave.
     let mut dry_run = DryRun::new(ctx, view, &batch.reason)?;
     let step_previews = dry_run.run_steps(&before)?;
     for (name, mut command) in std::mem::take(&mut batch.commands) {
         let (effects, requires_approval) = dry_run.complete_and_run(&mut command)?;
         match &effects.outcome {
+            // Each request for approval fixes the price that its command has alone. If the earlier ones change that
+            // price, as by using up a promotion, nobody could approve it.
+            Outcome::Done(_) if requires_approval && !has_same_price_alone(&command, &effects)? => {
+                skipped.push(Skipped { name, reason: ctx.t("batch-price-depends") });
+            }
             Outcome::Done(_) => {
                 needs_approval |= requires_approval;
 

@@ -274,6 +274,7 @@ batch-changed = Übersprungen, weil sie sich nach Ihrer Prüfung geändert hat.
 batch-done = { $n } von { $all } Domains erledigt.
 batch-waits = { $n } von { $all } Domains zur Freigabe gesendet.
 batch-missing = Diese Domain ist nicht registriert.
+batch-price-depends = Ihr Preis hängt von den anderen Domains ab. Reichen Sie sie erneut ein, sobald diese genehmigt sind.
 batch-proved = Code bestätigt. Sie können fortfahren.
 batch-go-on = Weiter
 batch-go-on-hint = Verarbeitet die restlichen Domains. Nichts wird doppelt ausgeführt.

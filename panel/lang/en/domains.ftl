@@ -274,6 +274,7 @@ batch-changed = Skipped because it changed after your review.
 batch-done = { $n } of { $all } domains completed.
 batch-waits = { $n } of { $all } domains sent for approval.
 batch-missing = This domain isn’t registered.
+batch-price-depends = Its price depends on the other domains. Submit it again after they are approved.
 batch-proved = Code accepted. You can continue.
 batch-go-on = Continue
 batch-go-on-hint = Processes the remaining domains. Nothing is applied twice.

@@ -280,6 +280,7 @@ batch-changed = Ignoré car modifié après votre vérification.
 batch-done = Domaines traités : { $n } sur { $all }.
 batch-waits = Domaines envoyés pour approbation : { $n } sur { $all }.
 batch-missing = Ce domaine n’est pas enregistré.
+batch-price-depends = Son prix dépend des autres domaines. Soumettez-le à nouveau après leur approbation.
 batch-proved = Code accepté. Vous pouvez continuer.
 batch-go-on = Continuer
 batch-go-on-hint = Traite les domaines restants. Rien n’est appliqué deux fois.

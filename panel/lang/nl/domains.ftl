@@ -274,6 +274,7 @@ batch-changed = Overgeslagen omdat het na uw controle is gewijzigd.
 batch-done = { $n } van { $all } domeinen verwerkt.
 batch-waits = { $n } van { $all } domeinen ter goedkeuring ingediend.
 batch-missing = Dit domein is niet geregistreerd.
+batch-price-depends = De prijs hangt af van de andere domeinen. Dien het opnieuw in nadat die zijn goedgekeurd.
 batch-proved = Code geaccepteerd. U kunt doorgaan.
 batch-go-on = Doorgaan
 batch-go-on-hint = Verwerkt de overige domeinen. Niets wordt dubbel uitgevoerd.

@@ -202,6 +202,24 @@ async fn the_review_shows_what_is_booked_or_reserved() {
     }
 }
 
+/// The promotion is for two domains.
+#[tokio::test]
+async fn a_bulk_action_requests_no_approval_that_the_others_would_outdate() {
+    let harness = Harness::new();
+    create_tld(&harness, 0, &mut Random(1));
+    sign_in(&harness, 0);
+    let fields = [("names", "n1.shop n2.shop n3.shop"), ("sponsor", "beta"), ("reason", "a test")];
+    let review = harness.post("staff-0", "/domains/new", &fields).await;
+    assert!(review.text.contains("Its price depends on the other domains"), "{}", review.text);
+
+    let (before, _) = funds(&harness, "staff");
+    confirm(&harness, "staff-0", &review).await;
+    approve_pending(&harness);
+    assert_eq!(before - funds(&harness, "staff").0, figure(&review, "charged"));
+    let registered = ["n1.shop", "n2.shop", "n3.shop"].map(|name| find(&harness, name).is_some());
+    assert_eq!(registered, [true, true, false]);
+}
+
 /// The fee is booked only when the lock contacts have confirmed.
 #[tokio::test]
 async fn the_review_of_a_registry_lock_names_its_fee() {
