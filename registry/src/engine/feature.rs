@@ -50,7 +50,7 @@ features! {
         "A token with fixed prices is refused if none is in the registrar's currency, unless the name is \
          reserved.";
     TokenApprovalUsesFuturePrices = 2,
-        "Future list prices also decide whether a token's discount needs four-eyes approval.";
+        "Coming list prices also decide whether a token's discount needs four-eyes approval.";
     UnusableTokensRefused = 2, "A token that no command could use can't be created.";
     ListHistory = 2, "Earlier versions of the premium and reserved lists are kept.";
     CreditNotesFirst = 2, "Credit notes are issued before the month's invoice.";
