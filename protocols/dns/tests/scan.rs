@@ -150,7 +150,7 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     let total = domains();
     let goes_on = |limit: usize| {
         let calls = calls.fetch_add(1, Relaxed);
-        if calls % 500 == 0 {
+        if calls.is_multiple_of(500) {
             peak.fetch_max(usize::try_from(resident_kib().saturating_sub(before)).unwrap(), Relaxed);
         }
         calls < limit
