@@ -177,17 +177,14 @@ pub async fn serve(
 ) -> Result<AfterStop, FatalError> {
     let section = &file.nodes[&bundle.node];
     let hangups = certificates::listen_for_sighup(demo)?.filter(|_| partition.is_none());
-    let (mut registry, node_metrics, service_metrics) = register_metrics();
+    let (mut registry, node_metrics, net_metrics) = register_metrics();
     let (error_sender, mut errors) = mpsc::unbounded_channel();
 
     // Bind the ports for peers and operators first, so that a second process for the same node ends here.
     let peers = raft_startup::listen(section.addresses.raft.listen_address()).await?;
     public_servers::preflight(file, bundle.node).await?;
     let mail_settings = mail_settings_and_job::settings(file)?;
-    let data = NodeData::open(bundle, MemoryLimits::from_config(file), &node_metrics, error_sender)?;
-    if !data.is_initialized()? {
-        ensure_bootstrap_address(file, bundle)?;
-    }
+    let data = open_data(file, bundle, &node_metrics, error_sender)?;
     let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
 
     let injector = FaultInjector::default();
@@ -196,15 +193,7 @@ pub async fn serve(
     publish_node_info(&cluster, section, partition, bundle, &node_metrics);
     let mut tasks = JoinSet::new();
     tasks.spawn(cluster.serve_reads());
-    raft_startup::serve_peers(
-        &mut tasks,
-        peers,
-        bundle,
-        &cluster,
-        &injector,
-        &service_metrics,
-        raft_threads,
-    )?;
+    raft_startup::serve_peers(&mut tasks, peers, bundle, &cluster, &injector, &net_metrics, raft_threads)?;
 
     let command_log = open_command_log(bundle, section.addresses.epp.is_some());
     let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
@@ -225,13 +214,13 @@ pub async fn serve(
     let services = build_services(file, bundle, &jobs, parts);
     let address = section.addresses.admin.listen_address();
     let admin =
-        serve_admin(bundle, socket_dir, address, service_metrics.clone(), services.clone(), shutdown.clone());
+        serve_admin(bundle, socket_dir, address, net_metrics.clone(), services.clone(), shutdown.clone());
     tasks.spawn(admin.await?);
 
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
         let readiness = jobs.readiness.clone();
-        let metrics = service_metrics.clone();
+        let metrics = net_metrics.clone();
         let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
         tasks.spawn(page.open(address, cluster.clone()).await?);
     }
@@ -243,7 +232,7 @@ pub async fn serve(
         become_ready(&jobs, bundle, section, demo).await?;
         let parts = public_servers::ServerDependencies {
             services,
-            metrics: service_metrics,
+            metrics: net_metrics,
             node_metrics,
             hangups,
             challenges,
@@ -274,6 +263,19 @@ pub async fn serve(
     stop_serving(&jobs, &trigger, open).await;
     let closed = step_down_and_close(&cluster, tasks, data).await;
     result.and_then(|then| closed.map(|()| then))
+}
+
+fn open_data(
+    file: &ClusterFile,
+    bundle: &NodeBundle,
+    metrics: &NodeMetrics,
+    errors: mpsc::UnboundedSender<String>,
+) -> Result<NodeData, FatalError> {
+    let data = NodeData::open(bundle, MemoryLimits::from_config(file), metrics, errors)?;
+    if !data.is_initialized()? {
+        ensure_bootstrap_address(file, bundle)?;
+    }
+    Ok(data)
 }
 
 async fn stop_serving(jobs: &Jobs, trigger: &net::ShutdownTrigger, servers: Option<Servers>) {
