@@ -5,6 +5,7 @@
 
 use std::{
     collections::BTreeSet,
+    os::unix::fs::MetadataExt,
     path::PathBuf,
     thread,
     time::{Duration, Instant},
@@ -156,15 +157,18 @@ fn wait_for_purge(registry: &TestCluster) {
 /// time. The receiver is then dead, or continues with another sender.
 fn interrupt_snapshot(registry: &mut TestCluster, receiver: u64, victim_sends: bool) -> bool {
     let file = incoming(registry, receiver);
+    // The node replaces what the last interruption left behind, possibly between two looks. So the new file is told by
+    // its inode, which can't be reused while the old file is open.
+    let leftover = std::fs::File::open(&file).ok();
+    let old_inode = leftover.as_ref().map(|file| file.metadata().unwrap().ino());
+
     registry.spawn_node(receiver);
     let until = Instant::now() + Duration::from_secs(60);
-    // First, what the last interruption left behind must disappear.
-    for is_there in [false, true] {
-        while file.exists() != is_there {
-            assert!(Instant::now() < until, "no snapshot came; log:\n{}", registry.log());
-            thread::sleep(Duration::from_millis(1));
-        }
+    while !file.metadata().is_ok_and(|found| Some(found.ino()) != old_inode) {
+        assert!(Instant::now() < until, "no snapshot came; log:\n{}", registry.log());
+        thread::sleep(Duration::from_millis(1));
     }
+
     let victim = if victim_sends { registry.leader() } else { receiver };
     registry.kill(victim);
     let in_time = file.exists();
