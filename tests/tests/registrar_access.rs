@@ -77,7 +77,7 @@ fn registrar_connects_only_from_allowed_networks() {
     for node in 1..=3 {
         let (refused, _) = try_from(node);
         assert_eq!(refused.code, 2200);
-        assert!(refused.xml.contains("may not come from 127.0.0.9"), "{}", refused.xml);
+        assert!(refused.xml.contains("may not connect from 127.0.0.9"), "{}", refused.xml);
         registry.session(node, "alpha");
     }
     registry.wait_logged("address_not_allowed");
