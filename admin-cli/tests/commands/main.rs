@@ -183,7 +183,7 @@ async fn creates_domains_and_finds_outcomes() {
     let output = run_on(&node, &create).await;
     assert_eq!(
         (output.status, output.err.as_str()),
-        (1, "namingo-admin: nic.example already exists (exists)\n")
+        (1, "namingo-admin: nic.example exists already (exists)\n")
     );
 }
 

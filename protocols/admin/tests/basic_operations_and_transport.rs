@@ -318,7 +318,7 @@ async fn finds_or_rules_out_an_outcome() {
     node.backend.run(Command::TldCreate(Box::new(twice)), Actor::operator("socket"), lost).unwrap();
     let refused = client.call(&ask(&lost.to_string())).await.unwrap().row.unwrap();
     assert_eq!(refused.outcome, "exists");
-    assert!(refused.message.unwrap().contains("example already exists"));
+    assert!(refused.message.unwrap().contains("example exists already"));
 
     // No longer remembered, but found by a search through the journal.
     node.advance_ms(600_000);

@@ -197,7 +197,7 @@ refusals! {
     Reserved { name: String } => "reserved", 2306, None, "{name} is reserved";
     Blocked { name: String } => "blocked", 2306, None, "{name} is blocked";
     // objects
-    Exists { object: String } => "exists", 2302, None, "{object} already exists";
+    Exists { object: String } => "exists", 2302, None, "{object} exists already";
     NotFound { about: CommandField, object: String } =>
         "not_found", 2303, about.at(object), "{about}{object} does not exist";
     // domains
@@ -297,7 +297,7 @@ refusals! {
         "expiry_too_late", 2306, period.and_then(|years| at("period", years)),
         "it would expire more than {max} years from now";
     HasSubordinateHosts { host: String } =>
-        "hosts_below", 2305, None, "the domain has the subordinate host {host}; delete that first";
+        "hosts_below", 2305, None, "the host {host} lies below it; delete that first";
     NotRestorable { name: String } =>
         "not_restorable", 2304, None,
         "{name} can't be restored: it is not in the redemption period, or its restore report is pending";
