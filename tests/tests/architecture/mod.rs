@@ -36,7 +36,6 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
     ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
     ("registry/src/auth/permissions_and_builtin_roles.rs: permissions", "a list for each role"),
     ("registry/src/poll/message.rs: fmt", "a sentence for each message"),
-    ("registry/tests/rules/enum_order.rs", "a line for each variant"),
 ];
 
 /// External crates that only these crates may use.
