@@ -148,6 +148,7 @@ impl World {
 #[test]
 fn a_memtable_of_several_megabytes_equals_the_map() {
     let mut world = World::new(1);
+    let mut peak_bytes = 0;
     for removals_in_ten in [0, 3, 9] {
         world.write_randomly(900, removals_in_ten, &[&STORED, &VOLATILE]);
         let view = world.store.view();
@@ -156,8 +157,10 @@ fn a_memtable_of_several_megabytes_equals_the_map() {
         world.check(&world.store.view(), &STORED);
         world.check(&world.store.view(), &VOLATILE);
         assert!(view.range(&VOLATILE, ..).map(Result::unwrap).eq(rows), "a view never changes");
+        peak_bytes = peak_bytes.max(world.store.stats().active_bytes);
     }
-    assert!(world.store.stats().active_bytes > 2 << 20);
+    // The last round removes most of the rows that it meets, so the size at the end says little.
+    assert!(peak_bytes > 2 << 20, "{peak_bytes}");
 }
 
 #[test]
