@@ -183,6 +183,8 @@ fn parse_instant(text: &str) -> Result<Timestamp, &'static str> {
 }
 
 /// Runs the program with the arguments of this process.
+// An inline function is compiled only where it is called, so the unit tests don't optimize the whole node again.
+#[cfg_attr(test, inline)]
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let (node, is_quiet) = match &cli.command {
