@@ -19,7 +19,7 @@ use serde::Serialize;
 use std::{
     collections::BTreeMap,
     fmt::Write,
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
@@ -41,10 +41,18 @@ pub enum BackupCommand {
         namingo-admin backup list\n  \
         namingo-admin backup list --from s3://namingo/backup")]
     List(BackupSourceArgs),
-    /// Read every file of the backups and of the archived log, and name those that are damaged (works without a node).
+    /// Try to restore every backup with the archived log, and name what is damaged (works without a node).
+    ///
+    /// The temporary directory (TMPDIR) needs room for one state file.
     #[command(after_long_help = "Example:\n  namingo-admin backup verify --from /media/backup")]
-    Verify(BackupSourceArgs),
-    /// Remove old backups and their part of the log. The newest backup always stays (works without a node).
+    Verify {
+        #[command(flatten)]
+        source: BackupSourceArgs,
+        /// What `keys export` wrote; checks that it has every key that a restore needs
+        #[arg(long, value_name = "FILE")]
+        keys: Option<PathBuf>,
+    },
+    /// Remove old backups and their part of the log. The two newest verified backups always stay (works without a node).
     ///
     /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does
     /// the same by itself.
@@ -115,6 +123,7 @@ struct RestoreReport<'a> {
     nodes: &'a [u64],
     /// The new number of each node section in the configuration file, by its old number.
     renumbered: &'a BTreeMap<u64, u64>,
+    warnings: &'a [String],
 }
 
 /// The result of `verify`, as JSON.
@@ -123,6 +132,7 @@ struct VerifyReport {
     sound: Vec<BackupView>,
     until: Option<DateTime>,
     damage: Vec<String>,
+    keys_checked: bool,
 }
 
 impl BackupCommand {
@@ -134,7 +144,7 @@ impl BackupCommand {
                 let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
                 CommandOutput::new(&all, notice + &render_table(&all))
             }
-            BackupCommand::Verify(source) => verify(&source).await,
+            BackupCommand::Verify { source, keys } => verify(&source, keys.as_deref()).await,
             BackupCommand::Prune { source, keep_days } => {
                 let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
@@ -247,21 +257,22 @@ async fn create(target: &TargetNode) -> Result<CommandOutput, CliError> {
     }
 }
 
-async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
+async fn verify(source: &BackupSourceArgs, keys: Option<&Path>) -> Result<CommandOutput, CliError> {
     let SelectedCluster { catalog, notice } = source.select().await?;
     if output::is_interactive() {
         let mib = catalog.backups.iter().map(BackupManifest::bytes).sum::<u64>().div_ceil(1 << 20);
         output::note(&format!(
-            "reading {} backups of {mib} MiB together, then the archived log",
+            "checking {} backups of {mib} MiB together, and the archived log",
             catalog.backups.len()
         ));
     }
 
-    let found = backup::verify(&catalog).await?;
+    let found = backup::verify(&catalog, keys).await?;
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
         damage: found.damage.iter().map(ToString::to_string).collect(),
+        keys_checked: keys.is_some(),
     };
 
     let mut text = notice + &render_table(&checked.sound);
@@ -272,6 +283,9 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
     for damage in &checked.damage {
         let _ = writeln!(text, "DAMAGED: {damage}");
     }
+    if !checked.keys_checked {
+        text.push_str("The sealing keys were not checked; name their file with --keys.\n");
+    }
 
     Ok(CommandOutput::new(&checked, text)?
         .with_success(checked.damage.is_empty() && !checked.sound.is_empty()))
@@ -280,10 +294,10 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
 /// The next steps for a new cluster that was bootstrapped from another cluster's data.
 pub fn render_bootstrap(
     bootstrapped: &RestoredCluster,
-    config: &std::path::Path,
+    config: &Path,
     before: &str,
 ) -> Result<CommandOutput, CliError> {
-    let RestoredCluster { cluster, first, renumbered, index, time, digest } = bootstrapped;
+    let RestoredCluster { cluster, first, renumbered, index, time, digest, warnings } = bootstrapped;
     let changes: Vec<String> =
         renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
     let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
@@ -326,6 +340,7 @@ pub fn render_bootstrap(
         first_node: *first,
         nodes: &cluster.nodes,
         renumbered,
+        warnings,
     };
     CommandOutput::new(&restored, text)
 }

@@ -33,6 +33,8 @@ pub struct RestoredCluster {
     pub time: Timestamp,
     /// The digest of that state, in hexadecimal.
     pub digest: String,
+    /// The damaged backups that a restore passed over, and what it used instead. Each is a sentence.
+    pub warnings: Vec<String>,
 }
 
 /// The files of the first node while they are being built.
@@ -69,12 +71,7 @@ impl RestoreTarget {
     ) -> Result<RestoredCluster, BackupError> {
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
-        storage::verify_digest(&view)?;
-        let level = feature_level::current(&view)?;
-        if level > feature_level::readable() {
-            return Err(StorageError::Newer { level }.into());
-        }
-        ensure_keys_open_state(&view, keys)?;
+        verify_state(&view, Some(keys))?;
 
         let mut removed = Vec::new();
         for (id, _) in staging.nodes() {
@@ -117,6 +114,7 @@ impl RestoreTarget {
             index: header.index,
             time: Timestamp(header.state_time),
             digest: format!("{:032x}", header.digest),
+            warnings: Vec::new(),
         })
     }
 }
@@ -129,7 +127,7 @@ fn role_of(role: ConfiguredRole) -> NodeRole {
     }
 }
 
-fn random() -> Result<u128, BackupError> {
+pub(crate) fn random() -> Result<u128, BackupError> {
     let mut bytes = [0; 16];
     SystemRandom::new()
         .fill(&mut bytes)
@@ -137,9 +135,18 @@ fn random() -> Result<u128, BackupError> {
     Ok(u128::from_le_bytes(bytes))
 }
 
+/// Checks that a cluster can start on a state.
+///
 /// # Errors
-/// These keys can't decrypt everything in the state.
-fn ensure_keys_open_state(view: &View, keys: &SealingKeys) -> Result<(), BackupError> {
+/// The state doesn't match its digest or needs a newer version, or these keys can't decrypt everything in it.
+pub(crate) fn verify_state(view: &View, keys: Option<&SealingKeys>) -> Result<(), BackupError> {
+    storage::verify_digest(view)?;
+    let level = feature_level::current(view)?;
+    if level > feature_level::readable() {
+        return Err(StorageError::Newer { level }.into());
+    }
+
+    let Some(keys) = keys else { return Ok(()) };
     let needed = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
     let needed = needed.map(|(number, epoch)| (number, epoch.fingerprint.to_string())).collect();
     ensure_keys_present(&needed, keys)

@@ -7,7 +7,7 @@ use std::{
     io, thread,
     time::{Duration, Instant},
 };
-use storage::{Snapshot, View};
+use storage::{Snapshot, StorageError, View};
 use tokio::sync::mpsc;
 
 /// Size of a part in bytes.
@@ -23,6 +23,8 @@ pub struct BackupSource {
     pub snapshot: Snapshot,
     pub owner: BackupOwner,
     pub keys: BTreeMap<u32, String>,
+    /// The rows of the snapshot, with the few changes since. A snapshot itself can only be streamed.
+    view: View,
 }
 
 impl BackupSource {
@@ -37,20 +39,24 @@ impl BackupSource {
             let epochs = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
             needed.extend(epochs.map(|(number, epoch)| (number, epoch.fingerprint.to_string())));
         }
-        Ok(BackupSource { snapshot, owner, keys: needed })
+        Ok(BackupSource { snapshot, owner, keys: needed, view: views[1].clone() })
     }
 }
 
 /// Writes a backup to the cluster's folder. It becomes visible only when it is complete.
 ///
 /// # Errors
-/// The location can't be written, another snapshot is being written, or the state file has an error.
+/// The location can't be written, another snapshot is being written, or the state file has an error. If the rows
+/// don't match the digest, nothing is written.
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
-    let BackupSource { snapshot, owner, keys } = source;
+    let BackupSource { snapshot, owner, keys, view } = source;
+    tokio::task::spawn_blocking(move || verify_rows(&view)).await??;
+
     let mut manifest = BackupManifest::new(snapshot.header(), owner, keys);
     if let Some(existing) = manifest.existing(location).await? {
         return Ok(existing);
     }
+
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let permit = snapshot.reserve()?;
     let reading = tokio::task::spawn_blocking(move || {
@@ -63,8 +69,19 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
         location.put(&manifest.part_file(manifest.parts.len()), part).await?;
     }
     reading.await??;
+
     manifest.write(location).await?;
     Ok(manifest)
+}
+
+fn verify_rows(view: &View) -> Result<(), BackupError> {
+    storage::verify_digest(view).map_err(|error| match error {
+        StorageError::Corrupt { .. } => BackupError::damaged(
+            "this node's state",
+            format!("{error}; run `cluster replace-node` for it, or `backup restore` if it has no peers"),
+        ),
+        other => other.into(),
+    })
 }
 
 /// Cuts a stream into parts.

@@ -13,6 +13,8 @@ const FORMAT: &str = "namingo backup 1";
 /// The name of the states' folder in a cluster's folder.
 pub(crate) const STATES: &str = "state";
 const FILE: &str = "backup.json";
+/// The releases that wrote backups without checking the rows against the digest.
+const UNCHECKED_RELEASES: [&str; 3] = ["0.1.", "0.2.", "0.3."];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupManifest {
@@ -55,7 +57,7 @@ struct ManifestFile {
     backup: BackupManifest,
 }
 
-fn folder(index: u64) -> String {
+pub(crate) fn folder(index: u64) -> String {
     format!("{STATES}/{index:012}")
 }
 
@@ -86,6 +88,12 @@ impl BackupManifest {
     /// The size of all parts together, in bytes.
     pub fn bytes(&self) -> u64 {
         self.parts.iter().map(|part| part.octets).sum()
+    }
+
+    /// Whether its writer checked the rows against the digest. This is no field, because older versions would take a
+    /// manifest with a new field for a changed one.
+    pub(crate) fn has_checked_rows(&self) -> bool {
+        !UNCHECKED_RELEASES.iter().any(|release| self.version.starts_with(release))
     }
 
     /// The file name of a part. The first one has the number 1.

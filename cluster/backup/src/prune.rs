@@ -1,7 +1,10 @@
 //! Deletes backups that are too old to be needed.
 
-use crate::{BackupCatalog, BackupError, BackupManifest, log_archive};
+use crate::{BackupCatalog, BackupError, BackupManifest, log_archive, read_state};
 use registry::Timestamp;
+
+/// How many verified backups stay, whatever the date. The clock may be wrong, and a restore needs one to fall back on.
+const VERIFIED_MIN: usize = 2;
 
 /// What was deleted.
 #[derive(Debug, Default)]
@@ -9,18 +12,22 @@ pub struct PruneReport {
     pub backups: Vec<BackupManifest>,
     /// How many files of the archived log were deleted, because they ended before the oldest remaining backup.
     pub log_files: usize,
-    /// The time of the second-oldest remaining backup. Once the window begins there, the oldest can go.
+    /// The time of the second-oldest remaining backup. Once the window begins there, the oldest can go. `None` if
+    /// nothing can go before there is a new backup.
     pub next: Option<Timestamp>,
 }
 
 /// Deletes what is not needed to restore any instant from `start` on. So the last backup before `start` stays, with the
-/// log after it.
+/// log after it. The two newest verified backups always stay, with their log.
 ///
 /// # Errors
-/// The location can't be written. The remaining backups are still usable.
+/// The location can't be read or written. The remaining backups are still usable.
 pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneReport, BackupError> {
     let BackupCatalog { location, backups, unfinished, .. } = catalog;
-    let (old, kept) = backups.split_at(backups.iter().rposition(|backup| backup.at() <= start).unwrap_or(0));
+    let expired = backups.iter().rposition(|backup| backup.at() <= start).unwrap_or(0);
+    // Verifying downloads whole backups, so it waits until there is one to delete.
+    let removable = if expired == 0 { 0 } else { expired.min(oldest_protected(catalog).await?) };
+    let (old, kept) = backups.split_at(removable);
     let (Some(oldest), Some(newest)) = (kept.first(), kept.last()) else { return Ok(PruneReport::default()) };
 
     for backup in old {
@@ -46,6 +53,22 @@ pub async fn prune(catalog: &BackupCatalog, start: Timestamp) -> Result<PruneRep
     Ok(PruneReport {
         backups: old.to_vec(),
         log_files: log_files.len(),
-        next: kept.get(1).map(BackupManifest::at),
+        next: kept.get(1).map(BackupManifest::at).filter(|_| removable == expired),
     })
+}
+
+/// The position from which the catalog has [`VERIFIED_MIN`] verified backups, or 0 if it has fewer. A backup is
+/// verified if its writer checked the rows, and its parts are still what was written.
+async fn oldest_protected(catalog: &BackupCatalog) -> Result<usize, BackupError> {
+    let mut verified = 0;
+    for (position, backup) in catalog.backups.iter().enumerate().rev() {
+        if backup.has_checked_rows() && read_state::damaged_parts(&catalog.location, backup).await?.is_empty()
+        {
+            verified += 1;
+        }
+        if verified == VERIFIED_MIN {
+            return Ok(position);
+        }
+    }
+    Ok(0)
 }

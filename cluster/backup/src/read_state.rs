@@ -1,16 +1,16 @@
 //! Reads a state from a backup. Every part is checked before it is used.
 
-use crate::{BackupError, BackupLocation, BackupManifest, checksum};
+use crate::{BackupError, BackupLocation, BackupManifest, checksum, manifest};
 use bytes::{Buf, Bytes};
 use std::{io, sync::Arc};
-use storage::Store;
+use storage::{SnapshotError, Store};
 use tokio::sync::mpsc;
 
 /// How many parts are read ahead.
 const PARTS_AHEAD: usize = 2;
 
 /// Reads a part, and checks that it is unchanged.
-pub(crate) async fn read_part(
+async fn read_part(
     location: &BackupLocation,
     manifest: &BackupManifest,
     number: usize,
@@ -29,7 +29,26 @@ pub(crate) async fn read_part(
     Ok(bytes)
 }
 
-/// Loads a backup's state into `store`, which must be new.
+/// Reads all parts of a backup. Returns one error for each that is missing, cut or changed.
+pub(crate) async fn damaged_parts(
+    location: &BackupLocation,
+    manifest: &BackupManifest,
+) -> Result<Vec<BackupError>, BackupError> {
+    let mut damage = Vec::new();
+    for number in 1..=manifest.parts.len() {
+        match read_part(location, manifest, number).await {
+            Ok(_) => {}
+            Err(found @ BackupError::Damaged { .. }) => damage.push(found),
+            Err(other) => return Err(other),
+        }
+    }
+    Ok(damage)
+}
+
+/// Loads a backup's state into `store`, which must be new. The log can then be replayed on it.
+///
+/// # Errors
+/// `Damaged` if the backup is at fault, so that another one may work.
 pub(crate) async fn into_store(
     location: &BackupLocation,
     manifest: &BackupManifest,
@@ -57,7 +76,15 @@ pub(crate) async fn into_store(
 
     // A failed read also cuts the import short, so its error is the cause and comes first.
     read?;
-    Ok(built?)
+    built.map_err(|error| match &error {
+        SnapshotError::Storage(_) | SnapshotError::Busy { .. } => error.into(),
+        // An import reports a full disk as a refusal too.
+        SnapshotError::Refused(reason) if reason.contains("no space") => error.into(),
+        SnapshotError::Refused(_) | SnapshotError::Stream(_) => {
+            BackupError::damaged(&format!("{location}/{}", manifest::folder(manifest.index)), error)
+        }
+    })?;
+    Ok(raft::rebuild_outcomes(store)?)
 }
 
 /// The parts as one stream.

@@ -19,7 +19,8 @@ use storage::{Read, Store};
 const BATCH: usize = 1024;
 
 /// Bootstraps the cluster that the file `config` describes, with the state at an instant, or with the newest state.
-/// `keys` is a file written by `keys export`.
+/// `keys` is a file written by `keys export`. If a backup is damaged, an older one is used with the archived log, and
+/// the result has warnings.
 ///
 /// # Errors
 /// Data or a key is damaged or missing. In this case, no new files are left behind.
@@ -52,28 +53,74 @@ async fn run(
     config: &Path,
     is_dry_run: bool,
 ) -> Result<RestoredCluster, BackupError> {
-    let backup = catalog.newest(at)?;
+    let newest = catalog.newest(at)?;
     let keys = load_keys(keys)?;
-    ensure_keys_present(&backup.keys, &keys)?;
-    let target = RestoreTarget::prepare(config, is_dry_run)?;
-    load(catalog, backup, at, &target.store).await?;
-    let highest = raft::highest_member(&backup.header(&catalog.location)?)?;
-    let reason = format!("restored from {}", catalog.location);
-    tokio::task::spawn_blocking(move || target.bootstrap(&keys, highest, &reason)).await?
+    ensure_keys_present(&newest.keys, &keys)?;
+
+    let mut damage = catalog.damaged.clone();
+    for backup in catalog.backups.iter().rev().filter(|backup| backup.index <= newest.index) {
+        let target = RestoreTarget::prepare(config, is_dry_run)?;
+        match read_state::into_store(&catalog.location, backup, &target.store).await {
+            Err(found @ BackupError::Damaged { .. }) => {
+                damage.push(found);
+                continue;
+            }
+            loaded => loaded?,
+        }
+        match replay_archive(catalog, backup, at, &target.store).await {
+            // Every older backup needs this part of the log too.
+            Err(found @ BackupError::Damaged { .. }) => {
+                damage.push(found);
+                break;
+            }
+            replayed => replayed?,
+        }
+
+        // The newest manifest knows the latest members, even if its parts are damaged.
+        let highest = raft::highest_member(&newest.header(&catalog.location)?)?;
+        let reason = format!("restored from {}", catalog.location);
+        let restored =
+            tokio::task::spawn_blocking(move || target.bootstrap(&keys, highest, &reason)).await??;
+        let warnings = fallback_warnings(&damage, backup, newest, restored.index);
+        return Ok(RestoredCluster { warnings, ..restored });
+    }
+
+    let reasons: Vec<String> = damage.iter().map(ToString::to_string).collect();
+    Err(BackupError::Refused(reasons.join("; ")))
 }
 
-/// Loads the state at an instant into `store`, which must be new: first a backup, then the archived log.
+/// `reached`: the last entry that was restored.
+fn fallback_warnings(
+    damage: &[BackupError],
+    used: &BackupManifest,
+    newest: &BackupManifest,
+    reached: u64,
+) -> Vec<String> {
+    let mut warnings: Vec<String> = damage.iter().map(|found| format!("{found}.")).collect();
+    if !damage.is_empty() {
+        warnings
+            .push(format!("Using the backup of {} (entry {}) with the archived log.", used.time, used.index));
+    }
+    if reached < newest.index {
+        warnings.push(format!(
+            "The archived log ends at entry {reached}, before the damaged backup of {} (entry {}). Changes between \
+             them are lost.",
+            newest.time, newest.index
+        ));
+    }
+    warnings
+}
+
+/// Applies the archived log up to an instant to `store`, which has the state of `backup`.
 ///
 /// # Errors
 /// Something is damaged or missing.
-pub async fn load(
+pub(crate) async fn replay_archive(
     catalog: &BackupCatalog,
     backup: &BackupManifest,
     at: Option<Timestamp>,
     store: &Arc<Store>,
 ) -> Result<(), BackupError> {
-    read_state::into_store(&catalog.location, backup, store).await?;
-    raft::rebuild_outcomes(store)?;
     let mut reader = ArchiveReader::open(&catalog.location, backup.index + 1).await?;
     loop {
         let entries = reader.read().await?;

@@ -1,7 +1,7 @@
 //! Tests a restore without bootstrapping a cluster: checks that the newest backup and the archived log give a state
 //! that matches its digest.
 
-use crate::{BackupCatalog, BackupError, restore::load};
+use crate::{BackupCatalog, BackupError, read_state, restore::replay_archive};
 use std::{path::Path, sync::Arc};
 use storage::{DirDisk, Store, StoreOptions};
 
@@ -11,9 +11,14 @@ use storage::{DirDisk, Store, StoreOptions};
 /// Something is damaged or missing, or the directory can't be used.
 pub async fn test_restore(catalog: &BackupCatalog, dir: &Path) -> Result<(), BackupError> {
     let backup = catalog.newest(None)?;
-    let disk = Arc::new(DirDisk::open(dir)?);
-    let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?);
-    load(catalog, backup, None, &store).await?;
+    let store = open_store(dir)?;
+    read_state::into_store(&catalog.location, backup, &store).await?;
+    replay_archive(catalog, backup, None, &store).await?;
     tokio::task::spawn_blocking(move || storage::verify_digest(&store.view())).await??;
     Ok(())
+}
+
+pub(crate) fn open_store(dir: &Path) -> Result<Arc<Store>, BackupError> {
+    let disk = Arc::new(DirDisk::open(dir)?);
+    Ok(Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?))
 }

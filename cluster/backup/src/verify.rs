@@ -1,70 +1,130 @@
-//! Reads everything that a location has of a cluster, and reports damage.
+//! Restores each backup of a cluster in a temporary directory, and reports those that fail.
 
-use crate::{BackupCatalog, BackupError, BackupManifest, log_archive::ArchiveReader, read_state};
+use crate::{
+    BackupCatalog, BackupError, BackupLocation, BackupManifest,
+    bootstrap_new_cluster::{ensure_keys_present, random, verify_state},
+    log_archive::ArchiveReader,
+    read_state,
+    restore::replay,
+    trial_restore::open_store,
+};
+use config::{SealingKeys, load_keys};
 use registry::Timestamp;
+use std::{
+    env, fs,
+    os::unix::fs::DirBuilderExt,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+use storage::Store;
+use tokio::task::spawn_blocking;
 
 /// The result of a check.
 #[derive(Debug)]
 pub struct BackupVerification {
-    /// Undamaged backups.
+    /// The backups that were restored, oldest first.
     pub intact: Vec<BackupManifest>,
     /// The latest instant that can be restored.
     pub until: Option<Timestamp>,
-    /// One error for each file that is missing, cut or changed.
+    /// One error for each damaged file or backup, and for each missing key.
     pub damage: Vec<BackupError>,
 }
 
-/// Reads every file and compares it with its recorded hash.
+/// Loads each backup, replays the log after it, and checks the result as a restore does. `keys` is a file written by
+/// `keys export`. The system's temporary directory needs room for one state.
 ///
 /// # Errors
-/// The location can't be read. Damage is part of the result, not an error.
-pub async fn verify(catalog: &BackupCatalog) -> Result<BackupVerification, BackupError> {
+/// The location or the keys can't be read, or a state can't be built here. Damage is part of the result, not an error.
+pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<BackupVerification, BackupError> {
+    let location = &catalog.location;
+    let keys = keys.map(load_keys).transpose()?.map(Arc::new);
     let mut found = BackupVerification { intact: Vec::new(), until: None, damage: catalog.damaged.clone() };
-    for backup in &catalog.backups {
-        let before = found.damage.len();
-        for number in 1..=backup.parts.len() {
-            record_damage(&mut found.damage, read_state::read_part(&catalog.location, backup, number).await)?;
-        }
-        if found.damage.len() == before {
-            found.until = Some(backup.at());
-            found.intact.push(backup.clone());
-        }
-    }
 
-    let Some(oldest) = catalog.backups.first() else { return Ok(found) };
-    let mut reader = ArchiveReader::open(&catalog.location, oldest.index + 1).await?;
-    loop {
-        match record_damage(&mut found.damage, reader.read().await)? {
-            Some(entries) if entries.is_empty() => break,
-            Some(entries) => {
-                let last = entries.iter().rev().find_map(|(_, entry)| entry.as_ref());
-                found.until = found.until.max(last.map(|entry| entry.at));
-            }
-            // after damaged files, continue with the next backup
-            None => match catalog.backups.iter().find(|backup| backup.index >= reader.next) {
-                Some(later) => reader.next = later.index + 1,
-                None => break,
-            },
+    // Newest first: each backup must cover the log up to the next one that is intact.
+    for backup in catalog.backups.iter().rev() {
+        if let Some(Err(missing)) = keys.as_ref().map(|keys| ensure_keys_present(&backup.keys, keys)) {
+            found.record(missing)?;
+            continue;
         }
+
+        let dir = ScratchDir::create()?;
+        let store = open_store(&dir.0)?;
+        if let Err(error) = read_state::into_store(location, backup, &store).await {
+            found.record(error)?;
+            // Loading has stopped at the first damaged part.
+            for part in read_state::damaged_parts(location, backup).await? {
+                found.record(part)?;
+            }
+            continue;
+        }
+
+        if let Err(error) = found.verify_log(location, backup, store, keys.clone()).await {
+            found.record(error)?;
+        }
+        found.until = found.until.max(Some(backup.at()));
+        found.intact.insert(0, backup.clone());
     }
 
     Ok(found)
 }
 
-/// Records damage, and passes on all other errors.
-fn record_damage<T>(
-    damage: &mut Vec<BackupError>,
-    read: Result<T, BackupError>,
-) -> Result<Option<T>, BackupError> {
-    match read {
-        Ok(read) => Ok(Some(read)),
-        Err(found @ BackupError::Damaged { .. }) => {
-            // several backups can need the same log file
-            if !damage.contains(&found) {
-                damage.push(found);
+impl BackupVerification {
+    /// Replays the log from `backup`, whose state is in `store`, to the next intact backup or to its end.
+    async fn verify_log(
+        &mut self,
+        location: &BackupLocation,
+        backup: &BackupManifest,
+        store: Arc<Store>,
+        keys: Option<Arc<SealingKeys>>,
+    ) -> Result<(), BackupError> {
+        let end = self.intact.first().map_or(u64::MAX, |next| next.index);
+        let mut reader = ArchiveReader::open(location, backup.index + 1).await?;
+        while reader.next <= end {
+            let entries = reader.read().await?;
+            if entries.is_empty() {
+                break;
             }
-            Ok(None)
+
+            let last = entries.iter().rev().find_map(|(_, entry)| entry.as_ref()).map(|entry| entry.at);
+            let store = store.clone();
+            spawn_blocking(move || replay(&store, entries, None)).await??;
+            self.until = self.until.max(last);
         }
-        Err(other) => Err(other),
+
+        spawn_blocking(move || verify_state(&store.view(), keys.as_deref())).await?
+    }
+
+    /// Records damage and missing keys, and passes on all other errors.
+    fn record(&mut self, error: BackupError) -> Result<(), BackupError> {
+        if !matches!(error, BackupError::Damaged { .. } | BackupError::Refused(_)) {
+            return Err(error);
+        }
+        // Several backups can need the same log file or key.
+        if !self.damage.contains(&error) {
+            self.damage.push(error);
+        }
+        Ok(())
+    }
+}
+
+/// A private temporary directory, which is deleted with this value.
+struct ScratchDir(PathBuf);
+
+impl ScratchDir {
+    fn create() -> Result<ScratchDir, BackupError> {
+        let path = env::temp_dir().join(format!("namingo-verify-{:032x}", random()?));
+        fs::DirBuilder::new().mode(0o700).create(&path).map_err(|error| {
+            BackupError::state(format!(
+                "cannot create {}: {error}; set TMPDIR to another directory",
+                path.display()
+            ))
+        })?;
+        Ok(ScratchDir(path))
+    }
+}
+
+impl Drop for ScratchDir {
+    fn drop(&mut self) {
+        drop(fs::remove_dir_all(&self.0));
     }
 }

@@ -47,6 +47,10 @@ fn config(name: &str) -> String {
     )
 }
 
+fn owner() -> BackupOwner {
+    BackupOwner { cluster_id: CLUSTER.into(), cluster_name: "lab".into(), repository: "main".into() }
+}
+
 impl Harness {
     fn new() -> Harness {
         let registry = Standalone::memory(Arc::new(|| Timestamp(START)));
@@ -113,10 +117,8 @@ impl Harness {
     async fn back_up_to(&self, location: &BackupLocation) -> backup::BackupManifest {
         let store = self.registry.store();
         raft::flush_store(store).unwrap();
-        let owner =
-            BackupOwner { cluster_id: CLUSTER.into(), cluster_name: "lab".into(), repository: "main".into() };
         let view = store.view();
-        create(location, BackupSource::new(store.snapshot(), owner, [&view, &view]).unwrap()).await.unwrap()
+        create(location, BackupSource::new(store.snapshot(), owner(), [&view, &view]).unwrap()).await.unwrap()
     }
 
     fn after(&self, index: u64) -> Vec<LoggedEntry> {
@@ -157,7 +159,7 @@ fn files(dir: &Path) -> Vec<PathBuf> {
 #[tokio::test]
 async fn restores_any_second_with_its_digest() {
     let harness = Harness::with_history().await;
-    let verified = verify(&harness.catalog().await).await.unwrap();
+    let verified = verify(&harness.catalog().await, None).await.unwrap();
     assert_eq!((verified.intact.len(), verified.damage.len()), (2, 0), "{:?}", verified.damage);
     let last = harness.log.len() - 1;
     // at a backup, in the middle of each part of the log, at the very end, and later
@@ -200,7 +202,7 @@ async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
             }
             let message = match BackupCatalog::load(harness.location()).await {
                 Ok(there) => {
-                    let found = verify(&there).await.unwrap().damage;
+                    let found = verify(&there, None).await.unwrap().damage;
                     found.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
                 }
                 Err(e) => e.to_string(),
@@ -213,8 +215,9 @@ async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
         }
         fs::write(file, sound).unwrap();
     }
-    let newest = all.last().unwrap();
-    fs::write(newest, flipped(&fs::read(newest).unwrap())).unwrap();
+    for part in all.iter().filter(|file| file.ends_with("part-00001")) {
+        fs::write(part, flipped(&fs::read(part).unwrap())).unwrap();
+    }
     let refused = harness.restore("refused", None).await.unwrap_err().to_string();
     assert!(refused.contains("part-00001 is damaged"), "{refused}");
     assert!(!harness.path("refused").exists(), "nothing is left");
@@ -229,6 +232,7 @@ async fn damaged_manifest_does_not_affect_other_backups() {
     let there = harness.catalog().await;
     assert_eq!((there.backups.len(), there.damaged.len()), (1, 1));
     let restored = harness.restore("restored", None).await.unwrap();
+    assert!(restored.warnings[0].contains("backup.json is damaged"), "{:?}", restored.warnings);
     assert_eq!(restored.digest, format!("{:032x}", harness.log[harness.log.len() - 1].1));
 }
 
@@ -250,17 +254,23 @@ async fn restore_needs_the_right_keys() {
     let message = refused.unwrap_err().to_string();
     assert!(message.contains("sealing key of epoch 1") && message.contains("keys export"), "{message}");
     assert!(!harness.path("refused").exists());
+
+    let wrong = verify(&harness.catalog().await, Some(&keys)).await.unwrap();
+    assert_eq!((wrong.intact.len(), wrong.damage), (0, vec![BackupError::Refused(message)]));
+    let right = verify(&harness.catalog().await, Some(&harness.path("keys"))).await.unwrap();
+    assert_eq!((right.intact.len(), right.damage), (2, vec![]));
 }
 
 #[tokio::test]
 async fn prune_removes_old_backups_and_their_log() {
     let harness = Harness::with_history().await;
+    harness.back_up().await;
     let later = Timestamp(START + 3_600_000);
     let pruned = prune(&harness.catalog().await, later).await.unwrap();
     assert_eq!((pruned.backups.len(), pruned.log_files), (1, 1));
-    let verified = verify(&harness.catalog().await).await.unwrap();
-    assert_eq!((verified.intact.len(), verified.damage.len()), (1, 0), "{:?}", verified.damage);
+    let verified = verify(&harness.catalog().await, None).await.unwrap();
+    assert_eq!((verified.intact.len(), verified.damage.len()), (2, 0), "{:?}", verified.damage);
     harness.restore("newest", None).await.unwrap();
     let pruned = prune(&harness.catalog().await, later).await.unwrap();
-    assert_eq!(pruned.backups.len(), 0, "the newest stays however old it is");
+    assert_eq!((pruned.backups.len(), pruned.next), (0, None), "two stay however old they are");
 }

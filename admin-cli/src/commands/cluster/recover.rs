@@ -73,17 +73,19 @@ impl RecoverArgs {
     }
 }
 
-/// Says which sections of the file the new cluster does not get.
+/// Says which backups were passed over, and which sections of the file the new cluster does not get.
 pub fn render_skipped(bootstrapped: &RestoredCluster) -> String {
     let line = |id| format!("[node.{id}] is left out, because the old cluster had removed node {id}.\n");
-    bootstrapped.cluster.skipped.iter().map(line).collect()
+    let warnings = bootstrapped.warnings.iter().map(|warning| format!("WARNING: {warning}\n"));
+    warnings.chain(bootstrapped.cluster.skipped.iter().map(line)).collect()
 }
 
 /// The result of a restore with `--dry-run`.
 pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, CliError> {
-    let RestoredCluster { index, time, digest, cluster, .. } = bootstrapped;
+    let RestoredCluster { index, time, digest, cluster, warnings, .. } = bootstrapped;
     let json = serde_json::json!({
         "index": index, "time": time.to_string(), "digest": digest, "nodes": cluster.nodes, "dry_run": true,
+        "warnings": warnings,
     });
     let text = format!(
         "{}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",

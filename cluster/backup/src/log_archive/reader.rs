@@ -13,7 +13,7 @@ const READ_AHEAD: usize = 16;
 pub(crate) struct ArchiveReader<'a> {
     location: &'a BackupLocation,
     names: Vec<LogFileName>,
-    /// The next entry to read. It may be moved forward.
+    /// The next entry to read.
     pub(crate) next: u64,
     /// Downloaded files, by their position in `names`. An error counts only once its file is needed.
     ahead: BTreeMap<usize, Result<Vec<LoggedEntry>, BackupError>>,

@@ -97,10 +97,12 @@ async fn files_of_a_former_leader_inside_one_of_the_next_hide_nothing() {
             .await
             .unwrap();
     }
-    assert!(verify(&harness.catalog().await).await.unwrap().damage.is_empty());
+    assert!(verify(&harness.catalog().await, None).await.unwrap().damage.is_empty());
     for index in [5, 7, 9] {
         harness.assert_restores(index).await;
     }
+    harness.work(1);
+    harness.back_up().await;
     assert_eq!(prune(&harness.catalog().await, second.at()).await.unwrap().backups.len(), 1);
     for index in [10, 14] {
         harness.assert_restores(index).await;
@@ -140,6 +142,6 @@ async fn pruning_keeps_the_first_second_of_the_window() {
     let pruned = prune(&harness.catalog().await, time(25)).await.unwrap();
     assert_eq!((pruned.backups.len(), pruned.log_files, pruned.next), (1, 20, Some(time(43))));
     harness.assert_restores(25).await;
-    let verified = verify(&harness.catalog().await).await.unwrap();
+    let verified = verify(&harness.catalog().await, None).await.unwrap();
     assert_eq!((verified.intact.len(), verified.damage.len(), verified.until), (2, 0, Some(time(63))));
 }

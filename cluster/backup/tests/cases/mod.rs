@@ -1,5 +1,6 @@
 //! More tests with the same harness.
 
+mod damaged_backups;
 mod log_archive;
 mod s3;
 mod select_cluster;

@@ -1,0 +1,55 @@
+//! A node with a wrong bit in its state file, and a backup that can't be restored.
+
+use super::{Shell, admin, change, configure};
+use std::fs;
+use tests::test_cluster::TestCluster;
+
+#[test]
+fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
+    let mut registry = TestCluster::start(1, 0);
+    configure(&mut registry, "backup");
+    registry.restart(1, 0);
+    let shell = Shell::new(&registry, Vec::new());
+    shell.wait_archived(&registry, "");
+    let archived_change = |name: &str, next: &str| {
+        let (instant, digest) = change(&registry, 1, name);
+        change(&registry, 1, next);
+        shell.wait_archived(&registry, &instant);
+        (instant, digest)
+    };
+
+    // The backup also flushes the domain to the state file.
+    archived_change("quartz", "second");
+    admin(&registry, 1, "backup create");
+    let (instant, digest) = archived_change("third", "fourth");
+    assert!(registry.stop());
+    let backups = shell.json("namingo-admin backup list");
+
+    // Free pages have old copies of the row, so every copy gets the wrong bit.
+    let file = registry.data_dir.join("node-1/main/state.redb");
+    let mut bytes = fs::read(&file).unwrap();
+    for at in 0..bytes.len() {
+        if bytes[at..].starts_with(b"quartz") {
+            bytes[at + 5] ^= 2;
+        }
+    }
+    fs::write(file, bytes).unwrap();
+
+    registry.restart(1, 0);
+    let (is_done, output) = registry.admin(1, &["backup", "create"]);
+    assert!(!is_done && output.contains("this node's state is damaged"), "{output}");
+    assert_eq!(shell.json("namingo-admin backup verify --keys exported.keys")["sound"], backups);
+
+    shell.run("truncate -s 100 $(ls backup/*/state/*/part-00001 | tail -1)");
+    let output = shell.try_run("namingo-admin backup verify").unwrap_err();
+    assert!(output.contains("part-00001 is damaged"), "{output}");
+
+    let restored = shell.restore("backup", &format!("--at {instant}"));
+    assert_eq!(restored["digest"], digest);
+    assert!(restored["warnings"][0].as_str().unwrap().contains("part-00001 is damaged"), "{restored}");
+    let output = shell.run(
+        "mkdir new; cp cluster.toml new; \
+         namingo-admin backup restore --from backup --keys exported.keys --config new/cluster.toml --dry-run",
+    );
+    assert!(output.contains("WARNING: Using the backup of"), "{output}");
+}
