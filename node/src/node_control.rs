@@ -11,7 +11,7 @@ use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
     DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView,
 };
-use raft::{DigestReply, NodeInfo, RaftStatus};
+use raft::{ClockState, DigestReply, NodeInfo, RaftStatus};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -23,6 +23,10 @@ const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 /// leader is new.
 const REMOVE_ATTEMPTS: u32 = 25;
 const REMOVE_RETRY_DELAY: Duration = Duration::from_millis(200);
+
+#[derive(Debug, thiserror::Error)]
+#[error("this node's clock is still unusable: {0}")]
+struct UnusableClock(ClockState);
 
 /// What the operations can do with this node and its cluster.
 pub struct NodeController {
@@ -123,8 +127,14 @@ impl NodeControl for NodeController {
     }
 
     async fn accept_clock(&self) -> Result<String, ControlError> {
+        // This reads the clock again, which the operator may have set since the last probe.
+        self.cluster.accept_own_clock();
         self.cluster.accept_clock().await?;
-        Ok(self.cluster.clock_state().to_string())
+
+        match self.cluster.clock_state() {
+            state if state.is_wrong() => Err(UnusableClock(state).into()),
+            state => Ok(state.to_string()),
+        }
     }
 
     async fn membership(&self) -> ClusterMembership {

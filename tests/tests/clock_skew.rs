@@ -67,3 +67,27 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let (equal, output) = registry.equal_members(right);
     assert_eq!(equal, 3, "{output}");
 }
+
+#[test]
+fn clock_accept_fails_while_the_clock_is_behind_the_state() {
+    let Some(ahead) = faketime("+1h") else {
+        println!("SKIPPED: libfaketime is missing");
+        return;
+    };
+    let mut registry = TestCluster::start(1, 0);
+    let (accepted, output) = registry.admin(1, &["clock", "accept"]);
+    assert!(accepted, "with nothing to accept: {output}");
+
+    assert!(registry.stop());
+    registry.spawn_with(1, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
+    registry.wait_ready();
+    assert_eq!(registry.session(1, "alpha").create("early.example").unwrap().code, 1000);
+    registry.kill(1);
+
+    registry.spawn_node(1);
+    registry.wait_until("the node says that its clock is behind", || {
+        registry.admin(1, &["cluster", "status"]).1.contains("behind the registry's last command")
+    });
+    let (accepted, output) = registry.admin(1, &["clock", "accept"]);
+    assert!(!accepted && output.contains("still unusable"), "{output}");
+}
