@@ -8,6 +8,7 @@ mod backups;
 mod case_metrics;
 mod certificates;
 mod command_log_search;
+mod confirmed_time;
 mod data_dir;
 mod deliveries;
 mod demo;

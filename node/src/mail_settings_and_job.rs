@@ -1,6 +1,7 @@
 //! Reads the mail settings of `cluster.toml`, and runs the job that sends mail.
 
 use crate::{
+    confirmed_time::ConfirmedTimeBackend,
     dev_mode::VERIFYING_TLD,
     fatal_error::FatalError,
     jobs::{JobError, Jobs},
@@ -68,7 +69,7 @@ impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn send_mail(self, settings: Option<MailSettings>, is_dev: bool) {
         let Some(settings) = settings else { return self.report_missing_server(is_dev).await };
-        let backend = self.cluster.clone();
+        let backend = ConfirmedTimeBackend(self.cluster.clone());
         let keys = self.key_ring.keys().clone();
         let svtrids = self.svtrids.clone();
         Box::pin(

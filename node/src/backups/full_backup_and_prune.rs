@@ -1,9 +1,10 @@
 //! The jobs that back up the whole state, and delete old backups. While nothing is due, they send no request.
 
 use super::{BackupService, BackupServiceError};
+use crate::confirmed_time;
 use backup::{BackupCatalog, BackupManifest};
 use job::{Job, JobProgress};
-use registry::{Backend, HOUR_MS, Timestamp};
+use registry::{HOUR_MS, Timestamp};
 use std::sync::Arc;
 
 impl BackupService {
@@ -27,10 +28,11 @@ impl BackupService {
         newest: &mut Option<Timestamp>,
         progress: &JobProgress,
     ) -> Result<(), BackupServiceError> {
+        let now = confirmed_time::now(&self.cluster);
         let is_due = |newest: Option<Timestamp>| {
             let known = self.state();
             known.gaps > known.gaps_covered
-                || newest.is_none_or(|at| at.plus_ms(i64::from(every_h) * HOUR_MS) <= self.cluster.now())
+                || newest.is_none_or(|at| at.plus_ms(i64::from(every_h) * HOUR_MS) <= now)
         };
         if !is_due(*newest) {
             return Ok(());
@@ -71,7 +73,7 @@ impl BackupService {
             if std::mem::take(&mut self.state().needs_prune) || was_interrupted {
                 next = None;
             }
-            let start = self.cluster.now().plus_ms(-i64::from(keep_days) * 24 * HOUR_MS);
+            let start = confirmed_time::now(&self.cluster).plus_ms(-i64::from(keep_days) * 24 * HOUR_MS);
             next = job.run(self.prune_before(start, next, &progress)).await;
             self.metrics.set_backup_failing("prune", next.is_none());
         }

@@ -6,6 +6,7 @@ use super::{
     pack_deposit::{DepositOrder, PackedDeposit},
 };
 use crate::{
+    confirmed_time,
     jobs::{JobError, Jobs},
     raft_startup::may_act_externally,
     random::random_u64,
@@ -19,7 +20,7 @@ use job::JobProgress;
 use openpgp::{PublicKey, SecretKey};
 use operations::DestinationCredentials;
 use registry::{
-    Backend, Timestamp,
+    Timestamp,
     delivery::{
         DeliveredFile, Delivery, DeliveryId, DeliveryState, DeliveryStep, Destination, Endpoint, PARTS_MAX,
         SftpEndpoint,
@@ -218,7 +219,7 @@ impl Depositor {
             revision,
             view,
             watermark,
-            now: cluster.now().max(now),
+            now: confirmed_time::now(cluster),
             keys: self.jobs.key_ring.keys().clone(),
             rdap_url: self.jobs.rdap_url.clone(),
             packing,

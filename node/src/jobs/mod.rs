@@ -251,6 +251,7 @@ impl Jobs {
     /// state's time.
     async fn run_due_tasks(&self, is_idle: bool, progress: &JobProgress) -> Result<(), JobError> {
         loop {
+            // The wall clock only prompts a tick. What the tick does depends on the confirmed time of its command.
             let is_due = scheduler::is_due(&self.cluster.store().view(), self.cluster.now());
             let command = match is_due? {
                 true => Command::Tick { limit: scheduler::TICK_MAX },

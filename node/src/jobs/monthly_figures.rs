@@ -2,6 +2,7 @@
 //! months that are over. It asks the nodes, because edges may not write.
 
 use super::{JobError, Jobs};
+use crate::confirmed_time;
 use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
 use raft::RaftRole;
@@ -91,7 +92,7 @@ impl Jobs {
 
         let count = {
             let view = self.cluster.store().view();
-            let now = self.cluster.now();
+            let now = confirmed_time::now(&self.cluster);
             let mut count = QueryCount::default();
             for ((node, info), pages) in members.iter().zip(pages) {
                 let is_edge = info.role == RaftRole::Edge;

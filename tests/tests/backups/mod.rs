@@ -1,6 +1,8 @@
 //! Backups of real nodes.
 
 mod alerts;
+mod clock_jump;
+mod damaged_state;
 mod local_directory;
 mod s3;
 
