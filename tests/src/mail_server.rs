@@ -18,6 +18,8 @@ use tempfile::TempDir;
 /// What all links in mails begin with.
 pub const LINK_BASE: &str = "https://registry.example/";
 const PROGRAM: &str = "/usr/sbin/exim4";
+/// Exim appends a mail in several writes. This mark in the mailbox shows that one is complete.
+const END_OF_MAIL: &str = "<<end of mail>>";
 /// How long the server may take for anything on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -100,6 +102,7 @@ impl MailServer {
             + "all:\n  driver = accept\n  local_parts = !^unrouted\n  transport = box\nbegin transports\n"
             + &format!("relay:\n  driver = smtp\n  port = {port}\n  allow_localhost\nbox:\n")
             + &format!("  driver = appendfile\n  file = {dir}/box/mail\n{transport}  mode = 0644\n")
+            + &format!("  message_suffix = \"\\n{END_OF_MAIL}\"\n")
             + "  envelope_to_add\n  return_path_add\n"
     }
 
@@ -126,16 +129,12 @@ impl MailServer {
 
     /// All mails that have arrived, each with its headers.
     pub fn mails(&self) -> Vec<String> {
-        let all = fs::read_to_string(self.dir.path().join("box/mail")).unwrap_or_default();
-        let mut mails: Vec<String> = Vec::new();
-        for line in all.lines() {
-            match mails.last_mut() {
-                _ if line.starts_with("From ") => mails.push(String::new()),
-                Some(mail) => *mail = format!("{mail}{line}\n"),
-                None => {}
-            }
-        }
-        mails
+        let bytes = fs::read(self.dir.path().join("box/mail")).unwrap_or_default();
+        let all = String::from_utf8_lossy(&bytes);
+        let complete = all.split_inclusive(END_OF_MAIL).filter_map(|mail| mail.strip_suffix(END_OF_MAIL));
+
+        // The first line is the mailbox's own `From` line.
+        complete.map(|mail| mail.lines().skip(1).flat_map(|line| [line, "\n"]).collect()).collect()
     }
 
     /// Waits until so many mails have arrived.
