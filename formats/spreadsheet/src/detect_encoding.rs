@@ -18,11 +18,15 @@ pub(crate) fn from_prefix(start: &[u8]) -> Option<&'static Encoding> {
     if start[..line_end.map_or(start.len(), |at| at + 1)].iter().all(|byte| *byte >= b'\t') {
         return None;
     }
-    let zeros = |first: usize| start.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
-    let dominates = |these: usize, others: usize| these > start.len() / 8 && others <= these / 8;
-    let even = zeros(0);
-    let odd = zeros(1);
-    [(UTF_16LE, dominates(odd, even)), (UTF_16BE, dominates(even, odd))]
+
+    // Latin characters have a zero in their high byte. Surrogates don't count, because some, such as the second one of
+    // U+1F600, have it in the low byte.
+    let is_high_byte = |high: usize| {
+        let units = || start.chunks_exact(2).filter(|unit| !(0xD8..=0xDF).contains(&unit[high]));
+        let zeros = |at: usize| units().filter(|unit| unit[at] == 0).count();
+        zeros(high) > units().count() / 4 && zeros(1 - high) <= zeros(high) / 8
+    };
+    [(UTF_16LE, is_high_byte(1)), (UTF_16BE, is_high_byte(0))]
         .into_iter()
         .find_map(|(encoding, is_match)| is_match.then_some(encoding))
 }

@@ -80,6 +80,13 @@ fn texts() -> impl Strategy<Value = String> {
     prop_oneof![4 => vec(select(parts), 0..5).prop_map(|parts| parts.concat()), 1 => "(?s).{0,12}"]
 }
 
+#[test]
+fn emoji_do_not_hide_utf16_without_a_byte_order_mark() {
+    let text = "x-,a,\"😀😀\"\"\"";
+    assert_eq!(spreadsheet::decode(&utf16(text, u16::to_le_bytes)).unwrap().0, text);
+    assert_eq!(spreadsheet::decode(&utf16(text, u16::to_be_bytes)).unwrap().0, text);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(500))]
 
