@@ -4,14 +4,25 @@ use super::PhaseName;
 use crate::{
     DomainName, HOUR_MS, MINUTE_MS, Refusal, RuleError, Timestamp,
     domain::check::parse_registrable,
+    engine::tables::TMCH_ENTRY,
+    idn::{self, VariantIndex},
     tld::Policy,
-    tmch::{self, LordnProof},
+    tmch::{self, ListEntry, LordnProof, TmchList},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, View};
+use std::collections::BTreeMap;
+use storage::{Memo, Read, StorageError, View};
 
 /// How long ago a notice may have been accepted, unless the claims period sets less: 365 days.
 pub const ACCEPTANCE_HOURS_MAX: u16 = 8760;
+/// For how many combinations of IDN tables the DNL's variant sets are kept in memory.
+const CACHED_MAX: usize = 64;
+
+/// A label on the DNL.
+struct ListedLabel {
+    label: String,
+    entry: ListEntry,
+}
 
 /// A claims notice that the registrant has accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,16 +67,25 @@ impl ClaimsNotice {
         digits.parse::<i64>().ok().filter(|number| is_well_formed && *number > 0).map(i64::unsigned_abs)
     }
 
-    fn validate(&self, name: &DomainName, hours: u16, at: Timestamp) -> Result<LordnProof, Refusal> {
+    fn validate(
+        &self,
+        name: &DomainName,
+        listed: &[ListedLabel],
+        hours: u16,
+        at: Timestamp,
+    ) -> Result<LordnProof, Refusal> {
         let invalid = |fault| Refusal::NoticeInvalid { name: name.to_string(), fault };
         if self.validator.as_deref().is_some_and(|validator| validator != "tmch") {
             return Err(invalid(NoticeError::UnknownValidator));
         }
+
+        // The Clearinghouse knows no variants: its checksum is that of the label on the DNL.
+        let number = self.number().ok_or(Refusal::NoticeSyntax)?;
+        let mut ids = listed.iter().map(|it| ClaimsNotice::id_for(&it.label, self.not_after, number));
         let id =
-            ClaimsNotice::id_for(name.label(), self.not_after, self.number().ok_or(Refusal::NoticeSyntax)?);
+            ids.find(|id| id.eq_ignore_ascii_case(&self.id)).ok_or_else(|| invalid(NoticeError::Checksum))?;
 
         let checks = [
-            (!id.eq_ignore_ascii_case(&self.id), NoticeError::Checksum),
             (at > self.not_after, NoticeError::Expired(self.not_after)),
             // Clients send the time of their own clock.
             (self.accepted > at.plus_ms(MINUTE_MS), NoticeError::AcceptedInFuture),
@@ -79,6 +99,56 @@ impl ClaimsNotice {
     }
 }
 
+/// The DNL's A-labels by their index label.
+fn variant_sets(
+    db: &impl Read,
+    variants: &VariantIndex,
+) -> Result<BTreeMap<String, Vec<String>>, StorageError> {
+    let key = |label: &str| (TmchList::Dnl as u8, label.to_owned());
+    let mut sets: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    // In ASCII, the dot follows the hyphen.
+    for row in db.row_keys(&TMCH_ENTRY, key("xn--")..key("xn-.")) {
+        let (_, label) = row?;
+        if let Some(unicode) = idn::u_label(&label) {
+            sets.entry(variants.index_label(&unicode)).or_default().push(label);
+        }
+    }
+    Ok(sets)
+}
+
+/// The variants of a label that may be on the DNL. One list serves TLDs with different tables, so its variant sets are
+/// not stored, but computed once after each change.
+fn variants_to_check(db: &impl Read, policy: &Policy, label: &str) -> Result<Vec<String>, StorageError> {
+    if policy.idn.is_empty() {
+        return Ok(Vec::new());
+    }
+    let tables = idn::table_set(db, &policy.idn)?;
+    let cache = db.cached(TMCH_ENTRY.meta(), |_| Ok(Memo::new(CACHED_MAX)))?;
+    let digests: Vec<[u8; 32]> = policy.idn.iter().map(|table| table.digest).collect();
+    let sets = cache.get(digests, || variant_sets(db, &tables.variants))?;
+
+    let index = match idn::u_label(label) {
+        Some(unicode) => tables.variants.index_label(&unicode),
+        None => label.to_owned(),
+    };
+    let mut labels = sets.get(&index).cloned().unwrap_or_default();
+    labels.extend(Some(index).filter(|index| index.is_ascii() && !idn::is_a_label(index)));
+    labels.retain(|other| other != label);
+    Ok(labels)
+}
+
+/// What the DNL has of a name's variant set, the name's own label first. ICANN's RPM requirements ask to check the whole
+/// set.
+fn listed_labels(db: &impl Read, policy: &Policy, name: &DomainName) -> Result<Vec<ListedLabel>, RuleError> {
+    let mut listed = Vec::new();
+    for label in [name.label().to_owned()].into_iter().chain(variants_to_check(db, policy, name.label())?) {
+        if let Some(entry) = tmch::claim(db, &label)? {
+            listed.push(ListedLabel { label, entry });
+        }
+    }
+    Ok(listed)
+}
+
 /// What must be reported about a create; `None`: the label has no claim. A needless notice is ignored, because the list
 /// may have changed since the client's check.
 pub(super) fn proof(
@@ -89,13 +159,19 @@ pub(super) fn proof(
     at: Timestamp,
 ) -> Result<Option<LordnProof>, RuleError> {
     let Some(period) = policy.claims_at(at) else { return Ok(None) };
-    let Some(claim) = tmch::claim(db, name.label())? else { return Ok(None) };
+    let listed = listed_labels(db, policy, name)?;
+    let Some(first) = listed.first() else { return Ok(None) };
+    let are_recent = listed.iter().all(|it| at < it.entry.inserted.plus_days(1));
     match notice {
         Some(notice) => {
-            Ok(Some(notice.validate(name, period.acceptance_hours.unwrap_or(ACCEPTANCE_HOURS_MAX), at)?))
+            let hours = period.acceptance_hours.unwrap_or(ACCEPTANCE_HOURS_MAX);
+            Ok(Some(notice.validate(name, &listed, hours, at)?))
         }
-        None if at < claim.inserted.plus_days(1) => Ok(Some(LordnProof::RecentDnlInsertion)),
-        None => Err(Refusal::NoticeRequired { name: name.to_string(), key: claim.lookup_key }.into()),
+        None if are_recent => Ok(Some(LordnProof::RecentDnlInsertion)),
+        None => {
+            Err(Refusal::NoticeRequired { name: name.to_string(), key: first.entry.lookup_key.clone() }
+                .into())
+        }
     }
 }
 
@@ -115,11 +191,12 @@ pub fn claim_key(db: &View, name: &str, phase: Option<&PhaseName>) -> Result<Opt
     trademark_key(db, name)
 }
 
-/// The lookup key of a name whose label is on the DNL, whatever the phase (RFC 8334 section 3.1.3).
+/// The lookup key of a name whose label or a variant of it is on the DNL, whatever the phase (RFC 8334 section 3.1.3).
 ///
 /// # Errors
 /// The name can't be registered here, or no DNL is loaded.
 pub fn trademark_key(db: &View, name: &str) -> Result<Option<String>, RuleError> {
     let found = parse_registrable(db, name)?;
-    Ok(tmch::claim(db, found.name.label())?.map(|claim| claim.lookup_key))
+    let listed = listed_labels(db, &found.tld.policy, &found.name)?;
+    Ok(listed.into_iter().next().map(|first| first.entry.lookup_key))
 }

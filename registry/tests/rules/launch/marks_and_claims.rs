@@ -1,7 +1,7 @@
 //! Signed marks and claims notices (RFC 9361 sections 5.2.2 and 5.3.2), and what is reported about them.
 
 use super::*;
-use crate::refusals::domain_lifecycle::delete;
+use crate::{idn_variants::set_tables, refusals::domain_lifecycle::delete};
 use registry::{
     HOUR_MS, MINUTE_MS, Refusal,
     crypto::document,
@@ -184,4 +184,34 @@ fn a_pending_create_is_reported_when_it_is_approved() {
         Vec::from_iter(reported(&fixture).iter().map(|it| (it.applied, it.registered))),
         [(Some(START), day(3))]
     );
+}
+
+#[test]
+fn a_variant_of_a_listed_label_needs_its_notice() {
+    let fixture = launched(&claims(), "");
+    let key = |label: &str| launch::claim_key(&fixture.view(), &name(label), None).unwrap();
+    set_tables(&fixture, "example", &["de"], |_| {});
+    load_list(&fixture, TmchList::Dnl, "xn--caf-dma", day(-9));
+    assert_eq!(key("cafe"), None);
+    set_tables(&fixture, "example", &["de", "fr"], |_| {});
+    assert_eq!(key("cafe").as_deref(), Some(KEY));
+
+    // The A-labels are café and straße.
+    for (listed, variant) in [("xn--caf-dma", "cafè"), ("xn--strae-oqa", "strasse"), ("masse", "maße")] {
+        load_list(&fixture, TmchList::Dnl, listed, day(-9));
+        assert_eq!([key(variant), key("grün")], [Some(KEY.to_owned()), None]);
+        assert_eq!(
+            fixture.refused(&ALPHA, create(domain(&name(variant)))),
+            Refusal::NoticeRequired { name: name(variant), key: KEY.into() }
+        );
+        assert_eq!(
+            fixture.refused(&ALPHA, register(variant, with_notice(notice()))),
+            Refusal::NoticeInvalid { name: name(variant), fault: NoticeError::Checksum }
+        );
+
+        let accepted = ClaimsNotice { id: ClaimsNotice::id_for(listed, day(1), 1), ..notice() };
+        fixture.done(&ALPHA, register(variant, with_notice(accepted)));
+    }
+    assert_eq!(reported(&fixture).len(), 3);
+    assert_eq!(key("cafe"), None);
 }
