@@ -149,6 +149,8 @@ features! {
          manual removal suspends it, dead addresses are left out after a day, and contacts are notified.";
     CoverEndsWithOverduePurge = 4,
         "After downtime, a domain whose purge is overdue no longer protects its hosts and registrant from changes.";
+    PatternCauseNotStored = 4,
+        "The refusal of an invalid regular expression names only its key. `tld plan` still shows what is wrong with it.";
     LaunchPhases = 4, "A phase can have a `kind`, which brings signed marks, claims notices or applications.";
 }
 

@@ -18,7 +18,8 @@ pub struct Pattern {
     compiled: OnceLock<Result<Regex, PatternError>>,
 }
 
-/// Why a text is not a pattern. The text is stored in the journal: never reword it.
+/// Why a text is not a pattern. Without [`crate::Feature::PatternCauseNotStored`], the text is stored in the journal:
+/// never reword it.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum PatternError {
     #[error("it needs 1 to {CHARS_MAX} characters, and no control characters")]

@@ -69,6 +69,24 @@ fn a_pattern_sets_the_price_class() {
 }
 
 #[test]
+fn the_refusal_of_a_pattern_stores_no_words_of_a_library() {
+    for (level, cause) in [(3, ": found open group without closing ')'"), (4, "")] {
+        let fixture = Fixture::at_level(level);
+        for (field, value, part) in [
+            ("patterns", "[{ match = '(a', status = 'blocked' }]", "match"),
+            ("registrant_identity", "{ business = '(a' }", "business"),
+        ] {
+            let command = change_policy(&fixture, "test", &format!("{field} = {value}"));
+            let reason = format!("must have a regular expression in {part}{cause}");
+            assert_eq!(
+                fixture.refused(&operator(), command),
+                Refusal::TldInvalid { field: field.into(), reason }
+            );
+        }
+    }
+}
+
+#[test]
 fn bad_patterns_are_refused_and_none_backtracks() {
     let errors = |row: &str| with_keys(Policy::default(), &format!("patterns = [{row}]")).errors().len();
     for row in [

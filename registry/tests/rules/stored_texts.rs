@@ -61,7 +61,7 @@ fn record_errors_keep_their_text() {
     ]);
 }
 
-/// All but the first come from `regex-lite`, so an update of that crate can change them.
+/// All but the first come from `regex-lite`, so an update of that crate can change them. Only level 3 stores them.
 #[test]
 fn pattern_errors_keep_their_text() {
     let error = |text: &str| Pattern::from(text.to_owned()).error().unwrap().clone();

@@ -1,6 +1,9 @@
 //! The policy keys for labels: IDN tables, variants, length and patterns.
 
-use super::{PolicyValue, quoted, validation::PolicyError};
+use super::{
+    PolicyValue, quoted,
+    validation::{PATTERN_NEEDED, PolicyError},
+};
 use crate::{
     idn::IdnTableRef,
     tld::{Policy, PolicyReader, ReservationType, SpannedValue},
@@ -121,7 +124,7 @@ impl Policy {
         for (n, row) in self.patterns.iter().enumerate().take(PATTERNS_MAX) {
             let mut must = |must: String| errors.push(PolicyError::new("patterns", Some(n), must));
             if let Some(error) = row.pattern.error() {
-                must(format!("have a regular expression in match: {error}"));
+                must(format!("{PATTERN_NEEDED} in match: {error}"));
             }
             if let Some(class) =
                 row.class.as_ref().filter(|it| self.price.iter().all(|price| price.class != **it))

@@ -1,6 +1,9 @@
 //! The policy keys that say who may be a registrant, and whether staff approve each name.
 
-use super::{PolicyValue, validation::PolicyError};
+use super::{
+    PolicyValue,
+    validation::{PATTERN_NEEDED, PolicyError},
+};
 use crate::{
     contact::IdentityKind,
     tld::{DataModel, Policy},
@@ -69,7 +72,7 @@ impl Policy {
 
         for (kind, pattern) in self.registrant_identity.patterns() {
             let key = "registrant_identity";
-            let must = pattern.error().map(|error| format!("have a regular expression in {kind}: {error}"));
+            let must = pattern.error().map(|error| format!("{PATTERN_NEEDED} in {kind}: {error}"));
             errors.extend(must.map(|must| error(key, key, must)));
         }
 

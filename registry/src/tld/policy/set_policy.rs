@@ -61,7 +61,7 @@ impl Rule for PolicySet {
             return Err(RuleError::Superseded);
         }
 
-        self.policy.validate()?;
+        self.policy.validate(ctx)?;
         refuse_first(self.policy.dns.record_errors(ctx, &name)?)?;
         self.policy.ensure_price_coverage(ctx, Some(&old.policy))?;
         self.policy.ensure_registrars_can_pay(ctx, &old.policy)?;

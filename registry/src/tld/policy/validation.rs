@@ -1,7 +1,11 @@
 //! Finds contradictions in a policy, and conflicts with the contract with ICANN.
 
 use super::{AtExpiry, DataModel, Policy, UnansweredTransfer};
-use crate::engine::refusal::Refusal;
+use crate::{Feature, Refusal, RuleError};
+use storage::Read;
+
+/// How the error of an invalid pattern begins. Its cause follows after a colon, in the words of a library.
+pub(super) const PATTERN_NEEDED: &str = "have a regular expression";
 
 /// A key with an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,8 +62,17 @@ impl Policy {
 
     /// # Errors
     /// [`Refusal::TldInvalid`], for the first error.
-    pub(crate) fn validate(&self) -> Result<(), Refusal> {
-        refuse_first(self.errors())
+    pub(crate) fn validate(&self, db: &impl Read) -> Result<(), RuleError> {
+        let Some(mut error) = self.errors().into_iter().next() else { return Ok(()) };
+
+        // A refusal is part of the digest, which must not depend on a library's wording. Previews show the cause.
+        if error.must.starts_with(PATTERN_NEEDED)
+            && Feature::PatternCauseNotStored.is_on(db)?
+            && let Some(colon) = error.must.find(':')
+        {
+            error.must.truncate(colon);
+        }
+        Err(Refusal::from(error).into())
     }
 
     /// For each rule: whether it is broken, the offending key, the key that it conflicts with, and what it must be.
