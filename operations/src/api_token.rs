@@ -49,6 +49,7 @@ impl CreateApiToken {
             expires: self.expires.map(|expires| expires.0),
             hash: api_token::hash(secret.expose()),
             session,
+            suffix: api_token::suffix(secret.expose()),
         };
         Ok((secret, Prepared::new(Command::ApiTokenCreate(Box::new(create)))))
     }
@@ -91,6 +92,8 @@ impl Query for ListApiTokens {
 pub struct ApiTokenView {
     pub registrar: String,
     pub name: String,
+    /// The last four characters of the secret.
+    pub suffix: String,
     /// What it may do now.
     pub scopes: Vec<String>,
     /// The user who created it; `None`: the owner of a node.
@@ -106,6 +109,7 @@ fn to_view(view: &View, token: ApiToken) -> Result<ApiTokenView, ApiError> {
         registrar: registrar::handle_of(view, token.registrar)?,
         scopes: token.effective_scopes(view)?.iter().map(ToString::to_string).collect(),
         name: token.name,
+        suffix: token.suffix,
         creator: token.creator,
         created: DateTime(token.created),
         expires: DateTime(token.expires),

@@ -73,6 +73,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let token = ApiTokenCreate {
         registrar: "northwind".into(),
         name: "Storefront".into(),
+        suffix: "7f3a".into(),
         hash: random(),
         ..Default::default()
     };

@@ -48,6 +48,7 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
 
     let overview = harness.get(OWNER, "/developers").await;
     assert_shows(&overview, engineer);
+    assert_shows(&overview, &format!("nmg_…{}<", &secret[secret.len() - 4..]));
     assert!(!overview.text.contains(&secret) && !overview.text.contains("<b>shop"));
     assert_shows(&harness.get(OWNER, "/").await, "Replace the API token");
     assert_shows(&harness.post(OWNER, "/people/alpha-engineer/remove", &[]).await, "shop (alpha)");

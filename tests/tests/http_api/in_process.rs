@@ -61,7 +61,7 @@ pub fn add_token(fixture: &Fixture, registrar: &str, name: &str, scopes: Vec<Str
         scopes,
         expires: Some(fixture.now().plus_years(99)),
         hash: api_token::hash(&secret(name)),
-        session: None,
+        ..Default::default()
     };
     fixture.done(&operator(), Command::ApiTokenCreate(Box::new(create)));
 }

@@ -54,6 +54,7 @@ pub fn render(tokens: &[ApiTokenView]) -> String {
         [
             token.registrar.clone(),
             token.name.clone(),
+            token.suffix.clone(),
             or_dash(token.creator.as_ref()),
             or_dash(token.last_used.map(|used| used.0.date())),
             token.expires.0.date(),
@@ -61,7 +62,7 @@ pub fn render(tokens: &[ApiTokenView]) -> String {
         ]
     };
     let rows: Vec<_> = tokens.iter().map(row).collect();
-    columns(["REGISTRAR", "NAME", "CREATED BY", "LAST USED", "EXPIRES", "SCOPES"], &rows)
+    columns(["REGISTRAR", "NAME", "ENDS IN", "CREATED BY", "LAST USED", "EXPIRES", "SCOPES"], &rows)
 }
 
 #[derive(Debug, Subcommand)]

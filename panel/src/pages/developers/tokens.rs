@@ -40,7 +40,7 @@ pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card,
         let scopes: Vec<&str> =
             token.effective_scopes(&ctx.view)?.into_iter().map(Permission::as_str).collect();
         table.push(vec![
-            Cell::from(token.name.as_str()),
+            Cell::from(Line::from(token.name.as_str()).and(Inline::Code(token.masked_secret()))),
             creator(ctx, token)?.into(),
             scopes.join(", ").into(),
             token.last_used.map_or_else(|| ctx.t("dev-never"), |at| ctx.texts.date(at)).into(),

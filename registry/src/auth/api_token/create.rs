@@ -33,6 +33,8 @@ pub struct ApiTokenCreate {
     pub hash: [u8; 32],
     /// The session in which a registrar's user has just given a second factor.
     pub session: Option<SessionToken>,
+    /// The last characters of the secret.
+    pub suffix: String,
 }
 
 impl Rule for ApiTokenCreate {
@@ -68,6 +70,7 @@ impl Rule for ApiTokenCreate {
             created: ctx.at,
             expires: self.expiry(ctx)?,
             last_used: None,
+            suffix: self.suffix.clone(),
         };
         ctx.insert(&API_TOKEN, &(registrar, id), &token)?;
         ctx.insert(&API_TOKEN_HASH, &self.hash, &ApiTokenKey { registrar, id })?;

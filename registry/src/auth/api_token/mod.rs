@@ -23,6 +23,10 @@ use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
 
+const PREFIX: &str = "nmg_";
+/// A suffix gives away 16 of the secret's 256 bits.
+const SUFFIX_CHARS: usize = 4;
+
 /// The permissions that a token can have.
 pub const SCOPES: [Permission; 9] = [
     Permission::DomainRead,
@@ -51,11 +55,18 @@ pub struct ApiToken {
     pub expires: Timestamp,
     /// Correct to about an hour.
     pub last_used: Option<Timestamp>,
+    /// The last characters of the secret, by which its owner recognizes it.
+    pub suffix: String,
 }
 
 impl Record for ApiToken {}
 
 impl ApiToken {
+    /// `nmg_…7f3a`
+    pub fn masked_secret(&self) -> String {
+        format!("{PREFIX}…{}", self.suffix)
+    }
+
     /// What it may do now: its scopes, without those that its creator's role has lost since.
     pub fn effective_scopes(&self, db: &impl Read) -> Result<Vec<Permission>, StorageError> {
         let mut scopes = grantable_scopes(db, self.creator.as_deref())?;
@@ -83,10 +94,15 @@ pub fn grantable_scopes(db: &impl Read, user: Option<&str>) -> Result<Vec<Permis
 
 /// The secret as its owner sees it. The prefix lets scanners recognize a leaked one.
 pub fn secret_text(random: &[u8; 32]) -> String {
-    format!("nmg_{}", HEXLOWER.encode(random))
+    format!("{PREFIX}{}", HEXLOWER.encode(random))
 }
 
-/// What is stored of a secret.
+/// The part of a secret that is stored as it is.
+pub fn suffix(secret: &str) -> String {
+    secret.chars().skip(secret.len().saturating_sub(SUFFIX_CHARS)).collect()
+}
+
+/// What a secret is looked up by.
 pub fn hash(secret: &str) -> [u8; 32] {
     super::token(secret.as_bytes())
 }

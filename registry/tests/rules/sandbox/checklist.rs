@@ -45,7 +45,7 @@ fn token(fixture: &Fixture) -> Actor {
         scopes: Vec::new(),
         expires: None,
         hash: api_token::hash(&secret),
-        session: None,
+        ..Default::default()
     };
     fixture.done(&operator(), Command::ApiTokenCreate(Box::new(create)));
     api_token::authenticate(&fixture.view(), &secret, [127, 0, 0, 1].into(), START).unwrap().actor()
