@@ -37,6 +37,7 @@ mod public_frame;
 mod refusal_messages;
 mod request_context;
 mod review_summary;
+mod roid_index;
 pub mod routes;
 pub mod server;
 mod shared_context;

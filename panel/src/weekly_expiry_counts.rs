@@ -16,7 +16,7 @@ pub const WEEKS: usize = 8;
 const TTL_MIN: Duration = Duration::from_secs(60);
 const TTL_FACTOR: u32 = 200;
 /// How long the first reader waits.
-const FIRST_COUNT_TIMEOUT: Duration = Duration::from_millis(200);
+const FIRST_COUNT_TIMEOUT: Duration = Duration::from_millis(50);
 /// How many registrars are cached.
 const CAPACITY: usize = 1000;
 

@@ -229,7 +229,7 @@ fn print(rows: &[Row], json: bool) -> BenchResult {
     let mut medians: Vec<f64> = rows.iter().map(|row| row.times.p50_ms).collect();
     medians.sort_by(f64::total_cmp);
     println!("\nmedian of all pages: {:.2} ms", medians.get(medians.len() / 2).copied().unwrap_or_default());
-    let slow = rows.iter().filter(|row| row.times.p99_ms > TARGET_MS).count();
-    println!("pages whose p99 is over {TARGET_MS} ms: {slow} of {}", rows.len());
+    let slow = rows.iter().filter(|row| row.times.p99_ms.max(row.first_ms) > TARGET_MS).count();
+    println!("pages whose p99 or first request is over {TARGET_MS} ms: {slow} of {}", rows.len());
     Ok(())
 }

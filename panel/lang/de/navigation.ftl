@@ -23,3 +23,5 @@ search-suggestions = { $n ->
         [one] { $n } Vorschlag
        *[other] { $n } Vorschläge
     }
+search-indexing = Noch keine Ergebnisse. Die ROIDs werden gerade indexiert. Das dauert einige Sekunden.
+search-again = Erneut suchen

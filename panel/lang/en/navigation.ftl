@@ -23,3 +23,5 @@ search-suggestions = { $n ->
         [one] { $n } suggestion
        *[other] { $n } suggestions
     }
+search-indexing = No results yet. ROIDs are still being indexed, which takes a few seconds.
+search-again = Search again

@@ -23,3 +23,5 @@ search-suggestions = { $n ->
         [one] { $n } suggestion
        *[other] { $n } suggestions
     }
+search-indexing = Pas encore de résultat. L’indexation des ROID est en cours et prend quelques secondes.
+search-again = Relancer la recherche

@@ -23,3 +23,5 @@ search-suggestions = { $n ->
         [one] { $n } suggestie
        *[other] { $n } suggesties
     }
+search-indexing = Nog geen resultaten. De ROID’s worden nog geïndexeerd. Dat duurt enkele seconden.
+search-again = Opnieuw zoeken

@@ -11,6 +11,7 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
+    roid_index::{self, RoidLookup},
     server::percent_encode,
 };
 use askama::Template;
@@ -38,6 +39,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let text = if searched.eq_ignore_ascii_case(typed) { typed } else { searched.as_str() };
     let owned = text.to_owned();
     if ctx.query.get("as") == "suggestions" {
+        roid_index::refresh(&ctx);
         return Ok(PageResponse::Fragment(ctx.blocking(move |ctx| suggest(ctx, &owned)).await?));
     }
     if text.parse::<SvTrid>().is_ok() && ctx.has_permission(Permission::EppRead) {
@@ -66,11 +68,19 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::Redirect(to));
     }
 
-    if is_empty && let Some(to) = find_in_roid_index(&ctx, text).await? {
-        return Ok(PageResponse::Redirect(to));
+    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
+    if is_empty && searches_roid_index(&ctx, text) {
+        let RoidLookup::Done(found) = roid_index::find(&ctx, text).await? else {
+            let again = Inline::link(format!("/search?q={}", percent_encode(typed)), ctx.t("search-again"));
+            return Ok(page
+                .block(Alert::new(Severity::Info, Line::from(ctx.t("search-indexing")).and(again)))
+                .into());
+        };
+        if let Some(to) = page_of(&ctx, found)? {
+            return Ok(PageResponse::Redirect(to));
+        }
     }
 
-    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
     if is_empty {
         let mut line = Line::from(ctx.t("search-nothing"));
         let name = registrable_name(&ctx, text)?.map(|name| domains::unicode(&name));
@@ -204,18 +214,9 @@ fn page_of(ctx: &RequestContext, object: Option<RoidObject>) -> Result<Option<St
     Ok((ctx.has_permission(permission) && sponsor.is_some_and(|id| tenant.covers(id))).then_some(path))
 }
 
-/// A name such as `shop24-online` has the form of a ROID too, so only a text with a capital letter may build the index.
-async fn find_in_roid_index(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageError> {
-    if !roid::is_roid(text)
-        || !text.contains(char::is_uppercase)
-        || !ctx.has_permission(Permission::DomainRead)
-    {
-        return Ok(None);
-    }
-    // Searches wait here, and not on a blocking thread each.
-    let mut index = ctx.panel.memory.roids.clone().lock_owned().await;
-    let text = text.to_owned();
-    ctx.blocking(move |ctx| page_of(ctx, index.find(&ctx.view, &text)?)).await
+/// A name such as `shop24-online` has the form of a ROID too, so only a text with a capital letter waits for the index.
+fn searches_roid_index(ctx: &RequestContext, text: &str) -> bool {
+    roid::is_roid(text) && text.contains(char::is_uppercase) && ctx.has_permission(Permission::DomainRead)
 }
 
 #[derive(Template)]

@@ -46,7 +46,7 @@ pub fn find(db: &View, text: &str) -> Result<Option<RoidObject>, RuleError> {
     })
 }
 
-/// Finds what [`find`] misses. It is in one node's memory, with about five bytes for each domain. The first search builds it, and
+/// Finds what [`find`] misses. It is in one node's memory, with about five bytes for each domain. The first update builds it, and
 /// later ones follow the journal, so it costs a write nothing.
 #[derive(Default)]
 pub struct RoidIndex {
@@ -84,7 +84,8 @@ impl RoidIndex {
         Ok(None)
     }
 
-    fn update(&mut self, db: &View) -> Result<(), StorageError> {
+    /// Catches up with the state. That can take as long as reading all domains.
+    pub fn update(&mut self, db: &View) -> Result<(), StorageError> {
         let newest = log_index(db);
         if self.log_index.is_some_and(|known| known >= newest) {
             return Ok(());
