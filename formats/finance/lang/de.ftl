@@ -55,3 +55,4 @@ bank = Bank
 reference = Verwendungszweck
 scan = Mit Banking-App scannen
 page = Seite { $page } von { $pages }
+sandbox = Dies ist ein Testbeleg. Bitte nicht bezahlen und nicht verbuchen.

@@ -55,3 +55,4 @@ bank = Bank
 reference = Payment reference
 scan = Scan with a banking app
 page = Page { $page } of { $pages }
+sandbox = This is a test document. Do not pay it or enter it in your books.

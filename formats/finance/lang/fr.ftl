@@ -55,3 +55,4 @@ bank = Banque
 reference = Référence de paiement
 scan = Scannez pour payer
 page = Page { $page } sur { $pages }
+sandbox = Ceci est un document de test. Ne le payez pas et ne le comptabilisez pas.

@@ -55,3 +55,4 @@ bank = Bank
 reference = Betalingskenmerk
 scan = Scan met uw bankapp
 page = Pagina { $page } van { $pages }
+sandbox = Dit is een testdocument. Betaal of boek het niet.

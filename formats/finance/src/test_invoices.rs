@@ -64,6 +64,7 @@ pub fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
         items: InvoiceItems::from([(item(999, 1), 3), (item(2150, 2), 1), (item(back, 1), 1)]),
         payable: 0,
         rate: None,
+        is_sandbox: false,
     }
 }
 
@@ -101,6 +102,7 @@ pub fn all() -> Vec<(&'static str, Invoice)> {
         ("credit-reverse", invoice(TaxTreatment::ReverseCharge, true)),
         ("credit-outside", invoice(TaxTreatment::Outside, true)),
         ("payable-without-account", Invoice { payable: 1000, ..foreign.clone() }),
+        ("sandbox", Invoice { payable: 1000, is_sandbox: true, ..standard.clone() }),
         ("payable", Invoice { payable: 1000, ..standard }),
         ("advance", advance),
         ("deducts", deducts),

@@ -8,6 +8,7 @@ use registry::{
 use std::fmt::Write;
 
 const CUSTOMIZATION: &str = "urn:cen.eu:en16931:2017";
+const SANDBOX_NOTE: &str = "Sandbox: This is a test document. Do not pay it or enter it in your books.";
 const COMMON: &str = "xmlns:cac=\"urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2\" \
     xmlns:cbc=\"urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2\"";
 
@@ -121,6 +122,7 @@ impl Document<'_> {
             // a credit note has no due date
             if is_credit { String::new() } else { leaf("DueDate", &invoice.due().date()) },
             leaf(code, kind),
+            if invoice.is_sandbox { leaf("Note", SANDBOX_NOTE) } else { String::new() },
             leaf("DocumentCurrencyCode", invoice.currency.as_str()),
             own_currency.unwrap_or_default(),
             group("InvoicePeriod", &period),
@@ -144,7 +146,9 @@ impl Document<'_> {
     /// Where to pay what the balance did not cover. 58 is a SEPA credit transfer, 30 any other (UNTDID 4461).
     fn payment_means(&self) -> String {
         let Invoice { seller, currency, payable, number, .. } = self.invoice;
-        let Some(account) = seller.bank_account(*currency).filter(|_| *payable > 0) else {
+        let Some(account) =
+            seller.bank_account(*currency).filter(|_| *payable > 0 && !self.invoice.is_sandbox)
+        else {
             return String::new();
         };
         let code = if account.is_iban() && currency.as_str() == "EUR" { "58" } else { "30" };
@@ -288,6 +292,8 @@ mod tests {
     fn what_is_payable_has_payment_means() {
         let paid = invoice(TaxTreatment::Standard, false);
         assert!(!invoice_xml(&paid).contains("PaymentMeans"));
+        let test = Invoice { payable: 1000, is_sandbox: true, ..paid.clone() };
+        assert!(!invoice_xml(&test).contains("PaymentMeans"));
         let text = invoice_xml(&Invoice { payable: 1000, ..paid });
         for expected in ["Code>58<", "PaymentID>RF", ">NL91ABNA0417164300<", ">ABNANL2A<"] {
             assert!(text.contains(expected), "{expected}: {text}");

@@ -169,3 +169,13 @@ async fn registrar_never_sees_prices_of_another() {
         }
     }
 }
+
+#[tokio::test]
+async fn only_a_sandbox_marks_its_invoices() {
+    for (harness, is_sandbox) in [(Harness::new(), false), (Harness::sandbox(), true)] {
+        for (query, mark) in [("?as=xml", "Note>Sandbox: "), ("", "money are not real")] {
+            let page = harness.get("alpha-owner", &format!("/invoices/2026-000001{query}")).await;
+            assert_eq!((page.status, page.text.contains(mark)), (200, is_sandbox), "{}", page.text);
+        }
+    }
+}

@@ -50,9 +50,10 @@ pub(crate) fn section(
 }
 
 pub(crate) fn attachments(invoice: &Invoice) -> Result<Vec<Attachment>, PdfError> {
+    let prefix = if invoice.is_sandbox { "sandbox-" } else { "" };
     let attachment = |media_type, ending, bytes| Attachment {
         media_type,
-        name: format!("{}.{ending}", invoice.number),
+        name: format!("{prefix}{}.{ending}", invoice.number),
         bytes,
     };
     Ok(vec![

@@ -87,11 +87,14 @@ fn lay_out<'i>(invoice: &'i Invoice, fallbacks: &'i [Typeface]) -> Result<(Canva
         (false, true) => "advance-invoice",
         (false, false) => "invoice",
     };
-    let title = format!("{} {}", writer.t(kind), invoice.number);
+    let prefix = if invoice.is_sandbox { "Sandbox: " } else { "" };
+    let title = format!("{prefix}{} {}", writer.t(kind), invoice.number);
     writer.head(&title);
     writer.items();
     writer.totals();
-    writer.payment()?;
+    if !invoice.is_sandbox {
+        writer.payment()?;
+    }
     writer.footers(&title);
     let metadata = Metadata::new().title(title).authors(vec![invoice.seller.name.clone()]);
     Ok((writer.canvas, metadata.language(language.tag().into())))
@@ -159,6 +162,10 @@ impl Writer<'_> {
         let Invoice { seller, buyer, month, .. } = self.invoice;
         self.canvas.text(LEFT, self.y, Style { size: 18.0, ..STRONG }, title);
         self.y += 2.0 * LINE;
+        if self.invoice.is_sandbox {
+            self.paragraph(LEFT, RIGHT, STRONG, &self.t("sandbox"));
+            self.y += LINE;
+        }
 
         self.property(RIGHT, "issued", &self.date(self.invoice.issued));
         if self.invoice.payable > 0 {

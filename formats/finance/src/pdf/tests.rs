@@ -69,7 +69,8 @@ fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
             text.contains(&format!("Gesamtbetrag {}", total.to_string().replace('.', ","))),
             "{name}: {text}"
         );
-        assert_eq!(text.contains("RF24"), invoice.payable > 0, "{name}: {text}");
+        assert_eq!(text.contains("RF24"), invoice.payable > 0 && !invoice.is_sandbox, "{name}: {text}");
+        assert_eq!(text.starts_with("Sandbox: "), invoice.is_sandbox, "{name}: {text}");
         assert_eq!(
             text.contains("Steuerschuldnerschaft"),
             invoice.tax == TaxTreatment::ReverseCharge,

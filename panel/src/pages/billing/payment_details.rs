@@ -23,6 +23,10 @@ pub fn card(
         "how-to-pay",
         ctx.t(if amount.is_some() { "billing-how-to-pay" } else { "billing-add-funds" }),
     );
+    if registry::sandbox::is_sandbox(&ctx.view)? {
+        return Ok(card.section(Line::from(ctx.t("sandbox-lede"))));
+    }
+
     let code = |id: &str, text: String| Property::new(ctx.t(id), Inline::Code(text));
     let mut properties =
         Vec::from_iter(amount.map(|units| Property::new(ctx.t("amount"), format_money(currency, units))));

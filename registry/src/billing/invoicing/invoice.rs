@@ -116,6 +116,9 @@ pub struct Invoice {
     pub payable: i64,
     /// What one unit of its currency costs in the seller's one, in millionths.
     pub rate: Option<u64>,
+    /// Whether a sandbox issued it. Its documents then say so, and don't say where to pay.
+    #[serde(with = "storage::Since::<4>")]
+    pub is_sandbox: bool,
 }
 
 impl Record for Invoice {}

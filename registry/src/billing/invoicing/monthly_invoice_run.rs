@@ -383,6 +383,7 @@ pub(super) fn new_invoice(
         items: InvoiceItems::new(),
         payable: 0,
         rate: None,
+        is_sandbox: false,
     })
 }
 
@@ -400,6 +401,7 @@ pub(super) fn issue(
     invoice: &mut Invoice,
 ) -> Result<InvoiceNumber, StorageError> {
     invoice.number = next_number(ctx, invoice.number)?;
+    invoice.is_sandbox = crate::sandbox::is_sandbox(ctx)?;
     let is_credit = invoice.number.is_credit;
 
     let tax = invoice.tax_amount();
