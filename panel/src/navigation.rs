@@ -61,7 +61,11 @@ const REGISTRAR_MENU: &[Entry] = &[
     },
     Entry { key: "compliance", icon: "shield", tabs: &["cases", "verification", "locks"] },
     Entry { key: "billing", icon: "card", tabs: &["account", "invoices", "prices"] },
-    Entry { key: "developers", icon: "code", tabs: &["developers", "access", "epp", "zones", "sandbox"] },
+    Entry {
+        key: "developers",
+        icon: "code",
+        tabs: &["developers", "api-tokens", "webhooks", "access", "epp", "zones", "sandbox"],
+    },
     Entry { key: "settings", icon: "gear", tabs: &["people", "journal"] },
 ];
 
@@ -100,7 +104,7 @@ fn is_visible(ctx: &RequestContext, tab: &str) -> bool {
             "sandbox" => crate::pages::sandbox::is_enabled(ctx),
             "exemptions" => registry::domain::exempt_names(&ctx.view).is_ok_and(|names| !names.is_empty()),
             "delegations" => delegations::is_enabled(ctx),
-            "developers" => crate::pages::developers::is_enabled(ctx),
+            "developers" | "api-tokens" | "webhooks" => crate::pages::developers::is_enabled(ctx),
             _ => true,
         }
 }
@@ -143,7 +147,9 @@ impl Navigation {
             if item.is_current && tabs.len() > 1 && page.breadcrumbs.is_empty() && here == path(page.menu_key)
             {
                 navigation.label.clone_from(&item.text);
-                navigation.tabs = tabs.iter().map(|&tab| link(tab, "", &[tab])).collect();
+                let tab_link =
+                    |tab: &str| link(if tab == "developers" { "summary" } else { tab }, "", &[tab]);
+                navigation.tabs = tabs.iter().map(|&tab| tab_link(tab)).collect();
             }
             navigation.entries.push(item);
         }

@@ -252,6 +252,8 @@ fn routes() -> Vec<Route> {
         post("/messages", Portal(DomainWrite), poll_messages::acknowledge),
         get("/epp", EppRead, epp_log::list),
         get("/developers", Portal(RegistrarAccess), developers::show),
+        get("/api-tokens", Portal(RegistrarAccess), developers::tokens::list),
+        get("/webhooks", Portal(RegistrarAccess), developers::webhooks::list),
         get("/developers/tokens", Portal(RegistrarAccess), developers::tokens::new),
         post("/developers/tokens", Portal(RegistrarAccess), developers::tokens::create),
         get("/developers/tokens/{id}", Portal(RegistrarAccess), developers::tokens::confirm_revocation),

@@ -25,3 +25,4 @@ search-suggestions = { $n ->
     }
 search-indexing = Noch keine Ergebnisse. Die ROIDs werden gerade indexiert. Das dauert einige Sekunden.
 search-again = Erneut suchen
+menu-summary = Übersicht

@@ -25,3 +25,4 @@ search-suggestions = { $n ->
     }
 search-indexing = No results yet. ROIDs are still being indexed, which takes a few seconds.
 search-again = Search again
+menu-summary = Overview

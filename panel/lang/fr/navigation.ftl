@@ -25,3 +25,4 @@ search-suggestions = { $n ->
     }
 search-indexing = Pas encore de résultat. L’indexation des ROID est en cours et prend quelques secondes.
 search-again = Relancer la recherche
+menu-summary = Aperçu

@@ -25,3 +25,4 @@ search-suggestions = { $n ->
     }
 search-indexing = Nog geen resultaten. De ROID’s worden nog geïndexeerd. Dat duurt enkele seconden.
 search-again = Opnieuw zoeken
+menu-summary = Overzicht

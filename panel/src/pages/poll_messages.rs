@@ -89,7 +89,7 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         | DsChanged { domain, .. }
         | RegistryLock { domain, .. } => domains::link_if_visible(ctx, domain.name.as_str()),
         Application(it) => super::applications::link_if_visible(ctx, it.id, &it.name),
-        WebhookDisabled { .. } => page("/developers", "dev-webhooks"),
+        WebhookDisabled { .. } => page("/developers", "menu-webhooks"),
         Registrant { name: Some(name), .. } => domains::link_if_visible(ctx, name.as_str()),
         Case { case, .. } => {
             let title = ctx.t_args("abuse-case", &[("number", case.number.to_string().into())]);

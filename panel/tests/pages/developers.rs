@@ -47,7 +47,8 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
     assert!(caller.has_scope(Permission::DomainRead) && !caller.has_scope(Permission::DomainWrite));
 
     let overview = harness.get(OWNER, "/developers").await;
-    assert_shows(&overview, engineer);
+    assert_shows(&overview, ">Overview</a><a href=\"/api-tokens\">API tokens");
+    assert_shows(&harness.get(OWNER, "/api-tokens").await, engineer);
     assert_shows(&overview, &format!("nmg_…{}<", &secret[secret.len() - 4..]));
     assert!(!overview.text.contains(&secret) && !overview.text.contains("<b>shop"));
     assert_shows(&harness.get(OWNER, "/").await, "Replace the API token");
@@ -88,7 +89,7 @@ async fn a_failed_delivery_is_seen_and_sent_again() {
     assert_shows(&harness.get(OWNER, "/").await, "Fix the webhook");
 
     let delivery = format!("{path}/{}", event::id_text(key));
-    for page in ["/developers", &path, &delivery] {
+    for page in ["/developers", "/webhooks", &path, &delivery] {
         assert_shows(&harness.get(OWNER, page).await, "Timed out");
         assert_shows(&harness.get(OWNER, page).await, "Send again");
         assert!(!harness.get("beta-owner", page).await.text.contains("hooks.example"), "{page}");

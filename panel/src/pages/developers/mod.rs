@@ -14,6 +14,7 @@ use crate::{
 use registry::{Command, RegistrarId, auth::api_token, registrar, tld::repository_settings, webhook};
 
 const PATH: &str = "/developers";
+const DELIVERIES_SHOWN: usize = 5;
 
 /// Whether the operator has turned the API on.
 pub fn is_enabled(ctx: &RequestContext) -> bool {
@@ -24,32 +25,43 @@ fn own_registrar(ctx: &RequestContext) -> Result<RegistrarId, PageError> {
     ctx.registrar().ok_or(PageError::Forbidden)
 }
 
+/// Whether the user's registrar may use the API.
+fn is_usable(ctx: &RequestContext) -> Result<bool, PageError> {
+    Ok(is_enabled(ctx) && !api_token::is_refused(&ctx.view, own_registrar(ctx)?)?)
+}
+
+/// The head of a tab, with its primary action.
+fn tab_page(ctx: &RequestContext, tab: &'static str, action: Button) -> Result<Page, PageError> {
+    let page = Page::new(tab, ctx.t(&format!("menu-{tab}")));
+    if !is_usable(ctx)? {
+        return Ok(page.alert(Alert::new(Severity::Info, ctx.t("refusal-api-refused"))));
+    }
+    let reference = Button::new(format!("{}/openapi.json", api_url(ctx)), ctx.t("dev-api-reference"));
+    Ok(page.button(reference).button(action.icon("plus").primary()))
+}
+
+fn api_url(ctx: &RequestContext) -> String {
+    format!("https://{}/api/v1", ctx.host)
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let registrar = own_registrar(&ctx)?;
-    let is_usable = is_enabled(&ctx) && !api_token::is_refused(&ctx.view, registrar)?;
-    let mut page = Page::new("developers", ctx.t("menu-developers"));
-    page = if is_usable {
-        page.button(Button::new(webhooks::PATH, ctx.t("dev-webhook-add")))
-            .button(Button::new(tokens::PATH, ctx.t("dev-token-create")).icon("plus").primary())
-    } else {
-        page.alert(Alert::new(Severity::Info, ctx.t("refusal-api-refused")))
-    };
+    let page = tab_page(&ctx, "developers", Button::new(tokens::PATH, ctx.t("dev-token-create")))?;
 
     let endpoints = webhook::of_registrar(&ctx.view, registrar)?;
+    let add = is_usable(&ctx)?.then(|| Inline::button(webhooks::PATH, ctx.t("dev-webhook-add")));
     let mut main: Vec<Block> =
-        vec![tokens::card(&ctx, registrar)?.into(), webhooks::card(&ctx, &endpoints).into()];
-    main.extend(deliveries::card(&ctx, &endpoints, 10)?.map(Block::Card));
+        vec![tokens::card(&ctx, registrar)?.into(), webhooks::card(&ctx, &endpoints).header_end(add).into()];
+    if let Some(card) = deliveries::card(&ctx, &endpoints, DELIVERIES_SHOWN)? {
+        main.push(card.header_end(Inline::link(webhooks::LIST_PATH, ctx.t("all-entries"))).into());
+    }
     let mut aside = Vec::from_iter(super::sandbox::checklist_card(&ctx, registrar)?.map(Block::Card));
     aside.push(Block::Card(connection_card(&ctx, registrar).await?));
     Ok(page.block(Block::Columns("aside", main, aside)).into())
 }
 
 async fn connection_card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card, PageError> {
-    let api = format!("https://{}/api/v1", ctx.host);
-    let mut properties = vec![
-        Property::new(ctx.t("dev-api-url"), copyable(ctx, api.clone())),
-        Property::new(ctx.t("dev-api-reference"), Inline::link(format!("{api}/openapi.json"), "OpenAPI")),
-    ];
+    let mut properties = vec![Property::new(ctx.t("dev-api-url"), copyable(ctx, api_url(ctx)))];
     if let Some(epp) = ctx.panel.services.control.epp_endpoint().await.filter(|epp| !epp.host.is_empty()) {
         properties.push(Property::new("EPP".into(), copyable(ctx, format!("{}:{}", epp.host, epp.port))));
     }

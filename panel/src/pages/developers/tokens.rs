@@ -1,8 +1,10 @@
 //! Lists, creates and revokes a registrar's API tokens.
 
-use super::{form, own_registrar, submit_and_reveal, subpage};
+use super::{form, own_registrar, submit_and_reveal, subpage, tab_page};
 use crate::{
-    components::{Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Table},
+    components::{
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Table,
+    },
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -22,9 +24,15 @@ use registry::{
 };
 
 pub(super) const PATH: &str = "/developers/tokens";
+const LIST_PATH: &str = "/api-tokens";
 const LIFETIMES_DAYS: [u16; 4] = [30, 90, 365, 730];
 /// So long before its expiry, a token is marked.
 const WARNING_DAYS: u16 = 14;
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let page = tab_page(&ctx, "api-tokens", Button::new(PATH, ctx.t("dev-token-create")))?;
+    Ok(page.block(card(&ctx, own_registrar(&ctx)?)?.title(String::new())).into())
+}
 
 pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card, PageError> {
     let columns = vec![
@@ -35,7 +43,7 @@ pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card,
         Column::new(ctx.t("expires")),
         Column::new(ctx.t("dev-actions")).untitled().narrow(),
     ];
-    let mut table = Table::new(ctx.t("dev-tokens"), columns);
+    let mut table = Table::new(ctx.t("menu-api-tokens"), columns);
     for token in api_token::of_registrar(&ctx.view, registrar)?.iter().rev() {
         let scopes: Vec<&str> =
             token.effective_scopes(&ctx.view)?.into_iter().map(Permission::as_str).collect();
@@ -49,7 +57,7 @@ pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card,
         ]);
     }
 
-    let card = Card::new("tokens", ctx.t("dev-tokens")).hint(ctx.t("dev-tokens-hint"));
+    let card = Card::new("tokens", ctx.t("menu-api-tokens")).hint(ctx.t("dev-tokens-hint"));
     Ok(card.section(if table.is_empty() {
         Line::from(ctx.t("dev-tokens-none")).into()
     } else {
@@ -154,7 +162,7 @@ pub async fn revoke(ctx: RequestContext) -> PageResult {
     let page = revoke_page(&ctx, &token);
     let request =
         RevokeApiToken { registrar: registrar::handle_of(&ctx.view, token.registrar)?, name: token.name };
-    preview::execute(&ctx, request, super::PATH, page).await
+    preview::execute(&ctx, request, LIST_PATH, page).await
 }
 
 /// The warning for whoever removes a user who has created tokens.
@@ -175,8 +183,8 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     let soon = ctx.state_time()..ctx.state_time().plus_days(WARNING_DAYS);
     let expiring =
         api_token::of_registrar(&ctx.view, registrar)?.into_iter().filter(|it| soon.contains(&it.expires));
-    let kind = TaskKind { key: "api-token", icon: "key", tab: "developers", list: super::PATH };
+    let kind = TaskKind { key: "api-token", icon: "key", tab: "api-tokens", list: LIST_PATH };
     inbox.add(kind, expiring.map(|token| (Due::At(token.expires), token.name)), |name| {
-        Ok(Task::new(name, super::PATH, ctx.t("dev-token-task")))
+        Ok(Task::new(name, LIST_PATH, ctx.t("dev-token-task")))
     })
 }

@@ -1,10 +1,10 @@
 //! Lists, adds and changes a registrar's webhook endpoints.
 
-use super::{deliveries, form, own_registrar, submit_and_reveal, subpage};
+use super::{deliveries, form, own_registrar, submit_and_reveal, subpage, tab_page};
 use crate::{
     components::{
-        Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity, Shape,
-        Table,
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
     inbox::{Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
@@ -25,6 +25,9 @@ use registry::{
 };
 
 pub(super) const PATH: &str = "/developers/webhooks";
+pub(super) const LIST_PATH: &str = "/webhooks";
+/// An endpoint's own page has all of its deliveries.
+const DELIVERIES_SHOWN: usize = 100;
 
 pub(super) fn path(endpoint: &Webhook) -> String {
     format!("{PATH}/{}", webhook::id_text(endpoint.id))
@@ -49,8 +52,16 @@ fn event_types(ctx: &RequestContext, endpoint: &Webhook) -> String {
     if endpoint.event_types.is_empty() { ctx.t("dev-events-all") } else { endpoint.event_types.join(", ") }
 }
 
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let endpoints = webhook::of_registrar(&ctx.view, own_registrar(&ctx)?)?;
+    let mut page = tab_page(&ctx, "webhooks", Button::new(PATH, ctx.t("dev-webhook-add")))?
+        .block(card(&ctx, &endpoints).title(String::new()));
+    page.blocks.extend(deliveries::card(&ctx, &endpoints, DELIVERIES_SHOWN)?.map(Into::into));
+    Ok(page.into())
+}
+
 pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
-    let card = Card::new("webhooks", ctx.t("dev-webhooks")).hint(ctx.t("dev-webhooks-hint"));
+    let card = Card::new("webhooks", ctx.t("menu-webhooks")).hint(ctx.t("dev-webhooks-hint"));
     if endpoints.is_empty() {
         return card.section(Line::from(ctx.t("dev-webhooks-none")));
     }
@@ -72,7 +83,7 @@ pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
         ]
     };
     card.section(Section::Table(
-        Table::new(ctx.t("dev-webhooks"), columns).with_rows(endpoints.iter().map(row)),
+        Table::new(ctx.t("menu-webhooks"), columns).with_rows(endpoints.iter().map(row)),
     ))
 }
 
@@ -160,7 +171,7 @@ pub async fn act(ctx: RequestContext) -> PageResult {
     let (command, to) = match ctx.form.get("form") {
         "test" => (Command::WebhookTest(WebhookTest { id }), here.as_str()),
         "retry" => (Command::WebhookRetry(WebhookRetry { id, event: None }), here.as_str()),
-        "delete" => (Command::WebhookDelete(WebhookDelete { id }), super::PATH),
+        "delete" => (Command::WebhookDelete(WebhookDelete { id }), LIST_PATH),
         "rotate" => {
             return stepped_up(&ctx, &format!("{here}?form=rotate"), Box::pin(rotate(&ctx, id, page))).await;
         }
@@ -183,7 +194,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     };
     let disabled =
         webhook::of_registrar(&ctx.view, registrar)?.into_iter().filter(|it| it.disabled.is_some());
-    let kind = TaskKind { key: "webhook", icon: "code", tab: "developers", list: super::PATH };
+    let kind = TaskKind { key: "webhook", icon: "code", tab: "webhooks", list: LIST_PATH };
     inbox.add(kind, disabled.map(|endpoint| (Due::Now, endpoint)), |endpoint| {
         Ok(Task::new(url::host(&endpoint.url), path(&endpoint), ctx.t("dev-webhook-task")))
     })
