@@ -54,7 +54,8 @@ impl<'c> ObjectPage<'c> {
         self.open_if_requested(id, title, text, form);
     }
 
-    fn open_if_requested(&mut self, id: &str, title: String, text: String, mut form: Form) {
+    /// Adds a form without a button. The caller links to it.
+    pub fn open_if_requested(&mut self, id: &str, title: String, text: String, mut form: Form) {
         if self.ctx.query.get("form") != id && self.ctx.form.get("form") != id {
             return;
         }

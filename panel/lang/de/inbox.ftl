@@ -106,3 +106,6 @@ inbox-referred-button = Fall anzeigen
 inbox-undecided = Auskunftsantrag zu { $name }
 inbox-undecided-many = { $count } Auskunftsanträge
 inbox-undecided-button = Antrag anzeigen
+daily-mail = Tägliche E-Mail
+daily-mail-is-on = Ein
+daily-mail-is-off = Aus

@@ -106,3 +106,6 @@ inbox-referred-button = View case
 inbox-undecided = Disclosure request for { $name }
 inbox-undecided-many = { $count } disclosure requests
 inbox-undecided-button = View request
+daily-mail = Daily email
+daily-mail-is-on = On
+daily-mail-is-off = Off

@@ -106,3 +106,6 @@ inbox-referred-button = Voir le dossier
 inbox-undecided = Demande de divulgation pour { $name }
 inbox-undecided-many = { $count } demandes de divulgation
 inbox-undecided-button = Voir la demande
+daily-mail = E-mail quotidien
+daily-mail-is-on = Activé
+daily-mail-is-off = Désactivé

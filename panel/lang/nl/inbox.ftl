@@ -106,3 +106,6 @@ inbox-referred-button = Zaak bekijken
 inbox-undecided = Verzoek om gegevens van { $name }
 inbox-undecided-many = { $count } verzoeken om gegevens
 inbox-undecided-button = Verzoek bekijken
+daily-mail = Dagelijkse e-mail
+daily-mail-is-on = Aan
+daily-mail-is-off = Uit

@@ -3,9 +3,11 @@
 use super::{my_credentials::passkey_id, roles, users};
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section,
-        Severity, Table,
+        Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
+        Table,
     },
+    i18n::Texts,
+    object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{CurrentUser, RequestContext},
@@ -23,18 +25,42 @@ use registry::{
 const FEW_CODES: usize = 3;
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let CurrentUser { user, token, permissions, .. } = ctx.current_user()?;
-    let texts = ctx.texts;
-    let role = roles::label(&ctx, user.role)?;
-    let mut properties =
-        vec![Property::new(ctx.t("user-name"), user.name.as_str()), Property::new(ctx.t("role"), role)];
-    if let Some(until) = user.until {
-        properties.push(Property::new(ctx.t("until-when"), texts.date_time(until)));
+    let CurrentUser { user, permissions, .. } = ctx.current_user()?;
+    let found = sign_in::load(&ctx.view, &user.name)?;
+    let mut page = Page::new("me", user.name.clone());
+    if let Some(text) = ctx.texts.find(&format!("accounts-saved-{}", ctx.query.get("saved")), &[]) {
+        page = page.block(Alert::new(Severity::Ok, text));
     }
-    let permissions = permissions.iter().map(|may| roles::permission_label(&ctx, *may));
-    let permissions = Card::new("may", ctx.t("you-may"))
-        .section(Section::Paragraphs(permissions.map(Into::into).collect()));
+    let mut object = ObjectPage::new(&ctx, page, "/me");
+    add_forms(&ctx, &mut object, user, &found);
 
+    let main = vec![
+        security_card(&ctx, user, &found).into(),
+        passkeys_card(&ctx, &found).into(),
+        preferences_card(&ctx, user, &found).into(),
+    ];
+    object.overview(main, vec![about_card(&ctx, user)?]);
+    object.tab("sessions", ctx.t("sessions"), vec![sessions_card(&ctx)?.into()]);
+
+    let permissions = permissions.iter().map(|may| Line::from(roles::permission_label(&ctx, *may)));
+    let permissions = Card::untitled().section(Section::Paragraphs(permissions.collect()));
+    object.tab("permissions", ctx.t("you-may"), vec![permissions.into()]);
+    Ok(object.finish().into())
+}
+
+fn about_card(ctx: &RequestContext, user: &User) -> Result<Card, PageError> {
+    let mut properties = vec![
+        Property::new(ctx.t("user-name"), user.name.as_str()),
+        Property::new(ctx.t("role"), roles::label(ctx, user.role)?),
+    ];
+    properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
+    let logout = Form { action: "/logout".into(), button: ctx.t("log-out"), ..Form::default() };
+    Ok(Card::new("about", ctx.t("about-you")).section(Section::Properties(properties)).section(logout))
+}
+
+fn sessions_card(ctx: &RequestContext) -> Result<Card, PageError> {
+    let CurrentUser { user, token, .. } = ctx.current_user()?;
+    let texts = ctx.texts;
     let columns = vec![
         Column::key(ctx.t("begun")),
         Column::new(ctx.t("last-used")),
@@ -56,52 +82,52 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let all = auth::sessions(&ctx.view, &user.name)?;
     let sessions = Table::new(ctx.t("sessions"), columns).with_rows(all.iter().map(row));
-
-    let end = Form {
-        action: "/me/sessions".into(),
-        fields: vec![Field::hidden("all", "yes")],
-        button: ctx.t("end-sessions"),
-        destructive: true,
-        hint: ctx.t("end-sessions-hint"),
-        ..Form::default()
-    };
-    let logout = Form { action: "/logout".into(), button: ctx.t("log-out"), ..Form::default() };
-    let about = Card::new("about", ctx.t("about-you"))
-        .section(Section::Properties(properties))
-        .section(Section::Form(logout));
-    let sessions = Card::new("sessions", ctx.t("sessions")).section(sessions).section(Section::Form(end));
-
-    let language = Form {
-        action: "/me/language".into(),
-        fields: vec![users::language_field(&ctx, &user.language)],
-        button: ctx.t("save"),
-        ..Form::default()
-    };
-
-    let found = sign_in::load(&ctx.view, &user.name)?;
-    let language = Card::new("preferences", ctx.t("accounts-preferences"))
-        .section(language)
-        .section(daily_mail_form(&ctx, &found));
-    let mut page = Page::new("me", user.name.clone());
-    if let Some(text) = texts.find(&format!("accounts-saved-{}", ctx.query.get("saved")), &[]) {
-        page = page.block(Alert::new(Severity::Ok, text));
-    }
-    let left =
-        vec![security_card(&ctx, user, &found).into(), passkeys_card(&ctx, &found).into(), sessions.into()];
-    Ok(page
-        .block(Block::Columns("aside", left, vec![about.into(), language.into(), permissions.into()]))
-        .into())
+    let end = Inline::button("/me?form=sessions", ctx.t("end-sessions"));
+    Ok(Card::new("sessions", ctx.t("sessions")).header_end(end).section(sessions))
 }
 
-fn daily_mail_form(ctx: &RequestContext, found: &SignIn) -> Form {
-    let turn = if found.inbox_mail.is_off { "on" } else { "off" };
-    Form {
-        action: "/me/daily-mail".into(),
-        fields: vec![Field::hidden("turn", turn)],
-        button: ctx.t(&format!("daily-mail-{turn}")),
-        hint: ctx.t("daily-mail-hint"),
+fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, user: &User, found: &SignIn) {
+    let form = |action: &str, field: Field, button: &str| Form {
+        action: action.into(),
+        fields: vec![field],
+        button: ctx.t(button),
         ..Form::default()
-    }
+    };
+    let language = form("/me/language", users::language_field(ctx, &user.language), "save");
+    object.open_if_requested("language", ctx.t("accounts-language"), String::new(), language);
+
+    let turn = if found.inbox_mail.is_off { "on" } else { "off" };
+    let mail = form("/me/daily-mail", Field::hidden("turn", turn), &format!("daily-mail-{turn}"));
+    object.open_if_requested("daily-mail", ctx.t("daily-mail"), ctx.t("daily-mail-hint"), mail);
+
+    let end = Form { destructive: true, ..form("/me/sessions", Field::hidden("all", "yes"), "end-sessions") };
+    object.open_if_requested("sessions", ctx.t("end-sessions"), ctx.t("end-sessions-hint"), end);
+}
+
+fn preferences_card(ctx: &RequestContext, user: &User, found: &SignIn) -> Card {
+    let language = Texts::all().find(|texts| texts.tag() == user.language);
+    let language = language.map_or_else(|| ctx.t("accounts-browser-language"), Texts::name);
+    let mail = ctx.t(if found.inbox_mail.is_off { "daily-mail-is-off" } else { "daily-mail-is-on" });
+    let rows = vec![
+        setting(ctx, "accounts-language", language, "/me?form=language", "accounts-change"),
+        setting(ctx, "daily-mail", mail, "/me?form=daily-mail", "accounts-change"),
+    ];
+    settings_card(ctx, "preferences", ctx.t("accounts-preferences"), rows)
+}
+
+/// A row with a setting's value and the link to its form. `label` and `action` are text ids.
+fn setting(ctx: &RequestContext, label: &str, value: impl Into<Line>, to: &str, action: &str) -> Vec<Cell> {
+    let value: Line = value.into();
+    vec![Cell::from(ctx.t(label)), value.into(), Inline::button(to, ctx.t(action)).into()]
+}
+
+fn settings_card(ctx: &RequestContext, id: &'static str, title: String, rows: Vec<Vec<Cell>>) -> Card {
+    let columns = vec![
+        Column::key(title.clone()),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("accounts-action")).narrow(),
+    ];
+    Card::new(id, title.clone()).section(Table::new(title, columns).headless().with_rows(rows))
 }
 
 pub async fn set_daily_mail(ctx: RequestContext) -> PageResult {
@@ -122,28 +148,15 @@ fn security_card(ctx: &RequestContext, user: &User, found: &SignIn) -> Card {
     let codes = ctx.t_args("accounts-codes-left", &[("n", (left as u64).into())]);
     let codes = if left < FEW_CODES { Inline::warning(codes) } else { Inline::ok(codes) };
 
-    let rows: [(&str, Line, &str, &str); 4] = [
-        ("password", is_set(user.password.is_some()).into(), "/me/password", "accounts-change"),
-        ("accounts-email", users::email_state(ctx, &user.name, found), "/me/email", "accounts-change"),
-        (
-            "accounts-authenticator",
-            is_set(user.totp_secret.is_some()).into(),
-            "/me/authenticator",
-            "accounts-replace",
-        ),
-        ("accounts-recovery-codes", codes.into(), "/me/recovery-codes", "accounts-generate"),
+    let email = users::email_state(ctx, &user.name, found);
+    let authenticator = is_set(user.totp_secret.is_some());
+    let rows = vec![
+        setting(ctx, "password", is_set(user.password.is_some()), "/me/password", "accounts-change"),
+        setting(ctx, "accounts-email", email, "/me/email", "accounts-change"),
+        setting(ctx, "accounts-authenticator", authenticator, "/me/authenticator", "accounts-replace"),
+        setting(ctx, "accounts-recovery-codes", codes, "/me/recovery-codes", "accounts-generate"),
     ];
-    let rows = rows.map(|(label, state, to, action)| {
-        vec![Cell::from(ctx.t(label)), state.into(), Inline::button(to, ctx.t(action)).into()]
-    });
-
-    let title = ctx.t("accounts-security");
-    let columns = vec![
-        Column::key(title.clone()),
-        Column::new(ctx.t("state")),
-        Column::new(ctx.t("accounts-action")).narrow(),
-    ];
-    Card::new("security", title.clone()).section(Table::new(title, columns).headless().with_rows(rows))
+    settings_card(ctx, "security", ctx.t("accounts-security"), rows)
 }
 
 fn passkeys_card(ctx: &RequestContext, found: &SignIn) -> Card {

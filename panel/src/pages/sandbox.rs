@@ -3,6 +3,7 @@
 use crate::{
     components::{Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Table},
     i18n::Texts,
+    object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -34,7 +35,7 @@ fn may_act(ctx: &RequestContext) -> bool {
 /// The button on a domain's page.
 pub fn age_button(ctx: &RequestContext, name: &DomainName) -> Option<Button> {
     (may_act(ctx) && crate::routes::can_open(ctx, PATH))
-        .then(|| Button::new(format!("{PATH}?name={name}"), ctx.t("sandbox-age")).icon("clock"))
+        .then(|| Button::new(format!("{PATH}?form=age&name={name}"), ctx.t("sandbox-age")).icon("clock"))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -47,16 +48,19 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         return Ok(page.subtitle(ctx.t("refusal-not-sandbox")));
     }
 
-    let page = page.subtitle(ctx.t("sandbox-lede"));
     let Some(own) = ctx.registrar() else {
         let lists = ShowChecklists::default().run(&ctx.operation_context()?).await?;
         return Ok(page.block(results_card(ctx, &lists)));
     };
     let checklist = checklist_card(ctx, own)?.ok_or(PageError::NotFound)?;
-    Ok(match may_act(ctx) {
-        true => page.block(Block::Columns("aside", action_cards(ctx)?, vec![checklist.into()])),
-        false => page.block(checklist),
-    })
+    if !may_act(ctx) {
+        return Ok(page.block(checklist));
+    }
+
+    let mut object = ObjectPage::new(ctx, page, PATH);
+    let cards = actions(ctx)?.into_iter().map(|action| action_card(ctx, &mut object, action)).collect();
+    object.page.blocks.push(Block::Columns("aside", cards, vec![checklist.into()]));
+    Ok(object.finish())
 }
 
 fn score(ctx: &RequestContext, passed: usize, total: usize) -> Inline {
@@ -105,7 +109,15 @@ pub fn checklist_card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Op
     Ok(Some(card.section(table).footer(ctx.t("sandbox-checklist-hint"))))
 }
 
-fn action_cards(ctx: &RequestContext) -> Result<Vec<Block>, PageError> {
+/// `word` and `example` make the EPP trigger that does the same.
+struct Action {
+    word: &'static str,
+    example: String,
+    fields: Vec<Field>,
+}
+
+fn actions(ctx: &RequestContext) -> Result<Vec<Action>, PageError> {
+    let action = |word, example: &str, fields| Action { word, example: example.into(), fields };
     let field = |name: &'static str, label: &str| Field::new(name, ctx.t(label), ctx.form.get(name));
     let option = |text: &str| (text.to_owned(), text.to_owned());
 
@@ -113,11 +125,11 @@ fn action_cards(ctx: &RequestContext) -> Result<Vec<Block>, PageError> {
     let aged = Field::new("aged", ctx.t("sandbox-domain"), aged).required();
     let mut kinds = vec![(String::new(), ctx.t("sandbox-all-kinds"))];
     kinds.extend(SAMPLE_KINDS.iter().copied().map(option));
-    let mut cards = vec![
-        action_card(ctx, "age", "=35", vec![aged, field("days", "sandbox-days").required()]),
-        action_card(ctx, "offer", "", vec![field("offered", "sandbox-domain").required()]),
-        action_card(ctx, "request", "", vec![field("requested", "sandbox-domain").required()]),
-        action_card(ctx, "poll", "", vec![field("kind", "sandbox-kind").kind(FieldKind::Select(kinds))]),
+    let mut all = vec![
+        action("age", "=35", vec![aged, field("days", "sandbox-days").required()]),
+        action("offer", "", vec![field("offered", "sandbox-domain").required()]),
+        action("request", "", vec![field("requested", "sandbox-domain").required()]),
+        action("poll", "", vec![field("kind", "sandbox-kind").kind(FieldKind::Select(kinds))]),
     ];
 
     let currencies: BTreeSet<_> =
@@ -128,20 +140,23 @@ fn action_cards(ctx: &RequestContext) -> Result<Vec<Block>, PageError> {
             field("amount", "sandbox-amount").required(),
             field("currency", "sandbox-currency").kind(choice),
         ];
-        cards.push(action_card(ctx, "balance", &format!("=100{first}"), fields));
+        all.push(action("balance", &format!("=100{first}"), fields));
     }
-    Ok(cards)
+    Ok(all)
 }
 
-/// `word` and `example` make the EPP trigger that does the same.
-fn action_card(ctx: &RequestContext, word: &str, example: &str, mut fields: Vec<Field>) -> Block {
-    fields.push(Field::hidden("trigger", word));
+fn action_card(ctx: &RequestContext, object: &mut ObjectPage<'_>, action: Action) -> Block {
+    let Action { word, example, fields } = action;
+    let title = ctx.t(&format!("sandbox-{word}"));
     let button = ctx.t(&format!("sandbox-{word}-button"));
     let hint = ctx.t_args(&format!("sandbox-{word}-hint"), &[("code", OFFER_AUTHINFO.into())]);
+    let form = Form { action: PATH.into(), fields, button: button.clone(), ..Form::default() };
+    object.open_if_requested(word, title.clone(), hint.clone(), form);
+
     let trigger = Inline::Code(format!("{TRIGGER_PREFIX}{word}{example}"));
-    Card::new(format!("sandbox-{word}"), ctx.t(&format!("sandbox-{word}")))
+    Card::new(format!("sandbox-{word}"), title)
+        .header_end(Inline::button(object.form_url(word), button))
         .section(Line::from(hint))
-        .section(Form { action: PATH.into(), fields, button, ..Form::default() })
         .footer(Line::from(ctx.t("sandbox-trigger")).and(trigger))
         .into()
 }
@@ -150,7 +165,7 @@ fn action_card(ctx: &RequestContext, word: &str, example: &str, mut fields: Vec<
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let page = page(&ctx).await?;
     let form = &ctx.form;
-    let command = match form.get("trigger") {
+    let command = match form.get("form") {
         "age" => {
             let Some(days) =
                 form.get("days").parse::<u16>().ok().filter(|days| (1..=AGE_DAYS_MAX).contains(days))

@@ -84,7 +84,8 @@ async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() 
     assert_eq!(harness.get("administrator", "/domains/later.example").await.status, 200);
 
     confirm(&harness, "abuse", "/cases/new", &fields("names=alpha-name.test&category=spam")).await;
-    let form = after_sign_in(&harness, "abuse", "/cases/1/comment", &fields("text=A long note")).await;
+    let form =
+        after_sign_in(&harness, "abuse", "/cases/1/comment", &fields("form=comment&text=A long note")).await;
     assert!(form.text.contains("A long note</textarea>"), "{}", form.text);
     assert!(!harness.get("administrator", "/cases/1").await.text.contains("A long note"));
     assert_eq!(harness.post("", "/apply", &[]).await.location, "/login?to=/");

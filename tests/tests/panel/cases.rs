@@ -54,6 +54,7 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     browser.click("main a[href='/cases/1']").await;
     browser.wait_for_text("hxxps://www[.]example[.]test/login").await;
     assert!(!browser.contains("rita@").await && !browser.contains("<b>password").await);
+    browser.follow("Answer the registry").await;
     browser.fill("text", "Our customer has removed the page").await;
     browser.click("#comment-form button").await;
     browser.wait_for_done().await;

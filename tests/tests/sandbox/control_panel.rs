@@ -6,12 +6,14 @@ use tests::test_cluster::TestCluster;
 
 /// Sends the form of the page that has this trigger, with values for its other fields in order. Returns the next page.
 fn press(client: &mut Client, trigger: &str, values: &[&str]) -> String {
-    let mut forms = client.get("/sandbox").forms().into_iter();
+    let path = format!("/sandbox?form={trigger}");
+    assert_has(&client.get("/sandbox").text, &path);
+    let mut forms = client.get(&path).forms().into_iter();
     let form =
         forms.find(|form| form.fields.iter().any(|field| field.value.as_deref() == Some(trigger))).unwrap();
     let fields = form.fields.iter().filter(|field| field.kind != "hidden").zip(values);
     let body = fields
-        .fold(format!("trigger={trigger}"), |body, (field, value)| format!("{body}&{}={value}", field.name));
+        .fold(format!("form={trigger}"), |body, (field, value)| format!("{body}&{}={value}", field.name));
     let response = client.send(&form.action, Some(&body)).unwrap();
     if response.status == 303 { client.get(&response.location).text } else { response.text }
 }
@@ -24,7 +26,7 @@ fn every_button_works_and_staff_see_the_checklist() {
     let mut client = Client::new(&registry);
     assert_has(&client.get("/login").text, "Sandbox: ");
     client.log_in("alpha");
-    assert_has(&client.get("/domains/shop.example").text, "/sandbox?name=shop.example");
+    assert_has(&client.get("/domains/shop.example").text, "/sandbox?form=age&#38;name=shop.example");
 
     assert_has(&press(&mut client, "age", &["shop.example", "soon"]), "1 to 3653 days");
     assert_has(&press(&mut client, "age", &["shop.example", "366"]), "Domain aged: shop.example");

@@ -6,6 +6,7 @@ use crate::{
         Banner, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
         Section, Severity, Table, TimelineItem,
     },
+    object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
     pages::{approvals, domains},
@@ -55,8 +56,23 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if let Some(banner) = banner(ctx, &details)? {
         page = page.banner(banner);
     }
+
+    let mut object = ObjectPage::new(ctx, page, path(number));
     if acts {
-        page = with_actions(ctx, page, &details)?;
+        object.secondary_form(
+            "comment",
+            label(ctx, "note", "title"),
+            String::new(),
+            comment_form(ctx, number),
+        );
+        object.page = with_actions(ctx, object.page, &details)?;
+    } else if is_open && !ctx.is_staff() && ctx.has_permission(Permission::DomainWrite) {
+        object.primary_form(
+            "comment",
+            label(ctx, "answer", "title"),
+            String::new(),
+            comment_form(ctx, number),
+        );
     }
 
     let mut left: Vec<Block> = vec![domains_card(ctx, &details, acts).into()];
@@ -72,12 +88,9 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     left.extend(attachments::card(ctx, &details, acts).map(Block::from));
     left.push(history_card(ctx, &details.history).into());
 
-    let facts = Card::new("details", ctx.t("abuse-details")).plain().section(properties(ctx, &details));
-    let mut right: Vec<Block> = vec![facts.into()];
-    let answers = is_open && !ctx.is_staff() && ctx.has_permission(Permission::DomainWrite);
-    right.extend((acts || answers).then(|| comment_card(ctx, number).plain().into()));
-
-    Ok(page.block(Block::Columns("aside", left, right)))
+    let facts = Card::new("details", ctx.t("abuse-details")).section(properties(ctx, &details));
+    object.overview(left, vec![facts]);
+    Ok(object.finish())
 }
 
 /// The usual next step is the primary action, and the others are in the menu.
@@ -242,7 +255,7 @@ fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
     Card::new("history", ctx.t("abuse-history")).section(Section::Timeline(lines))
 }
 
-fn comment_card(ctx: &RequestContext, number: u64) -> Card {
+fn comment_form(ctx: &RequestContext, number: u64) -> Form {
     let kind = if ctx.is_staff() { "note" } else { "answer" };
     let text =
         Field::new("text", label(ctx, kind, "text"), ctx.form.get("text")).kind(FieldKind::TextArea(4));
@@ -253,7 +266,5 @@ fn comment_card(ctx: &RequestContext, number: u64) -> Card {
     }
     let action = format!("{}/comment", path(number));
     let button = label(ctx, kind, "button");
-    let form =
-        Form { id: "comment-form", action, fields, button, is_primary: !ctx.is_staff(), ..Form::default() };
-    Card::new("comment", label(ctx, kind, "title")).section(form)
+    Form { id: "comment-form", action, fields, button, ..Form::default() }
 }
