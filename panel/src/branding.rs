@@ -7,6 +7,7 @@ use storage::View;
 /// What the layout needs. The paths contain a digest, so browsers can cache the files for ever.
 pub struct Brand {
     pub name: String,
+    pub is_sandbox: bool,
     pub logo_url: Option<String>,
     pub style_url: Option<String>,
 }
@@ -20,6 +21,7 @@ impl Brand {
         Brand {
             // In front, because a narrow screen cuts the name short.
             name: if is_sandbox { format!("{}: {name}", texts.t("menu-sandbox")) } else { name },
+            is_sandbox,
             logo_url: branding.logo.map(|logo| url("logo", &logo.bytes)),
             style_url: branding.color.map(|color| url("color.css", style(&color).as_bytes())),
         }

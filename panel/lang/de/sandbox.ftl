@@ -56,3 +56,4 @@ did-sandbox-request = Von der Gegenseite beantragt
 did-sandbox-poll = Beispielnachrichten eingereiht
 done-sandbox-poll = Die Beispiele sind in Ihrer Poll-Warteschlange.
 did-sandbox-balance = Saldo festgelegt
+sandbox-banner = Sie arbeiten mit Testdaten. Nichts hier wirkt sich auf echte Domains oder Ihr Guthaben aus.

@@ -56,3 +56,4 @@ did-sandbox-request = Requested by the counterparty
 did-sandbox-poll = Sample messages queued
 done-sandbox-poll = The samples are in your poll queue.
 did-sandbox-balance = Balance set
+sandbox-banner = You’re using test data. Nothing you do here affects live domains or your balance.

@@ -56,3 +56,4 @@ did-sandbox-request = Demandé par la contrepartie
 did-sandbox-poll = Exemples de messages ajoutés
 done-sandbox-poll = Les exemples sont dans votre file poll.
 did-sandbox-balance = Solde défini
+sandbox-banner = Vous utilisez des données de test. Rien ici n’affecte les domaines réels ni votre solde.

@@ -56,3 +56,4 @@ did-sandbox-request = Aangevraagd door de tegenpartij
 did-sandbox-poll = Voorbeeldberichten klaargezet
 done-sandbox-poll = De voorbeelden staan in uw pollwachtrij.
 did-sandbox-balance = Saldo ingesteld
+sandbox-banner = U werkt met testgegevens. Niets hier heeft gevolgen voor echte domeinen of uw saldo.

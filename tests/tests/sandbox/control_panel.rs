@@ -26,6 +26,7 @@ fn every_button_works_and_staff_see_the_checklist() {
     let mut client = Client::new(&registry);
     assert_has(&client.get("/login").text, "Sandbox: ");
     client.log_in("alpha");
+    assert_has(&client.get("/").text, "using test data");
     assert_has(&client.get("/domains/shop.example").text, "/sandbox?form=age&#38;name=shop.example");
 
     assert_has(&press(&mut client, "age", &["shop.example", "soon"]), "1 to 3653 days");
