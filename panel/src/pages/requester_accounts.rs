@@ -2,9 +2,10 @@
 
 use crate::{
     components::{
-        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Shape,
-        Table,
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
+    object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -140,20 +141,23 @@ fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let name = ctx.path.get("id");
     let account = disclosure::find_account(&ctx.view, name)?.filter(|account| account.closed.is_none());
     let account = account.ok_or(PageError::NotFound)?;
-    let card = |word: &'static str, mut fields: Vec<Field>| {
-        fields.push(Field::hidden("act", word));
-        Card::new(word, ctx.t(&format!("requester-{word}"))).section(Section::Form(form(
-            ctx,
-            path(name),
-            fields,
-        )))
-    };
-    Ok(page(ctx, account.organisation)
+    let properties = vec![
+        Property::new(ctx.t("requester-name"), Inline::Code(name.into())),
+        Property::new(ctx.t("kind"), kind_label(ctx, account.kind)),
+        Property::new(ctx.t("since-when"), ctx.texts.date(account.opened)),
+    ];
+    let page = page(ctx, account.organisation)
         .breadcrumb(LIST_PATH, ctx.t("requesters"))
-        .subtitle(kind_label(ctx, account.kind))
-        .subtitle(Inline::Code(name.into()))
-        .block(card("replace", access_fields(ctx)))
-        .block(card("close", vec![required_input(ctx, "reason", "reason").in_form("close")])))
+        .status(Inline::ok(ctx.t("active")))
+        .block(Card::untitled().section(Section::Properties(properties)));
+
+    let mut object = ObjectPage::new(ctx, page, path(name));
+    let replace = form(ctx, path(name), access_fields(ctx));
+    object.primary_form("replace", ctx.t("requester-replace"), String::new(), replace);
+    let close =
+        form(ctx, path(name), vec![required_input(ctx, "reason", "reason"), Field::hidden("act", "close")]);
+    object.form("close", ctx.t("requester-close"), String::new(), Form { destructive: true, ..close });
+    Ok(object.finish())
 }
 
 pub async fn edit(ctx: RequestContext) -> PageResult {

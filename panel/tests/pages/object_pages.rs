@@ -43,17 +43,26 @@ async fn each_object_has_one_primary_action_a_history_and_no_forms() {
 #[tokio::test]
 async fn each_form_opens_alone() {
     let harness = Harness::new();
+    crate::cases::confirm(
+        &harness,
+        "abuse",
+        "/cases/new",
+        &[("names", "alpha-name.test"), ("category", "spam")],
+    )
+    .await;
     for (user, path, forms) in [
         ("administrator", "/privacy", "request history retention"),
         ("administrator", "/roles/support", "edit"),
         ("administrator", "/payments", "import"),
         ("administrator", "/reserved", "change"),
         ("administrator", "/reports/test/2025-12", "dns exemption disputes"),
+        ("abuse", "/cases/1", "comment"),
+        ("alpha-owner", "/me", "language daily-mail"),
         ("alpha-owner", "/transfers", "request"),
     ] {
         let count = |page: &str| page.split_once("<main").unwrap().1.matches("method=\"post\"").count();
         let page = harness.get(user, path).await.text;
-        assert_eq!(count(&page), 0, "{path}");
+        assert_eq!(count(&page), usize::from(path == "/me"), "{path}: only Sign out acts at once");
         for url in forms.split(' ').map(|form| format!("{path}?form={form}")) {
             assert!(page.contains(&url), "{url}");
             assert_eq!(count(&harness.get(user, &url).await.text), 1, "{url}");

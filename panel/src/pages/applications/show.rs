@@ -24,7 +24,6 @@ fn load(ctx: &RequestContext) -> Result<Application, PageError> {
 fn details(ctx: &RequestContext, application: &Application) -> Result<Card, PageError> {
     let view = ApplicationView::new(&ctx.view, application)?;
     let mut all = vec![
-        Property::new(ctx.t("status"), status_badge(ctx, application.status)),
         Property::new(ctx.t("application-id"), view.id.to_string()),
         Property::new(ctx.t("phase"), view.phase),
         Property::new(ctx.t("registrar"), registrar_link(ctx, &view.registrar)),
@@ -72,14 +71,14 @@ fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, application: &Ap
             "reject",
             ctx.t("application-reject"),
             ctx.t("application-release-text"),
-            form("reject", fields),
+            Form { destructive: true, ..form("reject", fields) },
         );
     } else if ctx.has_permission(Permission::DomainWrite) {
         object.form(
             "withdraw",
             ctx.t("application-withdraw"),
             ctx.t("application-release-text"),
-            form("withdraw", Vec::new()),
+            Form { destructive: true, ..form("withdraw", Vec::new()) },
         );
     }
 }
@@ -93,6 +92,7 @@ pub async fn page(ctx: RequestContext) -> PageResult {
     let application = load(&ctx)?;
     let mut page = Page::new("applications", title(&ctx, &application))
         .breadcrumb(PATH, ctx.t("applications-title"))
+        .status(status_badge(&ctx, application.status))
         .block(details(&ctx, &application)?);
     if application.status.is_final() {
         return Ok(page.into());
