@@ -24,7 +24,7 @@ const CASES: [(usize, Category, &str, Option<Measure>); 6] = [
     (21, Category::Phishing, "The page imitates a parcel service.", Some(Measure::Refer { hours: 48 })),
 ];
 
-fn seal(seeder: &Seeder<'_>, value: &impl serde::Serialize) -> Result<Document, JobError> {
+pub(super) fn seal(seeder: &Seeder<'_>, value: &impl serde::Serialize) -> Result<Document, JobError> {
     Ok(Document::seal(
         seeder.keys().for_repository(&seeder.repository.name),
         u64::from_be_bytes(random()),

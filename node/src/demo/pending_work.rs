@@ -1,6 +1,6 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
-use super::{Seeder, fake_names, tlds_and_registrars};
+use super::{Seeder, cases_and_locks, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, CommandField, Reply, RuleError, Staff,
@@ -23,6 +23,7 @@ use registry::{
         repository_settings::{self, RepositorySettings, SettingsSet},
     },
     verification::Claim,
+    webhook::{SigningSecret, WebhookCreate},
 };
 
 /// The requester's name and address, the reason, and the number of a risky domain of the history.
@@ -81,7 +82,11 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
 
     report_delegations(seeder).await?;
     announce(seeder).await?;
-    add_icann_account(seeder).await?;
+    // These two get the URL of the demonstration's own RDAP, which takes no uploads, so nothing leaves this machine.
+    if let Some(own) = seeder.jobs.rdap_url.as_ref().filter(|url| url.starts_with("http://127.0.0.1:")) {
+        add_icann_account(seeder, own).await?;
+        add_webhook(seeder, own).await?;
+    }
     add_requester_account(seeder).await?;
 
     for (name, email, reason, domain) in REQUESTS {
@@ -94,12 +99,22 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     Ok(())
 }
 
-/// The account makes the monthly reports due. Its URL is that of the demonstration's own RDAP, which takes no reports, so
-/// nothing leaves this machine.
-async fn add_icann_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
-    let Some(own) = seeder.jobs.rdap_url.as_ref().filter(|url| url.starts_with("http://127.0.0.1:")) else {
+/// It takes only a rare event, because its deliveries fail.
+async fn add_webhook(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
+    let Some((registrar, _)) = registry::registrar::by_handle(&seeder.view(), "northwind")? else {
         return Ok(());
     };
+    let secret: SigningSecret = random();
+    let create = WebhookCreate {
+        url: format!("{own}stand-in-for-northwind"),
+        event_types: vec!["domain.dnssec_failed".into()],
+        secret: cases_and_locks::seal(seeder, &secret)?,
+    };
+    seeder.execute(Command::WebhookCreate(Box::new(create)), Actor::Registrar(registrar)).await.map(drop)
+}
+
+/// The account makes the monthly reports due.
+async fn add_icann_account(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
     let tld = CommandField::Object.parse_name("town").map_err(RuleError::from)?;
     let channel = Channel::IcannApi;
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;

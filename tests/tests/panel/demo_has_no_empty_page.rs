@@ -8,7 +8,9 @@ use std::{env, path::Path};
 use tests::test_cluster::TestCluster;
 
 /// The ids of the texts that a page shows in place of its content.
-const EMPTY_STATES: [&str; 26] = [
+const EMPTY_STATES: [&str; 28] = [
+    "dev-tokens-none",
+    "dev-webhooks-none",
     "inbox-nobody-awaited",
     "requesters-none",
     "abuse-none",
