@@ -2,10 +2,10 @@
 //!
 //! This data is sealed on every disk, so the index is in memory only. For each contact it has a Bloom filter of 128 bits
 //! over the beginnings of its words, hashed with a random key of this process. A search opens only the contacts whose
-//! filters match. The first search after a start builds the index, and later ones follow the journal. So the index
+//! filters match. Its first use after a start builds the index, and later ones follow the journal. So the index
 //! costs a write nothing.
 
-use crate::{ApiError, Context, Prepared, Workflow, context::scan};
+use crate::{ApiError, Context, Prepared, Services, Workflow, context::scan};
 use clap::Args;
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use registry::{
@@ -75,7 +75,22 @@ pub async fn find_contacts(
         let message = format!("enter a name or an e-mail address of at most {TEXT_MAX} bytes");
         return Err(ApiError::bad_request("text", message));
     }
-    let services = context.services();
+    with_index(context.services(), view, move |filters, view, opener| {
+        filters.search(view, opener, &terms, registrar, max)
+    })
+    .await
+}
+
+/// Builds the index, or lets it catch up with the state. Once begun, that goes on even if the caller stops waiting.
+pub async fn update_contact_index(services: &Services, view: View) -> Result<(), ApiError> {
+    with_index(services, view, |_, _, _| Ok(())).await
+}
+
+async fn with_index<T: Send + 'static>(
+    services: &Services,
+    view: View,
+    work: impl FnOnce(&Filters, &View, &Opener<'_>) -> Result<T, ApiError> + Send + 'static,
+) -> Result<T, ApiError> {
     let keys = services.keys.clone();
     let repository = services.repository.clone();
     // searches wait here, and not on a blocking thread each
@@ -83,7 +98,7 @@ pub async fn find_contacts(
     scan(view, move |view| {
         let opener = Opener { keys: &keys, repository: &repository };
         filters.update(view, &opener)?;
-        filters.search(view, &opener, &terms, registrar, max)
+        work(&filters, view, &opener)
     })
     .await
 }

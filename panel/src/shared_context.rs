@@ -48,6 +48,8 @@ pub struct PanelMemory {
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
     pub(crate) task_counts: crate::inbox::counts::CountCache,
+    /// Held while the search indexes are updated ahead of a search.
+    pub(crate) index_refresh: Arc<tokio::sync::Mutex<()>>,
     pub(crate) roids: Arc<tokio::sync::Mutex<registry::view::roid_search::RoidIndex>>,
     pub(crate) case_references: std::sync::Mutex<crate::pages::search_hits::CaseReferences>,
     /// The SHA-256 of the key in login links. `None`: there are no such links.

@@ -19,10 +19,11 @@ use std::{
     fs,
     path::{Path, PathBuf},
     sync::Arc,
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 const TARGET_MS: f64 = 100.0;
+const INDEXING_MAX: Duration = Duration::from_secs(600);
 /// The pages that users open most, and those that could be slow.
 const PAGES: [(&str, &[&str]); 2] = [
     (
@@ -183,6 +184,13 @@ where
             let html = String::from_utf8_lossy(&html).replace("=\"/static/", "=\"static/");
             fs::write(folder.join(format!("{who}{name}.html")), html)?;
         }
+        // Until its index is built, a search gives only a notice. The rounds must measure the search itself.
+        while String::from_utf8_lossy(&self.open(who, page).await?.1).contains("still being indexed") {
+            if began.elapsed() > INDEXING_MAX {
+                return Err(format!("{page} still waits for its index").into());
+            }
+        }
+
         let mut samples = Samples::default();
         for _ in 0..rounds {
             let began = Instant::now();

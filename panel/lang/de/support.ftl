@@ -34,3 +34,4 @@ advice-login-throttled = Stoppen Sie die Wiederholungen des Clients, beheben Sie
 advice-address-not-allowed = Fügen Sie die Adresse auf der Seite „Zugang“ zu den erlaubten Adressen hinzu.
 advice-certificate-not-accepted = Hinterlegen Sie auf der Seite „Zugang“ ein gültiges Client-Zertifikat.
 advice-too-many-sessions = Schließen Sie nicht benötigte Sitzungen oder bitten Sie die Registry um ein höheres Limit.
+search-people-indexing = Die Kontakte werden gerade indexiert. Treffer nach Name oder E-Mail fehlen deshalb vorübergehend.

@@ -34,3 +34,4 @@ advice-login-throttled = Stop the client from retrying, fix the cause of the ear
 advice-address-not-allowed = Add the address to the allowed addresses on the Access page.
 advice-certificate-not-accepted = Add a current client certificate on the Access page.
 advice-too-many-sessions = Close sessions that you don’t need, or ask the registry for a higher limit.
+search-people-indexing = Contacts are still being indexed, so matches by name or email are missing for a moment.

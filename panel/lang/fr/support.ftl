@@ -34,3 +34,4 @@ advice-login-throttled = Arrêtez les tentatives du client, corrigez la cause de
 advice-address-not-allowed = Ajoutez l’adresse aux adresses autorisées sur la page Accès.
 advice-certificate-not-accepted = Ajoutez un certificat client valide sur la page Accès.
 advice-too-many-sessions = Fermez les sessions inutiles ou demandez au registre une limite plus élevée.
+search-people-indexing = L’indexation des contacts est en cours. Les résultats par nom ou par e-mail manquent pour l’instant.

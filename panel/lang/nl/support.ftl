@@ -34,3 +34,4 @@ advice-login-throttled = Stop de herhaalde pogingen van de client, verhelp de oo
 advice-address-not-allowed = Voeg het adres op de pagina Toegang toe aan de toegestane adressen.
 advice-certificate-not-accepted = Voeg op de pagina Toegang een geldig clientcertificaat toe.
 advice-too-many-sessions = Sluit sessies die u niet nodig hebt of vraag de registry om een hogere limiet.
+search-people-indexing = De contacten worden nog geïndexeerd. Resultaten op naam of e-mail ontbreken daarom even.

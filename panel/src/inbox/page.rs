@@ -31,7 +31,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let items = ctx.blocking(counts::refresh).await?;
     page = page.block(card(&ctx, items, "waiting-none"));
     page.blocks.extend(ctx.blocking(figures::overview).await?);
-    crate::roid_index::refresh(&ctx);
+    crate::search_indexes::refresh(&ctx);
     Ok(page.into())
 }
 

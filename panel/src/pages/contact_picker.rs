@@ -2,9 +2,10 @@
 
 use super::contacts;
 use crate::{
-    components::{Field, FieldKind, Page, PickerOption, PickerSearch},
+    components::{Alert, Field, FieldKind, Page, PickerOption, PickerSearch, Severity},
     page_error::PageError,
     request_context::RequestContext,
+    search_indexes::are_people_pending,
 };
 use registry::{RegistrarId, auth::Permission, contact, view::paged_lists};
 
@@ -31,7 +32,8 @@ pub async fn add(
     let form = page.forms_mut().into_iter().find(|form| form.fields.iter().any(is_registrant));
     let Some(form) = form else { return Ok(page) };
 
-    let found = search(ctx, sponsor).await?;
+    let is_pending = !ctx.is_staff() && are_people_pending(ctx, ctx.form.get("find")).await;
+    let found = search(ctx, sponsor, !is_pending).await?;
     for field in &mut form.fields {
         if is_registrant(field) {
             field.kind = picker(ctx, &found, &field.value, none)?;
@@ -42,11 +44,19 @@ pub async fn add(
         }
     }
     form.fields.push(Field::hidden("found", ctx.form.get("find")));
-    Ok(page)
+    Ok(if is_pending {
+        page.alert(Alert::new(Severity::Info, ctx.t("search-people-indexing")))
+    } else {
+        page
+    })
 }
 
 /// The matches by ID come first, so that a whole ID always finds its contact.
-async fn search(ctx: &RequestContext, sponsor: Option<RegistrarId>) -> Result<Vec<PickerOption>, PageError> {
+async fn search(
+    ctx: &RequestContext,
+    sponsor: Option<RegistrarId>,
+    has_index: bool,
+) -> Result<Vec<PickerOption>, PageError> {
     let text = ctx.form.get("find");
     if !ctx.has_permission(Permission::ContactRead) {
         // Such a user can still enter an ID.
@@ -58,7 +68,7 @@ async fn search(ctx: &RequestContext, sponsor: Option<RegistrarId>) -> Result<Ve
         return Ok(Vec::new());
     }
 
-    let by_name = contacts::find_own(ctx, text, SUGGESTED_MAX).await?;
+    let by_name = if has_index { contacts::find_own(ctx, text, SUGGESTED_MAX).await? } else { Vec::new() };
     let max = if text.is_empty() {
         let first = paged_lists::contact_matches(&ctx.view, sponsor, "", "").take(EXAMINED_MAX);
         first.filter(|is_own| !matches!(is_own, Ok(false))).take(SUGGESTED_MAX).count()

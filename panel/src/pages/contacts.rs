@@ -40,7 +40,7 @@ pub(super) fn find(ctx: &RequestContext) -> Result<(ContactId, Contact), PageErr
 }
 
 /// Whether the user sees personal data without giving a reason: a registrar's users see that of their own customers.
-pub(super) fn sees_personal_data(ctx: &RequestContext) -> bool {
+pub fn sees_personal_data(ctx: &RequestContext) -> bool {
     ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite)
 }
 
@@ -61,13 +61,16 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let export_filter = if found.items.is_empty() { "" } else { text.as_str() };
 
     // Matches by personal data don't follow the cursor, so they would repeat on later pages.
-    if from.is_none() {
+    let searches_people = from.is_none() && sees_personal_data(&ctx);
+    let is_pending = searches_people && crate::search_indexes::are_people_pending(&ctx, &text).await;
+    if searches_people && !is_pending {
         let by_data = find_own(&ctx, &text, ROWS).await?.into_iter().map(|(contact, _)| contact);
         let more: Vec<Contact> = by_data.filter(|contact| !found.items.contains(contact)).collect();
         found.items.extend(more);
     }
 
     let hint = match () {
+        () if is_pending => ctx.t("search-people-indexing"),
         () if sees_personal_data(&ctx) => ctx.t("search-contacts-own-hint"),
         () if ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) => {
             format!("{} {}", ctx.t("contacts-filter-hint"), ctx.t("search-contacts-staff-hint"))

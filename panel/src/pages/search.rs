@@ -11,7 +11,7 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
-    roid_index::{self, RoidLookup},
+    search_indexes::{self, RoidLookup},
     server::percent_encode,
 };
 use askama::Template;
@@ -39,7 +39,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let text = if searched.eq_ignore_ascii_case(typed) { typed } else { searched.as_str() };
     let owned = text.to_owned();
     if ctx.query.get("as") == "suggestions" {
-        roid_index::refresh(&ctx);
+        search_indexes::refresh(&ctx);
         return Ok(PageResponse::Fragment(ctx.blocking(move |ctx| suggest(ctx, &owned)).await?));
     }
     if text.parse::<SvTrid>().is_ok() && ctx.has_permission(Permission::EppRead) {
@@ -57,8 +57,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         [group] if group.hits.len() == 1 && !wants_list => Some(group.hits[0].href.clone()),
         _ => None,
     };
-    let people = search_people::card(&ctx, text).await?;
-    if let Some(to) = only.filter(|_| people.is_none()) {
+    let are_people_pending = search_indexes::are_people_pending(&ctx, text).await;
+    let people = if are_people_pending { None } else { search_people::card(&ctx, text).await? };
+    if let Some(to) = only.filter(|_| people.is_none() && (!are_people_pending || groups.is_empty())) {
         return Ok(PageResponse::Redirect(to));
     }
     let is_empty = groups.is_empty() && people.is_none();
@@ -70,18 +71,17 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
     if is_empty && searches_roid_index(&ctx, text) {
-        let RoidLookup::Done(found) = roid_index::find(&ctx, text).await? else {
-            let again = Inline::link(format!("/search?q={}", percent_encode(typed)), ctx.t("search-again"));
-            return Ok(page
-                .block(Alert::new(Severity::Info, Line::from(ctx.t("search-indexing")).and(again)))
-                .into());
+        let RoidLookup::Done(found) = search_indexes::find_roid(&ctx, text).await? else {
+            return Ok(page.block(pending_alert(&ctx, "search-indexing")).into());
         };
         if let Some(to) = page_of(&ctx, found)? {
             return Ok(PageResponse::Redirect(to));
         }
     }
 
-    if is_empty {
+    if are_people_pending {
+        page = page.block(pending_alert(&ctx, "search-people-indexing"));
+    } else if is_empty {
         let mut line = Line::from(ctx.t("search-nothing"));
         let name = registrable_name(&ctx, text)?.map(|name| domains::unicode(&name));
         let label = || view::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
@@ -107,6 +107,14 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         );
     }
     Ok(page.into())
+}
+
+/// Says with the text `id` that an index is not ready, and links to the same search.
+fn pending_alert(ctx: &RequestContext, id: &str) -> Alert {
+    Alert::new(
+        Severity::Info,
+        Line::from(ctx.t(id)).and(Inline::link(ctx.url.as_str(), ctx.t("search-again"))),
+    )
 }
 
 /// The domain at or above a name: `bakery.test` for `www.bakery.test`.
