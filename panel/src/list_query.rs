@@ -8,6 +8,8 @@ use crate::{page_error::PageError, request_context::Params, server::percent_enco
 pub const PAGE_SIZES: [usize; 3] = [25, 50, 100];
 /// Where a list stops counting.
 pub const TOTAL_MAX: usize = 10_000;
+/// Where it stops if it must look up each row to see whose it is.
+const LOOKUPS_MAX: usize = 3000;
 /// How many earlier pages a URL remembers. Before them, Previous leads to the first page.
 const TRAIL_MAX: usize = 20;
 
@@ -100,15 +102,18 @@ impl ListQuery {
         Some(self.url(&[("from", from), ("skip", skip), ("back", &trail.join(","))]))
     }
 
-    /// A page with its total. `rest` says of each row after the page whether it matches.
+    /// A page with its total. `rest` says of each row after the page whether it matches, which costs a look-up if the list
+    /// is filtered by registrar.
     pub fn counted<T>(
         &self,
         items: Vec<T>,
         next: Option<String>,
         mut rest: impl Iterator<Item = Result<bool, storage::StorageError>>,
+        registrar: Option<registry::RegistrarId>,
     ) -> Result<Found<T>, PageError> {
+        let budget = if registrar.is_some() { LOOKUPS_MAX } else { TOTAL_MAX };
         let mut total = self.skip + items.len();
-        for is_match in rest.by_ref().take(TOTAL_MAX - items.len()) {
+        for is_match in rest.by_ref().take(budget - items.len()) {
             total += usize::from(is_match?);
         }
         Ok(Found { items, next, total, is_exact: rest.next().is_none() })

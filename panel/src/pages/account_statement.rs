@@ -31,7 +31,7 @@ use registry::{
 use std::collections::BTreeMap;
 
 /// The most entries on one page.
-const ENTRIES_MAX: usize = 10_000;
+const ENTRIES_MAX: usize = 5000;
 
 /// The owner of the account, and the path of the page.
 struct AccountOwner {

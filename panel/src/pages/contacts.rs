@@ -106,7 +106,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         .next
         .iter()
         .flat_map(|from| paged_lists::contact_matches(&ctx.view, ctx.registrar(), &text, from));
-    let counted = query.counted(found.items, found.next.clone(), rest)?;
+    let counted = query.counted(found.items, found.next.clone(), rest, ctx.registrar())?;
     let mut list = List::new(&query, &counted, table, ctx.t("contacts-none"));
     list.search("q", ctx.t("contacts-filter"));
     list.note(hint);

@@ -72,7 +72,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let rest =
         found.next.iter().flat_map(|from| paged_lists::host_matches(&ctx.view, ctx.registrar(), &text, from));
-    let found = query.counted(found.items, found.next.as_ref().map(ToString::to_string), rest)?;
+    let found =
+        query.counted(found.items, found.next.as_ref().map(ToString::to_string), rest, ctx.registrar())?;
     let table = Table::new(ctx.t("menu-hosts"), columns).with_rows(rows);
     let mut list =
         List::new(&query, &found, table, format!("{} {}", ctx.t("hosts-none"), ctx.t("hosts-filter-hint")));

@@ -22,6 +22,8 @@ use storage::{Read, StorageError, View};
 
 /// How many rows one request examines.
 const SCANNED_MAX: usize = 20_000;
+/// The same, where each row must be looked up by its key.
+const LOOKUPS_MAX: usize = 7000;
 
 /// The accounts of a registrar, by currency.
 pub fn accounts(
@@ -65,7 +67,7 @@ pub fn paginate<K: Clone, T>(
     let mut items = Vec::new();
     for (scanned, key) in keys.enumerate() {
         let key = key?;
-        if items.len() == max || scanned == SCANNED_MAX {
+        if items.len() == max || scanned == LOOKUPS_MAX {
             return Ok(ListPage { items, next: Some(key) });
         }
         items.extend(load(&key)?);
