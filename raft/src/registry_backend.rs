@@ -19,7 +19,7 @@ use openraft::{
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Reply, Request, StampedRequest, SvTrid, Timestamp,
     Unavailable,
-    engine::{feature_level, trace_spans::TraceSpan},
+    engine::{feature_level, journal, trace_spans::TraceSpan},
 };
 use std::{pin::pin, time::Duration};
 use storage::{View, WritePressure};
@@ -39,6 +39,10 @@ const RETRY_MAX: Duration = Duration::from_millis(320);
 const OUTCOMES_BYTES_MAX: usize = 512 << 20;
 /// The leader rejects commands from nodes whose clock differs by more than this.
 const CLOCK_MAX_MS: i64 = 10_000;
+/// From this many commands in progress at a node, the next entries soon bring it the commit index.
+const BUSY_COMMANDS: usize = 4;
+/// How long a busy node waits for that before it asks the leader.
+const COMMIT_NOTICE_TIMEOUT: Duration = Duration::from_millis(20);
 
 impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     fn counters(&self) -> Option<&registry::QueryCounters> {
@@ -50,7 +54,12 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
     }
 
     async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
-        if freshness == Freshness::Linearizable {
+        let is_fresh = match freshness {
+            Freshness::Local => true,
+            Freshness::Linearizable => false,
+            Freshness::After(svtrid) => self.inner.applies_soon(svtrid).await?,
+        };
+        if !is_fresh {
             self.inner.catch_up().await.map_err(|reason| self.inner.explain(reason))?;
         }
         Ok(self.inner.node.store.view())
@@ -247,6 +256,20 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             reached.ok().and_then(Result::ok).ok_or(Unavailable::NoLeader)?;
         }
         Ok(())
+    }
+
+    /// Whether this node applies an acknowledged command without asking the leader. Asking is faster at an idle node. At a
+    /// busy one it would add requests, and keep the leader from combining its own (`request_batching`).
+    async fn applies_soon(&self, svtrid: SvTrid) -> Result<bool, Unavailable> {
+        // The watch comes first, so that no apply falls between the look-up and the wait.
+        let mut watch = self.node.progress.watch(svtrid);
+        if journal::includes(&self.node.store.view(), &svtrid)? {
+            return Ok(true);
+        }
+        if self.node.progress.watched_count() < BUSY_COMMANDS {
+            return Ok(false);
+        }
+        Ok(matches!(C::timeout(COMMIT_NOTICE_TIMEOUT, &mut watch.outcome).await, Ok(Ok(_))))
     }
 
     /// If this node's disk is full or its state is damaged, reports that as the reason: it can't follow a leader then.

@@ -138,6 +138,11 @@ impl ApplyProgress {
         reached.await
     }
 
+    /// How many commands from this node are in progress.
+    pub(crate) fn watched_count(&self) -> usize {
+        self.lock().outcomes.len()
+    }
+
     /// Waits for the outcome of a command from this node.
     pub(crate) fn watch(self: &Arc<Self>, svtrid: SvTrid) -> OutcomeWatch {
         let (sender, outcome) = oneshot::channel();

@@ -22,7 +22,6 @@ use registry::{
         apply,
         conditional::{Conditional, Revision},
         idempotency_key::IdempotencyKey,
-        journal,
     },
     host, view,
 };
@@ -139,7 +138,8 @@ impl Call {
             match outcome {
                 Outcome::Done(reply) => {
                     let reply = self.note_success(reply)?;
-                    return Ok(Done { reply, view: self.view_after(svtrid).await?, is_replay: false });
+                    let view = backend.view(Freshness::After(svtrid)).await?;
+                    return Ok(Done { reply, view, is_replay: false });
                 }
                 Outcome::Refused(refusal) => return Err(refusal.into()),
                 Outcome::Superseded => self.activity().svtrid = self.services().svtrids.next(),
@@ -211,16 +211,6 @@ impl Call {
             writes_done.store(0, Ordering::Relaxed);
         }
         Ok(outcome?)
-    }
-
-    async fn view_after(&self, svtrid: SvTrid) -> Result<View, Problem> {
-        let backend = &self.services().backend;
-        let local = backend.view(Freshness::Local).await?;
-        if journal::includes(&local, &svtrid)? {
-            return Ok(local);
-        }
-        drop(local);
-        Ok(backend.view(Freshness::Linearizable).await?)
     }
 
     /// Keeps the cost and the status for the response, and returns the rest of the reply.

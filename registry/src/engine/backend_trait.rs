@@ -19,6 +19,8 @@ pub enum Freshness {
     Local,
     /// Includes everything that any node acknowledged before the call.
     Linearizable,
+    /// Includes this command, whose outcome the caller has just got.
+    After(SvTrid),
 }
 
 /// Why there is no response.

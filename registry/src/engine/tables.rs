@@ -113,7 +113,7 @@ pub const REGISTRAR_NAME: Index<(String, RegistrarId)> = Index::new(22, "registr
 /// Suspended registrars. Checked for every command of a registrar, and read by every node.
 pub const REGISTRAR_SUSPENDED: Index<RegistrarId> = Index::new(23, "registrar_suspended");
 /// API tokens by registrar and number.
-pub const API_TOKEN: Table<(RegistrarId, u64), ApiToken> = Table::new(148, "api_token");
+pub const API_TOKEN: Table<(RegistrarId, u64), ApiToken> = Table::new(148, "api_token").cached();
 pub const API_TOKEN_HASH: Table<[u8; 32], ApiTokenKey> = Table::new(149, "api_token_hash");
 /// The registrars that may not use the HTTP API.
 pub const API_REFUSED: Index<RegistrarId> = Index::new(186, "api_refused");
