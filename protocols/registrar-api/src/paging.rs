@@ -7,13 +7,20 @@ use crate::{
     route::{Answer, Success},
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use registry::crypto::seal::{SealContext, Sealed};
+use registry::{
+    Freshness, RegistrarId,
+    crypto::seal::{SealContext, Sealed},
+};
 use schemars::JsonSchema;
 use serde::{Serialize, de::DeserializeOwned};
-use storage::codec;
+use storage::{StorageError, View, codec};
 
 pub(crate) const LIMIT_DEFAULT: usize = 100;
 pub(crate) const LIMIT_MAX: usize = 1000;
+/// How many objects of all registrars one page examines.
+const SCANNED_MAX: usize = 1_000_000;
+/// How many of them it reads before other requests get a turn.
+pub(crate) const SCAN_STEP: usize = 200;
 
 /// A page of a list.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -51,6 +58,42 @@ impl Call {
         };
         let next = next.map(seal).transpose()?.map(|sealed| URL_SAFE_NO_PAD.encode(codec::encode(&sealed)));
         Ok(Success::ok(Page { items, next }))
+    }
+
+    /// A page of the registrar's own objects, from a table that has no index by registrar.
+    ///
+    /// `step` returns the next [`SCAN_STEP`] keys with their registrars, at or after a key. `render` may leave one out.
+    pub async fn scan_page<T: Send, K: PartialEq + Serialize + DeserializeOwned + Send>(
+        &self,
+        step: impl Fn(&View, Option<&K>) -> Result<Vec<(K, RegistrarId)>, StorageError> + Send,
+        render: impl Fn(&View, &K) -> Result<Option<T>, Problem> + Send,
+    ) -> Answer<Page<T>> {
+        let mut view = self.view().await?;
+        let mut last: Option<K> = self.cursor()?;
+        let mut items = Vec::new();
+
+        for _ in 0..SCANNED_MAX / SCAN_STEP {
+            let rows = step(&view, last.as_ref())?;
+            let is_end = rows.len() < SCAN_STEP;
+            for (key, registrar) in rows {
+                if registrar == self.registrar && last.as_ref() != Some(&key) {
+                    // A full page ends only before another item, so that the last page is not empty.
+                    if items.len() == self.limit {
+                        return self.page(items, last);
+                    }
+                    items.extend(render(&view, &key)?);
+                }
+                last = Some(key);
+            }
+            if is_end {
+                return Ok(Page::whole(items));
+            }
+
+            drop(view);
+            tokio::task::yield_now().await;
+            view = self.services().backend.view(Freshness::Local).await?;
+        }
+        self.page(items, last)
     }
 
     /// A cursor opens only for the same registrar and path.

@@ -37,6 +37,34 @@ fn pages_have_each_earlier_name_once_while_others_are_created() {
 }
 
 #[test]
+fn pages_are_full_although_most_objects_belong_to_others() {
+    // A scan reads 200 objects at a time: 199 ends its first step, and its second has no other of these.
+    let own = [0, 199, 400, 401];
+    let fixture = Fixture::new();
+    let server = Server::start(&fixture);
+    for number in 0..410 {
+        let by = if own.contains(&number) { &ALPHA } else { &BETA };
+        fixture.done(by, create_host(&format!("n{number:03}.example.net"), &[]));
+        fixture.done(by, create_contact(contact(&format!("N{number:03}"))));
+    }
+
+    for (list, key) in [("hosts", "name"), ("contacts", "id")] {
+        for limit in 1..=4 {
+            let mut pages: Vec<Vec<u32>> = Vec::new();
+            let mut after = Some(String::new());
+            while let Some(query) = after {
+                let page =
+                    server.send("alpha", &format!("GET /{list}?limit={limit}{query}"), &Value::Null).body;
+                let items = page["items"].as_array().unwrap().iter();
+                pages.push(items.map(|item| item[key].as_str().unwrap()[1..4].parse().unwrap()).collect());
+                after = page["next"].as_str().map(|next| format!("&after={next}"));
+            }
+            assert_eq!(pages, own.chunks(limit).collect::<Vec<&[u32]>>(), "{list}");
+        }
+    }
+}
+
+#[test]
 fn requests_are_limited_in_size_and_number() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);

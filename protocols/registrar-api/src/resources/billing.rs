@@ -2,7 +2,7 @@
 
 use crate::{
     call::Call,
-    paging::Page,
+    paging::{Page, SCAN_STEP},
     problem::Problem,
     route::{Answer, Empty, Route, Success},
     values::{Time, parse_currency},
@@ -16,9 +16,6 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use std::sync::Arc;
 use storage::{StorageError, View};
-
-/// How many invoices of all registrars one page examines.
-const SCANNED_MAX: usize = 5000;
 
 pub(super) fn routes() -> Vec<Route> {
     let routes = [
@@ -188,24 +185,19 @@ impl Invoice {
 }
 
 async fn invoices(call: Arc<Call>, _: Empty) -> Answer<Page<Invoice>> {
-    let view = call.view().await?;
-    let mut last: Option<InvoiceNumber> = call.cursor()?;
-    let last_credit = last.filter(|number| number.is_credit);
-    let debits = last_credit.is_none().then(|| billing::invoices(&view, false, last));
-    let all = debits.into_iter().flatten().chain(billing::invoices(&view, true, last_credit));
-
-    let mut items = Vec::new();
-    for (scanned, invoice) in all.enumerate() {
-        if items.len() == call.limit || scanned == SCANNED_MAX {
-            return call.page(items, last);
-        }
-        let invoice = invoice?;
-        last = Some(invoice.number);
-        if invoice.registrar == call.registrar {
-            items.push(Invoice::new(&view, &invoice)?);
-        }
-    }
-    Ok(Page::whole(items))
+    call.scan_page(
+        |view, last: Option<&InvoiceNumber>| {
+            let last = last.copied();
+            let last_credit = last.filter(|number| number.is_credit);
+            let debits = last_credit.is_none().then(|| billing::invoices(view, false, last));
+            let all = debits.into_iter().flatten().chain(billing::invoices(view, true, last_credit));
+            all.take(SCAN_STEP).map(|row| row.map(|invoice| (invoice.number, invoice.registrar))).collect()
+        },
+        |view, number: &InvoiceNumber| {
+            Ok(billing::invoice(view, *number)?.map(|invoice| Invoice::new(view, &invoice)).transpose()?)
+        },
+    )
+    .await
 }
 
 /// Another registrar's invoice looks like one that doesn't exist.

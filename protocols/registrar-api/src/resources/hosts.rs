@@ -3,7 +3,7 @@
 use crate::{
     call::Call,
     merge_patch::{Difference, Patch, status_difference},
-    paging::Page,
+    paging::{Page, SCAN_STEP},
     problem::Problem,
     route::{Answer, Empty, Route, Success},
     values::{Name, Receipt, Time},
@@ -90,11 +90,14 @@ struct Filter {
 }
 
 async fn list(call: Arc<Call>, filter: Filter) -> Answer<Page<Host>> {
-    let view = call.view().await?;
-    let from: Option<DomainName> = call.cursor()?;
-    let page = paged_lists::hosts(&view, Some(call.registrar), &filter.prefix, from.as_ref(), call.limit)?;
-    let items = page.items.iter().map(|host| render(&view, host.name.as_str()).map(|shown| shown.body));
-    call.page(items.collect::<Result<_, _>>()?, page.next)
+    call.scan_page(
+        |view, from: Option<&DomainName>| {
+            let page = paged_lists::hosts(view, None, &filter.prefix, from, SCAN_STEP)?;
+            Ok(page.items.into_iter().map(|host| (host.name, host.sponsor)).collect())
+        },
+        |view, name: &DomainName| Ok(Some(render(view, name.as_str())?.body)),
+    )
+    .await
 }
 
 async fn get(call: Arc<Call>, _: Empty) -> Answer<Host> {

@@ -3,7 +3,7 @@
 use super::personal_data::PersonalData;
 use crate::{
     call::Call,
-    paging::Page,
+    paging::{Page, SCAN_STEP},
     route::{Answer, Empty, Success},
     values::Time,
 };
@@ -88,14 +88,17 @@ pub(super) struct Filter {
 }
 
 pub(super) async fn list(call: Arc<Call>, filter: Filter) -> Answer<Page<Contact>> {
-    let view = call.view().await?;
-    let from: Option<String> = call.cursor()?;
-    let page =
-        paged_lists::contacts(&view, Some(call.registrar), &filter.prefix, from.as_deref(), call.limit)?;
-
-    let items =
-        page.items.iter().map(|contact| render(&call, &view, &contact.handle).map(|shown| shown.body));
-    // A transfer that is overdue has taken the contact away already.
-    let items = items.filter(|item| !item.as_ref().is_err_and(|problem| problem.is_refusal));
-    call.page(items.collect::<Result<_, _>>()?, page.next)
+    call.scan_page(
+        |view, from: Option<&String>| {
+            let page =
+                paged_lists::contacts(view, None, &filter.prefix, from.map(String::as_str), SCAN_STEP)?;
+            Ok(page.items.into_iter().map(|contact| (contact.handle, contact.sponsor)).collect())
+        },
+        |view, handle: &String| match render(&call, view, handle) {
+            // A transfer that is overdue has taken the contact away already.
+            Err(problem) if problem.is_refusal => Ok(None),
+            shown => Ok(Some(shown?.body)),
+        },
+    )
+    .await
 }
