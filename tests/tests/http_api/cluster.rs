@@ -22,6 +22,7 @@ fn nodes_agree_on_keys_revisions_and_tokens() {
 
     one_key_has_one_effect(&nodes);
     no_update_is_lost(&nodes);
+    a_busy_node_shows_each_write(&nodes);
     the_panel_shows_requests_but_its_cookie_is_no_token(&registry);
 
     for (word, status) in [("off", 404), ("on", 200)] {
@@ -92,6 +93,24 @@ fn no_update_is_lost(nodes: &[ApiClient]) {
     );
     assert_eq!(statuses(&free), [200; 6], "{free:?}");
     assert_eq!(get().body["name_servers"].as_array().unwrap().len(), 1);
+}
+
+/// The leader's answer reaches a follower before the follower has applied the write.
+fn a_busy_node_shows_each_write(nodes: &[ApiClient]) {
+    let create = |node: usize, client: usize| {
+        for round in 0..3 {
+            let name = format!("busy-{node}-{client}-{round}.example");
+            let response = nodes[node].send("POST /domains", &json!({ "name": name }));
+            assert_eq!(response.body["name"], name, "{response:?}");
+        }
+    };
+    for node in 0..nodes.len() {
+        thread::scope(|scope| {
+            for client in 0..8 {
+                scope.spawn(move || create(node, client));
+            }
+        });
+    }
 }
 
 fn the_panel_shows_requests_but_its_cookie_is_no_token(registry: &TestCluster) {
