@@ -5,7 +5,7 @@ use axum::{body::Body, http::Request};
 use operations::{ClusterStatus, NodeControl, Services};
 use registrar_api::{Connection, PREFIX, RegistrarApi};
 use registry::{
-    Command, Standalone,
+    Backend, Command, Standalone,
     auth::api_token::{self, ApiTokenCreate},
     registrar::RegistrarPassword,
     tld::repository_settings::{RepositorySettings, SettingsSet},
@@ -69,6 +69,11 @@ pub fn add_token(fixture: &Fixture, registrar: &str, name: &str, scopes: Vec<Str
 impl Server {
     /// Each registrar gets a token whose name is its clID.
     pub fn start(fixture: &Fixture) -> Server {
+        Server::with_backend(fixture, fixture.backend.clone())
+    }
+
+    /// Like [`Server::start`], but the API reaches the registry through `api_backend`.
+    pub fn with_backend(fixture: &Fixture, api_backend: impl Backend) -> Server {
         let settings = RepositorySettings { registrar_api: true, ..RepositorySettings::default() };
         fixture.done(&operator(), Command::SettingsSet(Box::new(SettingsSet { settings })));
         for (handle, password) in REGISTRARS.into_iter().zip(PASSWORDS.iter()) {
@@ -80,7 +85,7 @@ impl Server {
         let epp = ScenarioRegistry::serving(backend.clone());
         let shared = epp.service();
         let services = Services::new(
-            backend.clone(),
+            api_backend,
             Arc::new(NoCluster),
             shared.keys.clone(),
             "main".into(),

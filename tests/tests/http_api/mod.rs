@@ -3,5 +3,6 @@
 mod cluster;
 mod in_process;
 mod limits;
+mod outages;
 mod scenarios;
 mod transcript;

@@ -1,0 +1,89 @@
+//! Tests what a client is told when its write meets a failure of the cluster, and that repeating the write is safe.
+
+use super::in_process::Server;
+use crate::fixture::Fixture;
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, engine::journal,
+};
+use std::sync::{Arc, Mutex};
+use storage::View;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Fault {
+    NoLeader,
+    CommandLost,
+    AnswerLost,
+    PanicAfterWrite,
+    NoReadAfterWrite,
+}
+
+#[derive(Clone)]
+struct FaultyBackend {
+    registry: Standalone,
+    fault: Arc<Mutex<Option<Fault>>>,
+}
+
+impl FaultyBackend {
+    fn fault(&self) -> Option<Fault> {
+        *self.fault.lock().unwrap()
+    }
+}
+
+impl Backend for FaultyBackend {
+    fn now(&self) -> Timestamp {
+        self.registry.now()
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
+        match (self.fault(), freshness) {
+            (Some(Fault::NoReadAfterWrite), Freshness::After(_)) => Err(Unavailable::NoLeader),
+            _ => self.registry.view(freshness).await,
+        }
+    }
+
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        let outcome = match self.fault() {
+            Some(Fault::NoLeader) => Err(Unavailable::NoLeader),
+            Some(Fault::CommandLost) => Err(Unavailable::Unknown { svtrid }),
+            _ => self.registry.submit(command, by, svtrid).await,
+        };
+        match self.fault() {
+            Some(Fault::AnswerLost) => Err(Unavailable::Unknown { svtrid }),
+            Some(Fault::PanicAfterWrite) => panic!("the test interrupts this request"),
+            _ => outcome,
+        }
+    }
+}
+
+#[test]
+fn a_write_that_meets_an_outage_can_be_repeated_under_its_key() {
+    let fixture = Fixture::new();
+    let backend = FaultyBackend { registry: fixture.backend.clone(), fault: Arc::default() };
+    let server = Server::with_backend(&fixture, backend.clone());
+
+    for (fault, status, epp_code, is_applied) in [
+        (Fault::NoLeader, 503, 2400, false),
+        (Fault::CommandLost, 504, 2500, false),
+        (Fault::AnswerLost, 504, 2500, true),
+        (Fault::PanicAfterWrite, 504, 2500, true),
+        (Fault::NoReadAfterWrite, 201, 1000, true),
+    ] {
+        let key = [format!("Idempotency-Key: {fault:?}")];
+        let body = format!(r#"{{"name": "{fault:?}.example"}}"#);
+        let create = |planted: Option<Fault>| {
+            *backend.fault.lock().unwrap() = planted;
+            server.runtime.block_on(server.request("alpha", "POST /domains", &key, &body))
+        };
+
+        let first = create(Some(fault));
+        assert_eq!([first.status, first.epp_code()], [status, epp_code], "{fault:?}: {first:?}");
+        assert_eq!(first.headers.contains_key("retry-after"), status == 503, "{fault:?}");
+        if status == 504 {
+            let svtrid: SvTrid = first.body["svtrid"].as_str().unwrap().parse().unwrap();
+            assert_eq!(journal::includes(&fixture.view(), &svtrid).unwrap(), is_applied, "{fault:?}");
+        }
+
+        let second = create(None);
+        assert_eq!((second.status, second.is_replay()), (201, is_applied), "{fault:?}: {second:?}");
+    }
+}
