@@ -1,5 +1,7 @@
 //! Tests the registrar API.
 
+mod any_request;
+mod changed_requests;
 mod cluster;
 mod in_process;
 mod limits;
