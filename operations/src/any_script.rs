@@ -1,6 +1,6 @@
 //! Lets requests name domains, hosts and TLDs in any script, and as users paste them.
 
-use registry::view;
+use registry::{EmailAddress, view};
 use serde::{Deserialize, Deserializer};
 
 /// A field with one name, none, or several.
@@ -42,7 +42,7 @@ pub(crate) fn a_labels<'de, T: Names + Deserialize<'de>, D: Deserializer<'de>>(
     Ok(names)
 }
 
-/// An e-mail address as the rules take it: with the A-labels of its domain.
+/// An e-mail address as the rules take it: with the A-labels of its domain. The rule reports any other text.
 pub(crate) fn email(address: Option<String>) -> Option<String> {
-    address.map(|address| view::ascii_email(&address).into_owned())
+    address.map(|text| EmailAddress::parse(&text).map_or(text, |address| address.to_string()))
 }

@@ -1,6 +1,6 @@
 //! Reads telephone numbers as users type them.
 
-use registry::{contact::is_e164, types::value_limits::PHONE_MAX};
+use registry::{PhoneNumber, types::value_limits::PHONE_MAX};
 
 /// Longer texts are not telephone numbers.
 const TEXT_MAX: usize = 64;
@@ -10,8 +10,8 @@ const DIGITS_MIN: usize = 4;
 /// A number in the form of EPP, `+354.5551234`. A number without a country code is read as one of `country`, a code of
 /// two letters. `None`: the text is not a telephone number.
 pub fn normalize(text: &str, country: &str) -> Option<String> {
-    if is_e164(text) {
-        return Some(text.to_owned());
+    if let Ok(number) = PhoneNumber::parse(text) {
+        return Some(number.to_string());
     }
     let is_plain = |c: char| c.is_ascii_digit() || c.is_whitespace() || "+-–./()".contains(c);
     if !(1..=TEXT_MAX).contains(&text.len()) || !text.chars().all(is_plain) || text.matches('+').count() > 1 {
@@ -31,8 +31,9 @@ pub fn normalize(text: &str, country: &str) -> Option<String> {
 
     // More digits than E.164 or the North American plan allow are two numbers, or one with its extension.
     let fits_plan = if code == 1 { national.len() == 10 } else { national.len() >= DIGITS_MIN };
-    Some(format!("+{code}.{national}"))
-        .filter(|number| fits_plan && number.len() <= usize::from(PHONE_MAX) && is_e164(number))
+    Some(format!("+{code}.{national}")).filter(|number| {
+        fits_plan && number.len() <= usize::from(PHONE_MAX) && PhoneNumber::parse(number).is_ok()
+    })
 }
 
 #[cfg(test)]

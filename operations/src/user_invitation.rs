@@ -6,9 +6,9 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, Feature,
+    Command, EmailAddress, Feature,
     auth::sign_in::{self, LinkChannel, RegistrarAccredit, UserEmailSet, UserInvite, UserLinkKind},
-    contact::{ValueHash, is_email},
+    contact::ValueHash,
     crypto::seal::Sealed,
 };
 use schemars::JsonSchema;
@@ -175,10 +175,9 @@ fn mailbox(
 
 fn seal_email(context: &Context, user: &str, address: Option<String>) -> Result<Option<Sealed>, ApiError> {
     let Some(address) = address else { return Ok(None) };
-    let address = registry::view::ascii_email(address.trim());
-    if !is_email(&address) {
-        return Err(ApiError::bad_request("email", "enter an e-mail address such as ada@example.com"));
-    }
+    let address = EmailAddress::parse(address.trim())
+        .ok_or_else(|| ApiError::bad_request("email", "enter an e-mail address such as ada@example.com"))?
+        .to_string();
     let services = context.services();
     Ok(Some(sign_in::seal_email(
         services.keys.for_repository(&services.repository),

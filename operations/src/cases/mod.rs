@@ -27,8 +27,8 @@ pub use statistics::*;
 use crate::{ApiError, Services, password_hasher::random};
 use clap::builder::PossibleValuesParser;
 use registry::{
+    EmailAddress,
     cases::{CaseAudience, Evidence},
-    contact::is_email,
     crypto::document::{Document, Person},
     types::unsafe_chars::is_unprintable,
 };
@@ -71,7 +71,7 @@ impl Services {
 
     /// Checks and seals a reporter or a lock contact.
     pub fn seal_person(&self, person: &Person) -> Result<Document, ApiError> {
-        if !is_email(&registry::view::ascii_email(&person.email)) {
+        if EmailAddress::parse(&person.email).is_none() {
             return Err(ApiError::bad_request("email", "an email address looks like ada@example.com"));
         }
         if person.name.chars().count() > PERSON_NAME_MAX || person.name.chars().any(is_unprintable) {

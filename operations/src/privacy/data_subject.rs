@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow, context::scan};
 use clap::Args;
-use registry::{Command, auth::Permission, contact::is_email, retention::data_subject::SubjectAccess};
+use registry::{Command, EmailAddress, auth::Permission, retention::data_subject::SubjectAccess};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +58,7 @@ pub struct SubjectRecord {
 impl ShowDataSubject {
     async fn find(&self, context: &Context, with_history: bool) -> Result<Findings, ApiError> {
         if self.emails.len() + self.contacts.len() == 0
-            || !self.emails.iter().all(|email| is_email(&registry::view::ascii_email(email)))
+            || !self.emails.iter().all(|email| EmailAddress::parse(email).is_some())
         {
             let message =
                 "enter the data subject's e-mail address, such as ada@example.com, or a contact's handle";

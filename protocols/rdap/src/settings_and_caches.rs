@@ -79,10 +79,12 @@ impl RdapService {
     ) -> Result<RdapService, RdapConfigError> {
         let base_url = base_url.into();
         let terms_url = terms_url.into();
-        if !registry::types::url::is_plain(&base_url) || !base_url.ends_with('/') {
+        if !registry::HttpUrl::parse(&base_url).is_some_and(registry::HttpUrl::is_plain)
+            || !base_url.ends_with('/')
+        {
             return Err(RdapConfigError::BaseUrl);
         }
-        if !registry::types::url::is_plain(&terms_url) {
+        if !registry::HttpUrl::parse(&terms_url).is_some_and(registry::HttpUrl::is_plain) {
             return Err(RdapConfigError::TermsUrl);
         }
 

@@ -2,7 +2,7 @@
 //! The accepting node derives this before sealing. It contains no personal data.
 
 use super::{ContactData, IdentityKind, Phone, PostalInfo, PostalInfoType, RiskSignals};
-use crate::{types::country_codes, view::ascii_email};
+use crate::{EmailAddress, PhoneNumber, types::country_codes};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -124,7 +124,7 @@ pub fn diagnose<'a>(data: &'a ContactData) -> Vec<ContactDiagnostic<'a>> {
         found.map(|(element, text)| ContactDiagnostic { fault: error, element, text })
     };
     let phone = |error, element, input: Option<&'a Phone>| {
-        let bad = input.filter(|phone| !is_e164(&phone.number));
+        let bad = input.filter(|phone| PhoneNumber::parse(&phone.number).is_err());
         bad.map(|phone| ContactDiagnostic { fault: error, element, text: &phone.number })
     };
     let whole =
@@ -147,7 +147,7 @@ pub fn diagnose<'a>(data: &'a ContactData) -> Vec<ContactDiagnostic<'a>> {
         }),
         phone(ContactDataError::VoiceSyntax, "voice", data.voice.as_ref()),
         phone(ContactDataError::FaxSyntax, "fax", data.fax.as_ref()),
-        (!is_email(&ascii_email(&data.email))).then_some(email),
+        EmailAddress::parse(&data.email).is_none().then_some(email),
         whole(nothing, ContactDataError::DiscloseEmpty, "disclose"),
         whole(
             data.identity.as_ref().is_some_and(|it| !it.is_well_formed()),
@@ -171,28 +171,6 @@ fn first_non_ascii(p: &PostalInfo) -> Option<ElementText<'_>> {
     texts.find(|(_, text)| p.kind == PostalInfoType::Int && !text.is_ascii())
 }
 
-/// `+`, a country code of 1 to 3 digits that does not begin with 0, a point, 1 to 14 digits (RFC 5733 section 2.5,
-/// E.164).
-pub fn is_e164(text: &str) -> bool {
-    let digits = |t: &str, max: usize| (1..=max).contains(&t.len()) && t.bytes().all(|b| b.is_ascii_digit());
-    let Some((country, number)) = text.strip_prefix('+').and_then(|t| t.split_once('.')) else {
-        return false;
-    };
-    digits(country, 3) && !country.starts_with('0') && digits(number, 14)
-}
-
-/// An `addr-spec` (RFC 5322 section 3.4.1, dot-atom form) whose domain has a dot and whose local part has at most 64
-/// bytes. Only ASCII: convert its domain with [`ascii_email`] first. Other local parts need the extension of RFC 9873,
-/// which is not supported.
-pub fn is_email(text: &str) -> bool {
-    let Some((local, domain)) = text.rsplit_once('@') else { return false };
-    let atext = |b: u8| b.is_ascii_alphanumeric() || b"!#$%&'*+-/=?^_`{|}~".contains(&b);
-    let local_fits = (1..=64).contains(&local.len())
-        && local.split('.').all(|atom| !atom.is_empty() && atom.bytes().all(atext));
-    let domain_fits = crate::DomainName::parse(domain).is_ok_and(|name| !name.is_single_label());
-    local_fits && domain_fits && !domain.ends_with('.')
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -201,7 +179,7 @@ mod tests {
     #[test]
     fn validates_e164_numbers() {
         for good in ["+1.7035555555", "+31.1", "+999.12345678901234"] {
-            assert!(is_e164(good), "{good}");
+            assert!(PhoneNumber::parse(good).is_ok(), "{good}");
         }
         for bad in [
             "",
@@ -216,14 +194,14 @@ mod tests {
             "+0.12345",
             "+01.5",
         ] {
-            assert!(!is_e164(bad), "{bad}");
+            assert!(PhoneNumber::parse(bad).is_err(), "{bad}");
         }
     }
 
     #[test]
     fn validates_email_addresses() {
         for good in ["a@example.com", "first.last+tag@sub.example.co", "a@xn--bcher-kva.example"] {
-            assert!(is_email(good), "{good}");
+            assert!(EmailAddress::parse_ascii(good).is_some(), "{good}");
         }
         let long = format!("{}@example.com", "a".repeat(65));
         for bad in [
@@ -241,7 +219,7 @@ mod tests {
             "a@bücher.example",
             &long,
         ] {
-            assert!(!is_email(bad), "{bad}");
+            assert!(EmailAddress::parse_ascii(bad).is_none(), "{bad}");
         }
     }
 

@@ -1,8 +1,8 @@
 //! The limits of a contact's values. No rule can read sealed data, so the accepting node checks them before it seals.
 
-use super::{ContactData, DiscloseItem, Phone, PostalInfo, PostalInfoType, is_e164};
+use super::{ContactData, DiscloseItem, Phone, PostalInfo, PostalInfoType};
 use crate::{
-    Refusal,
+    PhoneNumber, Refusal,
     types::value_limits::{
         InvalidValue, ValueField, check_all, check_street, ensure_none_added, valid_street,
     },
@@ -31,8 +31,8 @@ impl ContactData {
         }
 
         // The rules have a better message for what is no phone number at all.
-        let [voice, fax] =
-            [&self.voice, &self.fax].map(|phone| phone.as_ref().filter(|phone| is_e164(&phone.number)));
+        let [voice, fax] = [&self.voice, &self.fax]
+            .map(|phone| phone.as_ref().filter(|phone| PhoneNumber::parse(&phone.number).is_ok()));
         found.extend(check_all([
             (ValueField::Phone, voice.map(|phone| &phone.number)),
             (ValueField::PhoneExtension, voice.and_then(|phone| phone.extension.as_ref())),

@@ -3,8 +3,8 @@
 
 use super::{DisclosureRequest, RegistrantContact, by_number};
 use crate::{
-    ContactId, DisclosureId, contact,
-    contact::{ContactData, Phone, PostalInfo, is_email},
+    ContactId, DisclosureId, EmailAddress, contact,
+    contact::{ContactData, Phone, PostalInfo},
     crypto::seal::{Keys, NONCE_BYTES, RepositoryKeys, SealContext, SealError, Sealed},
     engine::journal::JournalKey,
     verification::{Claim, Claims, LinkPurpose, RegistrantKind, SignedLink},
@@ -46,7 +46,7 @@ impl DisclosureApplication {
         let is_line = !self.name.chars().any(char::is_control);
         [
             (is_valid_text(&self.name, NAME_MAX) && is_line, "name"),
-            (is_email(&crate::view::ascii_email(&self.email)), "email"),
+            (EmailAddress::parse(&self.email).is_some(), "email"),
             (is_valid_text(&self.reason, REASON_MAX), "why"),
         ]
         .into_iter()

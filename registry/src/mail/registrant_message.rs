@@ -5,8 +5,7 @@
 
 use super::{MailNotice, MailNoticeKind, MailRecipient, outbox, outbox::OutboxItem, recipient_quota};
 use crate::{
-    DomainName, Timestamp, contact,
-    contact::is_email,
+    DomainName, EmailAddress, Timestamp, contact,
     crypto::{
         document::{self, Document},
         seal::{NONCE_BYTES, RepositoryKeys, SealError},
@@ -45,7 +44,7 @@ impl Message {
         let fits = |text: &str, max| !text.trim().is_empty() && text.chars().count() <= max;
         let checks = [
             (fits(&self.sender, SENDER_MAX) && !self.sender.contains(char::is_control), "sender"),
-            (is_email(&crate::view::ascii_email(&self.email)), "email"),
+            (EmailAddress::parse(&self.email).is_some(), "email"),
             (fits(&self.text, TEXT_MAX), "text"),
         ];
         checks.into_iter().find(|(is_valid, _)| !is_valid).map(|(_, field)| field)

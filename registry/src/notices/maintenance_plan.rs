@@ -1,7 +1,7 @@
 //! What staff say about a maintenance (RFC 9167 section 3.3).
 
 use super::{NoticeError, TEXT_MAX, is_valid_text};
-use crate::{DomainName, Timestamp, types::url};
+use crate::{DomainName, HttpUrl, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 
@@ -90,8 +90,9 @@ impl MaintenancePlan {
         let has_systems = (1..=SYSTEMS_MAX).contains(&names.len())
             && names.len() == self.systems.len()
             && names.iter().all(|name| is_valid_text(name, NAME_MAX) && !name.contains('\n'));
-        let is_url =
-            |text: &str| is_valid_text(text, TEXT_MAX) && url::valid_form(text).as_deref() == Some(text);
+        let is_url = |text: &str| {
+            is_valid_text(text, TEXT_MAX) && HttpUrl::parse(text).is_some_and(HttpUrl::is_encoded)
+        };
 
         let checks = [
             (self.start < self.end, NoticeError::EndBeforeStart),

@@ -2,7 +2,7 @@
 
 use super::{ListState, TmchError, TmchList, lists};
 use crate::{
-    Reply, RuleError,
+    HttpUrl, Reply, RuleError,
     delivery::is_plain,
     engine::{
         rule_and_context::{Rule, RuleContext},
@@ -99,6 +99,5 @@ impl Rule for TmchTrustSet {
 
 /// A CRL is signed, so it needs no TLS.
 fn is_url(url: &str) -> bool {
-    let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
-    rest.is_some_and(|rest| is_plain(rest, "-._:/[]"))
+    HttpUrl::parse(url).is_some() && is_plain(url, "-._:/[]")
 }

@@ -1,20 +1,64 @@
 //! Web addresses (RFC 3986, with the characters beyond ASCII of RFC 3987).
 
 use super::unsafe_chars::is_xml_char;
-use std::net::Ipv6Addr;
+use std::{fmt, net::Ipv6Addr};
+
+/// An `http` or `https` URL with a valid host and port. It is displayed in its valid form.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct HttpUrl<'a> {
+    /// The scheme and the authority.
+    origin: &'a str,
+    /// The path, the query and the fragment, as they were written.
+    rest: &'a str,
+}
+
+impl<'a> HttpUrl<'a> {
+    pub fn parse(text: &'a str) -> Option<Self> {
+        let after = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"))?;
+        let (authority, rest) = after.split_at(after.find(['/', '?', '#']).unwrap_or(after.len()));
+        let origin = text.strip_suffix(rest)?;
+        is_authority(authority).then_some(Self { origin, rest })
+    }
+
+    pub fn is_https(self) -> bool {
+        self.origin.starts_with("https:")
+    }
+
+    pub fn host(self) -> &'a str {
+        host(self.origin)
+    }
+
+    /// Whether it was written in its valid form.
+    pub fn is_encoded(self) -> bool {
+        self.encoded_rest() == self.rest
+    }
+
+    /// Whether it was written without a character that would end it early in a header or a mail.
+    pub fn is_plain(self) -> bool {
+        self.origin.bytes().chain(self.rest.bytes()).all(|b| b.is_ascii_graphic() && !b"\"<>".contains(&b))
+    }
+
+    /// Whether a path can be appended to it.
+    pub fn is_base(self) -> bool {
+        self.rest.ends_with('/') && !self.rest.contains(['?', '#'])
+    }
+
+    fn encoded_rest(self) -> String {
+        let parts: Vec<String> = self.rest.splitn(2, '#').map(|part| encode(part, ":@/?")).collect();
+        parts.join("#")
+    }
+}
+
+impl fmt::Display for HttpUrl<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.origin, self.encoded_rest())
+    }
+}
 
 /// The URL with everything percent-encoded that can't stand where it is. A valid URL stays the same. `None`: its scheme,
 /// host or port is not valid.
-pub fn valid_form(url: &str) -> Option<String> {
-    let (scheme, rest) = url.split_once("://").filter(|(scheme, _)| matches!(*scheme, "http" | "https"))?;
-    let (authority, rest) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
-    let rest: Vec<String> = rest.splitn(2, '#').map(|part| encode(part, ":@/?")).collect();
-    is_authority(authority).then(|| format!("{scheme}://{authority}{}", rest.join("#")))
-}
-
-/// Whether a URL has a valid scheme, host and port, and no character that would end it early in a header or a mail.
-pub fn is_plain(url: &str) -> bool {
-    valid_form(url).is_some() && url.bytes().all(|b| b.is_ascii_graphic() && !b"\"<>".contains(&b))
+pub fn valid_form(text: &str) -> Option<String> {
+    HttpUrl::parse(text).map(|url| url.to_string())
 }
 
 fn is_authority(text: &str) -> bool {

@@ -3,7 +3,7 @@
 //! New values must keep them. Earlier versions stored some that don't. Those stay, and are sent in their valid form.
 
 use super::{roid, unsafe_chars::is_xml_char, url};
-use crate::{Feature, Refusal, RuleError};
+use crate::{AddressLine, Feature, HttpUrl, Refusal, RuleError};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::Read;
@@ -78,9 +78,12 @@ impl ValueField {
             (text.chars().count() > usize::from(max)).then_some(ValueLimit::Length { max })
         };
         let limit = match self {
+            Self::Name | Self::Organization | Self::Street | Self::City | Self::State => {
+                AddressLine::parse(text).err()
+            }
             _ if !text.chars().all(is_xml_char) => Some(ValueLimit::Character),
             Self::Url | Self::RdapUrl => {
-                (url::valid_form(text).as_deref() != Some(text)).then_some(ValueLimit::Url)
+                (!HttpUrl::parse(text).is_some_and(HttpUrl::is_encoded)).then_some(ValueLimit::Url)
             }
             Self::IanaId => (text == "0").then_some(ValueLimit::Zero),
             Self::Roid => (roid::valid_form(text) != text).then_some(ValueLimit::Suffix),

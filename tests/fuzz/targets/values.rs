@@ -38,6 +38,6 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         assert_eq!(pasted_record::key(&key.data.to_string()).unwrap().data, key.data);
     }
     if let Some(number) = operations::phone_number::normalize(text, "NL") {
-        assert!(registry::contact::is_e164(&number));
+        assert!(registry::PhoneNumber::parse(&number).is_ok());
     }
 });

@@ -6,7 +6,7 @@ use operations::{
     ImportEffect::{Changed, Ignored},
     phone_number,
 };
-use registry::contact::is_e164;
+use registry::PhoneNumber;
 
 /// Repairs a contact and returns what was changed.
 pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
@@ -55,7 +55,9 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
     }
 
     for phone in [&mut contact.voice, &mut contact.fax] {
-        let Some(old) = phone.as_ref().filter(|phone| !is_e164(&phone.number)) else { continue };
+        let Some(old) = phone.as_ref().filter(|phone| PhoneNumber::parse(&phone.number).is_err()) else {
+            continue;
+        };
         let (text, extension) = split_extension(&old.number);
         let is_contradictory =
             extension.zip(old.extension.as_deref()).is_some_and(|(one, other)| one != other);

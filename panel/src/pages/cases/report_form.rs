@@ -10,9 +10,8 @@ use crate::{
 };
 use operations::{CASE_TEXT_MAX, NameList, ReportedDomains, defang};
 use registry::{
-    Actor, Command, Refusal, Reply,
+    Actor, Command, EmailAddress, Refusal, Reply,
     cases::{Category, DomainCaseOpen},
-    contact::is_email,
     crypto::document::Person,
 };
 
@@ -78,7 +77,7 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     let email = ctx.form.get("email").to_owned();
     // a name is kept only together with an address
     let is_anonymous = name.is_empty() && email.is_empty();
-    if !is_anonymous && !is_email(&registry::view::ascii_email(&email)) {
+    if !is_anonymous && EmailAddress::parse(&email).is_none() {
         return invalid("email");
     }
 

@@ -29,8 +29,8 @@ fn handle(element: &Element<'_>) -> Result<String, SyntaxError> {
 fn postal(element: &Element<'_>) -> Result<PostalInfo, SyntaxError> {
     element.seq(|s| {
         let kind = kind(element, &s.required_attr("type")?)?;
-        let name = s.one("name", line(1, 255))?;
-        let org = non_empty(s.opt("org", line(0, 255))?);
+        let name = s.one("name", line(1))?;
+        let org = non_empty(s.opt("org", line(0))?);
         Ok(PostalInfo { name, org, ..s.one("addr", |e| postal_address(e, kind))? })
     })
 }
@@ -42,9 +42,9 @@ fn postal_address(element: &Element<'_>, kind: PostalInfoType) -> Result<PostalI
             kind,
             name: String::new(),
             org: None,
-            street: s.many("street", 0..=3, line(0, 255)).map(street)?,
-            city: s.one("city", line(1, 255))?,
-            state: non_empty(s.opt("sp", line(0, 255))?),
+            street: s.many("street", 0..=3, line(0)).map(street)?,
+            city: s.one("city", line(1))?,
+            state: non_empty(s.opt("sp", line(0))?),
             postal_code: non_empty(s.opt("pc", token(0, 16))?),
             // ISO 3166-1 uses upper case.
             country: s.one("cc", token(2, 2))?.to_ascii_uppercase(),

@@ -138,8 +138,8 @@ fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
 fn changed_postal(element: &Element<'_>) -> Result<PostalChange, SyntaxError> {
     element.seq(|s| {
         let kind = kind(element, &s.required_attr("type")?)?;
-        let name = s.opt("name", line(1, 255))?;
-        let org = s.opt("org", line(0, 255))?;
+        let name = s.opt("name", line(1))?;
+        let org = s.opt("org", line(0))?;
         Ok(PostalChange { kind, name, org, address: s.opt("addr", |e| postal_address(e, kind))? })
     })
 }

@@ -2,6 +2,10 @@
 //!
 //! The functions need the element only for their errors. Formats follow XML Schema 1.0 part 2.
 
+use registry::{
+    AddressLine, PhoneNumber,
+    types::{phone_number::PhoneNumberError, value_limits::PHONE_MAX},
+};
 use std::{borrow::Cow, ops::RangeInclusive};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -36,9 +40,16 @@ pub fn token(min: usize, max: usize) -> impl Fn(&Element<'_>) -> Result<String, 
     move |element| element.leaf(|_, text| check_length(element, collapse(text).into_owned(), min, max))
 }
 
-/// Parses an element of type `normalizedString`. The limits are in characters.
-pub fn line(min: usize, max: usize) -> impl Fn(&Element<'_>) -> Result<String, SyntaxError> + Copy {
-    move |element| element.leaf(|_, text| check_length(element, replace(text), min, max))
+/// Parses a line of a postal address with at least `min` characters. It is a `normalizedString`.
+pub fn line(min: usize) -> impl Fn(&Element<'_>) -> Result<String, SyntaxError> + Copy {
+    move |element| {
+        element.leaf(|_, text| {
+            let text = replace(text);
+            let line = AddressLine::parse(&text)
+                .map_err(|limit| SyntaxError::schema(element, format!("'{}' {limit}", element.local)))?;
+            check_length(element, line.as_str().to_owned(), min, usize::MAX)
+        })
+    }
 }
 
 /// Returns `text` if its length in characters is within the limits.
@@ -164,15 +175,9 @@ pub fn roid(element: &Element<'_>, text: &str) -> Result<String, SyntaxError> {
 /// Parses `e164StringType` of RFC 5733: `+country.number` with at most 17 characters, or empty.
 pub fn e164(element: &Element<'_>, text: &str) -> Result<String, SyntaxError> {
     let text = collapse(text);
-    let digits = |part: &str, max: usize| {
-        (1..=max).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_digit())
-    };
     let is_valid = text.is_empty()
-        || (text.len() <= 17
-            && text
-                .strip_prefix('+')
-                .and_then(|rest| rest.split_once('.'))
-                .is_some_and(|(country, number)| digits(country, 3) && digits(number, 14)));
+        || (text.len() <= usize::from(PHONE_MAX)
+            && PhoneNumber::parse(&text) != Err(PhoneNumberError::Syntax));
     if is_valid {
         Ok(text.into_owned())
     } else {

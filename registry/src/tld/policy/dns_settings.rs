@@ -131,12 +131,10 @@ impl PolicyValue for DnsPolicy {
 }
 
 fn is_mailbox(text: &str) -> bool {
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b"!#$%&'*+-/=?^_`{|}~.".contains(&b);
-    text.rsplit_once('@').is_some_and(|(local, domain)| {
-        (1..=LOCAL_MAX).contains(&local.len())
-            && local.bytes().all(plain)
-            && DomainName::parse(domain).is_ok()
-    })
+    let address = crate::EmailAddress::parse_internal(text.strip_suffix('.').unwrap_or(text));
+    // The SOA record has the address as a name, whose first label is the local part.
+    address.is_some_and(|address| address.local_part().len() <= LOCAL_MAX)
+        && text.rsplit_once('@').is_some_and(|(_, domain)| DomainName::parse(domain).is_ok())
 }
 
 /// A percentage.

@@ -3,12 +3,13 @@
 use super::{
     ClusterFile, ConfigError, NodeSection,
     parse::{KeyLines, Section},
-    validate::is_url,
+    validate::parse_url,
     write::{key, quoted},
 };
 use crate::{
     AcmeConfig, CertificateSource, HttpsConfig, NodeAddress, TlsService, config::node_address::is_host,
 };
+use registry::{EmailAddress, HttpUrl, view::ascii_email};
 use std::{
     fmt::{self, Formatter},
     net::SocketAddr,
@@ -59,7 +60,7 @@ impl ClusterFile {
 pub(super) fn read_acme(root: &Section<'_>) -> Result<Option<AcmeConfig>, ConfigError> {
     let Some(section) = root.optional_section("acme", ACME)? else { return Ok(None) };
     let directory = section.text("directory")?;
-    if !is_url(directory) || !directory.starts_with("https://") {
+    if !parse_url(directory).is_some_and(HttpUrl::is_https) {
         return Err(section.error("directory", "must be the https:// URL of the ACME server's directory"));
     }
     if section.flag("agree_to_terms")? != Some(true) {
@@ -67,12 +68,15 @@ pub(super) fn read_acme(root: &Section<'_>) -> Result<Option<AcmeConfig>, Config
         return Err(section.error("directory", reason));
     }
     let email = section.optional_text("email")?;
-    if email.is_some_and(|email| !email.contains('@') || email.contains([' ', ',', '?', ':'])) {
+    // In the account's `mailto:` URL, a question mark would end the address.
+    if email.is_some_and(|email| {
+        EmailAddress::parse_internal(&ascii_email(email)).is_none() || email.contains('?')
+    }) {
         return Err(section.error("email", "must be one address, such as hostmaster@registry.example"));
     }
     Ok(Some(AcmeConfig {
         directory: directory.to_owned(),
-        email: email.map(str::to_owned),
+        email: email.map(|email| ascii_email(email).into_owned()),
         ca_file: section.optional_text("ca_file")?.map(PathBuf::from),
         external_account: pair(&section, "eab_key_id", "eab_key_file")?
             .map(|(id, file)| (id.into(), file.into())),
@@ -145,11 +149,7 @@ fn source(node: &Section<'_>, service: TlsService) -> Result<Option<CertificateS
 }
 
 pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigError> {
-    if file
-        .panel_url
-        .as_ref()
-        .is_some_and(|url| !is_url(url) || url.contains(['?', '#']) || !url.ends_with('/'))
-    {
+    if file.panel_url.as_ref().is_some_and(|url| !parse_url(url).is_some_and(HttpUrl::is_base)) {
         return Err(
             lines.error("cluster.panel_url", "must be a base URL such as \"https://registry.example/\"")
         );

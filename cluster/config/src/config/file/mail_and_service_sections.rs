@@ -3,10 +3,11 @@
 use super::{
     ConfigError,
     parse::Section,
-    validate::{is_secure_url, is_url},
+    validate::{is_secure_url, parse_url},
     write::{key, quoted},
 };
 use crate::{MailConfig, MailTls, ServiceConfig};
+use registry::{EmailAddress, HttpUrl};
 use std::{
     fmt::{self, Formatter},
     net::IpAddr,
@@ -56,17 +57,17 @@ fn validate(section: &Section<'_>, config: &MailConfig) -> Result<(), ConfigErro
 
     let from = config.from.strip_suffix('>').and_then(|from| from.rsplit_once('<'));
     let (name, address) = from.unwrap_or(("", &config.from));
-    if name.chars().any(|c| c.is_control() || c == '<') || !is_address(address) {
+    if name.chars().any(|c| c.is_control() || c == '<') || EmailAddress::parse_internal(address).is_none() {
         let reason = "must be an address such as \"Example Registry <noreply@registry.example>\"";
         return Err(section.error("from", reason));
     }
     for (key, value) in [("returns", &config.returns), ("staff", &config.staff)] {
-        if value.as_deref().is_some_and(|value| !is_address(value)) {
+        if value.as_deref().is_some_and(|value| EmailAddress::parse_internal(value).is_none()) {
             return Err(section.error(key, "must be an address such as \"returns@registry.example\""));
         }
     }
 
-    if !config.pages.starts_with("https://") || !is_url(&config.pages) || !config.pages.ends_with('/') {
+    if !parse_url(&config.pages).is_some_and(HttpUrl::is_https) || !config.pages.ends_with('/') {
         let reason = "must be the URL at which registrants reach the control panel, such as \"https://registry.example/\", \
                    with a slash at its end";
         return Err(section.error("pages", reason));
@@ -78,13 +79,6 @@ fn validate(section: &Section<'_>, config: &MailConfig) -> Result<(), ConfigErro
 /// Whether the server is on this machine.
 fn is_loopback(server: &str) -> bool {
     server == "localhost" || server.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
-}
-
-fn is_address(text: &str) -> bool {
-    let plain = |part: &str| part.bytes().all(|b| b.is_ascii_graphic() && !b"<>()[],;:\\\"@".contains(&b));
-    text.split_once('@').is_some_and(|(local, domain)| {
-        !local.is_empty() && plain(local) && plain(domain) && domain.split('.').all(|label| !label.is_empty())
-    })
 }
 
 pub(super) fn read_service(root: &Section<'_>) -> Result<Option<ServiceConfig>, ConfigError> {

@@ -2,6 +2,7 @@
 
 use super::{ClusterFile, ConfigError, NodeSection, TermsOfUse, parse::KeyLines};
 use crate::{ConfiguredRole, NodeAddress};
+use registry::HttpUrl;
 
 /// More nodes than anybody needs.
 const MAX_NODES: usize = 64;
@@ -67,21 +68,20 @@ fn validate_terms(terms: &TermsOfUse, lines: &KeyLines) -> Result<(), ConfigErro
             format!("the terms must have 1 to {MAX_TERMS} printable characters, on one line or several");
         return Err(lines.error("repository.terms", reason));
     }
-    if terms.url.as_deref().is_some_and(|url| !is_url(url)) {
+    if terms.url.as_deref().is_some_and(|url| parse_url(url).is_none()) {
         let reason = "the page with the terms must be a URL such as \"https://registry.example/terms\"";
         return Err(lines.error("repository.terms_url", reason));
     }
     Ok(())
 }
 
-pub(super) fn is_url(url: &str) -> bool {
-    registry::types::url::is_plain(url) && url.len() <= 255
+pub(super) fn parse_url(text: &str) -> Option<HttpUrl<'_>> {
+    HttpUrl::parse(text).filter(|url| url.is_plain() && text.len() <= 255)
 }
 
 /// Whether a URL has TLS, or stays on this machine.
-pub(super) fn is_secure_url(url: &str) -> bool {
-    let is_local = matches!(registry::types::url::host(url), "127.0.0.1" | "localhost");
-    is_url(url) && (url.starts_with("https://") || is_local)
+pub(super) fn is_secure_url(text: &str) -> bool {
+    parse_url(text).is_some_and(|url| url.is_https() || matches!(url.host(), "127.0.0.1" | "localhost"))
 }
 
 fn validate_epp(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(), ConfigError> {
@@ -132,7 +132,7 @@ fn validate_reachable(id: u64, node: &NodeSection, lines: &KeyLines) -> Result<(
         }
     }
     let Some(url) = &node.addresses.rdap_url else { return Ok(()) };
-    if !is_url(url) || url.contains(['?', '#']) || !url.ends_with('/') {
+    if !parse_url(url).is_some_and(HttpUrl::is_base) {
         let reason =
             format!("{url:?} is not a base URL such as \"https://rdap.example/\", with a slash at its end");
         return Err(lines.error(&format!("node.{id}.rdap_url"), reason));
