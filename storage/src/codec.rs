@@ -131,9 +131,14 @@ pub fn decode<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
     decode_at(u8::MAX, b)
 }
 
-fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, StorageError> {
+/// Also returns how many bytes the value has.
+fn decode_prefix<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<(T, usize), StorageError> {
     let (decoded, _) = with_level(level, || bincode::serde::decode_from_slice(b, config()));
-    let (v, used) = decoded.map_err(|e| StorageError::corrupt(e.to_string()))?;
+    decoded.map_err(|e| StorageError::corrupt(e.to_string()))
+}
+
+fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, StorageError> {
+    let (v, used) = decode_prefix(level, b)?;
     if used != b.len() {
         return Err(StorageError::corrupt(format!("{} bytes follow the value", b.len() - used)));
     }
@@ -177,8 +182,19 @@ pub fn level_of<T: Serialize + ?Sized>(v: &T) -> u8 {
 /// # Errors
 /// `StorageError::Newer` if a newer release wrote it and this one can't read it. Otherwise as [`decode`].
 pub fn decode_record<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
+    let (level, rest) = split_level(b)?;
+    decode_at(level, rest)
+}
+
+/// Decodes the first field of a record, and ignores the rest.
+pub(crate) fn decode_first_field<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
+    let (level, rest) = split_level(b)?;
+    Ok(decode_prefix(level, rest)?.0)
+}
+
+fn split_level(b: &[u8]) -> Result<(u8, &[u8]), StorageError> {
     match b.split_first() {
-        Some((&level, rest)) if (FIRST..=readable()).contains(&level) => decode_at(level, rest),
+        Some((&level, rest)) if (FIRST..=readable()).contains(&level) => Ok((level, rest)),
         Some((0, _)) => Err(StorageError::corrupt("a record of level 0")),
         Some((&level, _)) => Err(StorageError::Newer { level }),
         None => Err(StorageError::corrupt("an empty record")),

@@ -9,6 +9,7 @@ use crate::{
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
     transaction::{TableWrites, Writes},
 };
+use serde::de::DeserializeOwned;
 use std::{
     any::Any,
     cell::{Cell, Ref, RefCell},
@@ -201,6 +202,15 @@ pub trait Read: RawRead {
     /// The value of a key.
     fn get<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<Option<V>, StorageError> {
         self.source().look_up(t.meta(), || encode_key(k), LookupHint::Present, codec::decode_record)
+    }
+
+    /// The first field of a key's value, which must have the type `F`. Cheaper than `get` for a large value.
+    fn first_field<K: Key, V: Record, F: DeserializeOwned>(
+        &self,
+        t: &Table<K, V>,
+        k: &K,
+    ) -> Result<Option<F>, StorageError> {
+        self.source().look_up(t.meta(), || encode_key(k), LookupHint::Present, codec::decode_first_field)
     }
 
     /// Whether a key has a value. Cheaper than `get`, because nothing is decoded.
