@@ -9,16 +9,16 @@ use std::{
     time::Duration,
 };
 
-use registry::{Backend, Freshness};
+use registry::{Backend, Freshness, engine::journal};
 use storage::View;
 use tokio::time::{Instant, sleep};
 
 use crate::{
     error::{EppError, unavailable},
-    session::Session,
+    session::{LastWrite, Session},
 };
 
-/// The longest pause between two confirmations. A session that has just written waits for the next one.
+/// The longest pause between two confirmations.
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 
 #[derive(Debug)]
@@ -60,10 +60,16 @@ impl<B: Backend> Session<B> {
     pub(crate) async fn view_for_check(&self) -> Result<View, EppError> {
         let Some(local) = &self.service.local_checks else { return self.view().await };
 
-        // The leader can acknowledge a write before this node has applied it. Only a later read proves that it has.
-        let is_usable = |at: Instant| at.elapsed() < local.max_age && self.written_at < Some(at);
-        if local.confirmed_at().is_some_and(is_usable) {
-            return self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause));
+        let confirmed_at = *local.confirmed_at();
+        if let Some(at) = confirmed_at.filter(|at| at.elapsed() < local.max_age) {
+            let view = self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?;
+            // The leader can acknowledge a write before this node has applied it.
+            let is_applied = |write: LastWrite| {
+                write.ended < at || journal::includes(&view, &write.svtrid).unwrap_or(false)
+            };
+            if self.last_write.is_none_or(is_applied) {
+                return Ok(view);
+            }
         }
 
         let began = Instant::now();

@@ -45,11 +45,17 @@ pub(crate) struct Session<B> {
     pub(crate) wrong_authinfos: u32,
     /// Its writes that succeeded since the last one that didn't.
     pub(crate) writes_done: u32,
-    /// When its last write ended, whatever the result.
-    pub(crate) written_at: Option<tokio::time::Instant>,
+    pub(crate) last_write: Option<LastWrite>,
     /// Its entry in the session registry, after the login.
     pub(crate) guard: Option<SessionGuard>,
     pub(crate) command_metrics: CommandMetrics,
+}
+
+/// A session's last write, whatever its result.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LastWrite {
+    pub(crate) svtrid: SvTrid,
+    pub(crate) ended: tokio::time::Instant,
 }
 
 #[derive(Debug)]
@@ -98,7 +104,7 @@ where
         logged_logins: 0,
         wrong_authinfos: 0,
         writes_done: 0,
-        written_at: None,
+        last_write: None,
         guard: None,
     };
 

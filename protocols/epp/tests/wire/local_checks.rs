@@ -82,6 +82,18 @@ async fn a_local_check_sees_the_writes_of_its_session() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_check_is_local_again_once_the_node_has_the_write_of_its_session() {
+    let (mut reader, mut writer) = after_a_create(Some(MAX_AGE)).await;
+    // The info makes the node apply the create, but is no confirmation.
+    reader.expect(&object("info", "domain", &name("a.example")), 1000).await;
+    reader.expect(&thin("b.example"), 1000).await;
+
+    assert!(!is_available(&mut writer).await);
+    let other = writer.expect(&object("check", "domain", &name("b.example")), 1000).await;
+    assert!(other.contains("avail=\"1\""), "a check has asked the leader");
+}
+
+#[tokio::test(start_paused = true)]
 async fn info_is_never_late() {
     let (mut reader, _writer) = after_a_create(Some(MAX_AGE)).await;
     assert!(is_available(&mut reader).await, "the node has not applied the create");
