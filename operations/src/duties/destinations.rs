@@ -9,7 +9,7 @@ use crate::{
 use clap::{Args, ValueEnum};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
 use registry::{
-    Command, DomainName,
+    Command, DomainName, HttpUrl, Refusal,
     crypto::{seal::RepositoryKeys, sealed_values},
     delivery::{
         self, ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
@@ -289,6 +289,15 @@ impl SetIcannAccount {
             _ if channel == Channel::Tmdb => ApiEndpoint::default(),
             _ => ApiEndpoint { url: String::new(), user: format!("{}_ry", draft.tld) },
         };
+        // The rule looks only at the scheme and the characters, as in the feature level that released it.
+        if self
+            .url
+            .as_ref()
+            .is_some_and(|url| *url != old.url && !url.is_empty() && HttpUrl::parse(url).is_none())
+        {
+            let reason = "the URL must begin with https://, and have a valid host and port".to_owned();
+            return Err(Refusal::DeliveryInvalid { reason }.into());
+        }
         let url = self.url.map_or(old.url, |url| url.trim_end_matches('/').to_owned());
         let user = self.user.unwrap_or(old.user);
         if let Some(password) = self.password {

@@ -15,7 +15,7 @@ use hyper::{
 };
 use hyper_util::rt::TokioIo;
 use registry::{
-    ContactId, Timestamp,
+    ContactId, HttpUrl, Timestamp,
     contact::{ContactData, PostalInfo},
     verification::{self, Claim, Claims},
 };
@@ -322,7 +322,7 @@ async fn exchange(
     let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await?;
     let offer: ProviderLink = serde_json::from_slice(&body.to_bytes())?;
     let is_link = |link: &str| {
-        link.starts_with("https://") && link.len() <= 500 && link.bytes().all(|b| b.is_ascii_graphic())
+        link.len() <= 500 && HttpUrl::parse(link).is_some_and(|url| url.is_https() && url.is_plain())
     };
     if is_link(&offer.link) { Ok(offer) } else { Err(ProviderCallError::Link) }
 }

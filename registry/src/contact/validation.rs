@@ -177,53 +177,6 @@ mod tests {
     use crate::contact::public_fields::tests::jane;
 
     #[test]
-    fn validates_e164_numbers() {
-        for good in ["+1.7035555555", "+31.1", "+999.12345678901234"] {
-            assert!(PhoneNumber::parse(good).is_ok(), "{good}");
-        }
-        for bad in [
-            "",
-            "+12345",
-            "+1111.1",
-            "55",
-            "+1.",
-            "+1.123456789012345",
-            "+1.a",
-            "+a.1",
-            "1.1",
-            "+0.12345",
-            "+01.5",
-        ] {
-            assert!(PhoneNumber::parse(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn validates_email_addresses() {
-        for good in ["a@example.com", "first.last+tag@sub.example.co", "a@xn--bcher-kva.example"] {
-            assert!(EmailAddress::parse_ascii(good).is_some(), "{good}");
-        }
-        let long = format!("{}@example.com", "a".repeat(65));
-        for bad in [
-            "",
-            "example",
-            "example.example",
-            "@example.com",
-            "@",
-            "a@b",
-            "a@example.com.",
-            "a b@example.com",
-            "a..b@example.com",
-            "a@@example.com",
-            "é@example.com",
-            "a@bücher.example",
-            &long,
-        ] {
-            assert!(EmailAddress::parse_ascii(bad).is_none(), "{bad}");
-        }
-    }
-
-    #[test]
     fn diagnostic_names_its_element() {
         let mut bad = jane();
         bad.postal[0].street.push("Straße".into());

@@ -2,6 +2,7 @@
 #![no_main]
 
 use registry::{
+    AddressLine, EmailAddress, PhoneNumber,
     mail::registrant_link::RegistrantLink,
     sandbox::Trigger,
     types::{pasted_record, url},
@@ -28,6 +29,12 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     if let Some(valid) = url::valid_form(text) {
         assert_eq!(url::valid_form(&valid), Some(valid));
     }
+    if let Some(address) = EmailAddress::parse(text) {
+        assert!(EmailAddress::parse_ascii(&address.to_string()) == Some(address));
+    }
+    if let Ok(line) = AddressLine::parse(text) {
+        assert_eq!(line.as_str(), text);
+    }
     if let Some(link) = RegistrantLink::parse(text) {
         assert_eq!(RegistrantLink::parse(&link.to_string()), Some(link));
     }
@@ -38,6 +45,6 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         assert_eq!(pasted_record::key(&key.data.to_string()).unwrap().data, key.data);
     }
     if let Some(number) = operations::phone_number::normalize(text, "NL") {
-        assert!(registry::PhoneNumber::parse(&number).is_ok());
+        assert!(PhoneNumber::parse(&number).is_ok());
     }
 });

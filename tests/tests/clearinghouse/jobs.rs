@@ -60,6 +60,9 @@ fn fetch_lists(registry: &TestCluster, mock: &ClearinghouseMock, gnupg: &EscrowA
 
     let trust = format!("tmch trust --crl-url http://{}/tmch.crl --ca", mock.address);
     run(registry, 1, &trust, &[&sample("ca.crt"), "--list-key", &gnupg.path("lists.gpg")]);
+    let (_, output) =
+        registry.admin(1, &["duty", "set", "tmdb", "brand", "--url", "https://127.0.0.1:65536"]);
+    assert!(output.contains("a valid host and port"), "{output}");
     set_account(registry, mock, "not the password");
     wait_for(registry, 1, "tmch status", |it| has(&it["lists"][0]["error"], "refused the login"));
     set_account(registry, mock, PASSWORD);
