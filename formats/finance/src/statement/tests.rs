@@ -148,6 +148,13 @@ fn a_row_is_clear_only_if_every_cell_is_understood() {
         ("Amount,Rodzaj", "5,Obciążenie", "5.00 EUR unknown_value"),
         ("Amount,Flag", "5,C", "5.00 EUR unknown_value"),
         ("Amount,Flag", "5,1", "5.00 EUR unknown_value"),
+        ("Amount,Flag", "5,1.0", "5.00 EUR unknown_value"),
+        ("Amount,Stan", "5,1.00", "5.00 EUR clear"),
+        (
+            "Amount,Transaction Type",
+            "5,credit\n2027-04-04,x,6,Obciążenie",
+            "5.00 EUR clear, 6.00 EUR unknown_value",
+        ),
         ("Amount,Credit", "5,false", "5.00 EUR unknown_value"),
         ("Amount,Debit", "5,5", "5.00 EUR debit"),
         ("Amount", "5.00 DR", "-5.00 EUR clear"),

@@ -104,8 +104,13 @@ impl<'t> OtherColumn<'t> {
             }
             _ if self.content == Content::Signed && number != Some(0) => Some(DoubtKind::UnknownValue),
             // A whole number can be the code of a state, or an account.
-            _ if number.is_some_and(|number| number >= 0) && value.contains(['.', ',']) => None,
+            _ if number.is_some_and(|number| number >= 0) && has_decimals(value) => None,
             _ => Some(DoubtKind::UnknownValue),
         }
     }
+}
+
+/// Programs that hold numbers as floats write the whole number 3 as `3.0`.
+fn has_decimals(number: &str) -> bool {
+    number.rsplit_once(['.', ',']).is_some_and(|(_, decimals)| decimals != "0")
 }
