@@ -3,7 +3,7 @@
 menu-applications = Einführung
 applications-title = Anträge zur Einführung
 applications-none = Keine Anträge gefunden.
-applications-search = Nach Domain oder ID suchen
+applications-search = Domain oder ID
 application-title = Antrag { $id } für { $name }
 application-id = Antrags-ID
 application-submitted = Eingereicht

@@ -3,7 +3,7 @@
 menu-applications = Lancering
 applications-title = Lanceringsaanvragen
 applications-none = Geen aanvragen gevonden.
-applications-search = Zoeken op domein of ID
+applications-search = Domein of ID
 application-title = Aanvraag { $id } voor { $name }
 application-id = Aanvraag-ID
 application-submitted = Ingediend

@@ -50,7 +50,7 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     let now = ctx.state_time();
     let all = tmch::duties(&ctx.view, now)?.into_iter().filter(|duty| duty.is_at_risk);
     let kind = TaskKind { key: "tmch", icon: "clock", tab: "duties", list: "/duties" };
-    inbox.add(kind, all.map(|duty| (Due::At(duty.deadline.unwrap_or(now)), duty)), |duty| {
+    inbox.add(kind, all.map(|duty| (duty.deadline.map_or(Due::Now, Due::At), duty)), |duty| {
         let name = ctx.t(&format!("duty-kind-{}", duty.kind.as_str()));
         let status = ctx.t(&format!("duty-status-{}", duty.status.as_str()));
         Ok(Task::new(format!("{name} (.{})", duty.tld), kind.list, status))

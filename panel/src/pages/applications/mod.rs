@@ -85,7 +85,7 @@ fn price_text(application: &Application) -> Option<String> {
 fn table(ctx: &RequestContext, title: String, applications: &[Application]) -> Result<Table, PageError> {
     let columns = vec![
         Column::key(ctx.t("name")),
-        Column::new(ctx.t("application-id")),
+        Column::new(ctx.t("application-id")).secondary(),
         Column::new(ctx.t("status")),
         Column::new(ctx.t("registrar")).secondary(),
         Column::new(ctx.t("application-submitted")).secondary(),
@@ -94,7 +94,8 @@ fn table(ctx: &RequestContext, title: String, applications: &[Application]) -> R
     let mut table = Table::new(title, columns);
     for it in applications {
         table.push(vec![
-            Cell::from(Inline::object_link(path(it.id()), domains::unicode(&it.name))),
+            Cell::from(Inline::object_link(path(it.id()), domains::unicode(&it.name)))
+                .sub(format!("ID {}", it.id())),
             it.id().to_string().into(),
             status_badge(ctx, it.status).into(),
             registrar_link(ctx, &registrar::handle_of(&ctx.view, it.domain.sponsor)?).into(),

@@ -113,8 +113,8 @@ pub async fn page(ctx: RequestContext) -> PageResult {
 }
 
 fn dialog(ctx: &RequestContext, application: &Application, word: &str) -> Dialog {
-    Dialog::new(title(ctx, application), ctx.t(&format!("application-{word}")), PATH)
-        .back(path(application.id()))
+    let button = ctx.t(&format!("application-{word}"));
+    Dialog::new(format!("{button}: {}", title(ctx, application)), button, PATH).back(path(application.id()))
 }
 
 pub async fn allocate(ctx: RequestContext) -> PageResult {
