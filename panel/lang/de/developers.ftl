@@ -84,3 +84,4 @@ refusal-webhook-url-length = Eine URL kann bis zu { $max } Zeichen haben.
 refusal-webhook-failing = Wiederholen Sie zuerst die fehlgeschlagenen Zustellungen.
 will-refuse-api = HTTP-API für { $name } sperren
 will-allow-api = HTTP-API für { $name } freigeben
+dev-scopes-all = Alle

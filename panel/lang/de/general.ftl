@@ -92,7 +92,7 @@ menu-disclosure = Offenlegung
 menu-journal = Audit-Log
 menu-people = Benutzer und Rollen
 menu-messages = Nachrichten
-menu-access = Zugang
+menu-access = EPP-Zugang
 menu-drafts = Entwürfe
 menu-verification = Verifizierung
 

@@ -84,3 +84,4 @@ refusal-webhook-url-length = A URL can have up to { $max } characters.
 refusal-webhook-failing = Retry this endpoint’s failed deliveries first.
 will-refuse-api = Refuse the HTTP API to { $name }
 will-allow-api = Allow the HTTP API to { $name }
+dev-scopes-all = All

@@ -92,7 +92,7 @@ menu-disclosure = Disclosure
 menu-journal = Audit log
 menu-people = Users and roles
 menu-messages = Messages
-menu-access = Access
+menu-access = EPP access
 menu-drafts = Drafts
 menu-verification = Verification
 

@@ -84,3 +84,4 @@ refusal-webhook-url-length = Une URL peut compter jusqu’à { $max } caractère
 refusal-webhook-failing = Relancez d’abord les envois en échec.
 will-refuse-api = Refuser l’API HTTP à { $name }
 will-allow-api = Autoriser l’API HTTP pour { $name }
+dev-scopes-all = Toutes

@@ -89,7 +89,7 @@ menu-disclosure = Divulgation
 menu-journal = Journal d’audit
 menu-people = Utilisateurs et rôles
 menu-messages = Messages
-menu-access = Accès
+menu-access = Accès EPP
 menu-drafts = Brouillons
 menu-verification = Vérification
 

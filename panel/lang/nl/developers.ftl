@@ -84,3 +84,4 @@ refusal-webhook-url-length = Een URL kan maximaal { $max } tekens hebben.
 refusal-webhook-failing = Herhaal eerst de mislukte leveringen.
 will-refuse-api = HTTP-API blokkeren voor { $name }
 will-allow-api = HTTP-API toestaan voor { $name }
+dev-scopes-all = Alle

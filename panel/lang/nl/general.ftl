@@ -86,7 +86,7 @@ menu-disclosure = Gegevensverzoeken
 menu-journal = Auditlog
 menu-people = Gebruikers en rollen
 menu-messages = Berichten
-menu-access = Toegang
+menu-access = EPP-toegang
 menu-drafts = Concepten
 menu-verification = Verificatie
 

@@ -73,6 +73,8 @@ pub enum Inline {
     Muted(String),
     /// An identifier, in a monospaced font.
     Code(String),
+    /// The same on a line of its own, below a name.
+    CodeBelow(String),
     Codes(Vec<String>),
     /// An identifier with a button that copies it. `done` replaces the label afterwards.
     Copyable {

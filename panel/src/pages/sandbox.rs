@@ -93,7 +93,7 @@ pub fn checklist_card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Op
         match &item.passed {
             Some(check) => {
                 vec![
-                    Cell::from(label.and(Inline::Code(check.svtrid.to_string()))),
+                    Cell::from(label.and(Inline::CodeBelow(check.svtrid.to_string()))),
                     Inline::ok(ctx.t("sandbox-passed")).into(),
                 ]
             }

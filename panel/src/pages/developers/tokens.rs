@@ -47,10 +47,12 @@ pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card,
     for token in api_token::of_registrar(&ctx.view, registrar)?.iter().rev() {
         let scopes: Vec<&str> =
             token.effective_scopes(&ctx.view)?.into_iter().map(Permission::as_str).collect();
+        let scopes =
+            if scopes.len() == api_token::SCOPES.len() { ctx.t("dev-scopes-all") } else { scopes.join(", ") };
         table.push(vec![
-            Cell::from(Line::from(token.name.as_str()).and(Inline::Code(token.masked_secret()))),
+            Cell::from(Line::from(token.name.as_str()).and(Inline::CodeBelow(token.masked_secret()))),
             creator(ctx, token)?.into(),
-            scopes.join(", ").into(),
+            scopes.into(),
             token.last_used.map_or_else(|| ctx.t("dev-never"), |at| ctx.texts.date(at)).into(),
             expiry(ctx, token).into(),
             Inline::button(format!("{PATH}/{}", token.id), ctx.t("dev-token-revoke")).into(),
