@@ -18,9 +18,6 @@ use registry::{
 };
 use storage::View;
 
-pub const REQUIRED_COMMANDS: [&str; 5] =
-    ["tmch_trust_set", "tmch_list_load", "lordn_create", "lordn_record", "lordn_correct"];
-
 fn queue() -> LordnQueue {
     LordnQueue { tld: DomainName::parse("claimed").unwrap(), kind: LordnKind::Claims }
 }

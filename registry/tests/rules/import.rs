@@ -139,7 +139,7 @@ pub fn random(object: usize, view: &View) -> Command {
     let Some(number) = zone.and_then(|zone| zone.import) else {
         return match object {
             0 => begin(&["example", "test"]),
-            1 => begin_tracked(&["example"], false),
+            1..=4 => begin_tracked(&["example"], false),
             _ => end(1),
         };
     };

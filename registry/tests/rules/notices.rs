@@ -17,16 +17,7 @@ use registry::{
 use storage::{Read, View};
 
 pub const COMMAND_KINDS: usize = 2;
-pub const REQUIRED_COMMANDS: [&str; 8] = [
-    "maintenance_set",
-    "maintenance_cancel",
-    "maintenance_reminder",
-    "maintenance_end",
-    "maintenance_purge",
-    "notice_send",
-    "domain_exempt",
-    "registrant_link",
-];
+pub const REQUIRED_COMMANDS: [&str; 3] = ["maintenance_reminder", "maintenance_end", "maintenance_purge"];
 
 /// A command for random histories: an announcement, an exemption, or a request for a link.
 pub fn random(kind: usize, object: usize, view: &View) -> (Actor, Command) {

@@ -1,13 +1,16 @@
-//! Bank statements in the random histories.
+//! Bank statements and invoices in the random histories.
 
-use crate::{fixture::*, month_end_invoices::euro};
+use crate::{billing_scenarios::seller, fixture::*, month_end_invoices::euro, payments::remind};
 use registry::{
-    Command, RegistrarId,
+    Command, RegistrarId, Timestamp,
     billing::{
-        self, AccountSet, BankAssign, BankBooking, BankCsvFormat, BankImport, NewBankTransaction, Payer,
+        self, AccountSet, BankAssign, BankBooking, BankCsvFormat, BankImport, ExchangeRates, ManualEntry,
+        NewBankTransaction, Payer, SellerSet,
     },
     crypto::sealed_values,
-    engine::tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED},
+    engine::tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, INVOICE, SELLER},
+    registrar::RegistrarUpdate,
+    types::time::Month,
 };
 use storage::{Read, View};
 
@@ -46,6 +49,39 @@ pub fn random(number: usize, object: usize, view: &View) -> Command {
         transactions: vec![transaction],
         formats: [([7; 32], format)].into(),
     }))
+}
+
+/// The operator's next commands towards a reminder: a debt, its invoice, and the reminder. Time must pass between them.
+pub fn towards_reminder(view: &View) -> Vec<Command> {
+    if let Some(row) = view.range(&INVOICE, ..).next() {
+        return vec![remind(row.unwrap().1.number)];
+    }
+    if view.has(&SELLER, &0).unwrap() {
+        // Only the oldest open month can be closed.
+        let current = Month::of(Timestamp(view.header().state_time));
+        let closings = std::iter::successors(Some(current), |month| Some(month.previous()))
+            .take(36)
+            .find_map(|month| billing::prepare_month_end(view, month, &ExchangeRates::new()).ok());
+        return closings.into_iter().flatten().map(|it| Command::MonthClose(Box::new(it))).collect();
+    }
+
+    let money = euro("-5.00");
+    vec![
+        Command::SellerSet(Box::new(SellerSet { seller: seller() })),
+        update_registrar(RegistrarUpdate {
+            handle: "alpha".into(),
+            address: Some(Some(seller().address)),
+            email: Some(Some("billing@alpha.example".into())),
+            ..Default::default()
+        }),
+        Command::AccountSet(AccountSet {
+            registrar: "alpha".into(),
+            currency: money.currency,
+            limit: None,
+            warn: None,
+        }),
+        Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: None }),
+    ]
 }
 
 /// Each transaction has one reference. Only one that waits is on staff's list, and has the payer's text.

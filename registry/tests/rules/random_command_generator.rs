@@ -48,6 +48,8 @@ pub enum Event {
     Clearinghouse {
         object: usize,
     },
+    /// The next steps towards an overdue invoice.
+    Invoice,
     /// An entry of the replication layer.
     Blank,
     /// Publishes zone changes.
@@ -69,6 +71,7 @@ pub fn event() -> impl Strategy<Value = Event> {
         2 => (0..3usize, 8..60u64).prop_map(|(actor, message)| Event::Ack { actor, message }),
         1 => Just(Event::Blank),
         1 => (0..8usize).prop_map(|object| Event::Clearinghouse { object }),
+        1 => Just(Event::Invoice),
         3 => Just(Event::Publish),
     ]
 }
@@ -322,6 +325,15 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
                 for command in steps {
                     seq += 1;
                     let request = Request { svtrid: svtrid(seq), issued: now, by: by.clone(), command };
+                    push(Some(StampedRequest { at: now, request }));
+                }
+                continue;
+            }
+            Event::Invoice => {
+                for command in random_bank_commands::towards_reminder(&store.view()) {
+                    seq += 1;
+                    let by = operator().with_reason("support");
+                    let request = Request { svtrid: svtrid(seq), issued: now, by, command };
                     push(Some(StampedRequest { at: now, request }));
                 }
                 continue;

@@ -36,10 +36,7 @@ pub fn sample(name: &str) -> Command {
 /// How many kinds of commands [`random`] can create.
 pub const COMMAND_KINDS: usize = 10;
 /// Commands that random histories must include.
-pub const REQUIRED_COMMANDS: [&str; 10] = [
-    "inbox_mail_set",
-    "finding_accept",
-    "registrar_onboard",
+pub const REQUIRED_COMMANDS: [&str; 7] = [
     "user_invite",
     "registrar_accredit",
     "user_email_set",

@@ -70,20 +70,6 @@ pub fn report(id: u64, index: u64, status: u16) -> Command {
 
 /// How many kinds of commands [`random`] can create.
 pub const COMMAND_KINDS: usize = 4;
-/// Commands that random histories must include.
-pub const REQUIRED_COMMANDS: [&str; 11] = [
-    "api_token_create",
-    "api_token_revoke",
-    "api_access_set",
-    "api_tokens_used",
-    "webhook_create",
-    "webhook_delete",
-    "webhook_rotate",
-    "webhook_test",
-    "webhook_retry",
-    "webhook_record",
-    "webhooks_skip",
-];
 
 /// A command about tokens or webhooks that has a good chance of success, and its author.
 pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {

@@ -15,12 +15,7 @@ use storage::{Read, View};
 /// How many kinds of commands [`random`] can create.
 pub const COMMAND_KINDS: usize = 10;
 /// Commands and scheduled tasks that random histories must include.
-pub const REQUIRED_COMMANDS: [&str; 11] = [
-    "domain_cases_close",
-    "domain_cases_merge",
-    "attachment_begin",
-    "attachment_append",
-    "attachment_erase",
+pub const REQUIRED_COMMANDS: [&str; 6] = [
     "domain_case_open",
     "domain_case_act",
     "feed_report",

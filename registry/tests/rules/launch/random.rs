@@ -19,8 +19,7 @@ use registry::{
 use storage::{Read, View};
 
 pub const COMMAND_KINDS: usize = 5;
-pub const REQUIRED_COMMANDS: [&str; 4] =
-    ["application_update", "application_delete", "application_decide", "application_allocate"];
+pub const REQUIRED_COMMANDS: [&str; 1] = ["application_allocate"];
 
 /// A command about the landrush of the TLD `rush`, and who sends it.
 pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {

@@ -14,7 +14,7 @@ use registry::{
     domain::{DomainCreate, DomainUpdate, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
-        tables::ADD_GRACE_DELETED,
+        tables::{ADD_GRACE_DELETED, JOURNAL},
     },
     sandbox::{AGE_DAYS_MAX, sample_kind},
     tld,
@@ -181,13 +181,15 @@ fn random_histories_are_deterministic_and_consistent() {
             };
             for command in all {
                 let request = fixture.request(&ALPHA, command);
-                reached.extend(
-                    matches!(fixture.send(&request), Outcome::Done(_)).then(|| request.command.name()),
-                );
+                fixture.send(&request);
                 let header = fixture.view().header().clone();
                 let entry = Some(StampedRequest { at: fixture.now(), request });
                 log.push(CommittedEntry { index: header.index, meta: header.meta, entry });
             }
+        }
+
+        for (_, row) in fixture.view().range(&JOURNAL, ..).map(Result::unwrap) {
+            reached.extend(matches!(row.outcome, Outcome::Done(_)).then(|| row.command.to_string()));
         }
 
         let other = sandbox(policy);
@@ -202,7 +204,7 @@ fn random_histories_are_deterministic_and_consistent() {
         balance(&fixture, &ALPHA);
     }
 
-    for command in ["sandbox_age", "sandbox_offer", "sandbox_request", "sandbox_poll", "sandbox_balance"] {
+    for command in determinism::declared_commands(true) {
         test_support::assert_reached(reached.contains(command), command);
     }
 }
