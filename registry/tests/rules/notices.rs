@@ -93,6 +93,16 @@ fn a_maintenance_under_way_has_no_reminder_and_can_end_early() {
 }
 
 #[test]
+fn a_cancelled_maintenance_has_no_reminder_and_no_end() {
+    let fixture = Fixture::new();
+    let id = schedule(&fixture, hour_from(START.plus_days(2)));
+    fixture.done(&operator(), cancel(id));
+    fixture.advance(3 * DAY);
+    fixture.tick(100);
+    assert_eq!(messages(&fixture, &ALPHA), ["create 0", "delete 0"]);
+}
+
+#[test]
 fn a_registrar_learns_only_of_the_tlds_that_admit_it() {
     let fixture = Fixture::new();
     let policy = Policy { registrars: AdmittedRegistrars::These(vec!["alpha".into()]), ..Policy::default() };

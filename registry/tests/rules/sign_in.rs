@@ -5,7 +5,7 @@ use registry::{
     Actor, Command, Refusal, Timestamp,
     auth::{self, Role, STEP_UP_MS, UserSecrets, sign_in::*},
     billing::{self, AccountSet, Currency},
-    cluster::accepted_findings::{FindingAccept, SeenFinding},
+    cluster::accepted_findings::{self, FindingAccept, SeenFinding},
     crypto::seal::Sealed,
     retention::{data_subject::SubjectAccess, registrant_history::RegistrantLookup},
 };
@@ -419,4 +419,17 @@ fn the_inbox_is_mailed_once_a_day_unless_it_is_turned_off() {
     fixture.done(&staff("ada"), set_inbox_mail(true));
     fixture.done(&Actor::System, send_inbox_mail("ada"));
     assert_eq!(fixture.refused(&Actor::System, send_inbox_mail("ada")), Refusal::NothingToDo);
+}
+
+#[test]
+fn a_finding_stays_accepted_until_it_is_reopened() {
+    let fixture = Fixture::new();
+    let accepted = || Vec::from_iter(accepted_findings::all(&fixture.view()).unwrap().into_keys());
+    assert_eq!(fixture.refused(&ALPHA, accept_finding(true)), Refusal::NotOperator);
+    fixture.done(&operator().with_reason("planned"), accept_finding(true));
+    assert_eq!(accepted(), ["mail"]);
+
+    fixture.done(&operator(), accept_finding(false));
+    assert!(accepted().is_empty());
+    assert!(matches!(fixture.refused(&operator(), accept_finding(false)), Refusal::NotFound { .. }));
 }

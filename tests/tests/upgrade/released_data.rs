@@ -98,6 +98,12 @@ const QUERIES: &str = "
     registry-lock show bank.example
     privacy retention
     tmch status
+    tmch lordn list brand
+    tld export brand
+    application list
+    registrar show omega
+    registrar api-token list alpha
+    case show 2
     zone delegation list --registrar beta
 ";
 
@@ -162,7 +168,7 @@ fn data_of_each_release_still_opens() {
 }
 
 /// The operator's commands, in order. A bar is a space inside a word. `DIR` has the [`FILES`], and `PLAN` is
-/// the plan for `shop.toml`.
+/// the plan for the command's file.
 const COMMANDS: &str = r#"
     billing seller --bank-account EUR=NL91ABNA0417164300 --name Registry --street Quay --postal-code 1011 --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21
     registrar update alpha --street Road --postal-code 1012 --city Utrecht --country NL --max-sessions 20 --allow-from 127.0.0.0/8
@@ -206,10 +212,34 @@ const COMMANDS: &str = r#"
     privacy retention --unused-contact-days 365 --former-contact-days 730
     zone delegation cds-opt-out beta true
     report disputes example 2027-01 alpha --won 1
+    case open held.example --category spam --text again
+    case attach 2 DIR/fr.txt
+    case merge 2 --into 1
+    registrar onboard omega --name Omega --email office@omega.example
+    registrar api on
+    registrar api refuse beta
+    registrar api-token create alpha --name shop --scope domain.read
+    tmch load dnl DIR/dnl.csv --unsigned
+    tld apply DIR/brand.toml --plan PLAN --reason launch
+    domain create coffee.brand --registrar alpha --application
+    domain create coffee.brand --registrar beta --application
+    tld reserve brand famous
+    domain create famous.brand --registrar alpha
+    doctor accept mail --reason planned
     keys rotate
 "#;
 
-const FILES: [(&str, &str); 4] = [
+const FILES: [(&str, &str); 6] = [
+    (
+        "brand.toml",
+        "zone = 'brand'\ndrop_list = true\ndrop_hour = 14\nphases = [\n\
+         { phase = 'landrush', kind = 'landrush', from = 2027-01-10T12:00:00Z, until = 2090-01-01T00:00:00Z },\n\
+         { phase = 'claims', kind = 'claims', from = 2027-01-10T12:00:00Z, until = 2090-06-01T00:00:00Z }]",
+    ),
+    (
+        "dnl.csv",
+        "1,2027-01-10T00:00:00Z\nDNL,lookup-key,insertion-datetime\nfamous,1/key,2027-01-10T00:00:00Z\n",
+    ),
     (
         "shop.toml",
         "zone = 'shop'\nidn = ['fr.txt']\npending_create_days = 14\npatterns = [{ match = '..', status = 'reserved' }]",
@@ -273,20 +303,28 @@ fn keep() {
     let dir = tempfile::tempdir().unwrap();
     FILES.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());
     let dir = dir.path().to_str().unwrap();
-    let plan = || {
-        let (_, output) = registry.admin(1, &["tld", "plan", &format!("{dir}/shop.toml")]);
+    let plan = |file: &str| {
+        let (_, output) = registry.admin(1, &["tld", "plan", file]);
         let rest = output.split_once("--plan ").unwrap_or_else(|| panic!("{output}")).1;
         rest.split_whitespace().next().unwrap().to_owned()
     };
-    let expand =
-        |word: &str| if word == "PLAN" { plan() } else { word.replace('|', " ").replace("DIR", dir) };
+    let expand = |word: &str| word.replace('|', " ").replace("DIR", dir);
     for command in lines(COMMANDS) {
-        let words: Vec<String> = command.split(' ').map(expand).collect();
+        let mut words: Vec<String> = command.split(' ').map(expand).collect();
+        if let Some(at) = words.iter().position(|word| word == "PLAN") {
+            words[at] = plan(&words[2]);
+        }
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let (done, output) = registry.admin(1, &words);
         assert!(done, "{command}: {output}");
     }
     register(&registry);
+
+    // The answers must not change after they are noted.
+    registry.wait_until("nothing is sealed with the first key", || {
+        let first = &run_queries(&registry, lines("keys list"))["keys list"]["epochs"][0];
+        first["contacts"] == 0 && first["passwords"] == 0
+    });
     let responses = serde_json::to_string_pretty(&run_queries(&registry, lines(QUERIES))).unwrap();
     fs::write(registry.data_dir.join(RESPONSES_FILE), responses).unwrap();
     assert!(registry.stop());
