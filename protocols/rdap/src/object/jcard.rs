@@ -38,7 +38,8 @@ impl<'a> JCard<'a> {
     pub(crate) fn new(formatted: &'a str) -> JCard<'a> {
         let version =
             Property { name: "version", parameter: None, kind: "text", value: Value::Borrowed("4.0") };
-        let mut card = JCard { properties: vec![version] };
+        let mut card = JCard { properties: Vec::with_capacity(4) };
+        card.properties.push(version);
         card.text("fn", formatted);
         card
     }

@@ -1,5 +1,5 @@
 //! The JSON objects of RFC 9083 and RFC 9537, one struct each. Members have the order of the fields, and absent ones
-//! are left out. The same data always gives the same bytes.
+//! are left out. The same data always gives the same bytes. Domains have no struct: they are written directly.
 
 mod jcard;
 
@@ -81,8 +81,7 @@ pub(crate) struct Entity<'a> {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct NameServer<'a> {
     pub object_class_name: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub handle: Option<&'a str>,
+    pub handle: &'a str,
     pub ldh_name: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unicode_name: Option<String>,
@@ -105,20 +104,6 @@ pub(crate) struct IpAddresses {
     pub v4: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub v6: Vec<String>,
-}
-
-/// The part of a domain before its entities (RFC 9083 section 5.3).
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct DomainBegin<'a> {
-    pub object_class_name: &'static str,
-    pub handle: &'a str,
-    pub ldh_name: &'a str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub unicode_name: Option<String>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub variants: Vec<Variants<'a>>,
-    pub status: Vec<&'static str>,
 }
 
 /// A set of variants (RFC 9083 section 5.3).
@@ -146,17 +131,6 @@ pub(crate) struct Redacted<T> {
     pub object: T,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub redacted: Vec<Redaction>,
-}
-
-/// The part of a domain between its entities and its redactions.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct DomainEnd<'a> {
-    pub events: Vec<Event>,
-    pub nameservers: Vec<NameServer<'a>>,
-    #[serde(rename = "secureDNS")]
-    pub secure_dns: SecureDns,
-    pub links: Vec<Link<'a>>,
 }
 
 #[derive(Serialize)]

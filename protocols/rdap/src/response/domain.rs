@@ -1,4 +1,7 @@
 //! A registered domain (RFC 9083 section 5.3; response profile, section 2).
+//!
+//! Nearly all queries are for domains. So the members that every domain has are written straight into the body, which
+//! spares their allocations and the escaping of constant text.
 
 use std::borrow::Cow;
 
@@ -11,13 +14,15 @@ use registry::{
 use storage::View;
 
 use super::{
-    BODY_CAPACITY, RdapResponse, ResponseContext, Template, contact, events,
-    json_template::{encode_onto, extend},
+    LAST_UPDATE, RdapResponse, ResponseContext, Template, contact, dated_events, end_link,
+    json_template::{append, append_array, append_escaped, append_optional, encode_onto},
     redaction, status_mapping,
 };
-use crate::object::{
-    DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Notice, SecureDns, VariantName, Variants,
-};
+use crate::object::{DsData, KeyData, Notice, SecureDns, VariantName, Variants};
+
+/// Room in the body for a domain's own members, and for each of its contacts, name servers and DS records.
+const DOMAIN_BYTES: usize = 1024;
+const ITEM_BYTES: usize = 384;
 
 /// A domain with its visible contacts and what is redacted of them.
 struct VisibleDomain<'a> {
@@ -69,10 +74,20 @@ impl ResponseContext<'_> {
         let head = if visible.redacted.is_empty() { &heads.domain } else { &heads.redacted };
         let redacted_bytes: usize = visible.redacted.iter().map(|part| part.len()).sum();
 
-        let mut body = Vec::with_capacity(BODY_CAPACITY + redacted_bytes);
-        head.fill(&mut body, self.escaped_uri());
-        write_start(&mut body, visible.domain);
-        registrar.fill(&mut body, self.escaped_uri());
+        let domain = visible.domain;
+        let uri = self.escaped_uri();
+        let encoded_bytes = head.filled_len(uri) + registrar.filled_len(uri) + redacted_bytes;
+        let items = visible.contacts.len() + domain.name_servers.len() + domain.ds.len();
+        let mut body = Vec::with_capacity(encoded_bytes + DOMAIN_BYTES + items * ITEM_BYTES);
+
+        head.fill(&mut body, uri);
+        body.push(b',');
+        write_identity(&mut body, domain);
+        append_optional(&mut body, "variants", variants(domain).map(|variants| [variants]));
+        status_mapping::write(&mut body, &domain.statuses);
+
+        append(&mut body, [r#","entities":["#]);
+        registrar.fill(&mut body, uri);
         self.write_end(&mut body, visible, at);
         body
     }
@@ -95,48 +110,60 @@ impl ResponseContext<'_> {
             ("expiration", Some(domain.expiry)),
             ("last changed", domain.updated),
             ("transfer", domain.transferred),
+            (LAST_UPDATE, Some(at)),
         ];
-        let end = DomainEnd {
-            events: events(&dated, at),
-            nameservers: domain.name_servers.iter().map(|server| self.inner_name_server(server)).collect(),
-            secure_dns: secure_dns(&domain.ds, &domain.keys),
-            links: self.domain_links(domain),
-        };
-        extend(out, &end);
+        write_events(out, &dated);
+        append_array(out, "nameservers", &domain.name_servers, |out, server| {
+            self.write_name_server(out, server);
+        });
+        append(out, [r#","secureDNS":"#]);
+        encode_onto(out, &secure_dns(&domain.ds, &domain.keys));
+        self.write_links(out, domain);
 
-        if let Some((first, others)) = visible.redacted.split_first() {
-            out.extend_from_slice(b",\"redacted\":[");
-            out.extend_from_slice(first);
-            for part in others {
-                out.push(b',');
-                out.extend_from_slice(part);
-            }
-            out.push(b']');
+        if !visible.redacted.is_empty() {
+            append_array(out, "redacted", &visible.redacted, |out, part| out.extend_from_slice(part));
         }
     }
 
-    /// Returns the links to this response and to the registrar's own response for the domain.
-    fn domain_links(&self, domain: &PublicDomain) -> Vec<Link<'_>> {
-        let mut links = vec![self.topmost_self("domain", domain.name.as_str())];
-        if let Some(base) = &domain.registrar.profile.rdap_url {
-            links.push(self.link("related", [base, "domain/", domain.name.as_str()].concat(), JSON));
+    /// Writes the links to this response and to the registrar's own response for the domain.
+    fn write_links(&self, out: &mut Vec<u8>, domain: &PublicDomain) {
+        append(out, [r#","links":[{"value":""#, self.escaped_uri()]);
+        end_link(out, "self", &self.service.base_url, "domain", &domain.name);
+        if let Some(base_url) = &domain.registrar.profile.rdap_url {
+            append(out, [r#",{"value":""#, self.escaped_uri()]);
+            end_link(out, "related", base_url, "domain", &domain.name);
         }
-        links
+        out.push(b']');
+    }
+
+    /// Writes a domain without its entities and DNSSEC data. Its `self` link leads to all of it.
+    pub(super) fn write_domain_summary(&self, out: &mut Vec<u8>, domain: &PublicDomain) {
+        out.push(b'{');
+        write_identity(out, domain);
+        status_mapping::write(out, &domain.statuses);
+        write_events(out, &[("registration", Some(domain.created)), ("expiration", Some(domain.expiry))]);
+        append_array(out, "nameservers", &domain.name_servers, |out, server| {
+            self.write_name_server(out, server);
+        });
+        self.write_inner_links(out, "domain", &domain.name);
+        out.push(b'}');
     }
 }
 
-/// Writes what is between the head and the registrar, which is the first entity.
-fn write_start(out: &mut Vec<u8>, domain: &PublicDomain) {
-    let begin = DomainBegin {
-        object_class_name: "domain",
-        handle: &domain.roid,
-        ldh_name: domain.name.as_str(),
-        unicode_name: to_unicode(&domain.name),
-        variants: Vec::from_iter(variants(domain)),
-        status: status_mapping::from_epp(&domain.statuses),
-    };
-    extend(out, &begin);
-    out.extend_from_slice(b",\"entities\":[");
+/// Writes the class, the handle and the name.
+fn write_identity(out: &mut Vec<u8>, domain: &PublicDomain) {
+    append(out, [r#""objectClassName":"domain","handle":""#]);
+    append_escaped(out, &domain.roid);
+    append(out, [r#"","ldhName":""#, domain.name.as_str(), "\""]);
+    append_optional(out, "unicodeName", to_unicode(&domain.name));
+}
+
+fn write_events(out: &mut Vec<u8>, dated: &[(&'static str, Option<Timestamp>)]) {
+    append_array(out, "events", dated_events(dated), |out, event| {
+        append(out, [r#"{"eventAction":""#, event.event_action, r#"","eventDate":""#]);
+        out.extend_from_slice(&event.event_date.to_rfc3339());
+        append(out, [r#""}"#]);
+    });
 }
 
 /// Blocked variants are not listed: there can be millions.

@@ -1,4 +1,5 @@
-//! JSON templates: JSON that differs only in the URI of the query. It is encoded once and then copied.
+//! JSON templates: JSON that differs only in the URI of the query. It is encoded once and then copied. The functions
+//! write what lies between the templates of a response.
 
 use memchr::memmem::{find, find_iter};
 use serde::Serialize;
@@ -22,6 +23,11 @@ impl Template {
         Template { bytes: bytes.into(), gaps }
     }
 
+    /// How many bytes [`Template::fill`] appends.
+    pub(crate) fn filled_len(&self, text: &str) -> usize {
+        self.bytes.len() + self.gaps.len() * text.len()
+    }
+
     /// Appends the JSON with this text, which must be escaped already.
     pub(crate) fn fill(&self, out: &mut Vec<u8>, text: &str) {
         let mut from = 0;
@@ -36,12 +42,52 @@ impl Template {
 
 /// Escapes text for use inside a JSON string. Returns `None` if it can stay as it is.
 pub(crate) fn escaped(text: &str) -> Option<String> {
-    if text.bytes().all(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\')) {
+    // Without an early exit, the compiler checks many bytes at once.
+    if !text.bytes().fold(false, |found, byte| found | matches!(byte, 0..=0x1f | b'"' | b'\\')) {
         return None;
     }
     let mut quoted = Vec::with_capacity(text.len() + 2);
     encode_onto(&mut quoted, &text);
     Some(String::from_utf8_lossy(&quoted[1..quoted.len() - 1]).into_owned())
+}
+
+/// Appends pieces of JSON as they are. Domain names need no escaping; other data goes through [`append_escaped`].
+#[inline]
+pub(crate) fn append<const N: usize>(out: &mut Vec<u8>, pieces: [&str; N]) {
+    for piece in pieces {
+        out.extend_from_slice(piece.as_bytes());
+    }
+}
+
+/// Appends text inside a JSON string.
+pub(crate) fn append_escaped(out: &mut Vec<u8>, text: &str) {
+    append(out, [escaped(text).as_deref().unwrap_or(text)]);
+}
+
+/// Appends a member with an array to an object that has members already.
+#[inline]
+pub(crate) fn append_array<T>(
+    out: &mut Vec<u8>,
+    name: &'static str,
+    items: impl IntoIterator<Item = T>,
+    write: impl Fn(&mut Vec<u8>, T),
+) {
+    append(out, [",\"", name, "\":["]);
+    for (index, item) in items.into_iter().enumerate() {
+        if index > 0 {
+            out.push(b',');
+        }
+        write(out, item);
+    }
+    out.push(b']');
+}
+
+/// Appends a member, if it has a value, to an object that has members already.
+pub(crate) fn append_optional(out: &mut Vec<u8>, name: &'static str, value: Option<impl Serialize>) {
+    if let Some(value) = value {
+        append(out, [",\"", name, "\":"]);
+        encode_onto(out, &value);
+    }
 }
 
 pub(crate) fn encode_onto(out: &mut Vec<u8>, value: &impl Serialize) {

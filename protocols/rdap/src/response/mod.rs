@@ -15,7 +15,7 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use hyper::StatusCode;
-use registry::Timestamp;
+use registry::{DomainName, Timestamp};
 use serde::Serialize;
 use storage::View;
 
@@ -24,14 +24,14 @@ pub(crate) use contact::visible as visible_contacts;
 pub(crate) use error::RdapError;
 pub(crate) use json_template::Template;
 
-use json_template::{escaped, extend};
+use json_template::{append, append_escaped, escaped, extend};
 
 use crate::{
     RdapService,
     object::{Event, JSON, Link},
 };
 
-/// Typical size of a domain's response in bytes, without redactions.
+/// Typical size of a response in bytes.
 const BODY_CAPACITY: usize = 4096;
 
 /// The labels of responses in the metrics.
@@ -57,7 +57,8 @@ pub(crate) struct ResponseContext<'a> {
 }
 
 impl<'a> ResponseContext<'a> {
-    /// `path` is that of the request, unchanged. `db` is `None` if the state can't be read.
+    /// `path` is that of the request, unchanged. `db` is `None` if the state can't be read, or if the response
+    /// follows the rules of one TLD.
     pub(crate) fn new(service: &'a RdapService, path: &str, db: Option<&View>) -> ResponseContext<'a> {
         let relative = path.strip_prefix('/').unwrap_or(path);
         let tlds = db.and_then(|db| service.cache.tlds(db).ok());
@@ -119,6 +120,15 @@ impl<'a> ResponseContext<'a> {
         Link { value: url.clone().into(), rel: "self", href: url.into(), media: JSON }
     }
 
+    /// Writes the member `links` of a domain or name server inside another object.
+    fn write_inner_links(&self, out: &mut Vec<u8>, kind: &'static str, name: &DomainName) {
+        append(out, [r#","links":[{"value":""#]);
+        append_escaped(out, &self.service.base_url);
+        append(out, [kind, "/", name.as_str()]);
+        end_link(out, "self", &self.service.base_url, kind, name);
+        out.push(b']');
+    }
+
     fn object_url(&self, kind: &str, handle: &str) -> String {
         [&self.service.base_url, kind, "/", handle].concat()
     }
@@ -141,11 +151,20 @@ impl RdapResponse {
     }
 }
 
+/// Writes what follows the text of a link's `value`.
+#[inline]
+fn end_link(out: &mut Vec<u8>, rel: &'static str, base_url: &str, kind: &'static str, name: &DomainName) {
+    append(out, [r#"","rel":""#, rel, r#"","href":""#]);
+    append_escaped(out, base_url);
+    append(out, [kind, "/", name.as_str(), r#"","type":""#, JSON, r#""}"#]);
+}
+
+/// The event with the time of the data.
+const LAST_UPDATE: &str = "last update of RDAP database";
+
 /// Returns the events that have a date, and the time of the data. The names are those of RFC 9083 section 10.2.3.
 fn events(dated: &[(&'static str, Option<Timestamp>)], at: Timestamp) -> Vec<Event> {
-    dated_events(dated)
-        .chain([Event { event_action: "last update of RDAP database", event_date: at }])
-        .collect()
+    dated_events(dated).chain([Event { event_action: LAST_UPDATE, event_date: at }]).collect()
 }
 
 fn dated_events(dated: &[(&'static str, Option<Timestamp>)]) -> impl Iterator<Item = Event> {

@@ -9,7 +9,11 @@ use registry::{
 
 use storage::View;
 
-use super::{RdapResponse, ResponseContext, events, status_mapping};
+use super::{
+    RdapResponse, ResponseContext, events,
+    json_template::{append, append_escaped, append_optional},
+    status_mapping,
+};
 use crate::object::{IpAddresses, Link, NameServer};
 
 impl ResponseContext<'_> {
@@ -27,37 +31,37 @@ impl ResponseContext<'_> {
     }
 
     pub(super) fn host_object<'b>(&'b self, host: &'b PublicHost, link: Link<'b>) -> NameServer<'b> {
-        let mut object = plain(&host.name, &host.addresses);
-        object.handle = Some(&host.roid);
-        object.status = status_mapping::from_epp(&host.statuses);
-        object.links.push(link);
-        object.entities.push(self.inner_registrar(&host.registrar));
-        object
-    }
-
-    /// Returns a name server for a domain's response. Only host objects have a link, because only they can be queried.
-    pub(super) fn inner_name_server<'b>(&'b self, server: &'b NameServerView) -> NameServer<'b> {
-        let mut result = plain(&server.name, &server.addresses);
-        if let Some(object) = &server.object {
-            result.handle = Some(&object.roid);
-            result.status = status_mapping::from_epp(&object.statuses);
-            result.links.push(self.inner_self("nameserver", server.name.as_str()));
+        NameServer {
+            object_class_name: "nameserver",
+            handle: &host.roid,
+            ldh_name: host.name.as_str(),
+            unicode_name: to_unicode(&host.name),
+            ip_addresses: ip_addresses(&host.addresses),
+            status: status_mapping::from_epp(&host.statuses),
+            entities: vec![self.inner_registrar(&host.registrar)],
+            events: Vec::new(),
+            links: vec![link],
         }
-        result
     }
-}
 
-fn plain<'a>(name: &'a DomainName, addresses: &[IpAddr]) -> NameServer<'a> {
-    NameServer {
-        object_class_name: "nameserver",
-        handle: None,
-        ldh_name: name.as_str(),
-        unicode_name: to_unicode(name),
-        ip_addresses: ip_addresses(addresses),
-        status: Vec::new(),
-        entities: Vec::new(),
-        events: Vec::new(),
-        links: Vec::new(),
+    /// Writes a name server of a domain. Only host objects have a link, because only they can be queried.
+    pub(super) fn write_name_server(&self, out: &mut Vec<u8>, server: &NameServerView) {
+        append(out, [r#"{"objectClassName":"nameserver""#]);
+        if let Some(object) = &server.object {
+            append(out, [r#","handle":""#]);
+            append_escaped(out, &object.roid);
+            out.push(b'"');
+        }
+
+        append(out, [r#","ldhName":""#, server.name.as_str(), "\""]);
+        append_optional(out, "unicodeName", to_unicode(&server.name));
+        append_optional(out, "ipAddresses", ip_addresses(&server.addresses));
+
+        if let Some(object) = &server.object {
+            status_mapping::write(out, &object.statuses);
+            self.write_inner_links(out, "nameserver", &server.name);
+        }
+        out.push(b'}');
     }
 }
 

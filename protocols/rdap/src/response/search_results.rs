@@ -1,27 +1,17 @@
 //! One page of a search (RFC 9083 section 8, RFC 8977 section 2.1).
 
-use registry::view::{PAGE_SIZE, PublicDomain, SearchResult, to_unicode};
+use registry::view::{PAGE_SIZE, SearchResult};
 use serde::Serialize;
 
 use super::{
-    RdapResponse, ResponseContext, dated_events,
+    RdapResponse, ResponseContext,
     json_template::{encode_onto, extend},
-    redaction, status_mapping,
+    redaction,
 };
 use crate::{
-    object::{DomainBegin, EntitySelector, Event, JSON, Link, NameServer, Redacted},
+    object::{EntitySelector, JSON, Link, Redacted},
     request_path::SearchClass,
 };
-
-/// A domain without its entities and DNSSEC data. Its `self` link leads to all of it.
-#[derive(Serialize)]
-struct DomainSummary<'a> {
-    #[serde(flatten)]
-    begin: DomainBegin<'a>,
-    events: Vec<Event>,
-    nameservers: Vec<NameServer<'a>>,
-    links: [Link<'a>; 1],
-}
 
 #[derive(Serialize)]
 struct Paging<'a> {
@@ -73,7 +63,7 @@ impl ResponseContext<'_> {
                 body.push(b',');
             }
             match result {
-                SearchResult::Domain(domain) => encode_onto(&mut body, &self.domain_summary(domain)),
+                SearchResult::Domain(domain) => self.write_domain_summary(&mut body, domain),
                 SearchResult::NameServer(host) => {
                     let link = self.inner_self("nameserver", host.name.as_str());
                     encode_onto(&mut body, &self.host_object(host, link));
@@ -90,25 +80,5 @@ impl ResponseContext<'_> {
         body.push(b']');
 
         RdapResponse::found(body)
-    }
-
-    fn domain_summary<'b>(&'b self, domain: &'b PublicDomain) -> DomainSummary<'b> {
-        DomainSummary {
-            begin: DomainBegin {
-                object_class_name: "domain",
-                handle: &domain.roid,
-                ldh_name: domain.name.as_str(),
-                unicode_name: to_unicode(&domain.name),
-                variants: Vec::new(),
-                status: status_mapping::from_epp(&domain.statuses),
-            },
-            events: dated_events(&[
-                ("registration", Some(domain.created)),
-                ("expiration", Some(domain.expiry)),
-            ])
-            .collect(),
-            nameservers: domain.name_servers.iter().map(|server| self.inner_name_server(server)).collect(),
-            links: [self.inner_self("domain", domain.name.as_str())],
-        }
     }
 }

@@ -1,5 +1,14 @@
 //! Converts EPP statuses to RDAP statuses (RFC 8056 section 2).
 
+use super::json_template::{append, append_array};
+
+/// Writes the member `status`.
+pub(super) fn write(out: &mut Vec<u8>, epp: &[&'static str]) {
+    append_array(out, "status", epp.iter().copied(), |out, status| {
+        append(out, ["\"", rdap_status(status), "\""]);
+    });
+}
+
 /// Converts the statuses of an object, in the same order.
 pub(super) fn from_epp(epp: &[&'static str]) -> Vec<&'static str> {
     epp.iter().map(|status| rdap_status(status)).collect()
