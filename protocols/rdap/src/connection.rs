@@ -71,7 +71,7 @@ pub(crate) async fn serve_connection<W, B>(
     let shared = Arc::new((repositories, client));
     let service = service_fn(move |request: Request<Incoming>| {
         let shared = Arc::clone(&shared);
-        let (request, _) = request.into_parts();
+        let (mut request, _) = request.into_parts();
         async move {
             // Under load, a thread reads all waiting requests, then answers them all, then sends the responses. Each
             // step finds its code in the processor's cache. A lone request would only wait behind other services.
@@ -79,7 +79,7 @@ pub(crate) async fn serve_connection<W, B>(
             if is_batched {
                 yield_now().await;
             }
-            let response = http_handler::respond(&request, &shared.0, &shared.1).await;
+            let response = http_handler::respond(&mut request, &shared.0, &shared.1).await;
             if is_batched {
                 yield_now().await;
             }

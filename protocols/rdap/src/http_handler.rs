@@ -29,9 +29,9 @@ use crate::{
 
 pub(crate) type HttpResponse = Response<Full<Bytes>>;
 
-/// Answers a request. HEAD is handled like GET, without the body.
+/// Answers a request. HEAD is handled like GET, without the body. The request may lose its headers.
 pub(crate) async fn respond<B: Backend>(
-    request: &Parts,
+    request: &mut Parts,
     repositories: &Repositories<B>,
     client: &Client,
 ) -> HttpResponse {
@@ -53,7 +53,7 @@ pub(crate) async fn respond<B: Backend>(
 }
 
 async fn respond_rdap<B: Backend>(
-    request: &Parts,
+    request: &mut Parts,
     repositories: &Repositories<B>,
     client: &Client,
 ) -> HttpResponse {
@@ -61,6 +61,7 @@ async fn respond_rdap<B: Backend>(
     let query = accept(request);
     let selection = repositories.select(query.as_ref().ok());
     let token = bearer_token(request);
+    let has_token = token.is_some();
 
     let answer = match (client.rate_limit.take(1), query) {
         (Err(seconds), _) => Err(RdapError::TooMany { seconds }),
@@ -86,7 +87,11 @@ async fn respond_rdap<B: Backend>(
 
     let mut response = Response::new(Full::new(answer.body));
     *response.status_mut() = answer.status;
+
+    // hyper parses the next request into the response's map, so one map serves a whole connection.
     let headers = response.headers_mut();
+    std::mem::swap(headers, &mut request.headers);
+    headers.clear();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(answer.media_type));
 
     // RFC 7480 section 5.6 recommends this, so that clients in a browser can read the response.
@@ -99,7 +104,7 @@ async fn respond_rdap<B: Backend>(
     }
 
     // A response to a token can contain personal data, which no cache may keep.
-    if token.is_some() {
+    if has_token {
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
     if let Some(seconds) = wait_s {
@@ -180,10 +185,10 @@ async fn look_up<B: Backend>(
     }
 
     let view = backend.view(Freshness::Local).await?;
-    let context = ResponseContext::new(service, request.uri.path(), Some(&view));
+    let context = |db| ResponseContext::new(service, request.uri.path(), db);
     Ok(match query {
         Query::Domain(name) => {
-            let found = context.domain(&view, name)?;
+            let found = context(None).domain(&view, name)?;
             if found.is_none()
                 && let status @ (DasStatus::Reserved | DasStatus::Blocked) = das(&view, name.as_str())?
             {
@@ -191,8 +196,8 @@ async fn look_up<B: Backend>(
             }
             found
         }
-        Query::NameServer(name) => context.name_server(&view, name)?,
-        Query::Entity(handle) => context.entity(&view, handle)?,
+        Query::NameServer(name) => context(Some(&view)).name_server(&view, name)?,
+        Query::Entity(handle) => context(Some(&view)).entity(&view, handle)?,
         Query::IdnTables { tld, file } => idn_tables::respond(&view, &service.base_url, tld, file)?,
         Query::Help | Query::Search(_) | Query::DropList(_) => None,
     })

@@ -144,7 +144,12 @@ impl Query {
 }
 
 fn name(object: &str) -> Result<DomainName, RequestError> {
-    view::parse_name(&percent_decode(object)?).map_err(RequestError::Name)
+    let parsed = if object.contains('%') {
+        view::parse_name(&percent_decode(object)?)
+    } else {
+        view::parse_name(object)
+    };
+    parsed.map_err(RequestError::Name)
 }
 
 fn handle(object: &str) -> Result<String, RequestError> {

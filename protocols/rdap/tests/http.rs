@@ -145,3 +145,12 @@ async fn rate_limited_network_gets_retry_after() {
     assert!((1..=60).contains(&seconds));
     assert_eq!(limited.json()["errorCode"], 429);
 }
+
+#[tokio::test]
+async fn no_header_of_a_request_appears_in_a_response() {
+    let server = server().await;
+    let sent = b"GET /domain/example.test HTTP/1.1\r\nHost: a\r\nCookie: secret\r\nCookie: secret\r\n\r\n";
+    let text = String::from_utf8(server.raw(&sent.repeat(2)).await).unwrap();
+    assert_eq!(text.matches("HTTP/1.1 200 OK").count(), 2, "{text}");
+    assert!(!text.contains("secret"), "{text}");
+}
