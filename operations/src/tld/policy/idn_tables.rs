@@ -117,7 +117,12 @@ impl PolicyTables {
     pub fn stored_part(&self, policy: &Policy) -> Policy {
         let mut policy = policy.clone();
         policy.idn.retain(|table| self.uploads.iter().all(|upload| upload.file != *table.file));
-        policy.idn_only &= !policy.idn.is_empty();
+        if policy.idn.is_empty() {
+            policy.idn_only = false;
+            for phase in &mut policy.phases {
+                phase.idn_only = false;
+            }
+        }
         policy
     }
 }
