@@ -113,10 +113,6 @@ fn read_record<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     codec::decode_record(bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-fn record<T: serde::Serialize>(value: &T) -> Arc<[u8]> {
-    codec::encode_record(value).into()
-}
-
 impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
@@ -168,14 +164,14 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        let bytes = record(vote);
+        let bytes = codec::encode_shared_record(vote);
         self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, true, done)).await
     }
 
     /// Returns without waiting for the disk, because openraft awaits this before every apply. The record stays in order
     /// behind the appends.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
-        let bytes = record(&committed);
+        let bytes = codec::encode_shared_record(&committed);
         self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Committed, bytes, false, done)).await
     }
 
@@ -194,7 +190,7 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
             if let Payload::Normal(entry) = &entry.payload {
                 traced.add(&entry.request);
             }
-            (entry.log_id.index, record(&entry))
+            (entry.log_id.index, codec::encode_shared_record(&entry))
         };
         let entries = entries.into_iter().map(entry).collect();
         let done = move |result| {
@@ -212,7 +208,7 @@ impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
     /// Returns without waiting for the disk, because heartbeats wait for this. If a crash loses the purge, the log is
     /// only longer. If the purge fails, the next write reports it.
     async fn purge(&mut self, upto: LogId) -> io::Result<()> {
-        self.log.purge(upto.index, record(&upto), Box::new(drop));
+        self.log.purge(upto.index, codec::encode_shared_record(&upto), Box::new(drop));
         Ok(())
     }
 }

@@ -167,7 +167,7 @@ impl<C: TypeConfig> StateMachine<C> {
                 None
             }
         };
-        CommittedEntry { index: id.index, meta: codec::encode_record(&self.head).into(), entry: command }
+        CommittedEntry { index: id.index, meta: codec::encode_shared_record(&self.head), entry: command }
     }
 
     fn snapshot(&self) -> io::Result<Snapshot> {

@@ -7,11 +7,14 @@
 //! with [`Since`], and takes no space while it has its default value. So releases of different levels write equal bytes
 //! until the new field is used.
 
-use crate::{StorageError, Table};
+use crate::{StorageError, Table, scratch_buffer::with_scratch};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::DeserializeOwned};
 use std::{
     cell::Cell,
-    sync::atomic::{AtomicU8, Ordering},
+    sync::{
+        Arc,
+        atomic::{AtomicU8, Ordering},
+    },
 };
 
 /// The feature level of the first release.
@@ -25,9 +28,6 @@ pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
 
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;
-
-/// Most records fit into this many bytes, so their buffer never has to grow.
-const INITIAL_CAPACITY: usize = 256;
 
 static READABLE: AtomicU8 = AtomicU8::new(NEWEST);
 
@@ -157,11 +157,23 @@ pub fn encode_record<T: Serialize + ?Sized>(v: &T) -> Vec<u8> {
 ///
 /// # Panics
 /// As [`encode`].
-pub fn encode_record_from<T: Serialize + ?Sized>(mut level: u8, v: &T) -> Vec<u8> {
+pub fn encode_record_from<T: Serialize + ?Sized>(level: u8, v: &T) -> Vec<u8> {
+    with_scratch(|buffer| write_record(level, v, buffer).to_vec())
+}
+
+/// Like [`encode_record`], for bytes that several owners share.
+///
+/// # Panics
+/// As [`encode`].
+pub fn encode_shared_record<T: Serialize + ?Sized>(v: &T) -> Arc<[u8]> {
+    with_scratch(|buffer| write_record(FIRST, v, buffer).into())
+}
+
+fn write_record<'b, T: Serialize + ?Sized>(mut level: u8, v: &T, out: &'b mut Vec<u8>) -> &'b [u8] {
     loop {
-        let mut out = Vec::with_capacity(INITIAL_CAPACITY);
+        out.clear();
         out.push(level);
-        let ((), needed) = with_level(level, || write(v, &mut out));
+        let ((), needed) = with_level(level, || write(v, out));
         if needed <= level {
             return out;
         }
@@ -174,7 +186,7 @@ pub fn encode_record_from<T: Serialize + ?Sized>(mut level: u8, v: &T) -> Vec<u8
 /// # Panics
 /// As [`encode`].
 pub fn level_of<T: Serialize + ?Sized>(v: &T) -> u8 {
-    encode_record(v)[0]
+    with_scratch(|buffer| write_record(FIRST, v, buffer)[0])
 }
 
 /// Decodes what [`encode_record`] wrote, in this release or an earlier one.

@@ -5,6 +5,7 @@ use crate::{
     Index, Key, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
     read_view::Layers,
     row_cache::{CachedRows, RowCache},
+    scratch_buffer::with_scratch,
     state_file::{FileTable, StateFile},
     table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
     transaction::{TableWrites, Writes},
@@ -140,15 +141,17 @@ impl<'a> ReadSource<'a> {
     fn look_up<T>(
         &self,
         meta: TableMeta,
-        key: impl FnOnce() -> Vec<u8>,
+        key: &impl Key,
         hint: LookupHint,
         f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
     ) -> Result<Option<T>, StorageError> {
         // a batch mostly looks for rows that it is about to create
         let hint = if self.in_storage.is_some() { LookupHint::MaybeAbsent } else { hint };
         self.within(|| {
-            let key = key();
-            self.find(meta, &key, hint, |b| f(b).map_err(|e| e.with_row(meta.name, &key)))
+            with_scratch(|encoded| {
+                key.encode(encoded);
+                self.find(meta, encoded, hint, |b| f(b).map_err(|e| e.with_row(meta.name, encoded)))
+            })
         })
         .inspect_err(|error| self.catalog().report(error))
     }
@@ -201,7 +204,7 @@ fn skip_value(_: &[u8]) -> Result<(), StorageError> {
 pub trait Read: RawRead {
     /// The value of a key.
     fn get<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<Option<V>, StorageError> {
-        self.source().look_up(t.meta(), || encode_key(k), LookupHint::Present, codec::decode_record)
+        self.source().look_up(t.meta(), k, LookupHint::Present, codec::decode_record)
     }
 
     /// The first field of a key's value, which must have the type `F`. Cheaper than `get` for a large value.
@@ -210,17 +213,17 @@ pub trait Read: RawRead {
         t: &Table<K, V>,
         k: &K,
     ) -> Result<Option<F>, StorageError> {
-        self.source().look_up(t.meta(), || encode_key(k), LookupHint::Present, codec::decode_first_field)
+        self.source().look_up(t.meta(), k, LookupHint::Present, codec::decode_first_field)
     }
 
     /// Whether a key has a value. Cheaper than `get`, because nothing is decoded.
     fn has<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<bool, StorageError> {
-        Ok(self.source().look_up(t.meta(), || encode_key(k), LookupHint::MaybeAbsent, skip_value)?.is_some())
+        Ok(self.source().look_up(t.meta(), k, LookupHint::MaybeAbsent, skip_value)?.is_some())
     }
 
     /// Whether an index has a key.
     fn contains<K: Key>(&self, t: &Index<K>, k: &K) -> Result<bool, StorageError> {
-        Ok(self.source().look_up(t.meta(), || encode_key(k), LookupHint::MaybeAbsent, skip_value)?.is_some())
+        Ok(self.source().look_up(t.meta(), k, LookupHint::MaybeAbsent, skip_value)?.is_some())
     }
 
     /// The rows with keys in `r`, in ascending order.
