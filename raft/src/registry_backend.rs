@@ -192,13 +192,13 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
         let node = &self.inner.node;
         let (id, leader) = node.leader()?;
         let outcome = &mut self.watch.outcome;
-        let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
 
         let send = async {
             if id == node.id {
                 return self.inner.propose(command.clone(), node.now()).await;
             }
 
+            let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
             // A request that was never accepted can't be in the log, but one whose answer was lost can.
             match node.call_at(id, &leader, &request, SEND_TIMEOUT).await {
                 Ok(submitted) => submitted,
