@@ -68,11 +68,12 @@ pub fn current(db: &impl Read) -> Result<u8, StorageError> {
 
 /// Why a command may not enter the log yet. `None` if it may.
 pub fn refusal_for(db: &impl Read, request: &Request) -> Result<Option<Refusal>, StorageError> {
-    let needed = codec::level_of(request);
-    if needed == FIRST {
+    let level = current(db)?;
+    // Nothing that this release can encode needs more, and finding out would encode the request.
+    if level >= readable() {
         return Ok(None);
     }
-    let level = current(db)?;
+    let needed = codec::level_of(request);
     Ok((needed > level).then_some(Refusal::LevelNeeded { needed, level }))
 }
 
