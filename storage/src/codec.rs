@@ -24,7 +24,7 @@ pub const NEWEST: u8 = 4;
 /// The feature level from which the state file stores rows in blocks.
 pub const BLOCKS_SINCE: u8 = 3;
 /// The cluster's feature level; the only key is 0. It also decides the layout of the state file.
-pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
+pub const LEVEL: Table<u8, u64> = Table::new(88, "level").cached();
 
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;

@@ -125,7 +125,7 @@ impl<'a> ReadSource<'a> {
         if let Some(value) = self.writes(slot).find_map(|writes| writes.get(key)) {
             return Ok((Location::Memory(value.as_deref()), None));
         }
-        let cache = self.cache.and_then(|cache| cache.table(slot));
+        let cache = self.cache.filter(|_| meta.is_cached).and_then(|cache| cache.table(slot));
         if let Some(value) = cache.and_then(|cache| CachedRows::get(cache, key)) {
             return Ok((Location::Cache(value), None));
         }

@@ -2,6 +2,7 @@
 //! layers misses the CPU's cache about twenty times, a hash table twice. Only the writer uses it, so it needs no lock.
 
 use crate::{memtable::Memtable, table_definition::TableCatalog, transaction::Writes};
+use foldhash::fast::RandomState;
 use std::{
     cell::{Ref, RefCell},
     collections::HashMap,
@@ -11,7 +12,7 @@ use std::{
 /// The rows of a table are dropped when they reach this size.
 const TABLE_BYTES_MAX: usize = 16 << 20;
 /// A row's share of the hash table.
-const ROW_OVERHEAD: usize = 64;
+const ROW_OVERHEAD: usize = 24;
 
 /// Published rows of the tables that are marked with [`crate::Table::cached`], by slot.
 #[derive(Default)]
@@ -21,10 +22,18 @@ pub(crate) struct RowCache(Vec<(usize, RefCell<CachedRows>)>);
 pub(crate) struct CachedRows {
     /// The revision of the table that the rows belong to.
     revision: u64,
-    /// By the hash of the key: the key's length, and the key followed by the value.
-    rows: HashMap<u64, (usize, Box<[u8]>)>,
-    /// All that was added since the rows were last dropped.
-    bytes: usize,
+    /// By the hash of the key. Of two keys with the same hash, the later one stays.
+    places: HashMap<u32, Place, RandomState>,
+    /// Each key followed by its value. In one buffer, they take few pages of memory.
+    rows: Vec<u8>,
+}
+
+/// Where a row is in the buffer. A row of 64 KiB or more is not cached.
+#[derive(Clone, Copy)]
+struct Place {
+    start: u32,
+    key_len: u16,
+    len: u16,
 }
 
 impl RowCache {
@@ -52,7 +61,7 @@ impl RowCache {
         for (slot, cached) in &mut self.0 {
             let cached = cached.get_mut();
             for key in writes.table(*slot).into_iter().flat_map(|rows| rows.keys()) {
-                cached.rows.remove(&cached.hash(key));
+                cached.places.remove(&cached.hash(key));
             }
             cached.revision = next.revision(*slot);
         }
@@ -60,24 +69,62 @@ impl RowCache {
 }
 
 impl CachedRows {
-    fn hash(&self, key: &[u8]) -> u64 {
-        self.rows.hasher().hash_one(key)
+    fn hash(&self, key: &[u8]) -> u32 {
+        self.places.hasher().hash_one(key) as u32
     }
 
     pub(crate) fn get<'c>(cached: &'c RefCell<CachedRows>, key: &[u8]) -> Option<Ref<'c, [u8]>> {
         let value = Ref::filter_map(cached.borrow(), |cached| {
-            let (key_len, row) = cached.rows.get(&cached.hash(key))?;
-            row.strip_prefix(key).filter(|_| *key_len == key.len())
+            let place = cached.places.get(&cached.hash(key))?;
+            let row = &cached.rows[place.start as usize..][..place.len.into()];
+            let (stored_key, value) = row.split_at(place.key_len.into());
+            (stored_key == key).then_some(value)
         });
         value.ok()
     }
 
     pub(crate) fn insert(&mut self, key: &[u8], value: &[u8]) {
-        if self.bytes >= TABLE_BYTES_MAX {
+        let Ok(len) = u16::try_from(key.len() + value.len()) else { return };
+        if self.rows.len() + usize::from(len) + self.places.len() * ROW_OVERHEAD > TABLE_BYTES_MAX {
+            self.places.clear();
             self.rows.clear();
-            self.bytes = 0;
         }
-        self.bytes += key.len() + value.len() + ROW_OVERHEAD;
-        self.rows.insert(self.hash(key), (key.len(), [key, value].concat().into()));
+
+        let place = Place { start: self.rows.len() as u32, key_len: key.len() as u16, len };
+        self.places.insert(self.hash(key), place);
+        self.rows.extend_from_slice(key);
+        self.rows.extend_from_slice(value);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_never_gets_the_value_of_another_with_its_hash() {
+        let mut rows = CachedRows::default();
+        rows.insert(b"ab", b"c");
+        let place = rows.places[&rows.hash(b"ab")];
+        rows.places.insert(rows.hash(b"a"), place);
+
+        let rows = RefCell::new(rows);
+        assert_eq!(CachedRows::get(&rows, b"ab").as_deref(), Some(&b"c"[..]));
+        assert!(CachedRows::get(&rows, b"a").is_none());
+    }
+
+    #[test]
+    fn memory_is_limited() {
+        let rows = RefCell::<CachedRows>::default();
+        for n in 0..400_u16 {
+            let key = n.to_be_bytes();
+            let value = key.repeat(30_000);
+            rows.borrow_mut().insert(&key, &value);
+            assert!(CachedRows::get(&rows, &key).is_some_and(|found| *found == *value));
+            assert!(rows.borrow().rows.len() <= TABLE_BYTES_MAX);
+        }
+
+        rows.borrow_mut().insert(b"large", &vec![0; 64 << 10]);
+        assert!(CachedRows::get(&rows, b"large").is_none());
     }
 }

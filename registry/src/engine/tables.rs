@@ -63,7 +63,7 @@ pub const FORMER_LABEL_ENTRY: Table<LabelHistoryKey, ListEntry> = Table::new(96,
 pub const LIST_CHANGE: Table<u64, ListChange> = Table::new(97, "list_change");
 /// (change, last label) → a part of its entries.
 pub const LIST_PART: Table<(u64, String), ListPart> = Table::new(98, "list_part");
-pub const REGISTRAR: Table<RegistrarId, Registrar> = Table::new(4, "registrar");
+pub const REGISTRAR: Table<RegistrarId, Registrar> = Table::new(4, "registrar").cached();
 /// Folded clID → registrar.
 pub const REGISTRAR_HANDLE: Table<String, RegistrarId> = Table::new(5, "registrar_handle");
 pub const DOMAIN: Table<DomainName, Domain> = Table::new(6, "domain");
@@ -120,7 +120,7 @@ pub const API_REFUSED: Index<RegistrarId> = Index::new(186, "api_refused");
 /// Webhook endpoints by registrar and number.
 pub const WEBHOOK: Table<(RegistrarId, u64), crate::webhook::Webhook> = Table::new(187, "webhook");
 /// Epochs of the sealing keys, by number; no secrets.
-pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch");
+pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch").cached();
 /// Nodes that were allocated or removed, by number. Rows stay for ever.
 pub const NODE: Table<u64, Node> = Table::new(25, "node");
 /// Domain → the report of its last restore, sealed.
