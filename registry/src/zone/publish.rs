@@ -149,16 +149,20 @@ impl PublishedZone {
 
     /// Deletes some old differences: those above the limit, and those that no longer lead to the present serial.
     fn drop_old(&mut self, ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
-        let oldest = ctx.range(&ZONE_DIFFERENCE, (self.id, 0)..(self.id, self.diff_range.1)).take(DROP_MAX);
-        let oldest: Vec<_> = match self.is_full() || self.has_stale_diffs(ctx)? {
-            true => oldest.collect::<Result<_, _>>()?,
-            false => return Ok(()),
-        };
-        for (key, difference) in oldest {
-            if key.1 >= self.diff_range.0 {
-                if !self.is_full() {
-                    break;
-                }
+        if !self.is_full() && !self.has_stale_diffs(ctx)? {
+            return Ok(());
+        }
+
+        // Differences are large, so only those that go are decoded.
+        let oldest =
+            ctx.row_keys(&ZONE_DIFFERENCE, (self.id, 0)..(self.id, self.diff_range.1)).take(DROP_MAX);
+        for key in oldest.collect::<Result<Vec<_>, _>>()? {
+            let is_served = key.1 >= self.diff_range.0;
+            if is_served && !self.is_full() {
+                break;
+            }
+            let Some(difference) = ctx.get(&ZONE_DIFFERENCE, &key)? else { continue };
+            if is_served {
                 self.diff_range.0 = key.1 + 1;
                 self.diff_names = self.diff_names.saturating_sub(difference.changes.len() as u64);
             }

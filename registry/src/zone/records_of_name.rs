@@ -44,7 +44,7 @@ pub(super) fn delegation(
 
     let mut servers: Vec<_> = delegation.attributes.iter().map(|server| server.name.clone()).collect();
     for id in delegation.hosts {
-        servers.push(host::load_linked(db, *id)?.name);
+        servers.push(host::name_of(db, *id)?);
     }
     Ok((sorted(servers), sorted(delegation.ds.iter().cloned())))
 }
