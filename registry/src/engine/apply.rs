@@ -70,6 +70,15 @@ pub fn apply_batch(store: &Store, steps: &[CommittedEntry]) -> Result<Vec<Option
         step.entry.as_ref().map(|entry| apply(&mut batch, step.index, entry)).transpose()
     };
     let outcomes = steps.iter().map(outcome).collect::<Result<_, _>>()?;
+
+    // No outcome depends on when expired ones are deleted, so one search serves the whole batch.
+    let purge_limit =
+        steps.iter().filter_map(|step| step.entry.as_ref()).map(|entry| match entry.request.command {
+            Command::Heartbeat | Command::Tick { .. } => PURGE_MAX_IDLE,
+            _ => PURGE_MAX,
+        });
+    journal::purge_outcomes(&mut batch, purge_limit.sum())?;
+
     batch.commit(last.index, last.meta.clone());
     Ok(outcomes)
 }
@@ -85,8 +94,7 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
         return Ok(outcome);
     }
 
-    let is_background = matches!(request.command, Command::Heartbeat | Command::Tick { .. });
-    journal::purge_outcomes(tx, if is_background { PURGE_MAX_IDLE } else { PURGE_MAX })?;
+    // A refusal must undo nothing that came before this entry.
     tx.keep();
 
     let mut writer = JournalWriter::new(index, at, request);

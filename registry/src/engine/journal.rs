@@ -294,25 +294,32 @@ pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
     let now = tx.header().state_time;
     let old_head = tx.get(&OUTCOME_HEAD, &0)?;
     let head = old_head.map_or(i64::MIN, u64::cast_signed);
-    if head >= now {
+    if head >= now || limit == 0 {
         return Ok(());
     }
 
     // no outcome that is remembered from now on expires before this
     let horizon = now.saturating_add(EXPIRES_MS);
     let first = |until| (until, SvTrid { node: 0, boot: 0, seq: 0 });
-    let next = tx.keys(&OUTCOME_UNTIL, first(head)..first(horizon)).take(limit + 1);
-    let next: Vec<_> = next.collect::<Result<_, _>>()?;
-    let (over, staying) = next.split_at(next.partition_point(|(until, _)| *until < now).min(limit));
+    let mut expired = Vec::new();
+    let mut next_head = horizon;
+    for key in tx.keys(&OUTCOME_UNTIL, first(head)..first(horizon)) {
+        let (until, svtrid) = key?;
+        if until >= now || expired.len() == limit {
+            next_head = until;
+            break;
+        }
+        expired.push((until, svtrid));
+    }
 
-    for (until, svtrid) in over {
+    for (until, svtrid) in &expired {
         if let Some(key) = tx.get(&OUTCOME, svtrid)? {
             tx.remove(&OUTCOME, svtrid, &key)?;
         }
         tx.remove_key(&OUTCOME_UNTIL, &(*until, *svtrid))?;
     }
 
-    let head = staying.first().map_or(horizon, |(until, _)| *until).cast_unsigned();
+    let head = next_head.cast_unsigned();
     match old_head {
         Some(old) => tx.replace(&OUTCOME_HEAD, &0, &old, &head),
         None => tx.insert(&OUTCOME_HEAD, &0, &head),
