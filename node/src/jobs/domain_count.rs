@@ -20,7 +20,9 @@ use tokio::time::sleep;
 const BATCH: usize = 500;
 /// Each pause is this many times as long as the step before it.
 const PAUSE_FACTOR: u32 = 20;
-/// The pause is at least as long as the last count took.
+/// The pause between two counts is this many times as long as the last one took, up to [`INTERVAL_MAX`].
+const INTERVAL_FACTOR: u32 = 10;
+const INTERVAL_MAX: Duration = Duration::from_mins(15);
 const SPEC: JobSpec =
     JobSpec { every: Duration::from_secs(10), grace: Duration::from_hours(1), ..JobSpec::DEFAULT };
 
@@ -41,7 +43,7 @@ impl Jobs {
             let started = Instant::now();
             if let Some(tlds) = job.run(count(self.cluster.store(), &progress)).await {
                 tlds.iter().for_each(|(tld, domains)| self.metrics.set_domain_count(tld, *domains));
-                job.next_in(SPEC.every.max(started.elapsed()));
+                job.next_in((started.elapsed() * INTERVAL_FACTOR).clamp(SPEC.every, INTERVAL_MAX));
             }
         }
     }
