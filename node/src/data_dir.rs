@@ -89,7 +89,11 @@ impl NodeData {
 
         let error_sender = errors.clone();
         let on_fault: ErrorCallback = Arc::new(move |fault| drop(error_sender.send(fault.to_string())));
-        let fingerprints = FingerprintOptions { tables: tables::FINGERPRINTED, bytes_max: memory.das_bytes };
+        let fingerprints = FingerprintOptions {
+            tables: tables::FINGERPRINTED,
+            optional_tables: tables::FINGERPRINTED_IF_ROOM,
+            bytes_max: memory.das_bytes,
+        };
         let sleep: SleepFn = Arc::new(std::thread::sleep);
         let options = StoreOptions {
             on_error: Some(on_fault),

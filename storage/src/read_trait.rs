@@ -207,6 +207,11 @@ pub trait Read: RawRead {
         self.source().look_up(t.meta(), k, LookupHint::Present, codec::decode_record)
     }
 
+    /// Like `get`, for a key that is probably missing: tries the table's fingerprints before the file.
+    fn get_unlikely<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<Option<V>, StorageError> {
+        self.source().look_up(t.meta(), k, LookupHint::MaybeAbsent, codec::decode_record)
+    }
+
     /// The first field of a key's value, which must have the type `F`. Cheaper than `get` for a large value.
     fn first_field<K: Key, V: Record, F: DeserializeOwned>(
         &self,

@@ -28,7 +28,10 @@ const FEW: usize = 6;
 const SMALL_LIMIT: usize = 2 * 32 + 8 * FEW;
 
 fn options_with_limit(bytes_max: usize) -> StoreOptions {
-    StoreOptions { fingerprints: FingerprintOptions { tables: FILTERED, bytes_max }, ..options() }
+    StoreOptions {
+        fingerprints: FingerprintOptions { tables: FILTERED, optional_tables: &[], bytes_max },
+        ..options()
+    }
 }
 
 fn all_names() -> impl Iterator<Item = Name> {
@@ -47,6 +50,7 @@ fn check(store: &Store) {
         assert_eq!(may_contain(&view, &name), row.is_some(), "{name:?}");
         assert_eq!(view.has(&NAMES, &name).unwrap(), row.is_some(), "{name:?}, without the row");
         assert_eq!(batch.get(&NAMES, &name).unwrap(), row, "{name:?}, in a batch");
+        assert_eq!(view.get_unlikely(&NAMES, &name).unwrap(), row, "{name:?}, fingerprints first");
     }
 }
 
@@ -333,4 +337,39 @@ fn a_revision_tells_whether_a_table_has_changed() {
     let mut world = World { disk: SimDisk::new(), bytes_max: 0, store, rows: Rows::new() };
     world.install(&Vec::new());
     assert_ne!(names(&world.store), grew, "another state");
+}
+
+#[test]
+fn an_optional_table_gives_way_when_memory_is_short() {
+    const OPTIONAL: &[TableMeta] = &[BY_NUMBER.meta()];
+    let disk = Arc::new(SimDisk::new());
+    let open = |bytes_max| {
+        let fingerprints = FingerprintOptions { tables: FILTERED, optional_tables: OPTIONAL, bytes_max };
+        let store = Store::open(disk.clone(), &TABLES, StoreOptions { fingerprints, ..options() }).unwrap();
+        store.load_fingerprints(&|| true).unwrap();
+        store
+    };
+    let add = |store: &Store, numbers: std::ops::Range<u64>| {
+        let mut tx = store.begin();
+        numbers.for_each(|n| tx.add(&BY_NUMBER, &(0, n)).unwrap());
+        tx.commit(store.applied() + 1, Arc::default());
+        flush(store);
+    };
+    // Two chunks for each table, and eight bytes for each key.
+    let expect = |store: &Store, rows: u64, bytes| {
+        assert_eq!(store.stats().fingerprints, Some(FingerprintStats { keys: 1, bytes }));
+        (0..200).for_each(|n| assert_eq!(store.view().contains(&BY_NUMBER, &(0, n)).unwrap(), n < rows));
+        check(store);
+    };
+
+    let store = open(400);
+    write(&store, &mut Rows::new(), &vec![(("a".into(), 0), Some("x".into()))]);
+    add(&store, 0..10);
+    expect(&store, 10, 2 * 64 + 11 * 8);
+    add(&store, 10..100);
+    expect(&store, 100, 64 + 8);
+    drop(store);
+
+    expect(&open(400), 100, 64 + 8);
+    expect(&open(LARGE_LIMIT), 100, 2 * 64 + 101 * 8);
 }

@@ -22,7 +22,7 @@ struct World {
 }
 
 fn open(disk: &SimDisk) -> Store {
-    let fingerprints = FingerprintOptions { tables: &TABLES[..1], bytes_max: 1 << 30 };
+    let fingerprints = FingerprintOptions { tables: &TABLES[..1], optional_tables: &[], bytes_max: 1 << 30 };
     Store::open(Arc::new(disk.clone()), &TABLES, StoreOptions { fingerprints, ..options() }).unwrap()
 }
 

@@ -80,7 +80,7 @@ impl IdempotencyKey {
         db: &impl Read,
         registrar: RegistrarId,
     ) -> Result<Option<KeyUse>, StorageError> {
-        let found = db.get(&IDEMPOTENCY_KEY, &(registrar, self.hash))?;
+        let found = db.get_unlikely(&IDEMPOTENCY_KEY, &(registrar, self.hash))?;
         Ok(found.filter(|found| db.header().state_time < found.until.0))
     }
 

@@ -366,6 +366,8 @@ pub const REGISTRY_LOCK: Table<DomainName, crate::registry_lock::RegistryLock> =
 
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
 pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
+/// The same for tables that only creates search. They get the memory that DAS leaves.
+pub const FINGERPRINTED_IF_ROOM: &[TableMeta] = &[ZONE_NODE.meta(), IDEMPOTENCY_KEY.meta()];
 
 /// All tables, for [`storage::Store::open`].
 pub const ALL: &[TableMeta] = &[

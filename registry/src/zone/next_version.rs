@@ -39,7 +39,8 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
         match self.nodes.entry(name.clone()) {
             Entry::Occupied(known) => Ok(known.into_mut()),
             Entry::Vacant(new) => {
-                let old = self.db.get(&ZONE_NODE, &(self.id, sort_key(self.zone, name)))?.unwrap_or_default();
+                let key = (self.id, sort_key(self.zone, name));
+                let old = self.db.get_unlikely(&ZONE_NODE, &key)?.unwrap_or_default();
                 Ok(new.insert(NodeChange { new: old.clone(), old }))
             }
         }

@@ -20,7 +20,11 @@ const SUFFIXES: [&str; 7] = ["example", "co.example", "deep.co.example", "shop",
 const TLDS: [&str; 3] = ["co.example", "deep.co.example", "shop"];
 
 fn store(disk: &SimDisk, bytes_max: usize) -> Store {
-    let fingerprints = FingerprintOptions { tables: tables::FINGERPRINTED, bytes_max };
+    let fingerprints = FingerprintOptions {
+        tables: tables::FINGERPRINTED,
+        optional_tables: tables::FINGERPRINTED_IF_ROOM,
+        bytes_max,
+    };
     let options =
         StoreOptions { assert_fresh: true, cache_bytes: 4 << 20, fingerprints, ..StoreOptions::default() };
     Store::open(Arc::new(disk.clone()), tables::ALL, options).unwrap()

@@ -98,12 +98,21 @@ impl Store {
         if state.committed.is_some() {
             return Ok(Err(FingerprintLoad::Later));
         }
-        let slots = self.fingerprinted_slots()?;
-        let bytes: usize = slots.iter().map(|slot| bytes_for(count_keys(&layers.state_file, *slot))).sum();
+
+        let bytes_of = |slots: &[usize]| -> usize {
+            slots.iter().map(|slot| bytes_for(count_keys(&layers.state_file, *slot))).sum()
+        };
         // leave some room, or the next flush would drop them again
-        if bytes + bytes / 16 > wanted.bytes_max {
+        let fits = |bytes: usize| bytes + bytes / 16 <= wanted.bytes_max;
+        let mut slots = self.fingerprinted_slots()?;
+        if !fits(bytes_of(&slots)) {
+            slots.truncate(wanted.tables.len());
+        }
+        let bytes = bytes_of(&slots);
+        if !fits(bytes) {
             return Ok(Err(FingerprintLoad::OverLimit { bytes, bytes_max: wanted.bytes_max }));
         }
+
         state.loadings += 1;
         let number = state.loadings;
         let loading = Loading { number, hasher: Fingerprinter::default(), slots, changes: Vec::new() };
@@ -112,8 +121,8 @@ impl Store {
         Ok(Ok(LoadRun { number, state_file: layers.state_file.clone(), notes }))
     }
 
-    fn publish_fingerprints(&self, loaded: Fingerprints) -> FingerprintLoad {
-        let stats = loaded.stats();
+    fn publish_fingerprints(&self, mut loaded: Fingerprints) -> FingerprintLoad {
+        let stats = loaded.shrink_to_limit(&self.options.fingerprints);
         let bytes_max = self.options.fingerprints.bytes_max;
         if stats.bytes > bytes_max {
             return FingerprintLoad::OverLimit { bytes: stats.bytes, bytes_max };
@@ -124,7 +133,8 @@ impl Store {
     }
 
     fn fingerprinted_slots(&self) -> Result<Vec<usize>, StorageError> {
-        self.options.fingerprints.tables.iter().map(|meta| self.catalog.slot(*meta)).collect()
+        let wanted = self.options.fingerprints;
+        wanted.tables.iter().chain(wanted.optional_tables).map(|meta| self.catalog.slot(*meta)).collect()
     }
 
     /// The fingerprints of a file that has no keys in these tables. Returns `None` if it has some: then they must be
@@ -176,10 +186,10 @@ impl Store {
             return Some(current);
         }
 
-        let next = current.with_changes(&changes);
+        let mut next = current.with_changes(&changes);
         retire(&mut state.retired_fingerprints, current);
 
-        let stats = next.stats();
+        let stats = next.shrink_to_limit(&self.options.fingerprints);
         let bytes_max = self.options.fingerprints.bytes_max;
         if stats.bytes > bytes_max {
             tracing::warn!(

@@ -25,6 +25,8 @@ use std::{
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FingerprintOptions {
     pub tables: &'static [TableMeta],
+    /// These have fingerprints only while there is room beside those of `tables`.
+    pub optional_tables: &'static [TableMeta],
     /// Limit for all tables together, in bytes; a key needs about 8.1. Loading and flushes need more for a moment,
     /// because parts exist twice. 0 disables fingerprints.
     pub bytes_max: usize,
@@ -33,6 +35,7 @@ pub struct FingerprintOptions {
 /// Number and size of the fingerprints, for metrics.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct FingerprintStats {
+    /// Without those of the optional tables.
     pub keys: usize,
     pub bytes: usize,
 }
@@ -84,6 +87,7 @@ impl ChangeRecorder {
 #[derive(Clone)]
 pub(crate) struct Fingerprints {
     hasher: Fingerprinter,
+    /// Those of the optional tables come last.
     sets: Vec<(usize, FingerprintSet)>,
 }
 
@@ -101,12 +105,19 @@ impl Fingerprints {
         self.sets.iter().map(|(slot, _)| *slot).collect()
     }
 
-    pub(crate) fn stats(&self) -> FingerprintStats {
-        let sets = self.sets.iter().map(|(_, set)| set);
-        sets.fold(FingerprintStats::default(), |sum, set| FingerprintStats {
-            keys: sum.keys + set.len(),
-            bytes: sum.bytes + set.bytes(),
-        })
+    pub(crate) fn stats(&self, options: &FingerprintOptions) -> FingerprintStats {
+        FingerprintStats {
+            keys: self.sets.iter().take(options.tables.len()).map(|(_, set)| set.len()).sum(),
+            bytes: self.sets.iter().map(|(_, set)| set.bytes()).sum(),
+        }
+    }
+
+    /// Drops the optional tables if memory is short, and returns the size of what remains.
+    fn shrink_to_limit(&mut self, options: &FingerprintOptions) -> FingerprintStats {
+        if self.stats(options).bytes > options.bytes_max {
+            self.sets.truncate(options.tables.len());
+        }
+        self.stats(options)
     }
 
     /// The fingerprints after a flush that made these changes.
