@@ -4,7 +4,7 @@ use crate::{
     clients::epp::{Accounts, REAL_TLD, RealCreates, SharedObjects},
     create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
-    endpoints::METRICS,
+    endpoints::{EPP, METRICS, TargetNodes},
     load_subcommands::BenchResult,
     process_stats::{self, Processes},
     real_registry,
@@ -31,7 +31,10 @@ pub struct Settings {
     /// Voters
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=5))]
     nodes: u16,
-    /// Sessions, spread over all nodes
+    /// The nodes that get the sessions
+    #[arg(long, value_enum, default_value_t = TargetNodes::All)]
+    at: TargetNodes,
+    /// Sessions of all nodes together
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..))]
     connections: u16,
     /// Number of registrars that share the sessions
@@ -80,7 +83,10 @@ impl Settings {
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
         let accounts = create_registrars::ensure(&Accounts { registrars: self.registrars }, &folder)?;
-        let creates = real_registry::prepare(&dev, accounts, self.objects).await?;
+        real_registry::prepare(&dev, accounts.clone(), self.objects).await?;
+        let addresses = dev.at(self.at).addresses(EPP).await?;
+        let serving = addresses.len();
+        let creates = RealCreates::new(addresses, accounts, self.objects)?;
 
         let term = dev.endpoints.term().await?;
         let steps = self.grow(&dev, &creates).await?;
@@ -102,7 +108,9 @@ impl Settings {
         let connections = self.connections;
         let about = creates.description();
         let report = Report {
-            title: format!("EPP create over TLS, {nodes} voters, {connections} connections, {about}"),
+            title: format!(
+                "EPP create over TLS, {nodes} voters, {connections} connections to {serving} of them, {about}"
+            ),
             steps,
             ratio,
             peak_memory_bytes,
