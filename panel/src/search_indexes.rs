@@ -5,7 +5,10 @@ use crate::{page_error::PageError, pages::contacts, request_context::RequestCont
 use operations::update_contact_index;
 use registry::{
     auth::Permission,
-    view::{paged_lists, roid_search::RoidObject},
+    view::{
+        paged_lists,
+        roid_search::{RoidIndex, RoidObject},
+    },
 };
 use std::time::Duration;
 use tokio::time::timeout;
@@ -57,6 +60,10 @@ pub async fn find_roid(ctx: &RequestContext, text: &str) -> Result<RoidLookup, P
         let mut index = ctx.panel.memory.roids.clone().lock_owned().await;
         ctx.blocking(move |ctx| Ok(index.find(&ctx.view, &text)?)).await
     };
+    if !RoidIndex::is_slow_to_build(&ctx.view) {
+        return search.await.map(RoidLookup::Done);
+    }
+
     // The blocking thread goes on after the timeout, and finishes the index.
     match timeout(WAIT_MAX, search).await {
         Ok(found) => found.map(RoidLookup::Done),

@@ -19,6 +19,8 @@ use storage::{Read, StorageError, View};
 const PROBE_MAX: usize = 2000;
 /// The domains in a new block of the index. A hit reads its whole block.
 const BLOCK_DOMAINS: usize = 64;
+/// The index of this many domains is built in a few milliseconds.
+const FEW_DOMAINS: usize = 5000;
 
 /// An object, by the name under which it can be looked up.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,6 +60,11 @@ pub struct RoidIndex {
 }
 
 impl RoidIndex {
+    /// Whether building it takes too long for a user to wait.
+    pub fn is_slow_to_build(db: &View) -> bool {
+        db.row_keys(&DOMAIN, ..).nth(FEW_DOMAINS).is_some()
+    }
+
     /// The domain or the imported host with this ROID.
     pub fn find(&mut self, db: &View, text: &str) -> Result<Option<RoidObject>, RuleError> {
         self.update(db)?;
