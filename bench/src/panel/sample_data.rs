@@ -47,7 +47,7 @@ use std::{
         atomic::{AtomicI64, Ordering},
     },
 };
-use storage::Store;
+use storage::{SimDisk, Store, StoreOptions};
 
 pub const STAFF: &str = "ada";
 pub const OWNER: &str = "olga";
@@ -143,7 +143,7 @@ fn handles() -> impl Iterator<Item = (String, String)> {
 pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
     let clock = Arc::new(AtomicI64::new(START));
     let mut registry = Registry {
-        store: Arc::new(Store::memory(tables::ALL)),
+        store: Arc::new(Store::open(Arc::new(SimDisk::new()), tables::ALL, StoreOptions::default())?),
         clock: clock.clone(),
         svtrids: Arc::new(SvTridGenerator::new(1, 7)),
         keys: Arc::new(Keys::new(&BTreeMap::from([(1, [7; SECRET_LEN])]))),
@@ -157,6 +157,10 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
     }
     history(&mut registry, names)?;
     finish(&mut registry, names)?;
+
+    // A node flushes in the background. Here the first page that writes would wait for the flush of all names.
+    registry.store.freeze();
+    registry.store.flush(Some(u64::MAX))?;
 
     let standalone = registry::Standalone::new(
         registry.store.clone(),
