@@ -220,6 +220,43 @@ pub fn count_up_to(
     Ok((count, next.is_none()))
 }
 
+/// The first names that match a filter. One search gives a list both its total and its first page.
+pub struct MatchingNames {
+    pub names: Vec<DomainName>,
+    /// Where the search stopped; `None`: these are all.
+    pub next: Option<String>,
+}
+
+impl MatchingNames {
+    /// # Errors
+    /// As [`domains`].
+    pub fn find(db: &View, cache: &ViewCache, filter: &DomainFilter, max: usize) -> Result<Self, RuleError> {
+        let mut names = Vec::new();
+        let next = Search::new(db, cache, filter)?.run(None, max, |name, _| {
+            names.push(name);
+            Ok(())
+        })?;
+        Ok(MatchingNames { names, next })
+    }
+
+    /// A page that [`domains`] can continue. `db` must be the view that was searched.
+    pub fn first_page(&self, db: &View, cache: &ViewCache, max: usize) -> Result<DomainPage, RuleError> {
+        let max = max.clamp(1, DOMAINS_MAX);
+        let any = DomainFilter::default();
+        let search = Search::new(db, cache, &any)?;
+
+        let mut domains = Vec::new();
+        for name in self.names.iter().take(max) {
+            if let Some(domain) = find_effective(db, name)? {
+                domains.extend(search.item(name.clone(), &domain)?);
+            }
+        }
+
+        let next = self.names.get(max).map(ToString::to_string).or_else(|| self.next.clone());
+        Ok(DomainPage { domains, next })
+    }
+}
+
 /// A filter with its references resolved.
 struct Search<'s> {
     db: &'s View,

@@ -22,8 +22,8 @@ mod search_pattern;
 pub use cache::{PollHead, ViewCache};
 pub use das_availability::{DasLookup, DasStatus, das};
 pub use domain_search::{
-    DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, UNVERIFIED, count_domains, count_up_to, domains,
-    domains_by_expiry,
+    DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, MatchingNames, UNVERIFIED, count_domains, count_up_to,
+    domains, domains_by_expiry,
 };
 pub use drop_list::{DROP_LIST_MAX, DroppingName, drop_list};
 pub use expiry_counts::expiries_by_week;

@@ -27,7 +27,21 @@ fn populated() -> Fixture {
 }
 
 fn page(fixture: &Fixture, filter: &DomainFilter, from: Option<&str>, max: usize) -> DomainPage {
-    view::domains(&fixture.view(), &ViewCache::default(), filter, from, max).unwrap()
+    let db = fixture.view();
+    let cache = ViewCache::default();
+    let found = view::domains(&db, &cache, filter, from, max).unwrap();
+    if from.is_none() {
+        let names = view::MatchingNames::find(&db, &cache, filter, 1000).unwrap();
+        let first = names.first_page(&db, &cache, max).unwrap();
+        assert_eq!(first.domains, found.domains, "{filter:?}");
+
+        // The cursors may differ by names that don't match.
+        let rest = |next: Option<&str>| {
+            next.map_or_else(Vec::new, |from| page(fixture, filter, Some(from), max).domains)
+        };
+        assert_eq!(rest(first.next.as_deref()), rest(found.next.as_deref()), "{filter:?}");
+    }
+    found
 }
 
 fn names(fixture: &Fixture, filter: &DomainFilter) -> Vec<String> {

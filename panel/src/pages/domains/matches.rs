@@ -57,7 +57,7 @@ pub(super) enum Index {
 pub(super) struct Matches<'c> {
     ctx: &'c RequestContext,
     filter: DomainFilter,
-    count: usize,
+    counted: view::MatchingNames,
     /// Whether all were counted.
     pub is_short: bool,
     pub index: Index,
@@ -67,14 +67,16 @@ impl<'c> Matches<'c> {
     /// # Errors
     /// The filter refers to something that does not exist.
     pub fn new(ctx: &'c RequestContext, filter: DomainFilter, sort: &str) -> Result<Matches<'c>, RuleError> {
-        let (count, is_short) = view::count_up_to(&ctx.view, &ctx.panel.cache, &filter, TOTAL_MAX)?;
+        let counted = view::MatchingNames::find(&ctx.view, &ctx.panel.cache, &filter, TOTAL_MAX)?;
+        let is_short = counted.next.is_none();
         let index = if !is_short && sort == "expiry" { Index::Expiry } else { Index::Name };
-        Ok(Matches { ctx, filter, count: count as usize, is_short, index })
+        Ok(Matches { ctx, filter, counted, is_short, index })
     }
 
     fn read(&self, from: Option<&str>, max: usize) -> Result<DomainPage, RuleError> {
         let cache = &self.ctx.panel.cache;
         match self.index {
+            Index::Name if from.is_none() => self.counted.first_page(&self.ctx.view, cache, max),
             Index::Name => view::domains(&self.ctx.view, cache, &self.filter, from, max),
             Index::Expiry => view::domains_by_expiry(&self.ctx.view, cache, &self.filter, from, max),
         }
@@ -121,7 +123,7 @@ impl<'c> Matches<'c> {
         let DomainPage { domains: mut items, next } =
             self.read(query.from.as_deref(), if by_expiry { DOMAINS_MAX } else { rows })?;
         let seen = query.skip + items.len();
-        let total = if by_expiry { seen } else { self.count.max(seen) };
+        let total = if by_expiry { seen } else { self.counted.names.len().max(seen) };
         let is_exact = self.is_short || next.is_none();
         let next = items.get(rows).map(DomainItem::expiry_cursor).or(next);
         items.truncate(rows);
