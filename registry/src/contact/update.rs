@@ -118,7 +118,7 @@ impl UpdatedContactData {
             (true, true) => EmailChange::New,
         };
 
-        // The rule may keep the verified address for now, and can't seal that version itself.
+        // The rule may keep the verified address until the new one is confirmed, and can't seal that version.
         let is_kept =
             email != EmailChange::Same && contact.verification.verified_claim(Claim::Email).is_some();
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
