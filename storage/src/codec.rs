@@ -36,6 +36,8 @@ thread_local! {
     static RECORD_LEVEL: Cell<u8> = const { Cell::new(u8::MAX) };
     /// The lowest level that has room for everything encoded so far.
     static NEEDED: Cell<u8> = const { Cell::new(FIRST) };
+    /// Whether a field was left out of the record so far.
+    static HAS_OMITTED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The newest feature level that this process can read.
@@ -63,6 +65,7 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
         if to.is_human_readable() || RECORD_LEVEL.get() >= LEVEL_OF_FIELD {
             return value.serialize(to);
         }
+        HAS_OMITTED.set(true);
         if *value != T::default() {
             require_level(LEVEL_OF_FIELD);
         }
@@ -86,19 +89,25 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
 /// Called while a value is encoded: only releases that know `level` can read it.
 pub fn require_level(level: u8) {
     NEEDED.set(NEEDED.get().max(level));
+    // The bytes so far are the same at every level, so the record need not be encoded again.
+    if !HAS_OMITTED.get() {
+        RECORD_LEVEL.set(RECORD_LEVEL.get().max(level));
+    }
 }
 
 /// Runs `work` on records of `level`. Also returns the level that they need.
 fn with_level<T>(level: u8, work: impl FnOnce() -> T) -> (T, u8) {
     /// Restores the values even after a panic, which a rule may survive.
-    struct RestoreOnDrop(u8, u8);
+    struct RestoreOnDrop(u8, u8, bool);
     impl Drop for RestoreOnDrop {
         fn drop(&mut self) {
             RECORD_LEVEL.set(self.0);
             NEEDED.set(self.1);
+            HAS_OMITTED.set(self.2);
         }
     }
-    let _outer = RestoreOnDrop(RECORD_LEVEL.replace(level), NEEDED.replace(FIRST));
+    let _outer =
+        RestoreOnDrop(RECORD_LEVEL.replace(level), NEEDED.replace(FIRST), HAS_OMITTED.replace(false));
     let done = work();
     (done, NEEDED.get())
 }
@@ -173,8 +182,12 @@ fn write_record<'b, T: Serialize + ?Sized>(mut level: u8, v: &T, out: &'b mut Ve
     loop {
         out.clear();
         out.push(level);
-        let ((), needed) = with_level(level, || write(v, out));
-        if needed <= level {
+        let (written, needed) = with_level(level, || {
+            write(v, out);
+            RECORD_LEVEL.get()
+        });
+        if needed <= written {
+            out[0] = written;
             return out;
         }
         level = needed;
@@ -276,6 +289,21 @@ mod tests {
             name: "x".into(),
             ..LaterRow::default()
         }
+    }
+
+    #[test]
+    fn required_level_gives_the_same_bytes_before_and_after_a_later_field() {
+        struct NeedsNewest;
+        impl Serialize for NeedsNewest {
+            fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+                require_level(NEWEST);
+                to.serialize_unit()
+            }
+        }
+
+        let expected = encode_record_from(NEWEST, &later());
+        assert_eq!(encode_record(&(NeedsNewest, later())), expected);
+        assert_eq!(encode_record(&(later(), NeedsNewest)), expected);
     }
 
     #[test]
