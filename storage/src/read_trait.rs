@@ -2,7 +2,7 @@
 //! `&impl Read` runs on both.
 
 use crate::{
-    Index, Key, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
+    Index, Key, Memo, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
     read_view::Layers,
     row_cache::{CachedRows, RowCache},
     scratch_buffer::with_scratch,
@@ -19,6 +19,9 @@ use std::{
 };
 
 pub(crate) use crate::merge_iterator::{Bounds, Direction, MergedRows};
+
+/// How many decoded rows of a table [`Read::get_shared`] keeps.
+const SHARED_ROWS_MAX: usize = 1024;
 
 /// What a reader reads from. Public only because a sealed trait uses it.
 pub struct ReadSource<'a> {
@@ -210,6 +213,16 @@ pub trait Read: RawRead {
     /// Like `get`, for a key that is probably missing: tries the table's fingerprints before the file.
     fn get_unlikely<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<Option<V>, StorageError> {
         self.source().look_up(t.meta(), k, LookupHint::MaybeAbsent, codec::decode_record)
+    }
+
+    /// Like `get`, but keeps the decoded value until the table changes. It takes the table's place in [`Read::cached`].
+    fn get_shared<K, V>(&self, t: &Table<K, V>, k: K) -> Result<Option<Arc<V>>, StorageError>
+    where
+        K: Key + Ord + Copy + Send + 'static,
+        V: Record + Send + Sync + 'static,
+    {
+        let rows = self.cached(t.meta(), |_| Ok(Memo::new(SHARED_ROWS_MAX)))?;
+        rows.get(k, || Ok(self.get(t, &k)?.map(Arc::new))).map(Arc::unwrap_or_clone)
     }
 
     /// The first field of a key's value, which must have the type `F`. Cheaper than `get` for a large value.

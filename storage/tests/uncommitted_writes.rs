@@ -2,7 +2,7 @@
 
 use proptest::{collection::vec, prelude::*};
 use std::{collections::BTreeMap, sync::Arc};
-use storage::{Index, Read, Store, Table, Tx, verify_digest};
+use storage::{Index, Read, Store, Table, Tx, codec::LEVEL, verify_digest};
 
 const ROWS: Table<u8, u64> = Table::new(1, "rows");
 const KEYS: Index<u8> = Index::new(2, "keys");
@@ -91,4 +91,24 @@ proptest! {
             prop_assert_eq!(store.view().get(&ROWS, &200).unwrap(), None);
         }
     }
+}
+
+#[test]
+fn a_shared_row_is_decoded_once_and_belongs_to_its_state() {
+    let store = Store::memory(&[LEVEL.meta()]);
+    let empty = store.view();
+    assert_eq!(empty.get_shared(&LEVEL, 0).unwrap(), None);
+
+    let mut batch = store.begin();
+    batch.insert(&LEVEL, &0, &1).unwrap();
+    assert_eq!(batch.get_shared(&LEVEL, 0).unwrap().as_deref(), Some(&1));
+    batch.undo();
+    assert_eq!(batch.get_shared(&LEVEL, 0).unwrap(), None);
+    batch.insert(&LEVEL, &0, &2).unwrap();
+    batch.commit(1, Arc::from([]));
+
+    let shared = || store.view().get_shared(&LEVEL, 0).unwrap().unwrap();
+    assert_eq!(*shared(), 2);
+    assert!(Arc::ptr_eq(&shared(), &shared()));
+    assert_eq!(empty.get_shared(&LEVEL, 0).unwrap(), None);
 }

@@ -4,10 +4,10 @@ use super::{ApiToken, ensure_not_refused, hash};
 use crate::{
     Actor, Refusal, RegistrarId, RuleError, Timestamp,
     auth::Permission,
-    engine::tables::{API_TOKEN, API_TOKEN_HASH},
-    registrar::{self, AccessRules},
+    engine::tables::{API_TOKEN, API_TOKEN_HASH, REGISTRAR},
+    registrar::AccessRules,
 };
-use std::net::IpAddr;
+use std::{net::IpAddr, sync::Arc};
 use storage::Read;
 
 /// The sender of an authenticated request.
@@ -18,7 +18,7 @@ pub struct ApiCaller {
     pub handle: String,
     /// How many of its requests can be in progress at one node.
     pub sessions_max: u32,
-    pub token: ApiToken,
+    pub token: Arc<ApiToken>,
     scopes: Vec<Permission>,
 }
 
@@ -52,7 +52,7 @@ pub fn authenticate(
     let key = db.get(&API_TOKEN_HASH, &hash(bearer))?.ok_or(Refusal::ApiTokenInvalid)?;
     let token = load_usable(db, key.registrar, key.id, at)?;
 
-    let owner = registrar::by_id(db, key.registrar)?.ok_or(Refusal::ApiTokenInvalid)?;
+    let owner = db.get_shared(&REGISTRAR, key.registrar)?.ok_or(Refusal::ApiTokenInvalid)?;
     AccessRules::new(&owner).validate_address(address)?;
     if owner.suspended.is_some() {
         return Err(Refusal::Suspended.into());
@@ -61,7 +61,7 @@ pub fn authenticate(
     let scopes = token.effective_scopes(db)?;
     Ok(ApiCaller {
         registrar: key.registrar,
-        handle: owner.handle,
+        handle: owner.handle.clone(),
         sessions_max: owner.sessions_max,
         token,
         scopes,
@@ -83,8 +83,8 @@ fn load_usable(
     registrar: RegistrarId,
     id: u64,
     at: Timestamp,
-) -> Result<ApiToken, RuleError> {
-    let token = db.get(&API_TOKEN, &(registrar, id))?.filter(|token| at < token.expires);
+) -> Result<Arc<ApiToken>, RuleError> {
+    let token = db.get_shared(&API_TOKEN, (registrar, id))?.filter(|token| at < token.expires);
     let token = token.ok_or(Refusal::ApiTokenInvalid)?;
     ensure_not_refused(db, registrar)?;
     Ok(token)
