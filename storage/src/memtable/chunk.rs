@@ -1,5 +1,6 @@
 //! Sorted rows, back to back in one buffer. Copying many of them is one `memcpy`, and reading them follows no pointers.
 
+use crate::key_order::compare;
 use std::{cmp::Ordering, ops::Range};
 
 /// A key and its value. `None` is a tombstone: it hides the row of a lower layer.
@@ -90,17 +91,17 @@ impl Chunk {
 
     /// The number of the row with this key, or else of the first row after it.
     pub(crate) fn search(&self, key: &[u8]) -> Result<usize, usize> {
-        self.slots.binary_search_by(|slot| self.key_at(*slot).cmp(key))
+        self.slots.binary_search_by(|slot| compare(self.key_at(*slot), key))
     }
 
     /// Like [`Chunk::search`], for a key that is at row `from` or not far behind it.
     pub(crate) fn search_from(&self, mut from: usize, key: &[u8]) -> Result<usize, usize> {
         let mut step = 4;
-        while from + step < self.len() && self.key(from + step).cmp(key) != Ordering::Greater {
+        while from + step < self.len() && compare(self.key(from + step), key) != Ordering::Greater {
             (from, step) = (from + step, step * 2);
         }
         let near = &self.slots[from..self.len().min(from + step)];
-        near.binary_search_by(|slot| self.key_at(*slot).cmp(key)).map(|n| from + n).map_err(|n| from + n)
+        near.binary_search_by(|slot| compare(self.key_at(*slot), key)).map(|n| from + n).map_err(|n| from + n)
     }
 
     /// Where `rows` must end, so that all but their last one fit into `size` bytes.

@@ -1,6 +1,7 @@
 //! An immutable sequence of sorted rows. A merge makes a new one, which shares the chunks that did not change.
 
 use super::chunk::{Chunk, Row};
+use crate::key_order::compare;
 use std::{ops::Range, sync::Arc};
 
 /// A chunk ends with the row that reaches this size.
@@ -62,7 +63,7 @@ impl SortedRun {
         let mut newer = newer.peekable();
         for (n, chunk) in self.chunks.iter().enumerate() {
             let last = (n < self.separators.len()).then(|| self.separators.key(n));
-            let belongs = |(key, _): &Row<'_>| last.is_none_or(|last| *key <= last);
+            let belongs = |(key, _): &Row<'_>| last.is_none_or(|last| compare(key, last).is_le());
             if !newer.peek().is_some_and(belongs) {
                 out.share(chunk);
                 continue;
