@@ -141,20 +141,18 @@ impl RunningTotals {
 
 impl Counter {
     /// The TLDs in which a query or command about these names counts. One about a domain of no TLD is in no report.
-    pub(crate) fn tlds<'n>(
-        self,
-        db: &impl Read,
-        names: impl IntoIterator<Item = &'n str>,
-    ) -> BTreeSet<TldId> {
+    pub(crate) fn tlds<'n>(self, db: &impl Read, names: impl IntoIterator<Item = &'n str>) -> Vec<TldId> {
         let cache = db.cached(TLD.meta(), TldCache::load).ok();
         let tld_of = |name: &str| match cache.as_ref()?.registrable(name.as_bytes()) {
             Some(found) => Some(found.tld.id),
             None => tld_below(db, name.split_once('.')?.1),
         };
-        let mut tlds = BTreeSet::new();
-        tlds.extend(names.into_iter().filter_map(tld_of));
+        let mut tlds: Vec<TldId> = names.into_iter().filter_map(tld_of).collect();
+        tlds.sort_unstable();
+        tlds.dedup();
+
         let has_no_tld = self > Counter::DomainUpdate || tlds.is_empty() && !self.is_about_domains();
-        if has_no_tld { BTreeSet::from([TldId::NONE]) } else { tlds }
+        if has_no_tld { vec![TldId::NONE] } else { tlds }
     }
 }
 
