@@ -28,7 +28,10 @@ pub(crate) enum Input {
 impl Input {
     pub fn parse<I: DeserializeOwned>(self) -> Result<I, Problem> {
         match self {
-            Input::Body(value) => serde_path_to_error::deserialize(value).map_err(|error| mismatch(&error)),
+            // Tracking the path costs time, and only an error needs it.
+            Input::Body(value) => I::deserialize(&value)
+                .or_else(|_| serde_path_to_error::deserialize(value))
+                .map_err(|error| mismatch(&error)),
             Input::Query(text) => {
                 let pairs = serde_urlencoded::Deserializer::new(form_urlencoded::parse(text.as_bytes()));
                 serde_path_to_error::deserialize(pairs).map_err(|error| mismatch(&error))
