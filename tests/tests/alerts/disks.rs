@@ -24,6 +24,7 @@ fn a_full_disk_is_noticed_before_and_when_it_happens() {
     prometheus.wait_firing("DiskFull");
     disk.free_space();
     prometheus.wait_resolved("DiskFull");
+    prometheus.wait_resolved("DiskAlmostFull");
 }
 
 #[test]

@@ -53,7 +53,12 @@ fn replaced(text: &str, old: &str, new: &str) -> String {
 
 /// The rules without their waiting times.
 fn rules() -> String {
-    let text = read("prometheus/alerts.yml");
+    // The machine's own disk may really be almost full, so only the small ones that tests mount count.
+    let text = replaced(
+        &read("prometheus/alerts.yml"),
+        "/ namingo_disk_size_bytes",
+        "/ (namingo_disk_size_bytes < 1e9)",
+    );
     text.lines()
         .filter(|line| !line.trim_start().starts_with("for: "))
         .map(|line| format!("{line}\n"))
