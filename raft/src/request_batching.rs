@@ -18,7 +18,7 @@ use openraft::{
     raft::AppendEntriesRequest,
     type_config::{TypeConfigExt, alias::InstantOf},
 };
-use std::{pin::pin, sync::Arc, time::Duration};
+use std::{future::poll_fn, pin::pin, sync::Arc, task::Poll, time::Duration};
 
 /// How long a request that nobody waits for is delayed.
 const DELAY: Duration = Duration::from_millis(5);
@@ -51,6 +51,11 @@ struct LastRequest<C: TypeConfig> {
 
 impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C, S> {
     async fn next(&mut self) -> Option<AppendEntriesRequest<C>> {
+        // Consensus has just got the last response. If it runs first, the next request has the new commit index.
+        if self.last.as_ref().is_some_and(|last| last.entries > 0) {
+            yield_once().await;
+        }
+
         // don't delay the first request: it may be a probe, and consensus waits for its response
         let request = match self.last.take().filter(|last| last.entries < LARGE_BATCH) {
             Some(last) if self.leader_state.needs(self.peer) => self.with_entries(last.announced).await?,
@@ -81,6 +86,20 @@ impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C
     }
 }
 
+/// Lets the tasks that are ready run. openraft's `yield_now` would wait for a timer.
+async fn yield_once() {
+    let mut has_yielded = false;
+    poll_fn(|context| {
+        if has_yielded {
+            return Poll::Ready(());
+        }
+        has_yielded = true;
+        context.waker().wake_by_ref();
+        Poll::Pending
+    })
+    .await;
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -89,6 +108,7 @@ mod tests {
         openraft_type_config::{Leader, LiveConfig, LogId, Payload, RaftEntry, Vote},
     };
     use futures_util::stream::BoxStream;
+    use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
     use tokio::{
         sync::mpsc,
         time::{Instant, sleep},
@@ -115,6 +135,16 @@ mod tests {
         LogId::new(Leader { term: 1, node_id: 1 }, index)
     }
 
+    fn request(prev: u64, last: u64, committed: u64) -> Request {
+        let entry = |index| RaftEntry { log_id: id(index), payload: Payload::Blank };
+        AppendEntriesRequest {
+            vote: Vote::new_committed(1, 1),
+            prev_log_id: Some(id(prev)),
+            entries: (prev + 1..=last).map(entry).collect(),
+            leader_commit: Some(id(committed)),
+        }
+    }
+
     impl TestLeader {
         fn new() -> TestLeader {
             TestLeader { leader_state: Arc::new(leader_of(&[&[1, 2, 3]])), began: Instant::now() }
@@ -139,14 +169,7 @@ mod tests {
     impl PeerLink<'_> {
         /// Consensus passes on the entries after `prev` up to `last`, and the commit index.
         fn offer(&self, prev: u64, last: u64, committed: u64) {
-            let entry = |index| RaftEntry { log_id: id(index), payload: Payload::Blank };
-            let request = AppendEntriesRequest {
-                vote: Vote::new_committed(1, 1),
-                prev_log_id: Some(id(prev)),
-                entries: (prev + 1..=last).map(entry).collect(),
-                leader_commit: Some(id(committed)),
-            };
-            self.consensus.send(request).unwrap();
+            self.consensus.send(request(prev, last, committed)).unwrap();
         }
 
         /// The next request: its number of entries, its commit index, and when it was sent.
@@ -209,6 +232,18 @@ mod tests {
             link.offer(5 + LARGE_BATCH as u64, 6 + LARGE_BATCH as u64, 5);
             assert_eq!(link.sent().await, (1, 5, 2 * DELAY), "there is much to send");
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn next_request_has_the_commit_index_that_the_last_response_brought() {
+        let committed = Arc::new(AtomicU64::new(0));
+        let seen = committed.clone();
+        let requests = stream::iter(0..).map(move |prev| request(prev, prev + 1, seen.load(Relaxed)));
+        let mut sent = batch_requests(TestLeader::new().leader_state, 2, requests).boxed();
+        sent.next().await.unwrap();
+
+        tokio::spawn(async move { committed.store(1, Relaxed) });
+        assert_eq!(sent.next().await.unwrap().leader_commit, Some(id(1)));
     }
 
     #[tokio::test(start_paused = true)]
