@@ -1,7 +1,7 @@
 //! Compares the store with a map, with tables large enough for all runs of a memtable and many blocks of the file.
 
 use crate::support::{Text, options};
-use std::{collections::BTreeMap, ops::Bound, sync::Arc};
+use std::{collections::BTreeMap, ops::Bound, sync::Arc, thread};
 use storage::{
     FingerprintLoad, FingerprintOptions, Read, SimDisk, Store, StoreOptions, Table, TableMeta, View,
     codec::LEVEL, verify_digest,
@@ -290,10 +290,18 @@ fn the_conversion_waits_for_space_and_gives_way_to_a_stop() {
     world.write_randomly(1000, 0, &[&STORED]);
     world.flush();
     world.raise_level(3);
+
     world.disk.full_after(world.size().1 / 2);
-    world.flush();
-    world.disk.heal();
+    thread::scope(|scope| {
+        // redb doubles a file that has no free page, so even the plain flush may have to wait for space.
+        let flush = scope.spawn(|| world.flush());
+        while !flush.is_finished() && !world.store.space().is_full() {
+            thread::yield_now();
+        }
+        world.disk.heal();
+    });
     assert!(!world.has_blocks());
+
     world.store.set_stopping(true);
     world.write_randomly(1, 0, &[&STORED]);
     world.flush();
