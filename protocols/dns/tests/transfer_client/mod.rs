@@ -44,8 +44,14 @@ impl Secondary {
             timeout: ClientTimeouts { idle: 60 * second, write: 60 * second },
         };
         let any = ([127, 0, 0, 1], 0).into();
-        let listener = Listener::bind(any, Service::Dns, limits, metrics.clone()).await.unwrap();
-        let datagrams = UdpSocket::bind(listener.address()).await.unwrap();
+        // A port that is free for TCP may be taken for UDP.
+        let (listener, datagrams) = loop {
+            let listener = Listener::bind(any, Service::Dns, limits, metrics.clone()).await.unwrap();
+            match UdpSocket::bind(listener.address()).await {
+                Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => {}
+                bound => break (listener, bound.unwrap()),
+            }
+        };
         let (trigger, shutdown) = net::shutdown();
         let at = listener.address();
         let context = Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics));
