@@ -34,6 +34,8 @@ fn accepts(frame: &[u8]) -> Option<bool> {
         Err(syntax) if syntax.reason == "an extension is given twice" => None,
         // libxml2 ignores invalid base64 instead of refusing it.
         Err(syntax) if syntax.reason == "'pubKey' is not base64" => None,
+        // The schema allows any year. The parser has a documented limit.
+        Err(syntax) if syntax.reason.contains("must have a year from 0001 to 9999") => None,
         // The launch extension refuses 24:00:00, and limits the length of its tokens.
         Err(syntax) if syntax.reason.starts_with("write the time as") => None,
         Err(syntax)
