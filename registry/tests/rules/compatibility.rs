@@ -154,21 +154,38 @@ fn current_name(released: &str) -> &str {
     renamed.map_or_else(|| released.rsplit("::").next().unwrap(), |(_, new)| new)
 }
 
-/// [`assert_formats`] sees only the enums that call it, so one that was renamed or dropped would go unchecked.
-#[test]
-fn every_enum_of_a_released_version_is_still_compared() {
+/// The names under which `enum_order.rs` and its modules pin enums.
+fn pinned_enums() -> Vec<String> {
     let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/rules");
     let more = fs::read_dir(rules.join("enum_order")).unwrap().map(|file| file.unwrap().path());
     let source: String =
         more.chain([rules.join("enum_order.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect();
-    let pinned: BTreeSet<&str> =
-        source.lines().filter_map(|line| line.strip_prefix("pinned! {")?.split_whitespace().nth(1)).collect();
+    let names = source.lines().filter_map(|line| line.strip_prefix("pinned! {")?.split_whitespace().nth(1));
+    names.map(str::to_owned).collect()
+}
+
+/// A release records formats by name, so two enums with one name would be compared with each other.
+#[test]
+fn no_enum_is_pinned_under_the_name_of_another() {
+    let mut taken: BTreeSet<String> = RENAMED.iter().map(|(old, _)| (*old).to_owned()).collect();
+    for name in pinned_enums() {
+        assert!(
+            taken.insert(name.clone()),
+            "another enum is or was called {name}: import this one with `as`"
+        );
+    }
+}
+
+/// [`assert_formats`] sees only the enums that call it, so one that was renamed or dropped would go unchecked.
+#[test]
+fn every_enum_of_a_released_version_is_still_compared() {
+    let pinned = pinned_enums();
     for (version, kept) in all() {
         assert!(!kept.formats.is_empty(), "version {version} has no formats");
         for kind in kept.formats.keys() {
             let advice = "pin it in enum_order.rs, or add its new name to RENAMED";
             assert!(
-                pinned.contains(current_name(kind)),
+                pinned.iter().any(|name| name == current_name(kind)),
                 "nothing checks {kind} of version {version}: {advice}"
             );
         }

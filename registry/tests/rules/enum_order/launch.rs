@@ -3,7 +3,8 @@
 use crate::{compatibility, fixture::*};
 use registry::{
     launch::{
-        ApplicationMessage, ApplicationStatus, Decision, LaunchObject, MarkError, NoticeError, PhaseKind,
+        ApplicationMessage, ApplicationStatus, Decision as ApplicationDecision, LaunchObject, MarkError,
+        NoticeError as ClaimsNoticeError, PhaseKind,
     },
     poll::message::PollMessage,
 };
@@ -45,9 +46,9 @@ pinned! { statuses ApplicationStatus {
     Rejected = ApplicationStatus::Rejected,
 } }
 
-pinned! { decisions Decision {
-    Allocate = Decision::Allocate { price: None },
-    Reject = Decision::Reject,
+pinned! { decisions ApplicationDecision {
+    Allocate = ApplicationDecision::Allocate { price: None },
+    Reject = ApplicationDecision::Reject,
 } }
 
 pinned! { mark_errors MarkError {
@@ -61,10 +62,10 @@ pinned! { mark_errors MarkError {
     LabelMismatch = MarkError::LabelMismatch,
 } }
 
-pinned! { notice_errors NoticeError {
-    UnknownValidator = NoticeError::UnknownValidator,
-    Checksum = NoticeError::Checksum,
-    Expired = NoticeError::Expired(START),
-    AcceptedInFuture = NoticeError::AcceptedInFuture,
-    AcceptedTooEarly = NoticeError::AcceptedTooEarly { hours: 1 },
+pinned! { notice_errors ClaimsNoticeError {
+    UnknownValidator = ClaimsNoticeError::UnknownValidator,
+    Checksum = ClaimsNoticeError::Checksum,
+    Expired = ClaimsNoticeError::Expired(START),
+    AcceptedInFuture = ClaimsNoticeError::AcceptedInFuture,
+    AcceptedTooEarly = ClaimsNoticeError::AcceptedTooEarly { hours: 1 },
 } }
