@@ -11,6 +11,7 @@ mod released_cli_session;
 mod released_config_keys;
 mod released_metrics;
 mod released_refusal_reasons;
+mod released_registrar_api;
 pub mod released_routes;
 mod superseded_api_fields;
 
@@ -23,19 +24,28 @@ use std::{
 type Lines = BTreeSet<String>;
 
 /// The files that a release may have. Each has a test.
-const FILES: [&str; 9] = [
+const FILES: [&str; 10] = [
     released_api_fields::FILE,
     released_cli_flags::FILE,
     released_config_keys::CLUSTER,
     released_config_keys::POLICY,
     released_metrics::FILE,
     released_refusal_reasons::FILE,
+    released_registrar_api::FILE,
     released_routes::FILE,
     released_cli_session::JSON,
     released_cli_session::SCRIPT,
 ];
-/// The first release had no policy files.
 const FIRST: &str = "19076b0";
+
+/// Policy files and the registrar API came after the first release.
+fn has_file(release: &str, file: &str) -> bool {
+    match file {
+        released_config_keys::POLICY => release != FIRST,
+        released_registrar_api::FILE => ![FIRST, "0.2.0", "0.3.0"].contains(&release),
+        _ => true,
+    }
+}
 
 fn root() -> PathBuf {
     tests::package_dir().join("interfaces")
@@ -55,7 +65,7 @@ fn releases() -> Vec<String> {
 
 /// The lines of a release's file, without comments.
 fn read(release: &str, file: &str) -> Vec<String> {
-    if (release, file) == (FIRST, released_config_keys::POLICY) {
+    if !has_file(release, file) {
         return Vec::new();
     }
     let path = root().join(release).join(file);
@@ -98,8 +108,7 @@ fn every_release_has_the_files_that_are_checked_and_no_other() {
     let all = releases();
     assert_eq!(all[..2], [FIRST, "0.2.0"]);
     for release in all {
-        let expected =
-            FILES.into_iter().filter(|file| (&*release, *file) != (FIRST, released_config_keys::POLICY));
+        let expected = FILES.into_iter().filter(|file| has_file(&release, file));
         assert_eq!(names_in(&root().join(&release)), expected.map(str::to_owned).collect(), "{release}");
     }
 }
@@ -124,6 +133,7 @@ fn record() {
     };
     write(released_cli_flags::FILE, released_cli_flags::record());
     write(released_api_fields::FILE, released_api_fields::record());
+    write(released_registrar_api::FILE, released_registrar_api::record());
     write(released_routes::FILE, released_routes::record());
     write(released_refusal_reasons::FILE, released_refusal_reasons::record());
     write(released_metrics::FILE, released_metrics::record());
