@@ -1,7 +1,8 @@
 //! `registrar-api.txt`: the operations of the registrars' HTTP API with their scopes, parameters, statuses and headers,
 //! and the members of its schemas, as in `Domain.expires_at string`. Generated clients use all these names.
 //!
-//! A line with `requires` lists all that a request must have, so nothing can become required.
+//! A line with `requires` lists all that a request's body must have, so no member can become required. One with
+//! `always` names a member that a response can't leave out.
 
 use super::{Lines, check, is_in};
 use serde_json::{Value, json};
@@ -33,6 +34,8 @@ fn add_schema(path: &str, schema: &Value, lines: &mut Lines) {
     if schema["additionalProperties"] == false {
         let required: Lines = items(&schema["required"]).iter().map(Value::to_string).collect();
         lines.insert(format!("{path} requires [{}]", Vec::from_iter(required).join(", ")));
+    } else {
+        lines.extend(items(&schema["required"]).iter().map(|name| format!("{path} always has {name}")));
     }
 
     for (name, member) in members(&schema["properties"]) {
@@ -102,6 +105,7 @@ fn a_breaking_change_loses_a_line() {
         ("/paths/~1domains/post/responses/201", json!({})),
         ("/paths/~1domains/get/parameters", json!([])),
         ("/components/schemas/Domain/properties/roid/type", json!("integer")),
+        ("/components/schemas/Domain/required", json!(["name"])),
         ("/components/schemas/NewDomain/required", json!(["name", "years"])),
     ] {
         let mut changed = document();
