@@ -67,9 +67,7 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     loop {
         generate_traffic(&registry, round);
         round += 1;
-        // A dev cluster is healthy, but not ready for production.
-        let firing = prometheus.query("ALERTS{alertname!=\"DoctorFindings\"}");
-        assert!(firing.is_empty(), "{firing:#?}");
+        prometheus.assert_quiet();
         let is_empty = |(_, query): &(String, String)| {
             let values = prometheus.query(query);
             !values.iter().any(|value| value["value"][1].as_str().is_some_and(|number| number != "NaN"))

@@ -10,10 +10,10 @@ mod disks;
 mod dnssec;
 mod duties;
 mod external_services;
-mod jobs;
 mod partitions;
 mod pending_creates;
 pub mod prometheus_harness;
+mod thresholds;
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ const TESTS: &[&str] = &[
     include_str!("duties.rs"),
     include_str!("dnssec.rs"),
     include_str!("../doctor/data_and_users.rs"),
-    include_str!("jobs.rs"),
+    include_str!("thresholds.rs"),
     include_str!("partitions.rs"),
     include_str!("pending_creates.rs"),
     include_str!("consensus.rs"),

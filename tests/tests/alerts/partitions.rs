@@ -7,7 +7,7 @@ use tests::test_cluster::TestCluster;
 fn tlds_that_differ_from_the_list_and_a_lost_partition_fire_alerts() {
     let mut registry = TestCluster::start_with_partitions();
     let Some(prometheus) = Prometheus::watch_also(&registry, registry.at(2, 7099)) else { return };
-    assert_eq!(prometheus.firing(), []);
+    prometheus.assert_quiet();
     let (done, output) = registry.admin(1, &["tld", "create", "extra", "--minimum-data"]);
     assert!(done, "{output}");
     prometheus.wait_firing("TldListOutdated");

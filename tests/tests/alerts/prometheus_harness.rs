@@ -31,6 +31,10 @@ const SHORTER_THRESHOLDS: [(&str, &str); 7] = [
     ("{what=\"log\"}) > 900", "{what=\"log\"}) > 5"),
 ];
 
+/// Alerts that a healthy test cluster can keep: it is not ready for production, and a single slow fsync on a shared disk
+/// stays in `DiskSlow`'s window for five minutes.
+const ENVIRONMENT_ALERTS: [&str; 2] = ["DoctorFindings", "DiskSlow"];
+
 pub struct Prometheus {
     at: SocketAddr,
     child: Child,
@@ -63,6 +67,12 @@ fn rules() -> String {
         .filter(|line| !line.trim_start().starts_with("for: "))
         .map(|line| format!("{line}\n"))
         .collect()
+}
+
+fn has_waiting_time(alert: &str) -> bool {
+    let rules = read("prometheus/alerts.yml");
+    let rule = rules.split("- alert: ").find(|rule| rule.lines().next() == Some(alert)).unwrap();
+    rule.lines().filter_map(|line| line.trim().strip_prefix("for: ")).any(|time| time != "0m")
 }
 
 impl Prometheus {
@@ -159,6 +169,17 @@ impl Prometheus {
             )
         };
         self.query("ALERTS{alertstate=\"firing\"}").iter().map(name).collect()
+    }
+
+    /// Checks that a healthy dev cluster would notify nobody. A busy machine can miss a scrape or a heartbeat, so an alert
+    /// whose rule has a waiting time only has to end.
+    pub fn assert_quiet(&self) {
+        for (alert, labels) in self.firing() {
+            if !ENVIRONMENT_ALERTS.contains(&alert.as_str()) {
+                assert!(has_waiting_time(&alert), "{alert} fires: {labels}");
+                self.wait_resolved(&alert);
+            }
+        }
     }
 
     /// Waits until an alert fires.

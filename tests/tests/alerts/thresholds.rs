@@ -1,4 +1,4 @@
-//! The alerts for jobs and mail, with their real thresholds and waiting times, under `promtool test rules`.
+//! Alerts with their real thresholds and waiting times, under `promtool test rules`.
 
 use serde_json::json;
 use std::{fs, process::Command};
@@ -21,7 +21,7 @@ impl Case<'_> {
         let samples =
             alerts.iter().map(|alert| json!({ "labels": format!("{{alertname=\"{alert}\"}}"), "value": 1 }));
         let check = json!({
-            "expr": "count by (alertname) (ALERTS{alertstate=\"firing\", alertname=~\"Job.*|Scrub.*|.*Mail.*\"})",
+            "expr": "count by (alertname) (ALERTS{alertstate=\"firing\", alertname=~\"Job.*|Scrub.*|.*Mail.*|DiskSlow\"})",
             "eval_time": format!("{}m", self.1),
             "exp_samples": samples.collect::<Vec<_>>(),
         });
@@ -70,4 +70,18 @@ fn old_mail_and_refused_mail_are_noticed() {
     let refused = "namingo_mail_refused{job=\"namingo\"}";
     Case(&[(refused, "1000x60")], 31).assert_fires("MailRefused");
     Case(&[(refused, "1x20 0x40")], 31).assert_quiet();
+}
+
+#[test]
+fn a_disk_is_slow_only_if_it_stays_slow() {
+    let fast = "namingo_log_fsync_seconds_bucket{le=\"0.01\"}";
+    let slow = ("namingo_log_fsync_seconds_bucket{le=\"1\"}", "0+60x20");
+    let all = ("namingo_log_fsync_seconds_bucket{le=\"+Inf\"}", "0+60x20");
+    Case(&[(fast, "0+60x20"), slow, all], 10).assert_quiet();
+    Case(&[(fast, "0+50x20"), slow, all], 10).assert_fires("DiskSlow");
+
+    // Ten slow writes, all in the sixth minute.
+    for minute in [6, 10, 11] {
+        Case(&[(fast, "0+60x5 350+60x14"), slow, all], minute).assert_quiet();
+    }
 }
