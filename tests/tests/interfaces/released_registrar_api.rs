@@ -2,7 +2,7 @@
 //! and the members of its schemas, as in `Domain.expires_at string`. Generated clients use all these names.
 //!
 //! A line with `requires` lists all that a request's body must have, so no member can become required. One with
-//! `always` names a member that a response can't leave out.
+//! `always` names a member that a response can't leave out. One that begins with `event` names a type of event.
 
 use super::{Lines, check, is_in};
 use serde_json::{Value, json};
@@ -87,7 +87,9 @@ fn document() -> Value {
 }
 
 pub fn record() -> Lines {
-    describe(&document())
+    let mut lines = describe(&document());
+    lines.extend(registry::webhook::event::TYPES.iter().map(|name| format!("event {name}")));
+    lines
 }
 
 #[test]
@@ -98,7 +100,7 @@ fn registrar_api_keeps_its_operations_and_members() {
 
 #[test]
 fn a_breaking_change_loses_a_line() {
-    let found = record();
+    let found = describe(&document());
     for (pointer, value) in [
         ("/paths/~1domains", json!({})),
         ("/paths/~1domains/post/x-scope", json!("other")),
