@@ -6,6 +6,7 @@ use tests::test_cluster::TestCluster;
 const VOTER: u64 = 1;
 const STANDBY: u64 = 2;
 const MAX_AGE: Duration = Duration::from_secs(1);
+const COUNTER: &str = "namingo_epp_local_checks_total";
 
 fn start() -> TestCluster {
     let mut registry = TestCluster::start(1, 0);
@@ -49,6 +50,11 @@ fn a_standby_that_is_cut_off_or_paused_stops_checking_locally() {
         answer.is_ok()
     });
 
+    assert!(at_voter.is_free("missed.example").unwrap());
+    assert!(registry.metric(VOTER, COUNTER) < 1.0);
+    let local_checks = registry.metric(STANDBY, COUNTER);
+    assert!(local_checks >= 1.0);
+
     // The standby sleeps through a create, and wakes without a leader.
     registry.pause(STANDBY);
     assert_eq!(at_voter.create("missed.example").unwrap().code, 1000);
@@ -58,6 +64,7 @@ fn a_standby_that_is_cut_off_or_paused_stops_checking_locally() {
     let after_pause = at_standby.is_free("missed.example");
     registry.resume(VOTER);
     assert!(after_pause.unwrap_err().to_string().contains("code=\"2400\""));
+    assert!(registry.metric(STANDBY, COUNTER) <= local_checks, "a check that asked the leader was counted");
     registry.wait_until("the standby answers again", || at_standby.is_free("missed.example").is_ok());
     assert!(!at_standby.is_free("missed.example").unwrap());
 

@@ -130,6 +130,7 @@ pub struct Metrics {
     commands: Family<CommandResultLabel, Counter>,
     command_seconds: Family<CommandLabel, DurationHistogram>,
     refusals: Family<ReasonLabel, Counter>,
+    local_checks: Counter,
     connections: Family<ServiceLabel, Gauge>,
     refused_connections: Family<ServiceLabel, Counter>,
     cut_connections: Family<CloseLabel, Counter>,
@@ -145,6 +146,7 @@ impl Metrics {
             commands: Family::default(),
             command_seconds: Family::default(),
             refusals: Family::default(),
+            local_checks: Counter::default(),
             connections: Family::default(),
             refused_connections: Family::default(),
             cut_connections: Family::default(),
@@ -170,6 +172,11 @@ impl Metrics {
             "namingo_epp_refusals",
             "EPP commands that a rule of the registry refused",
             metrics.refusals.clone(),
+        );
+        registry.register(
+            "namingo_epp_local_checks",
+            "Domain checks answered without asking the leader",
+            metrics.local_checks.clone(),
         );
 
         registry.register("namingo_connections", "Open connections", metrics.connections.clone());
@@ -236,6 +243,11 @@ impl Metrics {
     /// Counts an EPP command that a rule refused. `reason` is the registry's word for the rule.
     pub fn record_refusal(&self, reason: &'static str) {
         self.refusals.get_or_create(&ReasonLabel { reason }).inc();
+    }
+
+    /// Counts a `domain:check` that did not wait for the leader.
+    pub fn record_local_check(&self) {
+        self.local_checks.inc();
     }
 
     /// Counts a connection that was ended because of what its client did or failed to do.

@@ -68,6 +68,7 @@ impl<B: Backend> Session<B> {
                 write.ended < at || journal::includes(&view, &write.svtrid).unwrap_or(false)
             };
             if self.last_write.is_none_or(is_applied) {
+                self.service.metrics.record_local_check();
                 return Ok(view);
             }
         }
