@@ -279,6 +279,16 @@ fn each_error_names_file_line_and_key() {
         ("[node.1]", "[limits]\nwrites = 0\n[node.1]", ":8: limits.writes: 0 is not a number from 1 to 1000"),
         (
             "[node.1]",
+            "[limits]\nwrites = -1\n[node.1]",
+            ":8: limits.writes: -1 is not a number from 1 to 1000",
+        ),
+        (
+            "[node.1]",
+            "[limits]\nwrites = 0x400\n[node.1]",
+            ":8: limits.writes: 0x400 is not a number from 1 to 1000",
+        ),
+        (
+            "[node.1]",
             "[limits]\nwrites = 100\nproposals = 99\n[node.1]",
             ":9: limits.proposals: must be at least 100, the number of writes for one node",
         ),

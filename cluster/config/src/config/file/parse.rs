@@ -319,16 +319,7 @@ impl<'a> Section<'a> {
     }
 
     fn integer(&self, key: &str) -> Result<Option<u32>, ConfigError> {
-        match self.value(key) {
-            None => Ok(None),
-            Some(DeValue::Integer(number)) => match number.as_str().parse() {
-                Ok(number) => Ok(Some(number)),
-                Err(_) => {
-                    Err(self.lines.error(&self.key(key), "expected a whole number from 0 to 4294967295"))
-                }
-            },
-            Some(other) => Err(self.type_error(key, "a whole number", other)),
-        }
+        self.integer_in(key, &(0..=u32::MAX))
     }
 
     /// Reads a whole number and checks its range.
@@ -337,14 +328,18 @@ impl<'a> Section<'a> {
         key: &str,
         range: &RangeInclusive<u32>,
     ) -> Result<Option<u32>, ConfigError> {
-        let number = self.integer(key)?;
-        match number {
-            Some(number) if !range.contains(&number) => {
+        let literal = match self.value(key) {
+            None => return Ok(None),
+            Some(DeValue::Integer(literal)) => literal,
+            Some(other) => return Err(self.type_error(key, "a whole number", other)),
+        };
+        match u32::from_str_radix(literal.as_str(), literal.radix()) {
+            Ok(number) if range.contains(&number) => Ok(Some(number)),
+            _ => {
                 let min = range.start();
                 let max = range.end();
-                Err(self.error(key, format!("{number} is not a number from {min} to {max}")))
+                Err(self.error(key, format!("{literal} is not a number from {min} to {max}")))
             }
-            fine => Ok(fine),
         }
     }
 
