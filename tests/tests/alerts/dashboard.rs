@@ -1,11 +1,7 @@
 //! A healthy cluster: no alert fires, and every panel of the dashboard shows something.
 
 use crate::alerts::prometheus_harness::{Prometheus, read};
-use std::{
-    fs,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{fs, thread::sleep, time::Duration};
 use tests::{
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::{TestCluster, das, http, whois},
@@ -62,7 +58,6 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     assert!(backed_up, "{output}");
 
     let Some(prometheus) = Prometheus::watch_healthy(&registry) else { return };
-    let until = Instant::now() + Duration::from_secs(90);
     let mut round = 0;
     loop {
         generate_traffic(&registry, round);
@@ -77,7 +72,7 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
         if empty.is_empty() && round > 10 {
             return;
         }
-        assert!(Instant::now() < until, "these panels show nothing: {empty:#?}");
+        assert!(round < 150, "these panels show nothing: {empty:#?}");
         sleep(Duration::from_millis(500));
     }
 }

@@ -35,6 +35,17 @@ const SHORTER_THRESHOLDS: [(&str, &str); 7] = [
 /// stays in `DiskSlow`'s window for five minutes.
 const ENVIRONMENT_ALERTS: [&str; 2] = ["DoctorFindings", "DiskSlow"];
 
+/// Alerts that one late scrape, heartbeat or DNS response causes. In production their waiting times absorb that.
+const TRANSIENT_ALERTS: [&str; 7] = [
+    "NoNodeAnswers",
+    "NodeDown",
+    "NobodyLeads",
+    "NodeBehind",
+    "ClockWrong",
+    "PartitionUnavailable",
+    "NameServerFails",
+];
+
 pub struct Prometheus {
     at: SocketAddr,
     child: Child,
@@ -67,12 +78,6 @@ fn rules() -> String {
         .filter(|line| !line.trim_start().starts_with("for: "))
         .map(|line| format!("{line}\n"))
         .collect()
-}
-
-fn has_waiting_time(alert: &str) -> bool {
-    let rules = read("prometheus/alerts.yml");
-    let rule = rules.split("- alert: ").find(|rule| rule.lines().next() == Some(alert)).unwrap();
-    rule.lines().filter_map(|line| line.trim().strip_prefix("for: ")).any(|time| time != "0m")
 }
 
 impl Prometheus {
@@ -171,13 +176,14 @@ impl Prometheus {
         self.query("ALERTS{alertstate=\"firing\"}").iter().map(name).collect()
     }
 
-    /// Checks that a healthy dev cluster would notify nobody. A busy machine can miss a scrape or a heartbeat, so an alert
-    /// whose rule has a waiting time only has to end.
+    /// Checks that a healthy test cluster would notify nobody, however slow the machine is.
     pub fn assert_quiet(&self) {
         for (alert, labels) in self.firing() {
-            if !ENVIRONMENT_ALERTS.contains(&alert.as_str()) {
-                assert!(has_waiting_time(&alert), "{alert} fires: {labels}");
+            if TRANSIENT_ALERTS.contains(&alert.as_str()) {
+                println!("waiting for the end of {labels}");
                 self.wait_resolved(&alert);
+            } else {
+                assert!(ENVIRONMENT_ALERTS.contains(&alert.as_str()), "{alert} fires: {labels}");
             }
         }
     }
