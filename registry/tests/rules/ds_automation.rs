@@ -1,14 +1,14 @@
 //! The rules of RFC 10026 and RFC 9975: locks, suspension, dead addresses, and who is told what.
 
 use crate::{
-    cases::{name, new_case, open_case, people, request_lock, respond, staff_measures::preset},
+    cases::{act, name, new_case, open_case, people, request_lock, respond, staff_measures::preset},
     delegations::{apply, cds},
     fixture::*,
     refusals::domain_lifecycle::statuses,
 };
 use registry::{
     Actor, Command, MINUTE_MS, RegistrarId,
-    cases::{Category, Measure},
+    cases::{CaseAction, CaseOutcome, Category, Measure},
     contact::ContactData,
     domain::{DomainCreate, DomainDelete, DomainUpdate, SecDns, SecDnsUpdate},
     engine::{
@@ -18,7 +18,7 @@ use registry::{
     mail::outbox::{self, DeliveryResult, MailDone, OutboxItem},
     poll::queue,
     registry_lock::NewLockChange,
-    restriction::StaffMeasure,
+    restriction::{self, StaffMeasure},
     tld::{self, CdsPolicy, Policy},
     zone::{
         self, CdsOptOut, CdsState, CdsVerdict, CheckedDomain, DelegationReport, Finding, FindingKind,
@@ -157,7 +157,10 @@ pub fn random(kind: usize, object: usize, view: &View) -> (Actor, Command) {
 pub fn assert_consistent(view: &View) {
     for (name, state) in view.range(&CDS_STATE, ..).map(Result::unwrap) {
         let domain = view.get(&DOMAIN, &name).unwrap().expect("the state ends with its domain");
-        assert_eq!(domain.ds.is_empty(), state == CdsState::Suspended, "{name}");
+        // The state describes the registrar's records, which a redirect only sets aside.
+        let saved = restriction::by_name(view, &name).unwrap().and_then(|row| row.saved);
+        let records = saved.map_or(domain.ds, |saved| saved.ds);
+        assert_eq!(records.is_empty(), state == CdsState::Suspended, "{name}");
     }
     for (name, _) in view.range(&CDS_RETRY, ..).map(Result::unwrap) {
         assert!(view.get(&DOMAIN, &name).unwrap().is_some(), "{name} is gone, but is retried");
@@ -209,6 +212,32 @@ fn a_manual_removal_suspends_automation_until_a_record_is_added() {
         assert_eq!([request(&fixture, &[1], 100), request(&fixture, &[2], 200)], ["cds_suspended"; 2]);
         set_manually(&fixture, &[2]);
         assert_eq!([request(&fixture, &[], 300), request(&fixture, &[3], 400)], ["changed"; 2]);
+    }
+}
+
+#[test]
+fn automation_is_as_before_after_a_redirect() {
+    for (is_suspended, imposed, expected) in [(true, &[99][..], "cds_suspended"), (false, &[], "changed")] {
+        let fixture = automated(4, &[1]);
+        if is_suspended {
+            set_manually(&fixture, &[]);
+        } else {
+            assert_eq!(request(&fixture, &[2], 100), "changed");
+        }
+
+        let redirect =
+            Measure::Redirect { servers: vec!["ns.sinkhole.invalid".into()], ds: secdns(imposed).ds };
+        fixture.done(&staff(), open_case(new_case(Category::Phishing, &[NAME], Some(redirect))));
+        assert_consistent(&fixture.view());
+        assert_eq!(request(&fixture, &[3], 200), "cds_locked");
+        for by in [ALPHA, staff()] {
+            let removal = update(SecDnsUpdate { rem_all: true, ..Default::default() });
+            assert_eq!(fixture.refused(&by, removal).reason(), "status_prohibits");
+        }
+
+        fixture.done(&staff(), act(1, CaseAction::Close { outcome: CaseOutcome::Resolved }));
+        assert_consistent(&fixture.view());
+        assert_eq!(request(&fixture, &[3], 300), expected);
     }
 }
 
