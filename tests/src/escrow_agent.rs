@@ -42,7 +42,7 @@ impl EscrowAgent {
     pub fn start(algorithm: &str) -> Option<EscrowAgent> {
         let has = |program: &str| Command::new(program).arg("--version").output().is_ok();
         if !Path::new(SSHD).exists() || !["gpg", "sftp", "tar"].into_iter().all(has) {
-            println!("SKIPPED: openssh-server and gnupg are needed");
+            test_support::not_installed("openssh-server or gnupg");
             return None;
         }
         // root's sshd needs this empty directory, which its service would create

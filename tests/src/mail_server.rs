@@ -8,7 +8,7 @@ use std::{
     fs,
     net::TcpStream,
     os::unix::fs::PermissionsExt,
-    path::{Path, PathBuf},
+    path::PathBuf,
     process::{Child, Command, Stdio},
     thread::sleep,
     time::{Duration, Instant},
@@ -17,7 +17,6 @@ use tempfile::TempDir;
 
 /// What all links in mails begin with.
 pub const LINK_BASE: &str = "https://registry.example/";
-const PROGRAM: &str = "/usr/sbin/exim4";
 /// Exim appends a mail in several writes. This mark in the mailbox shows that one is complete.
 const END_OF_MAIL: &str = "<<end of mail>>";
 /// How long the server may take for anything on a busy machine.
@@ -32,8 +31,9 @@ pub struct MailServer {
 impl MailServer {
     /// Starts the server. If it is not installed, says so and returns `None`.
     pub fn start(port: u16) -> Option<MailServer> {
-        if !Path::new(PROGRAM).exists() {
-            println!("SKIPPED: exim4-daemon-light is not installed, so no mail was sent; run tests/run");
+        let unpacked = test_support::unpacked("bin/exim4");
+        if !unpacked.exists() {
+            test_support::not_installed("Exim");
             return None;
         }
         let dir = TempDir::new().expect("a temporary folder");
@@ -44,6 +44,10 @@ impl MailServer {
             fs::set_permissions(&path, fs::Permissions::from_mode(0o777)).expect("our own folder");
         }
         let mut server = MailServer { port, server: None, dir };
+        // Exim executes itself again as its own user, who may not reach the project's folder. The copy is made by another
+        // process, because a file that one of our threads has open for writing can't be executed.
+        let copied = Command::new("cp").arg(unpacked).arg(server.program()).status();
+        assert!(copied.is_ok_and(|status| status.success()), "Exim is copied");
         fs::write(server.config(), server.settings()).expect("a configuration");
         server.open();
         Some(server)
@@ -67,6 +71,10 @@ impl MailServer {
         registry.restart(registry.nodes().count() as u64, 0);
     }
 
+    fn program(&self) -> PathBuf {
+        self.dir.path().join("exim4")
+    }
+
     fn config(&self) -> PathBuf {
         self.dir.path().join("exim.conf")
     }
@@ -79,7 +87,7 @@ impl MailServer {
         let dir = self.dir.path().display();
         let port = self.port;
         let mut out = format!(
-            "exim_user = {own}\ndeliver_drop_privilege = {}\nspool_directory = {dir}/spool\n\
+            "exim_path = {dir}/exim4\nexim_user = {own}\ndeliver_drop_privilege = {}\nspool_directory = {dir}/spool\n\
              log_file_path = {dir}/spool/%slog\npid_file_path = {dir}/spool/pid\nprimary_hostname = mx.example\n\
              local_interfaces = 127.0.0.1\ndaemon_smtp_ports = {port}\ntls_advertise_hosts =\nhost_lookup =\n\
              rfc1413_hosts =\nkeep_environment =\nmessage_logs = false\nacl_smtp_rcpt = rcpt\nbegin acl\nrcpt:\n",
@@ -108,7 +116,7 @@ impl MailServer {
 
     /// Starts the server again.
     pub fn open(&mut self) {
-        let mut command = Command::new(PROGRAM);
+        let mut command = Command::new(self.program());
         command.arg("-C").arg(self.config()).arg("-bdf");
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         self.server = Some(command.spawn().expect("exim starts"));

@@ -69,7 +69,7 @@ pub fn are_installed(programs: &[&str]) -> bool {
     let is_there = |program: &&&str| !dirs.iter().any(|dir| Path::new(dir).join(program).exists());
     match programs.iter().find(is_there) {
         Some(program) => {
-            println!("SKIPPED: {program} is not installed, so no zone was sent to it; run tests/run");
+            test_support::not_installed(program);
             false
         }
         None => true,

@@ -1,5 +1,5 @@
 //! Tests a node whose machine has the wrong time, with real processes. libfaketime (Debian's `faketime`) sets the time.
-//! `tests/run` installs it. If it is missing, the test prints SKIPPED.
+//! `tests/install` installs it. If it is missing, the test prints SKIPPED.
 
 use registry::Timestamp;
 use std::{
@@ -25,7 +25,7 @@ fn wait_for(what: &str, registry: &TestCluster, mut is: impl FnMut() -> bool) {
 #[test]
 fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let Some(ahead) = faketime("+365d") else {
-        println!("SKIPPED: libfaketime is missing");
+        test_support::not_installed("libfaketime");
         return;
     };
     let mut registry = TestCluster::start(3, 0);
@@ -71,7 +71,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
 #[test]
 fn clock_accept_fails_while_the_clock_is_behind_the_state() {
     let Some(ahead) = faketime("+1h") else {
-        println!("SKIPPED: libfaketime is missing");
+        test_support::not_installed("libfaketime");
         return;
     };
     let mut registry = TestCluster::start(1, 0);

@@ -205,7 +205,7 @@ fn the_package_installs_works_and_is_removed() {
         let findings = output(Command::new("systemd-analyze").arg("verify").arg(&own));
         assert!(!findings.contains("namingo.service"), "{findings}");
     } else {
-        println!("SKIPPED: systemd-analyze is not installed, so nobody looked at the unit; run tests/run");
+        test_support::not_installed("systemd-analyze");
     }
 
     assert_serves(&root, &fs::read_to_string(&unit).unwrap());

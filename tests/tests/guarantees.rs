@@ -31,7 +31,7 @@ fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
 #[test]
 fn a_renewal_that_fell_into_downtime_keeps_its_date() {
     // The domain expires after a year, and the 45 days of grace end before the start too.
-    let Some(clock) = faketime("+420d") else { return println!("SKIPPED: libfaketime is missing") };
+    let Some(clock) = faketime("+420d") else { return test_support::not_installed("libfaketime") };
     let mut registry = TestCluster::start(1, 0);
     let created = registry.session(1, "alpha").create("asleep.example").unwrap();
     let expiry = registry::Timestamp::parse(created.text("exDate").unwrap()).unwrap();

@@ -207,7 +207,7 @@ fn promtool_accepts_metrics() {
         .stderr(Stdio::piped())
         .spawn();
     let Ok(mut promtool) = promtool else {
-        println!("SKIPPED: promtool is not installed, so the metrics were not judged; run tests/run");
+        test_support::not_installed("promtool");
         return;
     };
     promtool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();

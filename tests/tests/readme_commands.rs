@@ -34,7 +34,7 @@ fn the_commands_of_the_readme_work() {
         let name = shell.split(' ').next().unwrap();
         let is_there = Command::new("sh").args(["-c", &format!("command -v {name}")]).output().unwrap();
         if !name.contains('/') && !is_there.status.success() {
-            println!("SKIPPED: {name} is not installed; run tests/run");
+            test_support::not_installed(name);
             continue;
         }
         let run = || Command::new("sh").args(["-c", &shell]).current_dir(location.path()).output().unwrap();

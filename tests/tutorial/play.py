@@ -175,7 +175,7 @@ def main() -> None:
     if sys.argv[1] != "--isolated":
         read_steps()  # the limits hold also where the rest is skipped
         if missing := [program for program in PROGRAMS if not shutil.which(program, path=ENVIRONMENT["PATH"])]:
-            print(f"SKIPPED: {missing[0]} is not installed, so the tutorial was not played; run tests/run")
+            print(f"SKIPPED: {missing[0]} is not installed; run tests/install")
         elif subprocess.run([*ISOLATED, "true"], check=False).returncode != 0:
             print("SKIPPED: only root can make the namespaces in which the tutorial is played")
         else:

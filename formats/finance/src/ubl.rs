@@ -355,9 +355,7 @@ mod tests {
             .output()
             .is_ok_and(|o| o.status.success())
         {
-            return println!(
-                "SKIPPED: the official rules for invoices are not installed; tests/run installs them"
-            );
+            return test_support::not_installed("factur-x");
         }
         let directory = std::env::temp_dir().join(format!("namingo-invoices-{}", std::process::id()));
         fs::create_dir_all(&directory).unwrap();

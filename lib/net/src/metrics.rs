@@ -457,7 +457,7 @@ mod tests {
             .stderr(Stdio::piped())
             .spawn()
         else {
-            println!("SKIPPED: promtool is not installed, so the metrics were not linted");
+            test_support::not_installed("promtool");
             return;
         };
         promtool.stdin.take().unwrap().write_all(sample().as_bytes()).unwrap();

@@ -9,5 +9,5 @@ mod seed;
 #[cfg(feature = "tls")]
 pub use accept_any_certificate::AcceptAnyCertificate;
 pub use forged_snapshot::forge_snapshot;
-pub use outside_data::{epp_schema, shared};
+pub use outside_data::{epp_schema, not_installed, shared, unpacked};
 pub use seed::{assert_reached, seed, seeds};

@@ -1,4 +1,5 @@
-//! Finds schemas and samples that others wrote. They are not part of the project, but in a folder `shared` beside it.
+//! Finds schemas, samples and programs that others wrote. They are not part of the project: data is in a folder `shared`
+//! beside it, and `tests/install` installs the programs.
 //!
 //! What is missing is reported in a line that begins with `SKIPPED:`. `tests/run` lists these lines at its end.
 
@@ -22,7 +23,7 @@ pub fn shared(path: &str) -> Option<PathBuf> {
 /// `None`: the schema or the program is missing, and the skip has been reported.
 pub fn epp_schema() -> Option<PathBuf> {
     if Command::new("xmllint").arg("--version").output().is_err() {
-        println!("SKIPPED: xmllint is not installed, so no frame was validated; run tests/run");
+        not_installed("xmllint");
         return None;
     }
 
@@ -30,6 +31,16 @@ pub fn epp_schema() -> Option<PathBuf> {
     let schema = Path::new(&folder).join("driver.xsd");
     assert!(schema.is_file(), "NAMINGO_XSD is set, but {} is missing", schema.display());
     Some(schema)
+}
+
+/// Reports that a test lacks something that `tests/install` installs. In CI, `tests/run` then fails.
+pub fn not_installed(program: &str) {
+    println!("SKIPPED: {program} is not installed; run tests/install");
+}
+
+/// Where `tests/install` puts a file that it only unpacks.
+pub fn unpacked(path: &str) -> PathBuf {
+    workspace().join("tests/.programs").join(path)
 }
 
 /// Searches upwards, because a count of `..` would be wrong after a move, and tests would skip themselves.

@@ -34,7 +34,7 @@ fn check(program: &str, arguments: &[&str], text: &str) {
     let path = dir.path().join("example.zone");
     std::fs::write(&path, text).unwrap();
     let Ok(said) = Command::new(program).args(arguments).arg(&path).output() else {
-        println!("SKIPPED: {program} is not installed, so it did not judge the zone; run tests/run");
+        test_support::not_installed(program);
         return;
     };
     let words = [said.stdout, said.stderr].concat();
@@ -180,9 +180,7 @@ async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
         ("SOA +edns".to_owned(), &["status: REFUSED", "Version: 0"], "TSIG"),
     ] {
         let Some(said) = tokio::task::block_in_place(|| kdig(&arguments)) else {
-            return println!(
-                "SKIPPED: kdig is not installed, so it did not check EDNS and TSIG; run tests/run"
-            );
+            return test_support::not_installed("kdig");
         };
         assert!(
             expected.iter().all(|text| said.contains(text)) && !said.contains(absent),

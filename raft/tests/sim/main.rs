@@ -50,8 +50,8 @@ const FAULT_PHASE: Duration = Duration::from_secs(12);
 const RECOVERY: Duration = Duration::from_secs(40);
 /// Clients of each node.
 const CLIENTS: u64 = 4;
-/// The default number of seeds: about half a minute, with or without optimization.
-const SEEDS: u64 = if cfg!(debug_assertions) { 4 } else { 25 };
+/// The default number of seeds: about half a minute.
+const SEEDS: u64 = 25;
 /// The rarest bug appears in about one run of ten.
 const SEEDS_FOR_A_MUTANT: u64 = 120;
 

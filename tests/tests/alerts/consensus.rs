@@ -51,7 +51,7 @@ fn wrong_clock_and_node_losses_fire_alerts() {
             prometheus.wait_firing("ClockWrong");
             registry.kill(other);
         }
-        None => println!("SKIPPED: libfaketime is missing, so no clock was wrong; run tests/run"),
+        None => test_support::not_installed("libfaketime"),
     }
     let mut session = registry.session(leader, "alpha");
     registry.kill(6 - leader - other);

@@ -102,7 +102,7 @@ impl Prometheus {
 
     fn with(registry: &TestCluster, rules: &str, more: Option<SocketAddr>) -> Option<Prometheus> {
         if Command::new("prometheus").arg("--version").output().is_err() {
-            println!("SKIPPED: prometheus is not installed, so no alert was tried; run tests/run");
+            test_support::not_installed("prometheus");
             return None;
         }
         let dir = tempfile::tempdir().unwrap();

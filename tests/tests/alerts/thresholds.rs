@@ -34,7 +34,7 @@ impl Case<'_> {
         fs::write(dir.path().join("test.yml"), file.to_string()).unwrap();
         match Command::new("promtool").args(["test", "rules", "test.yml"]).current_dir(&dir).output() {
             Ok(output) => assert!(output.status.success(), "{:?} at {}: {output:?}", self.0, self.1),
-            Err(_) => println!("SKIPPED: promtool is not installed, so no rule was tested; run tests/run"),
+            Err(_) => test_support::not_installed("promtool"),
         }
     }
 }

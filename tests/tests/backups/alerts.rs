@@ -24,7 +24,7 @@ fn a_full_backup_is_old_some_time_after_its_interval() {
     let file = dir.path().join("test.yml");
     fs::write(&file, text).unwrap();
     let Ok(ran) = Command::new("promtool").args(["test", "rules"]).arg(file).output() else {
-        return println!("SKIPPED: promtool is not installed, so the alert was not tried; run tests/run");
+        return test_support::not_installed("promtool");
     };
     assert!(
         ran.status.success(),

@@ -29,7 +29,7 @@ fn wait_for_whole_run(registry: &TestCluster, job: &str) {
 #[test]
 fn clock_jump_on_the_leader_deletes_no_backup() {
     let Some([(preload, library), _, (monotonic, is_real)]) = faketime("+0") else {
-        println!("SKIPPED: libfaketime is missing");
+        test_support::not_installed("libfaketime");
         return;
     };
     let mut registry = TestCluster::start(1, 0);

@@ -36,7 +36,7 @@ fn create(deployment: &mut Deployment, label: &str) {
 #[test]
 fn a_single_voter_asks_after_a_gap_and_a_restore_leads_back() {
     if faketime("+0").is_none() {
-        println!("SKIPPED: libfaketime is missing");
+        test_support::not_installed("libfaketime");
         return;
     }
     let mut deployment = Deployment::bootstrap_single_voter();

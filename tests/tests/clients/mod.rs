@@ -1,5 +1,5 @@
 //! Tests a three-node registry with programs of other authors: EPP libraries (`tests/clients/`), Debian's `whois`,
-//! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant_epp` tests the
+//! curl, OpenSSL. `tests/install` installs them. If one is missing, its test prints SKIPPED. The module `instant_epp` tests the
 //! crate instant-epp.
 
 mod das_single_digit;
@@ -36,12 +36,12 @@ fn tool(name: &str) -> Option<PathBuf> {
     }
     let found = env::split_paths(&env::var_os("PATH")?).map(|dir| dir.join(name)).find(|path| path.is_file());
     if found.is_none() {
-        println!("SKIPPED: {name} is not installed; run tests/run");
+        test_support::not_installed(name);
     }
     found
 }
 
-/// Finds the Python with the EPP libraries that `tests/run` installs.
+/// Finds the Python with the EPP libraries that `tests/install` installs.
 pub fn python(module: &str) -> Option<PathBuf> {
     tool("python3")?;
     let python = beside(".venv/bin/python");
@@ -49,7 +49,7 @@ pub fn python(module: &str) -> Option<PathBuf> {
     if has.is_ok_and(|status| status.success()) {
         return Some(python);
     }
-    println!("SKIPPED: {module} is not installed in tests/.venv; run tests/run");
+    test_support::not_installed(module);
     None
 }
 
@@ -143,7 +143,7 @@ pub fn perl() -> Option<PathBuf> {
     let perl = tool("perl")?;
     let loads = Command::new(&perl).args(["-MNet::EPP::Simple", "-e", "1"]).stderr(Stdio::null()).status();
     if !loads.is_ok_and(|status| status.success()) {
-        println!("SKIPPED: Net::EPP is not installed (libnet-epp-perl); run tests/run");
+        test_support::not_installed("Net::EPP");
         return None;
     }
     Some(perl)

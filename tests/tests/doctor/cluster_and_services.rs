@@ -99,7 +99,7 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
         expect(&registry, &["failure clocks:node-3: Set its machine's clock", "no clocks:node-1"]);
         registry.kill(3);
     } else {
-        println!("SKIPPED: libfaketime is missing, so no clock was wrong");
+        test_support::not_installed("libfaketime");
     }
 
     registry.speedup = "doctor=100";

@@ -19,8 +19,12 @@ pub struct MariaDb {
 
 impl MariaDb {
     pub fn start() -> Option<MariaDb> {
-        if env::var_os("NAMINGO_QUICK").is_some() || !Path::new(SERVER).exists() {
-            println!("SKIPPED: from-php-namingo was not tested without MariaDB; run tests/run");
+        if env::var_os("NAMINGO_QUICK").is_some() {
+            println!("SKIPPED: MariaDB is left out of a quick run");
+            return None;
+        }
+        if !Path::new(SERVER).exists() {
+            test_support::not_installed("MariaDB");
             return None;
         }
         let folder = TempDir::new().unwrap();

@@ -113,9 +113,9 @@ async fn every_page_passes_axe() {
     let registry = billing::after_a_month();
     let Some(browser) = Browser::start(&registry, true).await else { return };
     let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
-    let axe = fs::read_to_string(target.join("axe-core/package/axe.min.js"));
+    let axe = fs::read_to_string(test_support::unpacked("axe.min.js"));
     if axe.is_err() {
-        println!("SKIPPED: axe-core is absent, so nobody judged the pages; run tests/run");
+        test_support::not_installed("axe-core");
     }
     let pictures = target.join("pictures");
 
@@ -160,7 +160,7 @@ async fn every_page_passes_axe() {
 pub async fn check_page(browser: &Browser, name: &str) {
     let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
     save_screenshot(browser, &target.join(format!("pictures/{name}.png"))).await;
-    if let Ok(axe) = fs::read_to_string(target.join("axe-core/package/axe.min.js")) {
+    if let Ok(axe) = fs::read_to_string(test_support::unpacked("axe.min.js")) {
         assert_eq!(axe_violations(browser, &axe).await, [""; 0], "{name}");
     }
 }

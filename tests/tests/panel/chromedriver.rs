@@ -33,7 +33,7 @@ impl Chromedriver {
             .stderr(output.as_file().try_clone().unwrap())
             .spawn();
         if spawned.as_ref().is_err_and(|error| error.kind() == ErrorKind::NotFound) {
-            println!("SKIPPED: chromium-driver is not installed, so no page was looked at; run tests/run");
+            test_support::not_installed("chromium-driver");
             return None;
         }
         let mut driver = Chromedriver { port, process: spawned.unwrap(), output, _ports: ports };

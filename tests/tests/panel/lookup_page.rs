@@ -40,9 +40,9 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     registry.kill(1);
 
     let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
-    let axe = fs::read_to_string(target.join("axe-core/package/axe.min.js"));
+    let axe = fs::read_to_string(test_support::unpacked("axe.min.js"));
     if axe.is_err() {
-        println!("SKIPPED: axe-core is absent, so nobody judged the look-up page; run tests/run");
+        test_support::not_installed("axe-core");
     }
     let mut findings = Vec::new();
     for (size, width, scheme) in [("desktop", 1280, "light"), ("phone", 360, "dark")] {

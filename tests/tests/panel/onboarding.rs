@@ -35,7 +35,7 @@ async fn scan(browser: &Browser, registry: &TestCluster) -> TotpSecret {
             assert_eq!(uri.trim(), format!("otpauth://totp/Registry:olga?secret={key}&issuer=Registry"));
         }
         Err(_) => {
-            println!("SKIPPED: zbar-tools is not installed, so the QR code was not read; run tests/run");
+            test_support::not_installed("zbar-tools");
         }
     }
     TotpSecret::parse(&key).unwrap()

@@ -32,7 +32,7 @@ impl Pebble {
             .iter()
             .any(|program| Command::new(program).arg("-h").output().is_err())
         {
-            println!("SKIPPED: pebble is not installed; run tests/run");
+            test_support::not_installed("pebble");
             return None;
         }
         let at = |port| registry.at(1, port).to_string();

@@ -22,7 +22,7 @@ impl S3Mock {
     pub fn open(port: u16) -> Option<S3Mock> {
         let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(".venv/bin/moto_server");
         if !program.exists() {
-            println!("SKIPPED: moto is not installed in tests/.venv, so no bucket was tried; run tests/run");
+            test_support::not_installed("moto");
             return None;
         }
         let mut command = Command::new(program);

@@ -37,7 +37,7 @@ fn accepted_by_xmlsec(documents: &[String], ca: &Path) -> Option<usize> {
     }
 
     let Ok(output) = xmlsec.output() else {
-        println!("SKIPPED: xmlsec1 is not installed");
+        test_support::not_installed("xmlsec1");
         return None;
     };
     let verdicts = String::from_utf8_lossy(&output.stderr);

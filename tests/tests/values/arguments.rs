@@ -97,7 +97,7 @@ fn imports_whole_ds_records(registry: &TestCluster) {
 #[test]
 fn a_certificate_is_accepted_only_if_it_can_log_in() {
     if Command::new("openssl").arg("version").output().is_err() {
-        return println!("SKIPPED: openssl is not installed");
+        return test_support::not_installed("openssl");
     }
     let registry = TestCluster::start(1, 0);
     let folder = tempfile::TempDir::new().unwrap();

@@ -295,7 +295,7 @@ fn the_schemas_accept_what_is_written() {
         write(folder.path(), format, &samples());
         let mut xmllint = Command::new("xmllint");
         xmllint.args(["--noout", "--nonet", "--schema"]).arg(&schema).arg(folder.path().join("deposit.xml"));
-        let Ok(checked) = xmllint.output() else { return println!("SKIPPED: xmllint is not installed") };
+        let Ok(checked) = xmllint.output() else { return test_support::not_installed("xmllint") };
         assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
     }
 }

@@ -130,7 +130,7 @@ fn the_schema_check_agrees_with_libxml2() {
     let mut xmllint = Command::new("xmllint");
     xmllint.args(["--noout", "--nonet", "--schema"]).arg(schema).args((0..variants.len()).map(name));
     let Ok(output) = xmllint.current_dir(folder.path()).output() else {
-        return println!("SKIPPED: no xmllint");
+        return test_support::not_installed("xmllint");
     };
     let verdicts = String::from_utf8_lossy(&output.stderr).into_owned();
     let mut wrong = Vec::new();

@@ -17,7 +17,7 @@ fn read(invoice: &Invoice) -> Option<(tempfile::TempDir, String)> {
         .iter()
         .any(|name| Command::new(name).arg("--version").output().is_err())
     {
-        println!("SKIPPED: pdftotext, qpdf or zbarimg is not installed");
+        test_support::not_installed("pdftotext, qpdf or zbarimg");
         return None;
     }
     let dir = tempfile::tempdir().unwrap();
@@ -117,7 +117,7 @@ fn a_fallback_font_shows_other_scripts_joined_and_in_their_direction() {
     assert!(matches!(fallback_fonts::read(&dir.path().join("a.pdf")), Err(FontError::Unusable(_))));
     let path = Path::new("/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf");
     if !path.exists() {
-        println!("SKIPPED: fonts-dejavu-core is not installed");
+        test_support::not_installed("fonts-dejavu-core");
         return;
     }
 
