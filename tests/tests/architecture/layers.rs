@@ -3,7 +3,7 @@
 use super::{assert_none, manifests, source_scanner::root};
 use std::{collections::BTreeSet, fs};
 
-/// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
+/// Which crates of this workspace each crate may use. `tests`, `fuzz`, `bench` and `node` may use all.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
@@ -103,7 +103,7 @@ fn crates_use_only_what_is_below_them() {
             assert!(fine, "{name} uses {dependency}; it may use {allowed:?}");
         }
     }
-    let ruled = MAY_USE.iter().map(|(name, _)| *name).chain(["namingo-node", "tests", "bench"]);
+    let ruled = MAY_USE.iter().map(|(name, _)| *name).chain(["namingo-node", "tests", "fuzz", "bench"]);
     assert_eq!(ruled.collect::<BTreeSet<_>>(), ours, "every crate has a rule here");
 }
 
