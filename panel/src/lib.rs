@@ -3,8 +3,8 @@
 //! [`server`] authenticates a request, and [`routes`] says which permission its page needs. Each page is a file in `pages`.
 //! `components` and `templates/` define how it looks. Every change goes through `preview`, or `bulk_preview` for many domains.
 //!
-//! Pages work without scripts. All texts are in `lang/`. A form fills a request of the crate `operations`, which
-//! builds the command. The rules of the registry are in `registry`.
+//! Pages work without scripts. All texts are in `lang/`. A form, declared with `forms`, fills a request of the
+//! crate `operations`, which builds the command. The rules of the registry are in `registry`.
 
 mod asset;
 mod auth;
@@ -21,6 +21,7 @@ mod encrypted_form_field;
 mod field_changes;
 mod field_errors;
 mod file_upload;
+mod forms;
 mod history;
 pub mod i18n;
 mod inbox;

@@ -29,6 +29,8 @@ pub enum PageError {
     RateLimited(u64),
     /// The request has an invalid value, which this sentence names.
     Invalid(String),
+    /// A form to show again, with its error.
+    InvalidForm(Box<Page>),
     Refused(Refusal),
     Unavailable(Unavailable),
     Internal(String),
@@ -89,7 +91,7 @@ impl PageError {
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
-            PageError::Invalid(_) | PageError::Refused(_) => 422,
+            PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
             PageError::Unavailable(_) => 503,
@@ -98,6 +100,7 @@ impl PageError {
 
     pub fn page(&self, ctx: &RequestContext) -> Page {
         let id = match self {
+            PageError::InvalidForm(page) => return Page::clone(page),
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",

@@ -4,6 +4,7 @@
 use crate::{
     auth::{demo_login_link, login, user_link},
     bulk_preview,
+    components::Page,
     page_error::PageError,
     page_response::PageResult,
     pages::{
@@ -103,6 +104,16 @@ where
     route(Method::Get, path, access, handler)
 }
 
+/// A GET route that only shows a page.
+fn page(
+    path: &'static str,
+    access: impl Into<RouteAccess>,
+    build: fn(&RequestContext) -> Result<Page, PageError>,
+) -> Route {
+    let handler: Handler = Box::new(move |ctx| Box::pin(async move { Ok(build(&ctx)?.into()) }));
+    Route { method: Method::Get, path, access: access.into(), handler }
+}
+
 fn post<F>(path: &'static str, access: impl Into<RouteAccess>, handler: fn(RequestContext) -> F) -> Route
 where
     F: Future<Output = PageResult> + Send + 'static,
@@ -172,7 +183,7 @@ fn routes() -> Vec<Route> {
         post("/domains/{name}/{act}", DomainRead, domains::submit),
         post("/domains/{name}/exempt", Staff(AccountCredit), domains::expiry_exemption::submit),
         get("/exemptions", DomainRead, domains::expiry_exemption::list),
-        get("/domains/{name}/move", Staff(DomainWrite), domains::move_to_registrar::form),
+        page("/domains/{name}/move", Staff(DomainWrite), domains::move_to_registrar::page),
         post("/domains/{name}/move", Staff(DomainWrite), domains::move_to_registrar::submit),
         get("/bulk", Either(DomainWrite, DomainHold), domains::bulk_form),
         post("/bulk", Either(DomainWrite, DomainHold), domains::bulk_submit),
@@ -293,7 +304,7 @@ fn routes() -> Vec<Route> {
         get("/registrars/{handle}", RegistrarRead, registrars::show),
         get("/registrars/{handle}/account", Staff(AccountRead), account_statement::show_for_registrar),
         post("/registrars/{handle}/account", Staff(AccountCredit), account_statement::change),
-        get("/registrars/{handle}/credit", Staff(AccountCredit), billing::credit::form),
+        page("/registrars/{handle}/credit", Staff(AccountCredit), billing::credit::page),
         post("/registrars/{handle}/credit", Staff(AccountCredit), billing::credit::submit),
         get("/registrars/{handle}/update", Staff(RegistrarManage), registrar_edit_forms::edit),
         post("/registrars/{handle}/update", Staff(RegistrarManage), registrar_edit_forms::update),
@@ -313,7 +324,7 @@ fn routes() -> Vec<Route> {
         post("/registrars/{handle}/distrust", Staff(VerificationHold), registrars::revoke_attestations),
 
         get("/zones", RulesRead, tlds::list),
-        get("/new-tld", Staff(RulesDraft), tlds::new),
+        page("/new-tld", Staff(RulesDraft), tlds::create_page),
         post("/new-tld", Staff(RulesDraft), tlds::create),
         get("/zones/{zone}", RulesRead, tlds::show),
         get("/zones/{zone}/policy", RulesRead, tlds::show_rules),

@@ -325,7 +325,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
 
     let mut response = match answer {
         Ok(PageResponse::Page(page)) => html(200, *page),
-        Ok(PageResponse::InvalidForm(page)) => html(422, *page),
+        Ok(PageResponse::InvalidForm(page)) | Err(PageError::InvalidForm(page)) => html(422, *page),
         Ok(PageResponse::Fragment(text)) => Html(text).into_response(),
         Ok(PageResponse::Redirect(to)) => redirect(&public_frame::keep_language(ctx, &to)),
         Ok(PageResponse::RedirectWithCookie { to, cookie }) => with_cookie(redirect(&to), &cookie),

@@ -1,6 +1,7 @@
 //! Forms and their fields, with hints and errors.
 
 use super::{Block, Button, Icon, Page, Section, Shape};
+use crate::request_context::RequestContext;
 use askama::Template;
 
 #[derive(Clone, Debug)]
@@ -46,7 +47,7 @@ pub struct PickerSearch {
 #[template(path = "field.html")]
 pub struct Field {
     pub name: &'static str,
-    label: String,
+    pub label: String,
     pub kind: FieldKind,
     pub value: String,
     /// Its lines are a set, to which an edit adds and from which it removes.
@@ -191,6 +192,31 @@ pub struct Form {
 }
 
 impl Form {
+    pub fn new(action: impl Into<String>, fields: Vec<Field>, button: String) -> Form {
+        Form { action: action.into(), fields, button, ..Form::default() }
+    }
+
+    /// A form whose button says that a review follows.
+    pub fn review(ctx: &RequestContext, action: impl Into<String>, fields: Vec<Field>) -> Form {
+        Form::new(action, fields, ctx.t("see-the-plan"))
+    }
+
+    /// Adds a Back button.
+    #[must_use]
+    pub fn back(self, ctx: &RequestContext, href: impl Into<String>) -> Form {
+        Form { back: Some(Button::new(href, ctx.t("back"))), ..self }
+    }
+
+    #[must_use]
+    pub fn hint(self, hint: String) -> Form {
+        Form { hint, ..self }
+    }
+
+    #[must_use]
+    pub fn destructive(self, destructive: bool) -> Form {
+        Form { destructive, ..self }
+    }
+
     /// Enter presses a form's first button, which must not be that of a picker's search.
     fn has_picker(&self) -> bool {
         self.fields.iter().any(|field| matches!(field.kind, FieldKind::Picker { .. }))
@@ -220,6 +246,12 @@ pub struct Flow {
 }
 
 impl Page {
+    /// Adds the main form.
+    #[must_use]
+    pub fn form(self, form: Form) -> Page {
+        self.block(Block::Form(Form { is_primary: true, ..form }))
+    }
+
     /// The forms among its blocks, from top to bottom.
     pub fn forms_mut(&mut self) -> Vec<&mut Form> {
         forms_in(&mut self.blocks)

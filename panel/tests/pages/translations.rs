@@ -38,6 +38,11 @@ fn matches_pattern(format: &str, id: &str) -> bool {
         && id.ends_with(after)
 }
 
+/// The lines of all declarations of forms.
+fn form_lines(source: &str) -> impl Iterator<Item = &str> {
+    source.split("\nform! {").skip(1).flat_map(|rest| rest.lines().take_while(|line| *line != "}"))
+}
+
 #[test]
 fn every_text_id_is_defined_and_used() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -52,14 +57,21 @@ fn every_text_id_is_defined_and_used() {
         .filter(|id| id.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-'))
         .collect();
     let unique: BTreeSet<&str> = ids.iter().copied().collect();
-    let missing: BTreeSet<&str> = [".t(\"", ".t_args(\""]
-        .iter()
-        .flat_map(|call| source.split(call).skip(1))
+    let in_calls = [".t(\"", ".t_args(\""].iter().flat_map(|call| source.split(call).skip(1));
+    let in_forms = form_lines(&source).flat_map(|line| {
+        [" = \"", "\" else \"", "hint(\"", "heading(\""]
+            .into_iter()
+            .filter_map(|mark| Some(line.split_once(mark)?.1))
+    });
+    let missing: BTreeSet<&str> = in_calls
+        .chain(in_forms)
         .filter_map(|rest| rest.split('"').next())
         .filter(|id| !unique.contains(id))
         .collect();
     assert!(missing.is_empty(), "no text for {missing:?}");
-    let formats: BTreeSet<&str> = literals(&source).collect();
+    // A field's name is its default label.
+    let names = form_lines(&source).filter_map(|line| Some(line.trim().split_once(':')?.0));
+    let formats: BTreeSet<&str> = literals(&source).chain(names).collect();
     let unused: Vec<&&str> =
         ids.iter().filter(|id| !formats.iter().any(|format| matches_pattern(format, id))).collect();
     assert!(unused.is_empty(), "nobody says {unused:?}");

@@ -2,19 +2,24 @@
 
 use crate::{
     command_title,
-    components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
+    components::{Alert, Form, Page, Severity},
+    forms::{Amount, Options, OrShow, Reason, Text, form},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
     request_context::RequestContext,
     server::percent_encode,
 };
 use operations::PostEntry;
-use registry::{
-    billing::{Currency, Money},
-    registrar,
-    view::paged_lists,
-};
+use registry::{registrar, view::paged_lists};
+
+form! {
+    struct CreditForm(ctx, currencies: Options) {
+        amount: Amount => hint("credit-amount-hint").required(),
+        currency: Text => select(currencies).or_query(),
+        reason: Reason => hint("credit-reason-hint"),
+    }
+}
 
 pub fn path(handle: &str) -> String {
     format!("/registrars/{}/credit", percent_encode(handle))
@@ -24,7 +29,7 @@ fn account_path(ctx: &RequestContext) -> String {
     format!("/registrars/{}/account", percent_encode(ctx.path.get("handle")))
 }
 
-fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let (id, found) = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?.ok_or(PageError::NotFound)?;
     let page =
         Page::new("balances", ctx.t("credit-registrar")).breadcrumb(account_path(ctx), found.profile.name);
@@ -35,43 +40,21 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
     let currencies =
         accounts.iter().map(|(currency, _)| (currency.to_string(), currency.to_string())).collect();
-    let currency = ctx.form.non_empty("currency").or(ctx.query.non_empty("currency")).unwrap_or_default();
-    let input = |name: &'static str| Field::new(name, ctx.t(name), ctx.form.get(name)).required();
-    let form = Form {
-        action: path(ctx.path.get("handle")),
-        fields: vec![
-            input("amount").hint(ctx.t("credit-amount-hint")),
-            Field::new("currency", ctx.t("currency"), currency).kind(FieldKind::Select(currencies)),
-            input("reason").hint(ctx.t("credit-reason-hint")),
-        ],
-        button: ctx.t("continue"),
-        back: Some(Button::new(account_path(ctx), ctx.t("back"))),
-        ..Form::default()
-    };
-    Ok(page.subtitle(ctx.t("credit-text")).block(preview::form_card(form)))
-}
-
-pub async fn form(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx)?.into())
+    let form =
+        Form::new(path(ctx.path.get("handle")), CreditForm::fields(ctx, currencies), ctx.t("continue"));
+    Ok(page.subtitle(ctx.t("credit-text")).form(form.back(ctx, account_path(ctx))))
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
-    let form = page(&ctx)?;
-    let read = |currency: Currency| Some(Money { units: ctx.form.amount("amount", currency)?, currency });
-    let Some(money) =
-        Currency::parse(ctx.form.get("currency")).and_then(read).filter(|money| money.units != 0)
-    else {
-        return Ok(PageResponse::field_error(form, "amount", ctx.t("amount-unreadable")));
-    };
+    let page = page(&ctx)?;
+    let CreditForm { amount, reason, .. } = CreditForm::parse(&ctx).or_show(&page)?;
+    if amount.units == 0 {
+        return Err(page.error_at("amount", ctx.t("amount-unreadable")));
+    }
 
     let handle = ctx.path.get("handle");
-    let done = format!("{}?in={}", account_path(&ctx), money.currency);
-    let dialog = Dialog::new(command_title::manual_entry(&ctx, handle, money), ctx.t("credit-post"), done);
-    let entry = PostEntry {
-        registrar: handle.into(),
-        amount: money.to_string(),
-        of: None,
-        reason: ctx.form.get("reason").into(),
-    };
-    preview::propose(&ctx, entry, dialog.explain(ctx.t("credit-text")), Some(form)).await
+    let done = format!("{}?in={}", account_path(&ctx), amount.currency);
+    let dialog = Dialog::new(command_title::manual_entry(&ctx, handle, amount), ctx.t("credit-post"), done);
+    let entry = PostEntry { registrar: handle.into(), amount: amount.to_string(), of: None, reason };
+    preview::propose(&ctx, entry, dialog.explain(ctx.t("credit-text")), Some(page)).await
 }

@@ -2,7 +2,8 @@
 
 use super::{path, show, unicode};
 use crate::{
-    components::{Card, Cell, Column, Field, Form, Inline, Line, Page, Table},
+    components::{Card, Cell, Column, Form, Inline, Line, Page, Table},
+    forms::{Reason, Text, form},
     object_page::ObjectPage,
     page_response::PageResult,
     pages::registrar_link,
@@ -11,6 +12,13 @@ use crate::{
 };
 use operations::{ListExpiryExemptions, Query, SetExpiryExemption};
 use registry::{auth::Permission, domain::DomainStage, view};
+
+form! {
+    struct ExemptionForm(ctx, is_exempt: bool) {
+        remove: Text => hidden(is_exempt),
+        reason: Reason => hint("reason-hint").value(""),
+    }
+}
 
 /// The ids of the texts begin with this.
 fn text_prefix(remove: bool) -> &'static str {
@@ -28,27 +36,21 @@ pub(super) fn add_to(ctx: &RequestContext, object: &mut ObjectPage<'_>, found: &
         return;
     }
 
-    let reason = Field::new("reason", ctx.t("reason"), "").hint(ctx.t("reason-hint")).required();
-    let form = Form {
-        action: format!("{}/exempt", path(found.name.as_str())),
-        fields: vec![Field::hidden("remove", found.is_exempt.to_string()), reason],
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
+    let action = format!("{}/exempt", path(found.name.as_str()));
+    let form = Form::review(ctx, action, ExemptionForm::fields(ctx, found.is_exempt));
     let id = text_prefix(found.is_exempt);
     object.form("exempt", ctx.t(id), ctx.t(&format!("{id}-text")), form);
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let name = show::find(&ctx)?.name;
-    let remove = ctx.form.get("remove") == "true";
+    let ExemptionForm { remove, reason } = ExemptionForm::parse(&ctx)?;
+    let remove = remove == "true";
     let id = text_prefix(remove);
     let title = ctx.t_args(&format!("{id}-title"), &[("name", unicode(&name).into())]);
     let to = path(name.as_str());
     let dialog = Dialog::new(title, ctx.t(id), to.as_str()).back(format!("{to}?form=exempt"));
-    let request =
-        SetExpiryExemption { name: name.to_string(), remove, reason: ctx.form.get("reason").into() };
-    preview::propose(&ctx, request, dialog, None).await
+    preview::propose(&ctx, SetExpiryExemption { name: name.to_string(), remove, reason }, dialog, None).await
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {

@@ -5,7 +5,7 @@ mod dns_card;
 pub mod policy_keys;
 mod price_outlook;
 
-pub use create::{create, new};
+pub use create::{create, page as create_page};
 
 use super::domains;
 use crate::{
