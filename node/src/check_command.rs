@@ -101,7 +101,7 @@ pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
                 .map(FatalError::new),
         );
         if let Some(path) = &file.webhooks.ca_file {
-            let error = crate::system_trust::client_config_with(Some(&file.resolve(path))).err();
+            let error = http_client::trust::client_config_with(Some(&file.resolve(path))).err();
             found.extend(error.map(|error| FatalError::with_context("webhooks.ca_file", error)));
         }
         let bucket = file.backup.as_ref().filter(|backup| !backup.is_directory());

@@ -48,7 +48,6 @@ mod self_repair;
 mod self_restart;
 mod start_and_stop;
 mod stop_signal;
-mod system_trust;
 mod tokio_runtimes;
 mod translation_files;
 mod zone_metrics;

@@ -1,9 +1,9 @@
 //! Connects to this node's own services as a client that trusts the system's authorities.
 
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, host_of};
-use crate::system_trust;
 use config::{CertificateSource, NodeAddress, ServerChain, TlsService, expiry_of};
 use futures_util::future::join_all;
+use http_client::trust;
 use operations::Probe;
 use registry::Timestamp;
 use rustls::{CertificateError, pki_types::ServerName};
@@ -106,7 +106,7 @@ fn first_name(source: CertificateSource) -> Option<String> {
 
 /// Returns when the server's certificate expires, as Unix time.
 async fn handshake(at: SocketAddr, name: &str) -> io::Result<Option<i64>> {
-    let config = tokio::task::spawn_blocking(system_trust::client_config).await?.map_err(io::Error::other)?;
+    let config = tokio::task::spawn_blocking(trust::client_config).await?.map_err(io::Error::other)?;
     let name = ServerName::try_from(name.to_owned()).map_err(io::Error::other)?;
     let mut stream =
         TlsConnector::from(Arc::new(config)).connect(name, TcpStream::connect(at).await?).await?;

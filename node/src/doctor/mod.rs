@@ -151,7 +151,7 @@ fn is_loopback(host: &str) -> bool {
 
 /// The host of a URL, without the brackets of an IPv6 address.
 fn host_of(url: &str) -> Option<String> {
-    Some(reqwest::Url::parse(url).ok()?.host_str()?.trim_matches(['[', ']']).to_owned())
+    Some(http_client::Url::parse(url).ok()?.host_str()?.trim_matches(['[', ']']).to_owned())
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Connects to the public ports of all nodes, and fetches RDAP's help from its public URLs.
 
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, certificates::rejection, host_of, is_loopback};
-use crate::system_trust;
 use futures_util::future::join_all;
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, header, trust};
 use operations::{ClusterStatus, ControlError, NodeObservation, Probe};
 use registry::DomainName;
 use std::{
@@ -13,6 +13,7 @@ use std::{
 };
 use tokio::{net::TcpStream, time::timeout};
 
+const NO_RESPONSE: &str = "it does not respond";
 const SERVICES: [&str; 7] = ["epp", "whois", "das", "rdap", "rdap_https", "panel", "dns"];
 
 impl Observer {
@@ -63,7 +64,7 @@ impl Observer {
         for url in urls {
             probes.push(async move {
                 let probe = timeout(PROBE_TIMEOUT, Box::pin(self.rdap_help(&url))).await;
-                (url, probe.unwrap_or_else(|_| Probe::Failed("it does not respond".into())))
+                (url, probe.unwrap_or_else(|_| Probe::Failed(NO_RESPONSE.into())))
             });
         }
         join_all(probes).await.into_iter().collect()
@@ -82,11 +83,14 @@ impl Observer {
             return Probe::Unknown(ONLY_LOOPBACK.into());
         }
 
-        let response = match get(&format!("{}/help", url.trim_end_matches('/')), &host, &addresses).await {
+        let response = match get(&format!("{}/help", url.trim_end_matches('/')), addresses).await {
             Ok(response) => response,
+            Err(error) if error.downcast_ref::<HttpError>().is_some_and(HttpError::is_timeout) => {
+                return Probe::Failed(NO_RESPONSE.into());
+            }
             Err(error) => return Probe::Failed(root_cause(&*error, &host)),
         };
-        let media_type = response.headers().get(reqwest::header::CONTENT_TYPE);
+        let media_type = response.headers().get(header::CONTENT_TYPE);
         match response.status().as_u16() {
             200 if media_type.is_some_and(|it| it.as_bytes().starts_with(b"application/rdap+json")) => {
                 Probe::Passed(())
@@ -110,15 +114,15 @@ impl Observer {
     }
 }
 
-async fn get(url: &str, host: &str, addresses: &[IpAddr]) -> Result<reqwest::Response, ControlError> {
-    let tls = tokio::task::spawn_blocking(system_trust::client_config).await??;
-    // Port 0 stands for the port of the URL.
-    let addresses: Vec<SocketAddr> = addresses.iter().map(|ip| SocketAddr::new(*ip, 0)).collect();
-    let builder =
-        reqwest::Client::builder().tls_backend_preconfigured(tls).resolve_to_addrs(host, &addresses);
-    let client =
-        builder.user_agent("namingo").no_proxy().redirect(reqwest::redirect::Policy::none()).build()?;
-    Ok(client.get(url).send().await?)
+async fn get(url: &str, addresses: Vec<IpAddr>) -> Result<Response, ControlError> {
+    let client = Client::new(ClientOptions {
+        deadline: PROBE_TIMEOUT,
+        addresses: Addresses::Only(addresses),
+        tls: Some(tokio::task::spawn_blocking(trust::client_config).await??),
+        user_agent: Some("namingo"),
+    })?;
+    // The body is never read.
+    Ok(client.request(Method::GET, url).send(0).await?)
 }
 
 fn root_cause(error: &(dyn Error + 'static), host: &str) -> String {

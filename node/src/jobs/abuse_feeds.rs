@@ -2,8 +2,9 @@
 //! own, so a broken or silent one raises only its alert. Nothing of a feed is used unless it was read to its end.
 
 use super::{JobError, Jobs};
-use crate::{random::random, system_trust};
+use crate::random::random;
 use config::{ClusterFile, FeedConfig};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, StatusCode, trust};
 use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
@@ -12,7 +13,7 @@ use registry::{
     crypto::document::Document,
     tld::repository_settings,
 };
-use std::{error::Error, path::PathBuf, time::Duration};
+use std::{path::PathBuf, time::Duration};
 use storage::StorageError;
 use tokio::task::JoinSet;
 
@@ -45,12 +46,13 @@ enum FeedError {
     Job(#[from] JobError),
 }
 
-impl From<reqwest::Error> for FeedError {
-    fn from(error: reqwest::Error) -> FeedError {
-        // the URL may have a key in it
-        let error = error.without_url();
-        let causes = std::iter::successors(Some(&error as &dyn Error), |error| (*error).source());
-        FeedError::Http(causes.map(ToString::to_string).collect::<Vec<_>>().join(": "))
+impl From<HttpError> for FeedError {
+    fn from(error: HttpError) -> FeedError {
+        match error {
+            HttpError::TooLarge(_) => FeedError::TooLarge,
+            // the URL may have a key in it
+            other => FeedError::Http(other.without_url().with_causes()),
+        }
     }
 }
 
@@ -102,19 +104,13 @@ impl Jobs {
             return Err(FeedError::QueueFull);
         }
 
-        let mut response = request(config)?.send().await?;
-        if response.status() != reqwest::StatusCode::OK {
+        let mut response = request(config).await?;
+        if response.status() != StatusCode::OK {
             return Err(FeedError::Status(response.status().as_u16()));
         }
 
         let mut scanner = FeedScanner::new(name);
-        let mut bytes = 0;
         while let Some(chunk) = response.chunk().await? {
-            bytes += chunk.len();
-            if bytes > BYTES_MAX {
-                return Err(FeedError::TooLarge);
-            }
-
             // Each chunk gets its own view, so that a slow download doesn't pin an old state.
             let view = self.cluster.store().view();
             let scan = tokio::task::spawn_blocking(move || scanner.push(&view, &chunk).map(|()| scanner));
@@ -173,14 +169,19 @@ impl Jobs {
     }
 }
 
-fn request(config: &FeedConfig) -> Result<reqwest::RequestBuilder, FeedError> {
-    let tls = system_trust::client_config().map_err(|error| FeedError::Http(error.to_string()))?;
-    let builder = reqwest::Client::builder().tls_backend_preconfigured(tls).timeout(DOWNLOAD_TIMEOUT);
-    let client =
-        builder.user_agent("namingo").no_proxy().redirect(reqwest::redirect::Policy::none()).build()?;
-    let request = client.get(&config.url);
-    let Some(file) = &config.header_file else { return Ok(request) };
-    let line = mail::smtp::read_password(file).map_err(|_| FeedError::HeaderFile(file.clone()))?;
-    let (name, value) = line.split_once(':').ok_or_else(|| FeedError::HeaderFile(file.clone()))?;
-    Ok(request.header(name.trim(), value.trim()))
+async fn request(config: &FeedConfig) -> Result<Response, FeedError> {
+    let client = Client::new(ClientOptions {
+        deadline: DOWNLOAD_TIMEOUT,
+        addresses: Addresses::Any,
+        tls: Some(trust::client_config().map_err(|error| FeedError::Http(error.to_string()))?),
+        user_agent: Some("namingo"),
+    })?;
+
+    let mut request = client.request(Method::GET, &config.url);
+    if let Some(file) = &config.header_file {
+        let line = mail::smtp::read_password(file).map_err(|_| FeedError::HeaderFile(file.clone()))?;
+        let (name, value) = line.split_once(':').ok_or_else(|| FeedError::HeaderFile(file.clone()))?;
+        request = request.header(name.trim(), value.trim());
+    }
+    Ok(request.send(BYTES_MAX).await?)
 }

@@ -2,22 +2,16 @@
 
 use crate::{AcmeError, unix_time};
 use bytes::Bytes;
-use http_body_util::{BodyExt, Limited};
-use hyper::{
-    HeaderMap, Request, Response, StatusCode,
-    header::{ACCEPT, RETRY_AFTER},
-};
+use http_body_util::BodyExt;
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, trust};
+use hyper::{HeaderMap, Request, Response, StatusCode, header::RETRY_AFTER};
 use instant_acme::{BodyWrapper, BytesResponse, Error};
-use rustls::{
-    ClientConfig, RootCertStore,
-    pki_types::{CertificateDer, pem::PemObject},
-};
+use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde_json::Value;
 use std::{
     io,
     path::Path,
     pin::Pin,
-    sync::Arc,
     time::{Duration, SystemTime},
 };
 
@@ -28,31 +22,28 @@ const RATE_LIMITED: &str = "urn:ietf:params:acme:error:rateLimited";
 pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_hours(7 * 24);
 
 #[derive(Clone)]
-pub(crate) struct HttpClient(reqwest::Client);
+pub(crate) struct HttpClient(Client);
 
 impl HttpClient {
     /// Trusts the authorities in `ca_file`, or else those of the system.
     pub(crate) fn new(ca_file: Option<&Path>) -> Result<HttpClient, AcmeError> {
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(match ca_file {
-            Some(file) => read_certificates(file).map_err(AcmeError::file(file))?,
-            None => rustls_native_certs::load_native_certs().certs,
+        let tls = match ca_file {
+            Some(file) => trust::client_config_only(read_certificates(file).map_err(AcmeError::file(file))?),
+            None => trust::client_config(),
+        };
+        let client = Client::new(ClientOptions {
+            deadline: TIMEOUT,
+            addresses: Addresses::Any,
+            tls: Some(tls.map_err(|error| AcmeError::HttpClient(error.into()))?),
+            user_agent: Some("namingo"),
         });
-        let tls = ClientConfig::builder_with_provider(Arc::new(tls_provider::default_provider()))
-            .with_safe_default_protocol_versions()
-            .map_err(|error| AcmeError::HttpClient(error.into()))?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        let builder = reqwest::Client::builder().tls_backend_preconfigured(tls).timeout(TIMEOUT);
-        let client =
-            builder.user_agent("namingo").no_proxy().redirect(reqwest::redirect::Policy::none()).build();
         client.map(HttpClient).map_err(|error| AcmeError::HttpClient(error.into()))
     }
 
     async fn send(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
         let (parts, body) = request.into_parts();
         let Ok(body) = body.collect().await;
-        let request = self.0.request(parts.method, parts.uri.to_string()).headers(parts.headers);
+        let request = self.0.request(parts.method, &parts.uri.to_string()).headers(parts.headers);
         let response = execute(request.body(body.to_bytes())).await;
         let (parts, body) = response.map_err(|error| Error::Other(Box::new(error)))?.into_parts();
         Ok(BytesResponse { parts, body: Box::new(body) })
@@ -60,20 +51,25 @@ impl HttpClient {
 
     /// A request without an account.
     pub(crate) async fn get(&self, url: &str) -> Result<Response<Bytes>, AcmeError> {
-        let response = execute(self.0.get(url).header(ACCEPT, "application/json")).await?;
+        let response = execute(self.0.request(Method::GET, url).header("accept", "application/json")).await?;
         if response.status().is_success() { Ok(response) } else { Err(AcmeError::Status(response.status())) }
     }
 }
 
-async fn execute(request: reqwest::RequestBuilder) -> Result<Response<Bytes>, AcmeError> {
-    let response = request.send().await.map_err(|error| match error.is_timeout() {
+async fn execute(request: http_client::Request<'_>) -> Result<Response<Bytes>, AcmeError> {
+    let received = request.send(RESPONSE_BYTES_MAX).await.map_err(|error| match error.is_timeout() {
         true => AcmeError::Timeout,
-        false => AcmeError::Protocol(with_causes(&error)),
+        false => AcmeError::Protocol(Error::Other(error.with_causes().into())),
     })?;
-    let (parts, body) = Response::<reqwest::Body>::from(response).into_parts();
-    let body = Limited::new(body, RESPONSE_BYTES_MAX).collect().await.map_err(Error::Other)?.to_bytes();
 
-    let response = Response::from_parts(parts, body);
+    let mut response = Response::new(Bytes::new());
+    *response.status_mut() = received.status();
+    *response.headers_mut() = received.headers().clone();
+    let body = received.body().await.map_err(|error| match error {
+        HttpError::TooLarge(_) => Error::Other(error.into()),
+        _ => Error::Other("request or response body error".into()),
+    });
+    *response.body_mut() = body?.into();
     temporary_error(&response).map_or(Ok(response), Err)
 }
 
@@ -123,11 +119,4 @@ fn read_certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
     let all = CertificateDer::pem_file_iter(file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let all = all.map_err(io::Error::other)?;
     if all.is_empty() { Err(io::Error::other("no PEM certificate in this file")) } else { Ok(all) }
-}
-
-/// reqwest's own message names only the URL.
-fn with_causes(error: &(dyn std::error::Error + 'static)) -> Error {
-    let causes: Vec<String> =
-        std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect();
-    Error::Other(causes.join(": ").into())
 }

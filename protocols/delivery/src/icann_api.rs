@@ -1,8 +1,8 @@
 //! The client of ICANN's reporting interface (draft-lozano-icann-registry-interfaces). It was only ever run against a
 //! mock.
 
-use reqwest::{Client, header::CONTENT_TYPE, redirect};
-use std::{error::Error, time::Duration};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method};
+use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 const RESPONSE_BYTES_MAX: usize = 64 << 10;
@@ -14,8 +14,8 @@ const DISABLED: u16 = 2007;
 /// A failure after which the same report may succeed.
 #[derive(Debug, thiserror::Error)]
 pub enum IcannApiError {
-    #[error("ICANN's interface can't be reached: {}", with_causes(.0))]
-    Http(#[from] reqwest::Error),
+    #[error("ICANN's interface can't be reached: {}", .0.with_causes())]
+    Http(#[from] HttpError),
     #[error(
         "ICANN's interface refused the login (HTTP {0}): check the password, and that every voter's address is listed"
     )]
@@ -24,11 +24,6 @@ pub enum IcannApiError {
     NoResult(u16),
     #[error("ICANN's interface responded with HTTP {status} and code {code}: {message}")]
     Temporary { status: u16, code: u16, message: String },
-}
-
-pub(crate) fn with_causes(error: &reqwest::Error) -> String {
-    let causes = std::iter::successors(Some(error as &dyn Error), |error| (*error).source());
-    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -74,9 +69,9 @@ impl IcannApi {
     /// # Errors
     /// The machine has no root certificates.
     pub fn new() -> Result<IcannApi, IcannApiError> {
-        Ok(IcannApi(
-            Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).no_proxy().build()?,
-        ))
+        let options =
+            ClientOptions { deadline: TIMEOUT, addresses: Addresses::Any, tls: None, user_agent: None };
+        Ok(IcannApi(Client::new(options)?))
     }
 
     /// # Errors
@@ -88,18 +83,13 @@ impl IcannApi {
             ReportKind::Activity => ("registry-functions-activity", "text/csv"),
         };
 
-        let request = self.0.put(format!("{}/report/{path}/{}/{}", report.url, report.tld, report.id));
-        let request = request.basic_auth(report.user, Some(report.password)).header(CONTENT_TYPE, media_type);
-        let mut response = request.body(report.body.to_owned()).send().await?;
+        let url = format!("{}/report/{path}/{}/{}", report.url, report.tld, report.id);
+        let request = self.0.request(Method::PUT, &url).basic_auth(report.user, report.password);
+        let request = request.header("content-type", media_type).body(report.body.to_owned());
+        let response = request.send(RESPONSE_BYTES_MAX).await?;
 
         let status = response.status().as_u16();
-        let mut body = Vec::new();
-        while body.len() <= RESPONSE_BYTES_MAX
-            && let Some(chunk) = response.chunk().await?
-        {
-            body.extend_from_slice(&chunk);
-        }
-
+        let body = response.truncated_body().await?;
         match parse_result(&String::from_utf8_lossy(&body)) {
             _ if matches!(status, 401 | 403) => Err(IcannApiError::Login(status)),
             None => Err(IcannApiError::NoResult(status)),

@@ -1,11 +1,6 @@
 //! The client of the Trademark Clearinghouse's database (TMDB, RFC 9361 section 6). It was only ever run against a mock.
 
-use crate::icann_api::with_causes;
-use reqwest::{
-    Client, RequestBuilder, Response,
-    header::{CONTENT_TYPE, LOCATION},
-    redirect,
-};
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Request, Response, header::LOCATION};
 use std::time::Duration;
 
 const LOG_BYTES_MAX: usize = 1 << 20;
@@ -14,8 +9,8 @@ const BOUNDARY: &str = "namingo-lordn-file";
 
 #[derive(Debug, thiserror::Error)]
 pub enum TmdbError {
-    #[error("the Clearinghouse can't be reached: {}", with_causes(.0))]
-    Http(#[from] reqwest::Error),
+    #[error("the Clearinghouse can't be reached: {}", .0.with_causes())]
+    Http(#[source] HttpError),
     #[error(
         "the Clearinghouse refused the login (HTTP {0}): check the password, and that every voter's address is registered"
     )]
@@ -28,6 +23,15 @@ pub enum TmdbError {
     NoTransaction,
     #[error("the Clearinghouse has put the log on {0}, which gets no password: check the account's URL")]
     OtherServer(String),
+}
+
+impl From<HttpError> for TmdbError {
+    fn from(error: HttpError) -> TmdbError {
+        match error {
+            HttpError::TooLarge(max) => TmdbError::TooLarge(max),
+            other => TmdbError::Http(other),
+        }
+    }
 }
 
 pub struct Login<'a> {
@@ -55,7 +59,9 @@ impl Tmdb {
     /// # Errors
     /// The machine has no root certificates.
     pub fn new(timeout: Duration) -> Result<Tmdb, TmdbError> {
-        Ok(Tmdb(Client::builder().timeout(timeout).redirect(redirect::Policy::none()).no_proxy().build()?))
+        let options =
+            ClientOptions { deadline: timeout, addresses: Addresses::Any, tls: None, user_agent: None };
+        Ok(Tmdb(Client::new(options)?))
     }
 
     /// Downloads a list, a signature or the CRL.
@@ -68,7 +74,7 @@ impl Tmdb {
         login: Option<&Login<'_>>,
         max: usize,
     ) -> Result<Vec<u8>, TmdbError> {
-        body(send(self.0.get(url), login, &[200]).await?, max).await
+        Ok(send(self.0.request(Method::GET, url), login, &[200], max).await?.body().await?)
     }
 
     /// Posts a LORDN file.
@@ -82,9 +88,9 @@ impl Tmdb {
              Content-Type: text/csv; charset=utf-8\r\n\r\n{file}\r\n--{BOUNDARY}--\r\n"
         );
         let media_type = format!("multipart/form-data; boundary={BOUNDARY}");
-        let request = self.0.post(url).header(CONTENT_TYPE, media_type).body(form);
+        let request = self.0.request(Method::POST, url).header("content-type", &media_type).body(form);
 
-        let response = send(request, Some(login), &[202, 400]).await?;
+        let response = send(request, Some(login), &[202, 400], LOG_BYTES_MAX).await?;
         let is_malformed = response.status().as_u16() == 400;
         let location =
             response.headers().get(LOCATION).and_then(|it| it.to_str().ok()).unwrap_or_default().to_owned();
@@ -93,7 +99,7 @@ impl Tmdb {
         {
             return Err(TmdbError::OtherServer(log.origin().ascii_serialization()));
         }
-        let message = String::from_utf8_lossy(&body(response, LOG_BYTES_MAX).await?).into_owned();
+        let message = String::from_utf8_lossy(&response.body().await?).into_owned();
         if is_malformed {
             return Ok(Upload::Malformed { message });
         }
@@ -114,38 +120,28 @@ impl Tmdb {
         login: &Login<'_>,
         transaction: &str,
     ) -> Result<Option<Vec<u8>>, TmdbError> {
-        let request = self.0.get(format!("{url}/{transaction}/result"));
-        let response = send(request, Some(login), &[200, 204]).await?;
+        let request = self.0.request(Method::GET, &format!("{url}/{transaction}/result"));
+        let response = send(request, Some(login), &[200, 204], LOG_BYTES_MAX).await?;
         if response.status().as_u16() == 204 {
             return Ok(None);
         }
-        body(response, LOG_BYTES_MAX).await.map(Some)
+        Ok(Some(response.body().await?))
     }
 }
 
 async fn send(
-    mut request: RequestBuilder,
+    mut request: Request<'_>,
     login: Option<&Login<'_>>,
     expected: &[u16],
+    bytes_max: usize,
 ) -> Result<Response, TmdbError> {
     if let Some(login) = login {
-        request = request.basic_auth(login.user, Some(login.password));
+        request = request.basic_auth(login.user, login.password);
     }
-    let response = request.send().await?;
+    let response = request.send(bytes_max).await?;
     match response.status().as_u16() {
         status if expected.contains(&status) => Ok(response),
         status @ (401 | 403) if login.is_some() => Err(TmdbError::Login(status)),
         status => Err(TmdbError::Status { url: response.url().to_string(), status }),
     }
-}
-
-async fn body(mut response: Response, max: usize) -> Result<Vec<u8>, TmdbError> {
-    let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await? {
-        if body.len() + chunk.len() > max {
-            return Err(TmdbError::TooLarge(max));
-        }
-        body.extend_from_slice(&chunk);
-    }
-    Ok(body)
 }

@@ -5,32 +5,18 @@
 //! point, and the bytes of the body, in hexadecimal digits. A message that is older than five minutes is refused.
 
 use crate::{PasswordFileError, smtp::read_password};
-use bytes::Bytes;
 use data_encoding::HEXLOWER;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::{
-    Method, Request, Uri,
-    client::conn::http1,
-    header::{CONTENT_TYPE, HOST},
-};
-use hyper_util::rt::TokioIo;
+use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Request, StatusCode, Url, trust};
 use registry::{
     ContactId, HttpUrl, Timestamp,
     contact::{ContactData, PostalInfo},
     verification::{self, Claim, Claims},
 };
 use ring::hmac;
-use rustls::{ClientConfig, RootCertStore, pki_types::ServerName};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 use storage::{StorageError, View};
-use tokio::{
-    io::{AsyncRead, AsyncWrite},
-    net::TcpStream,
-    time::timeout,
-};
-use tokio_rustls::TlsConnector;
 
 pub const TIME_HEADER: &str = "namingo-time";
 pub const SIGNATURE_HEADER: &str = "namingo-signature";
@@ -88,8 +74,6 @@ pub enum ProviderError {
     Url(String),
     #[error(transparent)]
     Encode(#[from] serde_json::Error),
-    #[error(transparent)]
-    Request(#[from] hyper::http::Error),
     #[error("{0}: no answer in time")]
     Timeout(String),
     #[error("{url}: {cause}")]
@@ -100,13 +84,11 @@ pub enum ProviderError {
 #[derive(Debug, thiserror::Error)]
 pub enum ProviderCallError {
     #[error(transparent)]
-    Connect(std::io::Error),
-    #[error(transparent)]
-    Http(#[from] hyper::Error),
+    Tls(std::io::Error),
+    #[error("{}", .0.reason())]
+    Http(#[from] HttpError),
     #[error("it answers {0}")]
-    Status(hyper::StatusCode),
-    #[error(transparent)]
-    Body(#[from] Box<dyn std::error::Error + Send + Sync>),
+    Status(StatusCode),
     #[error("its answer: {0}")]
     Json(#[from] serde_json::Error),
     #[error("its link is no URL with https")]
@@ -261,66 +243,40 @@ impl VerificationProvider {
         query: &ProviderRequest,
         now: Timestamp,
     ) -> Result<ProviderLink, ProviderError> {
-        let result = timeout(deadline, self.post(query, now)).await;
-        result.map_err(|_| ProviderError::Timeout(self.url.clone()))?
-    }
-
-    async fn post(&self, query: &ProviderRequest, now: Timestamp) -> Result<ProviderLink, ProviderError> {
         let secret = read_password(&self.secret)?;
         let body = serde_json::to_vec(query)?;
         let time = now.0.div_euclid(1000).to_string();
         let signature = sign(&secret, &time, &body);
-        let uri: Uri = self.url.parse().map_err(|_| ProviderError::Url(self.url.clone()))?;
-        let failed = |cause| ProviderError::Call { url: self.url.clone(), cause };
-        let stream = connect(&uri).await.map_err(|error| failed(ProviderCallError::Connect(error)))?;
-        let path = uri.path_and_query().map_or("/", |path| path.as_str()).to_owned();
-        let host = uri.authority().map(ToString::to_string).unwrap_or_default();
-        let request = Request::builder().method(Method::POST).uri(path).header(HOST, host);
-        let request = request
-            .header(CONTENT_TYPE, "application/json")
-            .header(TIME_HEADER, time)
-            .header(SIGNATURE_HEADER, signature);
-        let request = request.body(Full::new(Bytes::from(body)))?;
-        exchange(stream, request).await.map_err(failed)
+        let url = Url::parse(&self.url).map_err(|_| ProviderError::Url(self.url.clone()))?;
+
+        let failed = |cause| match cause {
+            ProviderCallError::Http(error) if error.is_timeout() => ProviderError::Timeout(self.url.clone()),
+            cause => ProviderError::Call { url: self.url.clone(), cause },
+        };
+        let client = client(&url, deadline).map_err(failed)?;
+        let request = client
+            .request(Method::POST, url.as_str())
+            .header("content-type", "application/json")
+            .header(TIME_HEADER, &time)
+            .header(SIGNATURE_HEADER, &signature);
+        exchange(request.body(body)).await.map_err(failed)
     }
 }
 
-trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
-
-impl<W: AsyncRead + AsyncWrite + Unpin + Send> Stream for W {}
-
-async fn connect(uri: &Uri) -> std::io::Result<Box<dyn Stream>> {
-    let host = uri.host().unwrap_or_default().trim_start_matches('[').trim_end_matches(']');
-    let is_plain = uri.scheme_str() == Some("http");
-    let tcp = TcpStream::connect((host, uri.port_u16().unwrap_or(if is_plain { 80 } else { 443 }))).await?;
-    if is_plain {
-        return Ok(Box::new(tcp));
-    }
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    let provider = Arc::new(tls_provider::default_provider());
-    let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-    let config = config.map_err(std::io::Error::other)?.with_root_certificates(roots).with_no_client_auth();
-    let name = ServerName::try_from(host.to_owned()).map_err(std::io::Error::other)?;
-    Ok(Box::new(TlsConnector::from(Arc::new(config)).connect(name, tcp).await?))
+fn client(url: &Url, deadline: Duration) -> Result<Client, ProviderCallError> {
+    // Plain HTTP need not read the authorities from disk.
+    let tls =
+        if url.scheme() == "http" { trust::client_config_only(Vec::new()) } else { trust::client_config() };
+    let tls = Some(tls.map_err(|error| ProviderCallError::Tls(std::io::Error::other(error)))?);
+    Ok(Client::new(ClientOptions { deadline, addresses: Addresses::Any, tls, user_agent: None })?)
 }
 
-async fn exchange(
-    stream: Box<dyn Stream>,
-    request: Request<Full<Bytes>>,
-) -> Result<ProviderLink, ProviderCallError> {
-    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
-    tokio::spawn(async move {
-        // whoever waits for the answer gets the error
-        drop(connection.await);
-    });
-    let response = sender.send_request(request).await?;
-    let status = response.status();
-    if !status.is_success() {
-        return Err(ProviderCallError::Status(status));
+async fn exchange(request: Request<'_>) -> Result<ProviderLink, ProviderCallError> {
+    let response = request.send(RESPONSE_BYTES_MAX).await?;
+    if !response.status().is_success() {
+        return Err(ProviderCallError::Status(response.status()));
     }
-    let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await?;
-    let offer: ProviderLink = serde_json::from_slice(&body.to_bytes())?;
+    let offer: ProviderLink = serde_json::from_slice(&response.body().await?)?;
     let is_link = |link: &str| {
         link.len() <= 500 && HttpUrl::parse(link).is_some_and(|url| url.is_https() && url.is_plain())
     };

@@ -39,13 +39,15 @@ const LENGTH_EXCEPTIONS: &[(&str, &str)] = &[
 ];
 
 /// External crates that only these crates may use.
-const WRAPPED_CRATES: [(&str, &[&str]); 5] = [
+const WRAPPED_CRATES: [(&str, &[&str]); 6] = [
     ("openraft", &["raft"]),
     ("openraft_rt_tokio", &["raft"]),
     // bench compares our log with other stores, and one of them is redb.
     ("redb", &["storage", "bench"]),
     ("bincode", &["storage"]),
     ("pgp", &["formats/openpgp"]),
+    // The library for S3 builds its own client.
+    ("reqwest", &["lib/http-client", "cluster/backup"]),
 ];
 
 /// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
@@ -136,6 +138,20 @@ fn external_crates_stay_in_their_wrappers() {
         });
         assert_none(&found.collect::<Vec<_>>(), &format!("{foreign} is named only in {homes:?}"));
     }
+}
+
+/// reqwest is among [`WRAPPED_CRATES`], so this looks for the clients of hyper.
+#[test]
+fn no_other_crate_builds_an_http_client() {
+    let mut found = Vec::new();
+    for source in rust().into_iter().filter(|source| source.path.contains("/src/")) {
+        let code = source.code();
+        let is_client = ["client::conn::", "client::legacy"].iter().any(|path| code.contains(path));
+        if is_client && !source.in_crate("tests") && !source.in_crate("bench") {
+            found.push(source.path);
+        }
+    }
+    assert_eq!(found, ["protocols/admin/src/client.rs"], "send requests with lib/http-client");
 }
 
 #[test]

@@ -5,9 +5,10 @@ mod find_batches;
 mod send_batch;
 
 use super::{JobError, Jobs};
-use crate::{registry_clock, system_trust};
+use crate::registry_clock;
 use config::{ClusterFile, WebhooksConfig};
 use find_batches::Progress;
+use http_client::trust;
 use job::JobSpec;
 use std::{sync::Arc, time::Duration};
 use tokio::task::JoinSet;
@@ -23,7 +24,7 @@ enum WebhookError {
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
     #[error(transparent)]
-    Trust(#[from] system_trust::TrustError),
+    Trust(#[from] trust::TrustError),
 }
 
 /// What the tasks share.
@@ -94,7 +95,7 @@ impl Dispatcher {
         if let Some(sender) = &self.sender {
             return Ok(sender.clone());
         }
-        let tls = system_trust::client_config_with(config.ca_file.as_deref())?;
+        let tls = trust::client_config_with(config.ca_file.as_deref())?;
         Ok(self.sender.insert(Arc::new(Sender { jobs: jobs.clone(), config: config.clone(), tls })).clone())
     }
 }

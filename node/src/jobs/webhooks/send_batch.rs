@@ -2,6 +2,7 @@
 
 use super::{NAME, Sender, find_batches::Batch};
 use crate::{jobs::JobError, raft_startup::may_act_externally, random::random, registry_clock};
+use http_client::{Addresses, Client, ClientOptions, Method, Response, header};
 use operations::{EventPayload, WebhookTarget, signature_header};
 use registry::{
     Actor, Backend, Command, DAY_MS, HOUR_MS, MINUTE_MS, Outcome, Timestamp,
@@ -11,11 +12,7 @@ use registry::{
         self, AttemptReport, AttemptResult, SigningSecret, Webhook, WebhookRecord, event::RegistrarEvent,
     },
 };
-use reqwest::{Client, Response, header};
-use std::{
-    net::SocketAddr,
-    time::{Duration, Instant, SystemTime},
-};
+use std::time::{Duration, Instant, SystemTime};
 
 /// For the host's addresses, and again for the status of the response.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -114,35 +111,30 @@ impl Sender {
         Ok(secrets)
     }
 
-    /// A client that connects only to addresses that were checked. It doesn't resolve the name again, because a second
-    /// answer could differ.
+    /// A client that connects only to addresses that were checked.
     async fn client(&self, url: &str) -> Result<Client, AttemptResult> {
         let target = WebhookTarget::parse(url, &self.config).map_err(|_| AttemptResult::NoAllowedAddress)?;
         let host = target.url.host_str().unwrap_or_default();
 
-        // With port 0, the client takes the port from the URL.
-        let mut addresses: Vec<SocketAddr> =
-            target.fixed_addresses().into_iter().map(|ip| (ip, 0).into()).collect();
+        let mut addresses = target.fixed_addresses();
         if addresses.is_empty()
             && let Ok(Ok(found)) =
                 tokio::time::timeout(TIMEOUT, tokio::net::lookup_host((host.to_owned(), 0))).await
         {
-            addresses.extend(found);
+            addresses.extend(found.map(|address| address.ip()));
         }
-        addresses.retain(|address| target.may_call(address.ip(), &self.config));
+        addresses.retain(|address| target.may_call(*address, &self.config));
         if addresses.is_empty() {
             return Err(AttemptResult::NoAllowedAddress);
         }
 
-        Client::builder()
-            .tls_backend_preconfigured(self.tls.clone())
-            .resolve_to_addrs(host, &addresses)
-            .no_proxy()
-            .redirect(reqwest::redirect::Policy::none())
-            .timeout(TIMEOUT)
-            .user_agent("namingo")
-            .build()
-            .map_err(|_| AttemptResult::ConnectionFailed)
+        Client::new(ClientOptions {
+            deadline: TIMEOUT,
+            addresses: Addresses::Only(addresses),
+            tls: Some(self.tls.clone()),
+            user_agent: Some("namingo"),
+        })
+        .map_err(|_| AttemptResult::ConnectionFailed)
     }
 
     /// `None` after the last attempt. Up to a tenth is added at random, so that retries don't come in waves.
@@ -167,12 +159,12 @@ async fn post(
     let timestamp_s = registry_clock::now().0 / 1000;
 
     let request = client
-        .post(url)
-        .header(header::CONTENT_TYPE, "application/json")
+        .request(Method::POST, url)
+        .header("content-type", "application/json")
         .header("webhook-id", &payload.id)
-        .header("webhook-timestamp", timestamp_s)
-        .header("webhook-signature", signature_header(secrets, &payload.id, timestamp_s, &body));
-    request.body(body).send().await.map_err(|error| match error.is_timeout() {
+        .header("webhook-timestamp", &timestamp_s.to_string())
+        .header("webhook-signature", &signature_header(secrets, &payload.id, timestamp_s, &body));
+    request.body(body).send(0).await.map_err(|error| match error.is_timeout() {
         true => AttemptResult::Timeout,
         false => AttemptResult::ConnectionFailed,
     })

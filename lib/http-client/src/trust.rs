@@ -1,4 +1,4 @@
-//! TLS for a client that trusts the authorities of this machine.
+//! TLS for a client: which authorities it trusts.
 
 use rustls::{
     ClientConfig, RootCertStore,
@@ -17,9 +17,9 @@ pub enum TrustError {
     Tls(#[from] rustls::Error),
 }
 
-/// Reads the authorities from disk. `SSL_CERT_FILE` names others.
+/// Reads the machine's authorities from disk. `SSL_CERT_FILE` names others.
 pub fn client_config() -> Result<ClientConfig, rustls::Error> {
-    build(RootCertStore::empty())
+    client_config_only(rustls_native_certs::load_native_certs().certs)
 }
 
 /// Trusts the authorities in `ca_file`, too.
@@ -32,11 +32,18 @@ pub fn client_config_with(ca_file: Option<&Path>) -> Result<ClientConfig, TrustE
             return Err(TrustError::CaFile(path.to_owned()));
         }
     }
+    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     Ok(build(roots)?)
 }
 
-fn build(mut roots: RootCertStore) -> Result<ClientConfig, rustls::Error> {
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+/// Trusts these authorities, and not those of the machine.
+pub fn client_config_only(authorities: Vec<CertificateDer<'_>>) -> Result<ClientConfig, rustls::Error> {
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(authorities);
+    build(roots)
+}
+
+fn build(roots: RootCertStore) -> Result<ClientConfig, rustls::Error> {
     let builder = ClientConfig::builder_with_provider(Arc::new(tls_provider::default_provider()));
     Ok(builder.with_safe_default_protocol_versions()?.with_root_certificates(roots).with_no_client_auth())
 }
