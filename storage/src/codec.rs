@@ -6,6 +6,9 @@
 //! A record begins with a feature level: the lowest one whose releases can read it. A field that came later is marked
 //! with [`Since`], and takes no space while it has its default value. So releases of different levels write equal bytes
 //! until the new field is used.
+//!
+//! An optimized build compiles a generic function again in each crate that calls it, unless it is `#[inline(never)]`
+//! and a dependency has compiled it for the same types. So the two functions that call bincode have that attribute.
 
 use crate::{StorageError, Table, scratch_buffer::with_scratch};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::DeserializeOwned};
@@ -86,6 +89,27 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
     }
 }
 
+/// Implements serde's traits for a large type that other crates put into records of their own, so that they reuse its
+/// encoder and decoder. The type derives both with `#[serde(remote = "Self")]`, which makes them plain functions.
+#[macro_export]
+macro_rules! compile_codec_once {
+    ($type:ty) => {
+        impl serde::Serialize for $type {
+            #[inline(never)]
+            fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+                <$type>::serialize(self, to)
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $type {
+            #[inline(never)]
+            fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+                <$type>::deserialize(from)
+            }
+        }
+    };
+}
+
 /// Called while a value is encoded: only releases that know `level` can read it.
 pub fn require_level(level: u8) {
     NEEDED.set(NEEDED.get().max(level));
@@ -126,6 +150,7 @@ pub fn encode<T: Serialize + ?Sized>(v: &T) -> Vec<u8> {
     out
 }
 
+#[inline(never)]
 fn write<T: Serialize + ?Sized>(v: &T, out: &mut Vec<u8>) {
     bincode::serde::encode_into_std_write(v, out, bincode::config::standard())
         .expect("the type has a fixed shape and can be encoded");
@@ -141,6 +166,7 @@ pub fn decode<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
 }
 
 /// Also returns how many bytes the value has.
+#[inline(never)]
 fn decode_prefix<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<(T, usize), StorageError> {
     let (decoded, _) = with_level(level, || bincode::serde::decode_from_slice(b, config()));
     decoded.map_err(|e| StorageError::corrupt(e.to_string()))

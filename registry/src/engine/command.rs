@@ -76,11 +76,14 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
+storage::compile_codec_once!(Command);
+
 /// Variant, struct, the name in the journal, metrics and logs, and the feature level that introduces the command.
 macro_rules! commands {
     ($($verb:ident($carries:ty) $name:literal since $level:literal,)*) => {
         /// The commands. The order is replicated: append only (pinned by a test).
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[serde(remote = "Self")]
         pub enum Command {
             /// Advances state time. The leader sends it regularly.
             Heartbeat,

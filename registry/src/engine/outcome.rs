@@ -11,8 +11,11 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
+storage::compile_codec_once!(Outcome);
+
 /// The result of one command. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub enum Outcome {
     Done(Reply),
     Refused(Refusal),
