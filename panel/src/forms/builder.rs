@@ -125,7 +125,12 @@ impl<'c> FieldBuilder<'c> {
 
     /// Puts a heading above the field.
     pub fn heading(self, id: &str) -> Self {
-        FieldBuilder { heading: Some(self.ctx.t(id)), ..self }
+        let text = self.ctx.t(id);
+        self.heading_text(text)
+    }
+
+    pub fn heading_text(self, text: String) -> Self {
+        FieldBuilder { heading: Some(text), ..self }
     }
 
     /// The field alone, without its heading and its condition.
