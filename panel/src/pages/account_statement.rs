@@ -3,10 +3,10 @@
 use super::{billing::payment_details, domains::unicode, invoices, registrars};
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Row, Severity, Stat, Tab,
-        Table,
+        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Row, Severity, Stat, Tab, Table,
     },
     csv_export::{self, CsvRow},
+    forms::{Amount, CurrencyCode, Edited, Optional, OrShow, Reason, Text, form},
     i18n::{format_count, group_digits},
     object_page::ObjectPage,
     page_error::PageError,
@@ -32,6 +32,32 @@ use std::collections::BTreeMap;
 
 /// The most entries on one page.
 const ENTRIES_MAX: usize = 5000;
+
+form! {
+    struct PaymentForm(ctx, code: &str) {
+        amount: Amount => hint("amount-hint").required(),
+        currency: Text => hidden(code),
+        reference: Text => hint("reference-hint").required(),
+        reason: Reason,
+    }
+}
+
+form! {
+    struct LimitForm(ctx, code: &str) {
+        currency: CurrencyCode => initial(code).hint("currency-hint").required(),
+        limit: Optional<Amount> = "credit-limit" => hint("amount-hint"),
+        warn: Optional<Amount> = "warn-at" => hint("warned-at-hint"),
+        reason: Reason,
+    }
+}
+
+form! {
+    /// Both forms go to one URL. This tells which one was sent, and for which account.
+    struct SentForm {
+        amount: Edited,
+        currency: Edited,
+    }
+}
 
 /// The owner of the account, and the path of the page.
 struct AccountOwner {
@@ -128,7 +154,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         true => format!("/invoices?registrar={}", owner.registrar.handle),
         false => "/invoices".to_owned(),
     };
-    let requested = if ctx.form.has("currency") { ctx.form.get("currency") } else { ctx.query.get("in") };
+    let requested = SentForm::parse(ctx)?.currency.unwrap_or_else(|| ctx.query.get("in").into());
     let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == requested).or(accounts.first());
 
     let mut page = Page::new(if ctx.is_staff() { "registrars" } else { "account" }, ctx.t("menu-account"));
@@ -313,9 +339,8 @@ fn daily_table(
 
 /// A summary of the month, from the opening to the closing balance.
 fn summary_table(ctx: &RequestContext, currency: Currency, found: &Statement, caption: String) -> Table {
-    let columns = ["entry", "how-many", "amount"].map(|id| ctx.t(id));
-    let [entry, number, sum] = columns;
-    let columns = vec![Column::key(entry), Column::number(number), Column::number(sum)];
+    let columns =
+        vec![Column::key(ctx.t("entry")), Column::number(ctx.t("how-many")), Column::number(ctx.t("amount"))];
     let mut kinds: BTreeMap<String, (u64, i64)> = BTreeMap::new();
     for PostedEntry { entry, .. } in &found.entries {
         let known = kinds.entry(entry_label(ctx, entry)).or_default();
@@ -427,24 +452,10 @@ fn with_billing_forms(
     }
 
     let code = currency.map(|currency| currency.to_string()).unwrap_or_default();
-    let input = |name: &'static str, id: &str, default: &str| {
-        let value = if ctx.form.has(name) { ctx.form.get(name) } else { default };
-        Field::new(name, ctx.t(id), value)
-    };
-    let form = |fields| Form {
-        action: owner.path.clone(),
-        fields,
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
+    let form = |fields| Form::review(ctx, &owner.path, fields);
     let mut object = ObjectPage::new(ctx, page, format!("{}?in={code}", owner.path));
 
-    let allow = vec![
-        input("currency", "currency", &code).hint(ctx.t("currency-hint")).required(),
-        input("limit", "credit-limit", "").hint(ctx.t("amount-hint")),
-        input("warn", "warn-at", "").hint(ctx.t("warned-at-hint")),
-        Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required(),
-    ];
+    let allow = LimitForm::fields(ctx, &code);
     if currency.is_none() {
         object.primary_form("limit", ctx.t("account-change"), ctx.t("account-change-hint"), form(allow));
         return object.finish();
@@ -452,57 +463,30 @@ fn with_billing_forms(
 
     let credit = format!("{}?currency={code}", super::billing::credit::path(&owner.registrar.handle));
     object.page.more.push(Button::new(credit, ctx.t("credit-registrar")).icon("plus"));
-    let pay = vec![
-        input("amount", "amount", "").hint(ctx.t("amount-hint")).required(),
-        Field::hidden("currency", code),
-        input("reference", "reference", "").hint(ctx.t("reference-hint")).required(),
-        Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required(),
-    ];
+    let pay = PaymentForm::fields(ctx, &code);
     object.primary_form("payment", ctx.t("payment-enter"), ctx.t("payment-hint"), form(pay));
     object.form("limit", ctx.t("account-change"), ctx.t("account-change-hint"), form(allow));
     object.finish()
 }
 
-/// The payment in the form. `None`: its amount or currency can't be parsed.
-fn parse_payment(ctx: &RequestContext, registrar: &str) -> Option<PostPayment> {
-    let currency = Currency::parse(&ctx.form.get("currency").to_uppercase())?;
-    let amount = Money { units: ctx.form.amount("amount", currency)?, currency }.to_string();
-    Some(PostPayment { registrar: registrar.into(), amount, reference: ctx.form.get("reference").into() })
-}
-
-/// The limits in the form. `None`: an amount or the currency can't be parsed.
-fn parse_limits(ctx: &RequestContext, registrar: &str) -> Option<SetAccount> {
-    let currency = Currency::parse(&ctx.form.get("currency").to_uppercase())?;
-    let optional = |name: &str| match ctx.form.get(name) {
-        "" => Some(None),
-        _ => ctx.form.amount(name, currency).map(|units| Some(currency.format_amount(units))),
-    };
-    let limit = optional("limit")?;
-    let warn = optional("warn")?;
-    Some(SetAccount { registrar: registrar.into(), currency: currency.to_string(), limit, warn })
-}
-
 pub async fn change(ctx: RequestContext) -> PageResult {
     let owner = account_in_path(&ctx)?;
     let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
-    let handle = &owner.registrar.handle;
+    let registrar = owner.registrar.handle.clone();
     let name = owner.registrar.profile.name.as_str();
     let dialog = |title| Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), &owner.path);
-    if ctx.form.has("amount") {
-        if let Some(payment) = parse_payment(&ctx, handle) {
-            return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
-                .await;
-        }
-    } else if let Some(limits) = parse_limits(&ctx, handle) {
-        return preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await;
+
+    if SentForm::parse(&ctx)?.amount.is_some() {
+        let PaymentForm { amount, reference, .. } = PaymentForm::parse(&ctx).or_show(&page)?;
+        let payment = PostPayment { registrar, amount: amount.to_string(), reference };
+        return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
+            .await;
     }
 
-    let currency = Currency::parse(&ctx.form.get("currency").to_uppercase());
-    let is_unreadable = |name: &&str| {
-        !ctx.form.get(name).is_empty() && currency.is_some_and(|it| ctx.form.amount(name, it).is_none())
-    };
-    let field = ["amount", "limit", "warn"].into_iter().find(is_unreadable).unwrap_or("currency");
-    Ok(PageResponse::field_error(*page, field, ctx.t("amount-unreadable")))
+    let LimitForm { currency, limit, warn, .. } = LimitForm::parse(&ctx).or_show(&page)?;
+    let [limit, warn] = [limit, warn].map(|money| Some(currency.format_amount(money?.units)));
+    let limits = SetAccount { registrar, currency: currency.to_string(), limit, warn };
+    preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await
 }
 
 /// The id of an effect's label, and its value after the one that it replaces.

@@ -8,10 +8,10 @@ use crate::{
     bulk_preview::{self, BulkProposal},
     command_title,
     components::{
-        Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Block, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table,
     },
     effect_cards,
+    forms::{Checkbox, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
@@ -27,6 +27,14 @@ use registry::{
 };
 
 const ROWS: usize = 50;
+
+form! {
+    struct DecisionForm(ctx, word: &str, together: u64) {
+        say: Text => hidden(word),
+        all: Checkbox => only_if(together > 1).value("yes")
+            .label(ctx.t_args("approval-all", &[("n", together.into())])),
+    }
+}
 
 fn status(ctx: &RequestContext, approval: &Approval) -> Inline {
     match &approval.decision {
@@ -160,14 +168,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     for word in ["grant", "refuse"] {
         if preview::would_succeed(&ctx, prepare_decision(&ctx, word, number).await?).await {
-            let mut fields = vec![Field::hidden("say", word)];
-            if together > 1 {
-                let label = ctx.t_args("approval-all", &[("n", together.into())]);
-                fields.push(Field::new("all", label, "yes").kind(FieldKind::Checkbox));
-            }
             let form = Form {
                 action: format!("/approvals/{number}"),
-                fields,
+                fields: DecisionForm::fields(&ctx, word, together),
                 button: ctx.t(&format!("approval-{word}")),
                 is_primary: word == "grant",
                 destructive: word == "refuse",
@@ -195,11 +198,12 @@ async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Resu
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
     let (number, approval) = find(&ctx)?;
-    let word = if ctx.form.get("say") == "grant" { "grant" } else { "refuse" };
+    let input = DecisionForm::parse(&ctx)?;
+    let word = if input.say == "grant" { "grant" } else { "refuse" };
     let title = title(&ctx, &approval);
     let to = format!("/approvals/{number}");
 
-    if ctx.form.has("all") {
+    if input.all {
         let all = pending_in_batch(&ctx, &approval)?;
         let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
         let mut commands = Vec::new();

@@ -257,12 +257,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Describes a leadership transfer before it happens.
 pub async fn preview_leader_transfer(ctx: RequestContext) -> PageResult {
     let rule = |term: &str| (ctx.t(&format!("drill-{term}")), ctx.t(&format!("move-leader-{term}")));
-    let form = Form {
-        action: "/cluster/leader".into(),
-        button: ctx.t("move-leader"),
-        hint: ctx.t("drill-start-hint"),
-        ..Form::default()
-    };
+    let form = Form::new("/cluster/leader", Vec::new(), ctx.t("move-leader"));
     let rules = vec![rule("happens"), rule("noticed"), rule("ends")];
     Ok(drills::manual_preview(&ctx, ctx.t("move-leader-title"), rules, form).into())
 }

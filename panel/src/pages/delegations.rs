@@ -5,6 +5,7 @@ use crate::{
     components::{
         Alert, Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Table,
     },
+    forms::{Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -26,6 +27,18 @@ use registry::{
 
 const PATH: &str = "/delegations";
 
+form! {
+    struct CheckForm {
+        name: Text = "delegation-domain" => required(),
+    }
+}
+
+form! {
+    struct AutomationForm(ctx, is_out: bool) {
+        opt_out: Text => hidden(!is_out),
+    }
+}
+
 /// Whether the menu has the page.
 pub fn is_enabled(ctx: &RequestContext) -> bool {
     ctx.panel.services.control.has_resolver()
@@ -43,13 +56,8 @@ fn sentence(ctx: &RequestContext, finding: &DnsProblem) -> String {
         .unwrap_or_else(|| finding.message.clone())
 }
 
-fn check_form(ctx: &RequestContext, name: Field) -> Option<Section> {
-    let form = Form {
-        action: PATH.into(),
-        fields: vec![name],
-        button: ctx.t("delegation-check"),
-        ..Form::default()
-    };
+fn check_form(ctx: &RequestContext, fields: Vec<Field>) -> Option<Section> {
+    let form = Form::new(PATH, fields, ctx.t("delegation-check"));
     ctx.panel.services.control.has_resolver().then_some(Section::Form(form))
 }
 
@@ -78,25 +86,17 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     if ctx.has_permission(Permission::ClusterOperate)
         && (StartDelegationScan {}).prepare(&ctx.operation_context()?).await.is_ok()
     {
-        let button = ctx.t("delegation-scan-start");
-        card = card.section(Section::Form(Form {
-            action: "/delegations/scan".into(),
-            button,
-            ..Form::default()
-        }));
+        card = card.section(Form::new("/delegations/scan", Vec::new(), ctx.t("delegation-scan-start")));
     }
 
-    let name = Field::new("name", ctx.t("delegation-domain"), ctx.form.get("name")).required();
-    let check = check_form(ctx, name).unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
+    let check = check_form(ctx, CheckForm::fields(ctx));
+    let check = check.unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
     page = page.block(Card::new("check", ctx.t("delegation-check-title")).section(check)).block(card);
 
     let is_automated = tld::all(&ctx.view)?.iter().any(|(_, tld)| tld.policy.cds != CdsPolicy::Off);
-    Ok(found
-        .cds_opt_out
-        .filter(|_| is_automated)
-        .map(|is_out| automation_card(ctx, is_out))
-        .into_iter()
-        .fold(page, Page::block))
+    let opt_out = found.cds_opt_out.filter(|_| is_automated);
+    page.blocks.extend(opt_out.map(|is_out| Block::Card(automation_card(ctx, is_out))));
+    Ok(page)
 }
 
 fn row(ctx: &RequestContext, domain: &FaultyDelegation) -> Vec<Cell> {
@@ -125,19 +125,12 @@ fn automation_card(ctx: &RequestContext, is_out: bool) -> Card {
     if !ctx.has_permission(Permission::RegistrarAccess) {
         return card;
     }
-    let fields = vec![Field::hidden("opt_out", (!is_out).to_string())];
-    card.section(Section::Form(Form {
-        action: "/delegations/automation".into(),
-        fields,
-        button: ctx.t(button),
-        ..Form::default()
-    }))
+    card.section(Form::new("/delegations/automation", AutomationForm::fields(ctx, is_out), ctx.t(button)))
 }
 
 pub async fn check(ctx: RequestContext) -> PageResult {
-    let result =
-        CheckDelegation { name: ctx.form.get("name").to_owned() }.execute(&ctx.operation_context()?).await;
-    let checked = match result {
+    let request = CheckDelegation { name: CheckForm::parse(&ctx)?.name };
+    let checked = match request.execute(&ctx.operation_context()?).await {
         Ok(checked) => checked,
         Err(error) => {
             let id = match error.reason.as_str() {
@@ -169,7 +162,7 @@ pub async fn start_scan(ctx: RequestContext) -> PageResult {
 
 pub async fn set_automation(ctx: RequestContext) -> PageResult {
     let registrar = registrar::handle_of(&ctx.view, ctx.registrar().ok_or(PageError::Forbidden)?)?;
-    let request = SetCdsOptOut { registrar, opt_out: ctx.form.get("opt_out") == "true" };
+    let request = SetCdsOptOut { registrar, opt_out: AutomationForm::parse(&ctx)?.opt_out == "true" };
     let form = page(&ctx).await?;
     preview::execute(&ctx, request, PATH, form).await
 }
@@ -183,7 +176,7 @@ fn findings_card(ctx: &RequestContext, name: &str, findings: &[DnsProblem], if_n
     } else {
         card = card.header_end(Inline::warning(ctx.t("delegation-problems")));
     }
-    check_form(ctx, Field::hidden("name", name))
+    check_form(ctx, vec![Field::hidden("name", name)])
         .into_iter()
         .fold(card.section(Section::Paragraphs(lines)), Card::section)
 }

@@ -1,7 +1,8 @@
 //! Whether the registry is ready: the findings of `doctor`, each with its remedy.
 
 use crate::{
-    components::{Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Severity, Shape, Table},
+    components::{Button, Card, Cell, Column, Form, Inline, Line, Page, Severity, Shape, Table},
+    forms::{Reason, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
@@ -20,17 +21,20 @@ const PATH: &str = "/readiness";
 /// How long the inbox waits for the first result after a start. In a large registry, a later page gets it.
 const FIRST_RUN_WAIT: Duration = Duration::from_millis(30);
 
-fn appearance(status: FindingStatus) -> (Severity, Shape) {
-    match status {
-        FindingStatus::Failure => (Severity::Error, Shape::Square),
-        FindingStatus::Warning => (Severity::Warn, Shape::Triangle),
-        FindingStatus::Unknown | FindingStatus::Ok => (Severity::Neutral, Shape::Ring),
+form! {
+    struct DecisionForm(ctx, id: &str) {
+        id: Text => hidden(id),
+        reason: Reason,
     }
 }
 
 fn badge(status: FindingStatus, text: String) -> Inline {
-    let (severity, shape) = appearance(status);
-    if status == FindingStatus::Ok { Inline::ok(text) } else { Inline::Status(severity, shape, text) }
+    match status {
+        FindingStatus::Ok => Inline::ok(text),
+        FindingStatus::Warning => Inline::warning(text),
+        FindingStatus::Failure => Inline::Status(Severity::Error, Shape::Square, text),
+        FindingStatus::Unknown => Inline::Status(Severity::Neutral, Shape::Ring, text),
+    }
 }
 
 fn title(ctx: &RequestContext, finding: &DoctorFinding) -> String {
@@ -129,11 +133,7 @@ fn find(ctx: &RequestContext, id: &str) -> Result<Option<DoctorFinding>, PageErr
 
 fn decision_page(ctx: &RequestContext, finding: &DoctorFinding) -> Page {
     let button = action(ctx, finding.accepted.is_some());
-    let fields = vec![
-        Field::hidden("id", finding.id.as_str()),
-        Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required(),
-    ];
-    let form = Form { action: format!("{PATH}/finding"), fields, button, ..Form::default() };
+    let form = Form::new(format!("{PATH}/finding"), DecisionForm::fields(ctx, &finding.id), button);
     let card = Card::new("finding", finding.id.clone()).hint(ctx.t("doctor-accept-hint"));
     Page::new("readiness", title(ctx, finding))
         .breadcrumb(PATH, ctx.t("menu-readiness"))
@@ -148,17 +148,16 @@ pub async fn show_finding(ctx: RequestContext) -> PageResult {
 
 /// Accepts an open finding, or reopens an accepted one.
 pub async fn decide(ctx: RequestContext) -> PageResult {
-    let Some(finding) = find(&ctx, ctx.form.get("id"))? else { return show(ctx).await };
+    let DecisionForm { id, reason } = DecisionForm::parse(&ctx)?;
+    let Some(finding) = find(&ctx, &id)? else { return show(ctx).await };
     let form = Some(decision_page(&ctx, &finding));
     let button = action(&ctx, finding.accepted.is_some());
     let dialog = Dialog::new(format!("{button}: {}", finding.id), button, PATH).explain(finding.message);
 
     if finding.accepted.is_some() {
-        return preview::propose(&ctx, with_reason(&ctx, ReopenFinding { id: finding.id }), dialog, form)
-            .await;
+        return preview::propose(&ctx, with_reason(&ctx, ReopenFinding { id }), dialog, form).await;
     }
-    let accept = AcceptFinding { id: finding.id, reason: ctx.form.get("reason").into() };
-    preview::propose(&ctx, accept, dialog, form).await
+    preview::propose(&ctx, AcceptFinding { id, reason }, dialog, form).await
 }
 
 /// All open findings are one task, which names the checks with the worst ones. A failure makes it urgent.

@@ -3,9 +3,10 @@
 use crate::{
     auth::login,
     components::{
-        Alert, Block, Button, Card, Cell, Chart, Column, Field, FieldKind, Form, Inline, Line, Page,
-        Property, Section, Severity, Shape, Table, chart::Series,
+        Block, Button, Card, Cell, Chart, Column, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table, chart::Series,
     },
+    forms::{Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -34,6 +35,18 @@ const EARLIER_MAX: usize = 5;
 /// The most bars of the chart.
 const BARS_MAX: usize = 60;
 
+form! {
+    struct DrillForm {
+        kind: Text = "drill-choice" => value("").select_words("drill-{}", KINDS),
+    }
+}
+
+form! {
+    struct StartForm(ctx, kind: DrillKind) {
+        kind: Text => hidden(kind),
+    }
+}
+
 /// The form that starts a drill, for users who have the permission.
 pub fn start_form(ctx: &RequestContext, voters: u64) -> Option<Card> {
     if !ctx.has_permission(Permission::ClusterDrill) {
@@ -46,16 +59,8 @@ pub fn start_form(ctx: &RequestContext, voters: u64) -> Option<Card> {
     if voters < VOTERS_MIN {
         return Some(card.section(Line::from(ctx.t("drills-few"))));
     }
-    let kinds = KINDS.map(|kind| (kind.to_string(), ctx.t(&format!("drill-{kind}"))));
-    let form = Form {
-        action: "/cluster/drill".into(),
-        uses_get: true,
-        fields: vec![Field::new("kind", ctx.t("drill-choice"), "").kind(FieldKind::Select(kinds.into()))],
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        ..Form::default()
-    };
-    Some(card.section(form))
+    let form = Form::review(ctx, "/cluster/drill", DrillForm::fields(ctx)).hint(ctx.t("nothing-changes-yet"));
+    Some(card.section(Form { uses_get: true, ..form }))
 }
 
 /// Describes a drill before it starts.
@@ -72,20 +77,14 @@ pub async fn show_preview(ctx: RequestContext) -> PageResult {
         (ctx.t("drill-watched"), node),
         (ctx.t("drill-before"), ctx.t("drill-before-text")),
     ];
-    let form = Form {
-        action: "/cluster/drill".into(),
-        fields: vec![Field::hidden("kind", kind.to_string())],
-        button: ctx.t("drill-start"),
-        destructive: true,
-        hint: ctx.t("drill-start-hint"),
-        ..Form::default()
-    };
+    let form =
+        Form::new("/cluster/drill", StartForm::fields(&ctx, kind), ctx.t("drill-start")).destructive(true);
     Ok(manual_preview(&ctx, ctx.t(&format!("drill-{kind}")), rules, form).into())
 }
 
 /// A preview for an action that is not a command of the registry.
 pub fn manual_preview(ctx: &RequestContext, title: String, rules: Vec<(String, String)>, form: Form) -> Page {
-    let form = Form { back: Some(Button::new("/cluster", ctx.t("back"))), is_confirmation: true, ..form };
+    let form = Form { is_confirmation: true, ..form.hint(ctx.t("drill-start-hint")).back(ctx, "/cluster") };
     Page::new("cluster", title)
         .breadcrumb("/cluster", ctx.t("menu-cluster"))
         .subtitle(ctx.t("plan-lede"))
@@ -94,7 +93,7 @@ pub fn manual_preview(ctx: &RequestContext, title: String, rules: Vec<(String, S
 }
 
 pub async fn start(ctx: RequestContext) -> PageResult {
-    let Ok(kind) = ctx.form.get("kind").parse::<DrillKind>() else {
+    let Ok(kind) = StartForm::parse(&ctx)?.kind.parse::<DrillKind>() else {
         return Ok(PageResponse::Redirect("/cluster".into()));
     };
     if let Some(page) = login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))? {
@@ -108,12 +107,9 @@ pub async fn start(ctx: RequestContext) -> PageResult {
         Err(message) => {
             let page = Page::new("cluster", ctx.t(&format!("drill-{kind}")))
                 .breadcrumb("/cluster", ctx.t("menu-cluster"))
-                .block(Alert::new(
-                    Severity::Error,
-                    ctx.t_args("drill-not-begun", &[("why", message.to_string().into())]),
-                ))
                 .button(Button::new("/cluster", ctx.t("back")));
-            Ok(PageResponse::InvalidForm(Box::new(page)))
+            let text = ctx.t_args("drill-not-begun", &[("why", message.to_string().into())]);
+            Ok(PageResponse::form_error(page, text))
         }
     }
 }
@@ -145,13 +141,11 @@ pub fn result_cards(ctx: &RequestContext) -> Result<Vec<Card>, PageError> {
     let Some((began, last)) = all.first() else { return Ok(Vec::new()) };
     let mut cards = vec![result_card(ctx, *began, last)];
     if all.len() > 1 {
-        let columns = ["what", "time", "outcome", "drill-gap"].map(|id| ctx.t(id));
-        let [what, time, outcome, gap] = columns;
         let columns = vec![
-            Column::key(what),
-            Column::new(time).secondary(),
-            Column::new(outcome),
-            Column::number(gap).secondary(),
+            Column::key(ctx.t("what")),
+            Column::new(ctx.t("time")).secondary(),
+            Column::new(ctx.t("outcome")),
+            Column::number(ctx.t("drill-gap")).secondary(),
         ];
         let row = |(began, report): &(Timestamp, Drill)| {
             vec![

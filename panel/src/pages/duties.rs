@@ -2,9 +2,10 @@
 
 use crate::{
     components::{
-        Alert, Banner, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Alert, Banner, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Table,
     },
+    forms::{Reason, form},
     inbox::{Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
     page_error::PageError,
@@ -18,6 +19,12 @@ use registry::{auth::Permission, delivery};
 
 const PATH: &str = "/duties";
 const DAYS: [u16; 3] = [7, 90, 731];
+
+form! {
+    struct ResendForm {
+        reason: Reason,
+    }
+}
 
 fn path(duty: &DutyView) -> String {
     format!("{PATH}/{}/{}/{}", duty.tld, duty.kind.as_str(), duty.period)
@@ -209,14 +216,10 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
     if duty.can_resend && ctx.has_permission(Permission::ClusterOperate) {
         let hint =
             ctx.t(if duty.files.is_empty() { "duty-resend-report-hint" } else { "duty-resend-deposit-hint" });
-        object.primary_form("resend", ctx.t("duty-resend"), hint, resend_form(ctx, duty));
+        let form = Form::new(path(duty), ResendForm::fields(ctx), ctx.t("duty-resend"));
+        object.primary_form("resend", ctx.t("duty-resend"), hint, form);
     }
     object.finish()
-}
-
-fn resend_form(ctx: &RequestContext, duty: &DutyView) -> Form {
-    let fields = vec![Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required()];
-    Form { action: path(duty), fields, button: ctx.t("duty-resend"), ..Form::default() }
 }
 
 pub async fn resend(ctx: RequestContext) -> PageResult {
@@ -225,13 +228,10 @@ pub async fn resend(ctx: RequestContext) -> PageResult {
         kind: duty.kind,
         tld: duty.tld.clone(),
         period: Some(duty.period.clone()),
-        reason: ctx.form.get("reason").into(),
+        reason: ResendForm::parse(&ctx)?.reason,
     };
-    let dialog = Dialog::new(
-        title(&ctx, duty.kind.as_str(), &duty.tld, &duty.period),
-        ctx.t("duty-resend"),
-        path(&duty),
-    );
+    let title = title(&ctx, duty.kind.as_str(), &duty.tld, &duty.period);
+    let dialog = Dialog::new(title, ctx.t("duty-resend"), path(&duty));
     preview::propose(&ctx, request, dialog, Some(details(&ctx, &duty))).await
 }
 

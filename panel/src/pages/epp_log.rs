@@ -3,9 +3,9 @@
 use super::registrar_link;
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Field, FieldKind, Inline, Line, Page, Property, Search, Section,
-        Severity, Tab, Table,
+        Alert, Block, Card, Cell, Column, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
     },
+    forms::{Options, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     refusal_messages,
@@ -16,6 +16,14 @@ use command_log::{CommandQuery, CommandRecord};
 use registry::{RegistrarId, Timestamp, registrar};
 
 const ROWS: usize = 40;
+
+form! {
+    /// What the search field is sent with. It comes back in the query.
+    struct FilterForm(ctx, only: &str, handle: &str, registrars: Options) {
+        only: Text => hidden(only),
+        registrar: Text => only_if(ctx.is_staff()).value(handle).select(registrars),
+    }
+}
 
 type LogFilter = (Vec<String>, Option<(RegistrarId, String)>);
 
@@ -90,13 +98,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         button: ctx.t("find"),
     };
     let selected = ctx.query.non_empty("id").or_else(|| is_id.then(|| text.clone()));
-    let mut fields = vec![Field::hidden("only", only)];
-    if ctx.is_staff() {
-        let options = super::registrars::options(&ctx, ctx.t("list-all"))?;
-        fields.push(
-            Field::new("registrar", ctx.t("registrar"), handle.as_str()).kind(FieldKind::Select(options)),
-        );
-    }
+    let registrars =
+        if ctx.is_staff() { super::registrars::options(&ctx, ctx.t("list-all"))? } else { Vec::new() };
+    let fields = FilterForm::fields(&ctx, only, &handle, registrars);
     page = page.block(Card::untitled().section(Section::FilteredSearch(search, fields)));
 
     let mut card = Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first"));

@@ -3,7 +3,8 @@
 
 use super::{domains::unicode, registry_lock::change_text};
 use crate::{
-    components::{Alert, Card, Field, Form, Inline, Page, Property, Section, Severity},
+    components::{Alert, Card, Form, Inline, Page, Property, Section, Severity},
+    forms::{Text, form},
     page_error::PageError,
     page_response::PageResult,
     request_context::RequestContext,
@@ -16,6 +17,12 @@ use registry::{
     verification::{LinkPurpose, SignedLink},
 };
 use storage::View;
+
+form! {
+    struct AnswerForm(ctx, word: &str) {
+        answer: Text => hidden(word),
+    }
+}
 
 /// The domain, its request, and the contact whose link this is.
 fn find(ctx: &RequestContext, view: &View) -> Result<(DomainName, LockRequest, u64), PageError> {
@@ -75,7 +82,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let form = |word: &'static str| Form {
         id: word,
         action: ctx.url.clone(),
-        fields: vec![Field::hidden("answer", word)],
+        fields: AnswerForm::fields(&ctx, word),
         button: ctx.t(&format!("registry-lock-{word}")),
         hint: ctx.t(&format!("registry-lock-{word}-hint")),
         is_primary: word == "confirm",
@@ -90,7 +97,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let (name, request, contact) =
         find(&ctx, &ctx.panel.services.backend.view(Freshness::Linearizable).await?)?;
-    let confirms = match ctx.form.get("answer") {
+    let confirms = match AnswerForm::parse(&ctx)?.answer.as_str() {
         "confirm" => true,
         "decline" => false,
         _ => return Err(PageError::NotFound),

@@ -2,7 +2,8 @@
 
 use super::{cases, domains};
 use crate::{
-    components::{Cell, Column, Field, Form, Inline, List, ListAction, Page, Table},
+    components::{Cell, Column, Form, Inline, List, ListAction, Page, Table},
+    forms::{Checkbox, Choices, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     list_query::ListQuery,
     object_page::ObjectPage,
@@ -36,6 +37,15 @@ const TOPICS: [(&str, &str); 5] = [
     ("billing", "domain-money"),
     ("notices", "menu-notices"),
 ];
+
+form! {
+    /// The list sends the same fields, with those of its filters.
+    struct MarkForm(ctx, newest: u64) {
+        all: Checkbox => hidden("yes"),
+        newest: Text => hidden(newest),
+        ids as "id": Choices => only_if(false),
+    }
+}
 
 fn query(sent: &Params) -> ListQuery {
     ListQuery::new(PATH, &["q", "topic"], sent)
@@ -114,9 +124,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let mut object = ObjectPage::new(&ctx, Page::new("messages", ctx.t("menu-messages")).block(list), PATH);
     if let Some(newest) = newest {
-        let fields = vec![Field::hidden("all", "yes"), Field::hidden("newest", newest.to_string())];
         let title = ctx.t("list-mark-all");
-        let form = Form { action: PATH.into(), fields, button: title.clone(), ..Form::default() };
+        let form = Form::new(PATH, MarkForm::fields(&ctx, newest), title.clone());
         object.primary_form("read", title, ctx.t("list-mark-hint"), form);
     }
     Ok(object.finish().into())
@@ -180,12 +189,13 @@ fn list(ctx: &RequestContext, registrar: RegistrarId, newest: Option<u64>) -> Re
 /// "All" ends at the newest message that the page knew, so that a later one isn't lost unread.
 fn selected(ctx: &RequestContext) -> Result<Vec<u64>, PageError> {
     let number = |text: &str| text.parse::<u64>().map_err(|_| PageError::NotFound);
-    if !ctx.form.has("all") {
-        return ctx.form.all("id").take(MARKED_MAX).map(number).collect();
+    let input = MarkForm::parse(ctx)?;
+    if !input.all {
+        return input.ids.iter().map(String::as_str).take(MARKED_MAX).map(number).collect();
     }
 
     let query = query(&ctx.form);
-    let newest = number(ctx.form.get("newest"))?;
+    let newest = number(&input.newest)?;
     let mut ids = Vec::new();
     for row in queue::after(&ctx.view, ctx.registrar().ok_or(PageError::Forbidden)?, None, true) {
         let (id, message) = row?;

@@ -3,13 +3,13 @@
 use super::domains;
 use crate::{
     components::{
-        Banner, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Banner, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table,
     },
+    forms::{Lines, Number, Optional, OrShow, Reason, Text, form},
     i18n::group_digits,
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
     request_context::RequestContext,
 };
@@ -19,6 +19,16 @@ use operations::{
     RequestUnlock, ShowRegistryLock,
 };
 use registry::{Actor, DomainName, auth::Permission, domain, registry_lock, tld, tld::NameLocation, view};
+
+form! {
+    struct ActionForm(ctx, word: &str) {
+        word as "do": Text => hidden(word),
+        people: Lines = "registry-lock-people"
+            => only_if(matches!(word, "request" | "contacts")).rows(3).hint("registry-lock-people-hint").required(),
+        minutes: Optional<Number<u16>> = "registry-lock-minutes" => only_if(word == "unlock").or(60).required(),
+        reason: Reason = "registry-lock-reason" => only_if(word == "override"),
+    }
+}
 
 fn path(name: &str) -> String {
     format!("{}/registry-lock", domains::path(name))
@@ -136,7 +146,9 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
 
     let mut object = ObjectPage::new(ctx, page.block(facts), path(name.as_str()));
     for (place, word) in offered(ctx, lock.as_ref()).into_iter().enumerate() {
-        let form = action_form(ctx, &name, word);
+        let button = ctx.t(&format!("registry-lock-do-{word}"));
+        let form = Form::new(path(name.as_str()), ActionForm::fields(ctx, word), button)
+            .destructive(word == "remove");
         let text = ctx.t(&format!("registry-lock-about-{word}"));
         match place {
             0 => object.primary_form(word, form.button.clone(), text, form),
@@ -163,50 +175,24 @@ fn offered(ctx: &RequestContext, lock: Option<&RegistryLockView>) -> Vec<&'stati
     all.into_iter().filter(|(_, is_offered)| may && *is_offered).map(|(word, _)| word).collect()
 }
 
-fn action_form(ctx: &RequestContext, name: &DomainName, word: &'static str) -> Form {
-    let field = |name: &'static str, value: &str| {
-        Field::new(name, ctx.t(&format!("registry-lock-{name}")), value).required()
-    };
-    let mut fields = vec![Field::hidden("do", word)];
-    fields.extend(match word {
-        "request" | "contacts" => Some(
-            field("people", ctx.form.get("people"))
-                .kind(FieldKind::TextArea(3))
-                .hint(ctx.t("registry-lock-people-hint")),
-        ),
-        "unlock" => Some(field("minutes", &ctx.form.non_empty("minutes").unwrap_or_else(|| "60".into()))),
-        "override" => Some(field("reason", ctx.form.get("reason"))),
-        _ => None,
-    });
-
-    let button = ctx.t(&format!("registry-lock-do-{word}"));
-    Form { action: path(name.as_str()), fields, button, destructive: word == "remove", ..Form::default() }
-}
-
 pub async fn act(ctx: RequestContext) -> PageResult {
     let (name, form) = page(&ctx).await?;
     let fee = fee_notice(&ctx, &name)?;
     let to = path(name.as_str());
     let name = name.to_string();
     let context = ctx.operation_context()?;
-    let contacts = ctx.form.lines("people");
+    let ActionForm { word, people: contacts, minutes, reason } = ActionForm::parse(&ctx).or_show(&form)?;
     let language = Some(ctx.texts.tag().to_owned());
-    let word = ctx.form.get("do");
     let shown = view::unicode_name(&name).into_owned();
 
-    let prepared = match word {
+    let prepared = match word.as_str() {
         "cancel" => return preview::execute(&ctx, CancelLockRequest { name }, &to, form).await,
         "relock" => return preview::execute(&ctx, RelockDomain { name }, &to, form).await,
         "request" => RequestRegistryLock { name, contacts, language }.prepare(&context).await,
         "contacts" => ReplaceLockContacts { name, contacts, language }.prepare(&context).await,
         "remove" => RemoveRegistryLock { name }.prepare(&context).await,
-        "override" => {
-            OverrideLockRequest { name, reason: ctx.form.get("reason").into() }.prepare(&context).await
-        }
-        "unlock" => match ctx.number("minutes", "registry-lock-minutes") {
-            Ok(minutes) => RequestUnlock { name, minutes }.prepare(&context).await,
-            Err(message) => return Ok(PageResponse::form_error(form, message)),
-        },
+        "override" => OverrideLockRequest { name, reason }.prepare(&context).await,
+        "unlock" => RequestUnlock { name, minutes }.prepare(&context).await,
         _ => return Err(PageError::NotFound),
     };
 

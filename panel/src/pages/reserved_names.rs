@@ -1,7 +1,8 @@
 //! Reserved and blocked names of the TLDs.
 
 use crate::{
-    components::{Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Table},
+    components::{Card, Cell, Column, Form, Inline, Line, Page, Table},
+    forms::{Name, Text, form},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
@@ -17,18 +18,24 @@ use registry::{
 /// The most labels that the page shows for each TLD.
 const ROWS: usize = 500;
 
-fn page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let tlds = tld::all(&ctx.view)?;
-    let columns = || {
-        vec![
-            Column::key(ctx.t("name")),
-            Column::new(ctx.t("kind")),
-            Column::new(ctx.t("note")).secondary(),
-            Column::new(ctx.t("since-when")).tertiary(),
-        ]
-    };
+form! {
+    struct ReservationForm {
+        name: Name => required(),
+        kind: Text => select_words("mark-{}", ["reserved", "blocked", "free-reserved", "free-blocked"]),
+        note: Text,
+    }
+}
 
-    let mut table = Table::new(ctx.t("menu-reserved"), columns());
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let tlds = tld::all(&ctx.view)?;
+    let columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("kind")),
+        Column::new(ctx.t("note")).secondary(),
+        Column::new(ctx.t("since-when")).tertiary(),
+    ];
+
+    let mut table = Table::new(ctx.t("menu-reserved"), columns);
     let mut truncation_notices = Vec::new();
     for (tld_name, tld) in &tlds {
         for (n, row) in tld::label_entries(&ctx.view, tld.id, String::new())?.enumerate() {
@@ -68,39 +75,17 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         return Ok(page.block(card));
     }
 
-    let choice =
-        |all: &[&str]| all.iter().map(|word| ((*word).to_owned(), ctx.t(&format!("mark-{word}")))).collect();
-    let form = Form {
-        action: "/reserved".into(),
-        fields: vec![
-            Field::new("name", ctx.t("name"), ctx.form.get("name")).required(),
-            Field::new("kind", ctx.t("kind"), ctx.form.get("kind")).kind(FieldKind::Select(choice(&[
-                "reserved",
-                "blocked",
-                "free-reserved",
-                "free-blocked",
-            ]))),
-            Field::new("note", ctx.t("note"), ctx.form.get("note")),
-        ],
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
+    let form = Form::review(ctx, "/reserved", ReservationForm::fields(ctx));
     let mut object = ObjectPage::new(ctx, page.block(card), "/reserved");
     object.primary_form("change", ctx.t("reserved-change"), String::new(), form);
     Ok(object.finish())
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx)?.into())
-}
-
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let domain = ctx.form.domain_name("name");
-    let word = ctx.form.get("kind");
+    let ReservationForm { name: domain, kind: word, note } = ReservationForm::parse(&ctx)?;
     let (label, tld) = domain.split_once('.').unwrap_or((&domain, ""));
     let name = tld.to_owned();
     let labels = vec![label.to_owned()];
-    let note = ctx.form.get("note");
     let kind = match word.trim_start_matches("free-") {
         "reserved" => ReservationKind::Reserved,
         "blocked" => ReservationKind::Blocked,
@@ -109,10 +94,10 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     let context = ctx.operation_context()?;
     let mut prepared = match word.starts_with("free-") {
         true => ReleaseLabels { name, kind, labels }.prepare(&context).await,
-        false => ReserveLabels { name, kind, labels, note: note.into() }.prepare(&context).await,
+        false => ReserveLabels { name, kind, labels, note: note.clone() }.prepare(&context).await,
     };
     if let Ok(prepared) = &mut prepared {
-        prepared.reason = note.into();
+        prepared.reason = note;
     }
     let dialog =
         Dialog::new(format!("{}: {domain}", ctx.t(&format!("mark-{word}"))), ctx.t("save"), "/reserved");

@@ -1,11 +1,12 @@
 //! The sandbox: a registrar's buttons and checklist, and the results for staff.
 
 use crate::{
-    components::{Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Table},
+    components::{Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Table},
+    forms::{self, Amount, Name, Optional, Options, OrShow, Text, form},
     i18n::Texts,
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview,
     request_context::RequestContext,
 };
@@ -13,7 +14,7 @@ use operations::{ChecklistView, OfferDomain, Prepared, Query, ShowChecklists};
 use registry::{
     Command, DomainName, RegistrarId,
     auth::Permission,
-    billing::{Currency, Money},
+    billing::Currency,
     sandbox::{
         self, AGE_DAYS_MAX, ChecklistItem, OFFER_AUTHINFO, SAMPLE_KINDS, SandboxAge, SandboxBalance,
         SandboxError, SandboxPoll, SandboxRequest, TRIGGER_PREFIX,
@@ -23,6 +24,28 @@ use registry::{
 use std::collections::BTreeSet;
 
 const PATH: &str = "/sandbox";
+
+form! {
+    /// The fields of all actions. Each form shows only its own.
+    struct ActionForm(ctx, word: &str, currencies: &BTreeSet<Currency>) {
+        /// [`ObjectPage`] adds it.
+        form: Text => only_if(false),
+        aged: Name = "sandbox-domain" => only_if(word == "age").or(ctx.query.get("name")).required(),
+        days: Text = "sandbox-days" => only_if(word == "age").required(),
+        offered: Name = "sandbox-domain" => only_if(word == "offer").required(),
+        requested: Name = "sandbox-domain" => only_if(word == "request").required(),
+        kind: Optional = "sandbox-kind" => only_if(word == "poll").select(sample_kinds(ctx)),
+        amount: Text = "sandbox-amount" => only_if(word == "balance").required(),
+        currency: Text = "sandbox-currency"
+            => only_if(word == "balance").select(currencies.iter().map(|code| (code.to_string(), code.to_string()))),
+    }
+}
+
+fn sample_kinds(ctx: &RequestContext) -> Options {
+    let mut kinds = vec![(String::new(), ctx.t("sandbox-all-kinds"))];
+    kinds.extend(SAMPLE_KINDS.iter().map(|kind| ((*kind).to_owned(), (*kind).to_owned())));
+    kinds
+}
 
 pub fn is_enabled(ctx: &RequestContext) -> bool {
     sandbox::is_sandbox(&ctx.view).unwrap_or(false)
@@ -58,7 +81,11 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     }
 
     let mut object = ObjectPage::new(ctx, page, PATH);
-    let cards = actions(ctx)?.into_iter().map(|action| action_card(ctx, &mut object, action)).collect();
+    let currencies: BTreeSet<_> =
+        tld::all(&ctx.view)?.into_iter().flat_map(|(_, tld)| tld.policy.currencies).collect();
+    let mut card = |word, example: &str| action_card(ctx, &mut object, word, example, &currencies);
+    let mut cards = vec![card("age", "=35"), card("offer", ""), card("request", ""), card("poll", "")];
+    cards.extend(currencies.first().map(|first| card("balance", &format!("=100{first}"))));
     object.page.blocks.push(Block::Columns("aside", cards, vec![checklist.into()]));
     Ok(object.finish())
 }
@@ -110,47 +137,17 @@ pub fn checklist_card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Op
 }
 
 /// `word` and `example` make the EPP trigger that does the same.
-struct Action {
+fn action_card(
+    ctx: &RequestContext,
+    object: &mut ObjectPage<'_>,
     word: &'static str,
-    example: String,
-    fields: Vec<Field>,
-}
-
-fn actions(ctx: &RequestContext) -> Result<Vec<Action>, PageError> {
-    let action = |word, example: &str, fields| Action { word, example: example.into(), fields };
-    let field = |name: &'static str, label: &str| Field::new(name, ctx.t(label), ctx.form.get(name));
-    let option = |text: &str| (text.to_owned(), text.to_owned());
-
-    let aged = ctx.form.non_empty("aged").unwrap_or_else(|| ctx.query.get("name").into());
-    let aged = Field::new("aged", ctx.t("sandbox-domain"), aged).required();
-    let mut kinds = vec![(String::new(), ctx.t("sandbox-all-kinds"))];
-    kinds.extend(SAMPLE_KINDS.iter().copied().map(option));
-    let mut all = vec![
-        action("age", "=35", vec![aged, field("days", "sandbox-days").required()]),
-        action("offer", "", vec![field("offered", "sandbox-domain").required()]),
-        action("request", "", vec![field("requested", "sandbox-domain").required()]),
-        action("poll", "", vec![field("kind", "sandbox-kind").kind(FieldKind::Select(kinds))]),
-    ];
-
-    let currencies: BTreeSet<_> =
-        tld::all(&ctx.view)?.into_iter().flat_map(|(_, tld)| tld.policy.currencies).collect();
-    if let Some(first) = currencies.first() {
-        let choice = FieldKind::Select(currencies.iter().map(|currency| option(currency.as_str())).collect());
-        let fields = vec![
-            field("amount", "sandbox-amount").required(),
-            field("currency", "sandbox-currency").kind(choice),
-        ];
-        all.push(action("balance", &format!("=100{first}"), fields));
-    }
-    Ok(all)
-}
-
-fn action_card(ctx: &RequestContext, object: &mut ObjectPage<'_>, action: Action) -> Block {
-    let Action { word, example, fields } = action;
+    example: &str,
+    currencies: &BTreeSet<Currency>,
+) -> Block {
     let title = ctx.t(&format!("sandbox-{word}"));
     let button = ctx.t(&format!("sandbox-{word}-button"));
     let hint = ctx.t_args(&format!("sandbox-{word}-hint"), &[("code", OFFER_AUTHINFO.into())]);
-    let form = Form { action: PATH.into(), fields, button: button.clone(), ..Form::default() };
+    let form = Form::new(PATH, ActionForm::fields(ctx, word, currencies), button.clone());
     object.open_if_requested(word, title.clone(), hint.clone(), form);
 
     let trigger = Inline::Code(format!("{TRIGGER_PREFIX}{word}{example}"));
@@ -164,28 +161,19 @@ fn action_card(ctx: &RequestContext, object: &mut ObjectPage<'_>, action: Action
 /// Nothing here is real, so there is no review.
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let page = page(&ctx).await?;
-    let form = &ctx.form;
-    let command = match form.get("form") {
+    let input = ActionForm::parse(&ctx)?;
+    let command = match input.form.as_str() {
         "age" => {
-            let Some(days) =
-                form.get("days").parse::<u16>().ok().filter(|days| (1..=AGE_DAYS_MAX).contains(days))
-            else {
-                return Ok(PageResponse::field_error(page, "days", days_message(ctx.texts)));
-            };
-            Command::SandboxAge(SandboxAge { name: form.domain_name("aged"), days })
+            let days = input.days.parse::<u16>().ok().filter(|days| (1..=AGE_DAYS_MAX).contains(days));
+            let days = days.ok_or_else(|| page.error_at("days", days_message(ctx.texts)))?;
+            Command::SandboxAge(SandboxAge { name: input.aged, days })
         }
-        "offer" => {
-            return preview::execute(&ctx, OfferDomain { name: form.domain_name("offered") }, PATH, page)
-                .await;
-        }
-        "request" => Command::SandboxRequest(SandboxRequest { name: form.domain_name("requested") }),
-        "poll" => Command::SandboxPoll(SandboxPoll { kind: form.non_empty("kind") }),
+        "offer" => return preview::execute(&ctx, OfferDomain { name: input.offered }, PATH, page).await,
+        "request" => Command::SandboxRequest(SandboxRequest { name: input.requested }),
+        "poll" => Command::SandboxPoll(SandboxPoll { kind: input.kind }),
         "balance" => {
-            let money = |currency| Some(Money { units: form.amount("amount", currency)?, currency });
-            let Some(balance) = Currency::parse(form.get("currency")).and_then(money) else {
-                return Ok(PageResponse::field_error(page, "amount", ctx.t("sandbox-amount-invalid")));
-            };
-            Command::SandboxBalance(SandboxBalance { balance })
+            let balance = forms::read::<Amount>(&ctx, "amount", "", Some("sandbox-amount-invalid"));
+            Command::SandboxBalance(SandboxBalance { balance: balance.or_show(&page)? })
         }
         _ => return Err(PageError::NotFound),
     };

@@ -4,9 +4,10 @@
 use super::contacts;
 use crate::{
     components::{
-        Banner, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
-        Severity, Shape, Table,
+        Banner, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Table,
     },
+    forms::{self, Reason, Text, form},
     i18n::format_count,
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
@@ -26,6 +27,29 @@ use registry::{
 };
 
 const ROWS: usize = 100;
+
+form! {
+    /// It follows a field for each claim.
+    struct ReviewForm {
+        reason: Reason => value("").with(|field| field.in_form("judge")),
+    }
+}
+
+form! {
+    struct DecisionForm(ctx, word: &str) {
+        decision: Text => hidden(word),
+        days: Text = "case-days" => only_if(word == "extend").value(10).required(),
+        reason: Reason => value("").with(|field| field.in_form("case")),
+    }
+}
+
+form! {
+    struct OpeningForm(ctx, policy: &Policy) {
+        level: Text = "case-level"
+            => value("").select(policy.verify.iter().map(|it| (it.level.to_string(), it.level.to_string()))),
+        reason: Reason => value("").with(|field| field.in_form("open")),
+    }
+}
 
 /// Whether some TLD verifies registrants.
 pub fn is_enabled(ctx: &RequestContext) -> bool {
@@ -159,41 +183,22 @@ pub fn may_review(ctx: &RequestContext) -> bool {
     ctx.is_staff() && ctx.has_permission(Permission::VerificationJudge)
 }
 
-fn reason_field(ctx: &RequestContext, form: &'static str) -> Field {
-    Field::new("reason", ctx.t("reason"), "").in_form(form).required()
-}
-
 fn review_form(ctx: &RequestContext, handle: &str) -> Form {
-    let choice =
-        ["leave", "good", "wrong", "back"].map(|word| (word.to_owned(), ctx.t(&format!("judge-{word}"))));
     let field = |claim: Claim| {
-        Field::new(claim.as_str(), ctx.t(&format!("proof-{claim}")), "")
-            .kind(FieldKind::Select(choice.clone().into()))
+        let label = format!("proof-{claim}");
+        let field = forms::field::<Text>(ctx, claim.as_str(), &label).value("");
+        field.select_words("judge-{}", ["leave", "good", "wrong", "back"]).build()
     };
-    let mut fields: Vec<Field> = Claim::ALL.into_iter().map(field).collect();
-    fields.push(reason_field(ctx, "judge"));
-    Form {
-        action: format!("{}/judge", contacts::path(handle)),
-        fields,
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    }
+    let fields = Claim::ALL.into_iter().map(field).chain(ReviewForm::fields(ctx)).collect();
+    Form::review(ctx, format!("{}/judge", contacts::path(handle)), fields)
 }
 
 fn add_decision_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, handle: &str) {
     let can_hold = ctx.is_staff() && ctx.has_permission(Permission::VerificationHold);
     let words = [("extend", may_review(ctx)), ("hold", can_hold), ("withdraw", can_hold)];
     for (word, _) in words.into_iter().filter(|(_, may)| *may) {
-        let mut fields = vec![Field::hidden("decision", word)];
-        fields.extend((word == "extend").then(|| Field::new("days", ctx.t("case-days"), "10").required()));
-        fields.push(reason_field(ctx, "case"));
-        let form = Form {
-            action: format!("{}/case", contacts::path(handle)),
-            fields,
-            button: ctx.t("see-the-plan"),
-            destructive: word == "hold",
-            ..Form::default()
-        };
+        let action = format!("{}/case", contacts::path(handle));
+        let form = Form::review(ctx, action, DecisionForm::fields(ctx, word)).destructive(word == "hold");
         object.form(word, ctx.t(&format!("case-{word}")), String::new(), form);
     }
 }
@@ -242,17 +247,8 @@ pub fn add_domain_form(
     policy: &Policy,
 ) {
     if may_review(ctx) && !policy.verify.is_empty() && domain.registrant.is_some() {
-        let levels =
-            policy.verify.iter().map(|level| (level.level.to_string(), level.level.to_string())).collect();
-        let form = Form {
-            action: format!("{}/verification", super::domains::path(name.as_str())),
-            fields: vec![
-                Field::new("level", ctx.t("case-level"), "").kind(FieldKind::Select(levels)),
-                reason_field(ctx, "open"),
-            ],
-            button: ctx.t("case-open"),
-            ..Form::default()
-        };
+        let action = format!("{}/verification", super::domains::path(name.as_str()));
+        let form = Form::new(action, OpeningForm::fields(ctx, policy), ctx.t("case-open"));
         object.form("verify", ctx.t("case-open"), String::new(), form);
     }
 }
@@ -264,16 +260,19 @@ fn is_open(ctx: &RequestContext, domain: &Domain, number: u64) -> Result<bool, P
 
 pub async fn review(ctx: RequestContext) -> PageResult {
     let handle = ctx.path.get("handle");
+    let mut verdicts = Vec::new();
+    for claim in Claim::ALL {
+        verdicts.push((claim, forms::read::<Text>(&ctx, claim.as_str(), "", None)?));
+    }
     let marked = |word: &str| -> Vec<String> {
-        let chosen = Claim::ALL.into_iter().filter(|claim| ctx.form.get(claim.as_str()) == word);
-        chosen.map(|claim| claim.to_string()).collect()
+        verdicts.iter().filter(|(_, verdict)| verdict == word).map(|(claim, _)| claim.to_string()).collect()
     };
     let review = ReviewClaims {
         holder: handle.into(),
         good: marked("good"),
         wrong: marked("wrong"),
         back: marked("back"),
-        reason: ctx.form.get("reason").into(),
+        reason: ReviewForm::parse(&ctx)?.reason,
     };
     let title = ctx.t_args("judge-of", &[("name", handle.into())]);
     preview::propose(&ctx, review, Dialog::new(title, ctx.t("save"), contacts::path(handle)), None).await
@@ -281,13 +280,12 @@ pub async fn review(ctx: RequestContext) -> PageResult {
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
     let handle = ctx.path.get("handle");
-    let word = ctx.form.get("decision");
+    let DecisionForm { decision: word, days, reason } = DecisionForm::parse(&ctx)?;
     let context = ctx.operation_context()?;
     let holder = handle.to_owned();
-    let reason = ctx.form.get("reason").to_owned();
-    let prepared = match word {
+    let prepared = match word.as_str() {
         "extend" => {
-            let days = ctx.form.get("days").parse().unwrap_or(0);
+            let days = days.parse().unwrap_or(0);
             ExtendCase { holder, zone: None, days, reason }.prepare(&context).await
         }
         "hold" => HoldCase { holder, zone: None, reason }.prepare(&context).await,
@@ -301,9 +299,8 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
 
 pub async fn open_case(ctx: RequestContext) -> PageResult {
     let name = ctx.path.get("name");
-    let form = &ctx.form;
-    let open =
-        OpenCase { name: name.into(), level: form.get("level").into(), reason: form.get("reason").into() };
+    let OpeningForm { level, reason } = OpeningForm::parse(&ctx)?;
+    let open = OpenCase { name: name.into(), level, reason };
     let title = ctx.t_args("case-open-title", &[("name", name.into())]);
     preview::propose(&ctx, open, Dialog::new(title, ctx.t("save"), super::domains::path(name)), None).await
 }

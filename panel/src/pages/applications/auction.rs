@@ -2,10 +2,10 @@
 
 use crate::{
     bulk_preview::{self, BulkProposal},
-    components::{Button, Card, Cell, Column, Field, FieldKind, Form, Page, Table},
-    file_upload,
-    page_response::{PageResponse, PageResult},
-    preview,
+    components::{Card, Cell, Column, Form, Page, Table},
+    forms::{File, Text, form},
+    page_error::PageError,
+    page_response::PageResult,
     refusal_messages::to_sentence,
     request_context::RequestContext,
 };
@@ -17,24 +17,17 @@ pub(super) const PATH: &str = "/applications/auction";
 /// How many errors of a file are shown.
 const ERRORS_MAX: usize = 50;
 
-fn page(ctx: &RequestContext) -> Page {
-    let file = Field::new("file", ctx.t("attachment-file"), "").kind(FieldKind::Input("file"));
-    let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
-    let form = Form {
-        action: PATH.into(),
-        fields: vec![file.hint(ctx.t("auction-file-hint")), reason.hint(ctx.t("application-reason"))],
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new(super::PATH, ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("applications", ctx.t("auction-upload"))
-        .breadcrumb(super::PATH, ctx.t("applications-title"))
-        .block(preview::form_card(form))
+form! {
+    struct AuctionForm {
+        file: File = "attachment-file" => hint("auction-file-hint"),
+        reason: Text => hint("application-reason"),
+    }
 }
 
-pub async fn form(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx).into())
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let form = Form::review(ctx, PATH, AuctionForm::fields(ctx)).hint(ctx.t("nothing-changes-yet"));
+    let page = Page::new("applications", ctx.t("auction-upload"));
+    Ok(page.breadcrumb(super::PATH, ctx.t("applications-title")).form(form.back(ctx, super::PATH)))
 }
 
 fn read(bytes: &[u8]) -> Result<Vec<AuctionWinner>, Vec<FileDiagnostic>> {
@@ -55,35 +48,31 @@ fn read(bytes: &[u8]) -> Result<Vec<AuctionWinner>, Vec<FileDiagnostic>> {
     if errors.is_empty() { Ok(winners) } else { Err(errors) }
 }
 
-fn refused(ctx: &RequestContext, errors: &[FileDiagnostic]) -> PageResponse {
+fn refused(ctx: &RequestContext, page: Page, errors: &[FileDiagnostic]) -> PageError {
     let title = ctx.t_args("auction-errors", &[("n", errors.len().into())]);
     let columns = vec![Column::key(ctx.t("auction-line")), Column::new(ctx.t("why"))];
     let row =
         |error: &FileDiagnostic| vec![Cell::from(error.line.to_string()), to_sentence(&error.message).into()];
     let table = Table::new(title.clone(), columns).with_rows(errors.iter().take(ERRORS_MAX).map(row));
-    PageResponse::field_error(
-        page(ctx).block(Card::new("errors", title).section(table)),
-        "file",
-        ctx.t("auction-invalid"),
-    )
+    page.block(Card::new("errors", title).section(table)).error_at("file", ctx.t("auction-invalid"))
 }
 
 pub async fn upload(ctx: RequestContext) -> PageResult {
-    let Some(bytes) = file_upload::content(&ctx.form, "file") else {
-        return Ok(PageResponse::field_error(page(&ctx), "file", ctx.t("auction-no-file")));
-    };
+    let page = page(&ctx)?;
+    let AuctionForm { file, reason } = AuctionForm::parse(&ctx)?;
+    let bytes = file.ok_or_else(|| page.error_at("file", ctx.t("auction-no-file")))?;
     let check = match ctx.blocking(move |_| Ok(read(&bytes))).await? {
         Ok(winners) => CheckAuction { winners },
-        Err(errors) => return Ok(refused(&ctx, &errors)),
+        Err(errors) => return Err(refused(&ctx, page, &errors)),
     };
 
     let context = ctx.operation_context()?;
     let checked = check.run(&context).await?;
     if !checked.errors.is_empty() {
-        return Ok(refused(&ctx, &checked.errors));
+        return Err(refused(&ctx, page, &checked.errors));
     }
     if checked.allocations.is_empty() {
-        return Ok(PageResponse::field_error(page(&ctx), "file", ctx.t("auction-nothing-left")));
+        return Err(page.error_at("file", ctx.t("auction-nothing-left")));
     }
 
     let mut commands = Vec::new();
@@ -94,7 +83,7 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     let batch = BulkProposal {
         title: ctx.t("auction-review"),
         button: ctx.t("application-allocate"),
-        reason: ctx.form.get("reason").into(),
+        reason,
         destructive: false,
         back: PATH.into(),
         commands,

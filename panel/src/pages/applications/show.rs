@@ -2,7 +2,8 @@
 
 use super::{PATH, is_visible, may_decide, path, price_text, status_badge, table};
 use crate::{
-    components::{Block, Card, Field, Form, Inline, Page, Property, Section},
+    components::{Card, Form, Inline, Page, Property, Section},
+    forms::{Optional, Reason, Text, form},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
@@ -13,8 +14,27 @@ use crate::{
 use operations::{AllocateApplication, ApplicationView, RejectApplication, WithdrawApplication};
 use registry::{
     auth::Permission,
+    billing::Money,
     launch::{self, Application, ApplicationStatus},
 };
+
+form! {
+    struct AllocationForm(ctx, minimum: Option<Money>) {
+        price: Optional = "auction-price" => only_if(minimum.is_some()).hint_text(price_hint(ctx, minimum)),
+        reason: Text => hint("application-reason"),
+    }
+}
+
+form! {
+    struct RejectionForm {
+        reason: Reason => hint("pending-create-reason"),
+    }
+}
+
+fn price_hint(ctx: &RequestContext, minimum: Option<Money>) -> String {
+    let amount = minimum.map(|money| money.to_string()).unwrap_or_default();
+    ctx.t_args("auction-price-hint", &[("amount", amount.into())])
+}
 
 fn load(ctx: &RequestContext) -> Result<Application, PageError> {
     let id = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
@@ -43,43 +63,19 @@ fn details(ctx: &RequestContext, application: &Application) -> Result<Card, Page
 }
 
 fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, application: &Application) {
-    let form = |word: &str, fields: Vec<Field>| Form {
-        action: format!("{}/{word}", path(application.id())),
-        fields,
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
-    let reason = |hint: &str| Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).hint(ctx.t(hint));
+    let form = |word: &str, fields| Form::review(ctx, format!("{}/{word}", path(application.id())), fields);
+    if may_decide(ctx) && application.status == ApplicationStatus::PendingAllocation {
+        let minimum = application.price.filter(|_| ctx.has_permission(Permission::AccountCredit));
+        let form = form("allocate", AllocationForm::fields(ctx, minimum));
+        let text = ctx.t("application-allocate-text");
+        object.primary_form("allocate", ctx.t("application-allocate"), text, form);
+    }
 
-    if may_decide(ctx) {
-        if application.status == ApplicationStatus::PendingAllocation {
-            let minimum = application.price.filter(|_| ctx.has_permission(Permission::AccountCredit));
-            let price = minimum.map(|minimum| {
-                let hint = ctx.t_args("auction-price-hint", &[("amount", minimum.to_string().into())]);
-                Field::new("price", ctx.t("auction-price"), ctx.form.get("price")).hint(hint)
-            });
-            let fields = price.into_iter().chain([reason("application-reason")]).collect();
-            object.primary_form(
-                "allocate",
-                ctx.t("application-allocate"),
-                ctx.t("application-allocate-text"),
-                form("allocate", fields),
-            );
-        }
-        let fields = vec![reason("pending-create-reason").required()];
-        object.form(
-            "reject",
-            ctx.t("application-reject"),
-            ctx.t("application-release-text"),
-            Form { destructive: true, ..form("reject", fields) },
-        );
-    } else if ctx.has_permission(Permission::DomainWrite) {
-        object.form(
-            "withdraw",
-            ctx.t("application-withdraw"),
-            ctx.t("application-release-text"),
-            Form { destructive: true, ..form("withdraw", Vec::new()) },
-        );
+    if ctx.has_permission(Permission::DomainWrite) {
+        let (word, fields) =
+            if may_decide(ctx) { ("reject", RejectionForm::fields(ctx)) } else { ("withdraw", Vec::new()) };
+        let form = form(word, fields).destructive(true);
+        object.form(word, ctx.t(&format!("application-{word}")), ctx.t("application-release-text"), form);
     }
 }
 
@@ -88,28 +84,26 @@ fn title(ctx: &RequestContext, application: &Application) -> String {
     ctx.t_args("application-title", &[("id", application.id().to_string().into()), ("name", name.into())])
 }
 
-pub async fn page(ctx: RequestContext) -> PageResult {
-    let application = load(&ctx)?;
-    let mut page = Page::new("applications", title(&ctx, &application))
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let application = load(ctx)?;
+    let mut page = Page::new("applications", title(ctx, &application))
         .breadcrumb(PATH, ctx.t("applications-title"))
-        .status(status_badge(&ctx, application.status))
-        .block(details(&ctx, &application)?);
+        .status(status_badge(ctx, application.status))
+        .block(details(ctx, &application)?);
     if application.status.is_final() {
-        return Ok(page.into());
+        return Ok(page);
     }
 
     let mut others = launch::contenders(&ctx.view, &application.name)?;
-    others.retain(|other| other.id() != application.id() && is_visible(&ctx, other));
+    others.retain(|other| other.id() != application.id() && is_visible(ctx, other));
     if !others.is_empty() {
         let heading = ctx.t("application-contenders");
-        page = page.block(Block::Card(
-            Card::new("contenders", heading.clone()).section(table(&ctx, heading, &others)?),
-        ));
+        page = page.block(Card::new("contenders", heading.clone()).section(table(ctx, heading, &others)?));
     }
 
-    let mut object = ObjectPage::new(&ctx, page, path(application.id()));
-    add_forms(&ctx, &mut object, &application);
-    Ok(object.finish().into())
+    let mut object = ObjectPage::new(ctx, page, path(application.id()));
+    add_forms(ctx, &mut object, &application);
+    Ok(object.finish())
 }
 
 fn dialog(ctx: &RequestContext, application: &Application, word: &str) -> Dialog {
@@ -119,28 +113,21 @@ fn dialog(ctx: &RequestContext, application: &Application, word: &str) -> Dialog
 
 pub async fn allocate(ctx: RequestContext) -> PageResult {
     let found = load(&ctx)?;
+    let AllocationForm { price, reason } = AllocationForm::parse(&ctx)?;
     // Only the application's own currency is possible, so staff need not type it.
-    let price = ctx.form.non_empty("price").map(|typed| match found.price {
+    let price = price.map(|typed| match found.price {
         Some(reserved) if !typed.contains(char::is_alphabetic) => format!("{typed} {}", reserved.currency),
         _ => typed,
     });
-    let request = AllocateApplication {
-        name: found.name.to_string(),
-        id: found.id(),
-        price,
-        reason: ctx.form.get("reason").into(),
-    };
+    let request = AllocateApplication { name: found.name.to_string(), id: found.id(), price, reason };
     let dialog = dialog(&ctx, &found, "allocate").explain(ctx.t("application-allocate-text"));
     preview::propose(&ctx, request, dialog, None).await
 }
 
 pub async fn reject(ctx: RequestContext) -> PageResult {
     let found = load(&ctx)?;
-    let request = RejectApplication {
-        name: found.name.to_string(),
-        id: found.id(),
-        reason: ctx.form.get("reason").into(),
-    };
+    let RejectionForm { reason } = RejectionForm::parse(&ctx)?;
+    let request = RejectApplication { name: found.name.to_string(), id: found.id(), reason };
     preview::propose(&ctx, request, dialog(&ctx, &found, "reject").destructive(true), None).await
 }
 

@@ -2,17 +2,17 @@
 
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Tab,
-        Table,
+        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Tab, Table,
     },
+    forms::{OrShow, Text, form},
     i18n::group_digits,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::{account_statement::month_name, invoices, registrars},
     refusal_messages,
-    request_context::{Params, RequestContext},
+    request_context::RequestContext,
 };
-use operations::{ApiError, CloseMonth, InvoiceView, MonthClosed, Workflow};
+use operations::{CloseMonth, InvoiceView, MonthClosed, Workflow};
 use registry::{
     auth,
     billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},
@@ -20,6 +20,22 @@ use registry::{
     types::{ds_and_dnskey::hex, time::Month},
     view,
 };
+
+form! {
+    struct RatesForm(ctx, month: Month, rates: &str) {
+        month: Text => hidden(month),
+        rates: Text = "billing-rates" => value(rates).hint("billing-rates-hint"),
+    }
+}
+
+form! {
+    struct CloseForm(ctx, month: Month, rates: &str, draft: &MonthClosed) {
+        month: Text => hidden(month),
+        rates: Text => hidden(rates),
+        /// Ties the confirmation to the drafts that the user has seen.
+        reviewed: Text => hidden(fingerprint(draft)),
+    }
+}
 
 fn page(ctx: &RequestContext, month: Option<Month>) -> Page {
     let title = match month {
@@ -29,10 +45,10 @@ fn page(ctx: &RequestContext, month: Option<Month>) -> Page {
     Page::new("invoices", title).breadcrumb("/invoices", ctx.t("menu-invoices"))
 }
 
-fn request(month: Month, params: &Params, dry_run: bool) -> CloseMonth {
+fn request(month: Month, rates: &str, dry_run: bool) -> CloseMonth {
     let rate =
         |word: String| word.split_once('=').map(|(code, rate)| (code.to_ascii_uppercase(), rate.to_owned()));
-    let words = params.get("rates").split_whitespace().map(|word| word.replace(',', "."));
+    let words = rates.split_whitespace().map(|word| word.replace(',', "."));
     let rates = words.map(|word| rate(word.clone()).unwrap_or((word, String::new()))).collect();
     CloseMonth { month: month.to_string(), rates, dry_run }
 }
@@ -43,13 +59,14 @@ fn fingerprint(draft: &MonthClosed) -> String {
     hex(&auth::token(format!("{all:?}").as_bytes()))
 }
 
-fn error_page(ctx: &RequestContext, page: Page, error: ApiError) -> PageResult {
-    let text = match PageError::from(error) {
-        PageError::Invalid(text) => text,
-        PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, &refusal),
-        other => return Err(other),
+/// An error that the user can correct is shown on `page`.
+async fn execute(ctx: &RequestContext, page: &Page, request: CloseMonth) -> Result<MonthClosed, PageError> {
+    let text = match request.execute(&ctx.operation_context()?).await.map_err(PageError::from) {
+        Err(PageError::Invalid(text)) => text,
+        Err(PageError::Refused(refusal)) => refusal_messages::refusal_message(ctx.texts, &refusal),
+        other => return other,
     };
-    Ok(PageResponse::form_error(page.button(Button::new("/close-month", ctx.t("back"))), text))
+    Err(text).or_show(&page.clone().button(Button::new("/close-month", ctx.t("back"))))
 }
 
 fn font_warning(ctx: &RequestContext, closed: &MonthClosed) -> Option<Block> {
@@ -142,31 +159,18 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             .into());
     }
 
-    let request = request(month, &ctx.query, true);
-    let draft = match request.clone().execute(&ctx.operation_context()?).await {
-        Ok(draft) => draft,
-        Err(error) => return error_page(&ctx, page, error),
-    };
+    let rates = ctx.query.get("rates");
+    let request = request(month, rates, true);
+    let draft = execute(&ctx, &page, request.clone()).await?;
     let (waiting, currencies) = waiting(&ctx, month, &request)?;
     page.blocks.extend(font_warning(&ctx, &draft));
     page.blocks.extend(waiting.map(Block::Card));
 
-    let rates = ctx.query.get("rates");
-    let hidden = Field::hidden("month", month.to_string());
     if !currencies.is_empty() || !rates.is_empty() {
         let value = currencies.iter().fold(rates.to_owned(), |text, currency| format!("{text} {currency}="));
-        let field =
-            Field::new("rates", ctx.t("billing-rates"), value.trim()).hint(ctx.t("billing-rates-hint"));
-        let action = "/close-month".into();
-        let fields = vec![hidden.clone(), field];
-        let button = ctx.t("billing-rates-apply");
-        page = page.block(Card::untitled().section(Form {
-            action,
-            fields,
-            button,
-            uses_get: true,
-            ..Form::default()
-        }));
+        let fields = RatesForm::fields(&ctx, month, value.trim());
+        let form = Form::new("/close-month", fields, ctx.t("billing-rates-apply"));
+        page = page.block(Card::untitled().section(Form { uses_get: true, ..form }));
     }
 
     if draft.invoices.is_empty() {
@@ -174,42 +178,29 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let title = ctx.t("billing-drafts");
-    let form = Form {
-        action: "/close-month".into(),
-
-        // The fingerprint ties the confirmation to the drafts that the user has seen.
-        fields: vec![hidden, Field::hidden("rates", rates), Field::hidden("reviewed", fingerprint(&draft))],
-        button: ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]),
-        hint: ctx.t("billing-issue-hint"),
-        back: Some(Button::new("/invoices", ctx.t("back"))),
-        is_confirmation: true,
-        ..Form::default()
-    };
+    let button = ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]);
+    let form = Form::new("/close-month", CloseForm::fields(&ctx, month, rates, &draft), button);
+    let form =
+        Form { is_confirmation: true, ..form.hint(ctx.t("billing-issue-hint")).back(&ctx, "/invoices") };
     let card = Card::new("drafts", title.clone()).section(table(&ctx, title, &draft.invoices, false));
     Ok(page.block(card).block(Block::ConfirmBar(form)).into())
 }
 
 /// A second click finds the month closed, and issues nothing.
 pub async fn close(ctx: RequestContext) -> PageResult {
-    let month = Month::parse(ctx.form.get("month")).ok_or(PageError::NotFound)?;
+    let CloseForm { month, rates, reviewed } = CloseForm::parse(&ctx)?;
+    let month = Month::parse(&month).ok_or(PageError::NotFound)?;
     let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
     let mut page = page(&ctx, Some(month));
 
     // The drafts may have changed since the user reviewed them.
-    let draft = match request(month, &ctx.form, true).execute(&ctx.operation_context()?).await {
-        Ok(draft) => draft,
-        Err(error) => return error_page(&ctx, page, error),
-    };
-    if !draft.invoices.is_empty() && fingerprint(&draft) != ctx.form.get("reviewed") {
+    let draft = execute(&ctx, &page, request(month, &rates, true)).await?;
+    if !draft.invoices.is_empty() && fingerprint(&draft) != reviewed {
         let page = page.button(Button::new(format!("/close-month?month={month}"), ctx.t("billing-review")));
         return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
     }
 
-    let closed = match request(month, &ctx.form, false).execute(&ctx.operation_context()?).await {
-        Ok(closed) => closed,
-        Err(error) => return error_page(&ctx, page, error),
-    };
-
+    let closed = execute(&ctx, &page, request(month, &rates, false)).await?;
     page.blocks.extend(font_warning(&ctx, &closed));
     let MonthClosed { invoices, held, .. } = closed;
     page =

@@ -3,10 +3,11 @@
 use super::{format_money, statement_columns};
 use crate::{
     components::{
-        Alert, Banner, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
-        Section, Severity, Shape, Table,
+        Alert, Banner, Block, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
     file_upload,
+    forms::{File, Optional, Options, OrShow, Words, form},
     i18n::group_digits,
     object_page::ObjectPage,
     page_error::PageError,
@@ -33,6 +34,22 @@ use std::collections::BTreeSet;
 const PAGE: usize = 100;
 /// The review sends the whole command back, in a form of at most 256 KiB.
 const COMMAND_BYTES_MAX: usize = 180 << 10;
+
+form! {
+    struct UploadForm(ctx, currencies: &BTreeSet<String>) {
+        file: File = "billing-statement" => hint("billing-statement-hint").required(),
+        currency: Optional => only_if(currencies.len() > 1)
+            .select([String::new()].iter().chain(currencies).map(|code| (code.clone(), code.clone())))
+            .hint("billing-statement-currency-hint"),
+        encoding: Optional = "billing-encoding" => hint("billing-encoding-hint"),
+    }
+}
+
+form! {
+    struct AssignForm(ctx, targets: Options) {
+        target: Words = "billing-assign-to" => select(targets).hint("billing-assign-hint").required(),
+    }
+}
 
 fn path(number: u64) -> String {
     format!("/payments/{number}")
@@ -101,23 +118,9 @@ fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> 
 }
 
 fn upload_form(ctx: &RequestContext) -> Result<Form, PageError> {
-    let file = Field::new("file", ctx.t("billing-statement"), "").kind(FieldKind::Input("file"));
-    let mut fields = vec![file.hint(ctx.t("billing-statement-hint")).required()];
-    let currencies: BTreeSet<_> =
-        billing::receivables(&ctx.view)?.iter().map(|one| one.currency.to_string()).collect();
-    if currencies.len() > 1 {
-        let options =
-            [String::new()].into_iter().chain(currencies).map(|code| (code.clone(), code)).collect();
-        let field = Field::new("currency", ctx.t("currency"), ctx.form.get("currency"))
-            .kind(FieldKind::Select(options));
-        fields.push(field.hint(ctx.t("billing-statement-currency-hint")));
-    }
-    let encoding = Field::new("encoding", ctx.t("billing-encoding"), ctx.form.get("encoding"));
-    fields.push(encoding.hint(ctx.t("billing-encoding-hint")));
-    let action = "/payments/import".into();
-    let button = ctx.t("billing-review");
-    let hint = ctx.t("billing-import-hint");
-    Ok(Form { action, fields, button, hint, ..Form::default() })
+    let currencies = billing::receivables(&ctx.view)?.iter().map(|one| one.currency.to_string()).collect();
+    let form = Form::new("/payments/import", UploadForm::fields(ctx, &currencies), ctx.t("billing-review"));
+    Ok(form.hint(ctx.t("billing-import-hint")))
 }
 
 async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
@@ -163,29 +166,23 @@ fn skipped(ctx: &RequestContext, result: &StatementImported) -> Vec<Block> {
 
 pub async fn import(ctx: RequestContext) -> PageResult {
     let form = list_page(&ctx).await?;
-    let invalid = |form, error: &dyn ToString| {
-        Ok(PageResponse::form_error(form, refusal_messages::to_sentence(&error.to_string())))
+    let UploadForm { file, currency, encoding } = UploadForm::parse(&ctx)?;
+    let is_resent = ctx.form.has(file_upload::RESENT);
+    let bytes = if is_resent { file_upload::content(&ctx.form, file_upload::RESENT) } else { file };
+    let bytes = bytes.ok_or_else(|| form.error_at("file", ctx.t("billing-import-no-file")))?;
+    let message = |error| match error {
+        StatementError::NoEncoding(_) => ctx.t("billing-encoding-needed"),
+        error => refusal_messages::to_sentence(&error.to_string()),
     };
-
-    let upload = if ctx.form.has(file_upload::RESENT) { file_upload::RESENT } else { "file" };
-    let Some(bytes) = file_upload::content(&ctx.form, upload) else {
-        return Ok(PageResponse::field_error(form, "file", ctx.t("billing-import-no-file")));
-    };
-    let read = match finance::StatementFiles::read(&bytes, ctx.form.non_empty("encoding").as_deref()) {
-        Ok(read) => read,
-        Err(StatementError::NoEncoding(_)) => {
-            return Ok(PageResponse::form_error(form, ctx.t("billing-encoding-needed")));
-        }
-        Err(error) => return invalid(form, &error),
-    };
+    let read = finance::StatementFiles::read(&bytes, encoding.as_deref()).map_err(message).or_show(&form)?;
 
     let request = ImportStatement {
-        currency: ctx.form.non_empty("currency"),
-        csv: statement_columns::choices(&ctx),
+        currency,
+        csv: statement_columns::choices(&ctx, is_resent)?,
         dry_run: true,
         ..ImportStatement::of_files(read.files)
     };
-    let columns = statement_columns::card(&ctx, &request, upload);
+    let columns = statement_columns::card(&ctx, &request, is_resent);
     let columns_page = |card: Card| {
         Page::new("payments", ctx.t("billing-import"))
             .breadcrumb("/payments", ctx.t("menu-payments"))
@@ -211,17 +208,14 @@ pub async fn import(ctx: RequestContext) -> PageResult {
     };
 
     if storage::codec::encode(&prepared.command).len() > COMMAND_BYTES_MAX {
-        return Ok(PageResponse::field_error(form, "file", ctx.t("billing-import-too-long")));
+        return Err(form.error_at("file", ctx.t("billing-import-too-long")));
     }
 
     Ok(match preview::build(&ctx, Ok(prepared), dialog).await? {
         Ok(mut page) => {
             let title = ctx.t("billing-new-transactions");
-            let card = Card::new("new-transactions", title.clone()).section(table(
-                &ctx,
-                title,
-                &result.transactions,
-            ));
+            let table = table(&ctx, title.clone(), &result.transactions);
+            let card = Card::new("new-transactions", title).section(table);
             // after the steps and the sums
             let at =
                 page.blocks.iter().position(|block| matches!(block, Block::Card(_) | Block::ConfirmBar(_)));
@@ -241,7 +235,7 @@ fn find(ctx: &RequestContext) -> Result<(u64, BankTransactionView), PageError> {
 }
 
 /// Each unpaid invoice, those over this very amount first, and then each account. A value is `clID` or `clID NUMBER`.
-fn targets(ctx: &RequestContext, money: Money) -> Result<Vec<(String, String)>, PageError> {
+fn targets(ctx: &RequestContext, money: Money) -> Result<Options, PageError> {
     let mut invoices = Vec::new();
     let mut accounts = Vec::new();
     for one in billing::receivables(&ctx.view)?.into_iter().filter(|one| one.currency == money.currency) {
@@ -287,11 +281,8 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
 
     let is_open = one.status != "posted" && ctx.has_permission(Permission::AccountCredit);
     let Some(money) = Money::parse(&one.amount).filter(|_| is_open) else { return Ok(page) };
-    let target = Field::new("target", ctx.t("billing-assign-to"), ctx.form.get("target"));
-    let fields = vec![
-        target.kind(FieldKind::Select(targets(ctx, money)?)).hint(ctx.t("billing-assign-hint")).required(),
-    ];
-    let form = Form { action: path(number), fields, button: ctx.t("billing-review"), ..Form::default() };
+    let form =
+        Form::new(path(number), AssignForm::fields(ctx, targets(ctx, money)?), ctx.t("billing-review"));
 
     // The form opens alone, so it repeats what helps to choose.
     let clues = [Some(day(ctx, one)), one.payer.clone(), one.text.clone(), reason(ctx, one)];
@@ -299,40 +290,32 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     let mut object = ObjectPage::new(ctx, page, path(number));
     object.primary_form("assign", ctx.t("billing-assign"), clues.join(" · "), form);
     if one.status != "ignored" {
-        let action = format!("{}/ignore", path(number));
-        let hint = ctx.t("billing-ignore-hint");
-        let form = Form { action, button: ctx.t("billing-ignore"), ..Form::default() };
-        object.form("ignore", ctx.t("billing-ignore"), hint, form);
+        let form = Form::new(format!("{}/ignore", path(number)), Vec::new(), ctx.t("billing-ignore"));
+        object.form("ignore", ctx.t("billing-ignore"), ctx.t("billing-ignore-hint"), form);
     }
     Ok(object.finish())
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let (number, one) = find(&ctx)?;
-    Ok(transaction_page(&ctx, number, &one)?.into())
+pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
+    let (number, one) = find(ctx)?;
+    transaction_page(ctx, number, &one)
+}
+
+fn dialog(ctx: &RequestContext, id: &str, transaction: u64) -> Dialog {
+    Dialog::new(ctx.t(id), ctx.t(id), "/payments").back(path(transaction))
 }
 
 pub async fn assign(ctx: RequestContext) -> PageResult {
     let (transaction, one) = find(&ctx)?;
     let page = transaction_page(&ctx, transaction, &one)?;
-    let mut words = ctx.form.words("target").into_iter();
-    let Some(registrar) = words.next() else {
-        return Ok(PageResponse::field_error(page, "target", ctx.t("billing-assign-nothing")));
-    };
-    let dialog =
-        Dialog::new(ctx.t("billing-assign"), ctx.t("billing-assign"), "/payments").back(path(transaction));
-    preview::propose(
-        &ctx,
-        AssignTransaction { transaction, registrar, invoices: words.collect() },
-        dialog,
-        Some(page),
-    )
-    .await
+    let mut words = AssignForm::parse(&ctx)?.target.into_iter();
+    let registrar = words.next().ok_or_else(|| page.error_at("target", ctx.t("billing-assign-nothing")))?;
+    let request = AssignTransaction { transaction, registrar, invoices: words.collect() };
+    preview::propose(&ctx, request, dialog(&ctx, "billing-assign", transaction), Some(page)).await
 }
 
 pub async fn ignore(ctx: RequestContext) -> PageResult {
     let (transaction, _) = find(&ctx)?;
-    let dialog =
-        Dialog::new(ctx.t("billing-ignore"), ctx.t("billing-ignore"), "/payments").back(path(transaction));
+    let dialog = dialog(&ctx, "billing-ignore", transaction);
     preview::propose(&ctx, IgnoreTransaction { transaction }, dialog, None).await
 }

@@ -1,10 +1,12 @@
 //! The registry's own details on invoices: address, tax, bank account and payment terms.
 
 use crate::{
-    components::{Button, Field, FieldKind, Form, Page, Tab},
+    components::{Field, Form, Page, Tab},
     edit_form,
+    forms::{Date, Edited, Lines, Number, Optional, OrShow, form},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
+    pages::contact_form::countries,
     preview::{self, Dialog},
     request_context::RequestContext,
 };
@@ -14,6 +16,57 @@ use registry::{
     billing::{self, Currency, Money},
 };
 use std::collections::BTreeSet;
+
+form! {
+    struct SellerForm(ctx, seller: &SetSeller) {
+        name: Edited = "billing-legal-name" => value(&seller.name).required(),
+        company_id: Edited<Optional> = "seller-company" => values(&seller.company_id),
+        street: Edited<Lines> => values(&seller.street).required(),
+        postal_code: Edited<Optional> = "postal-code" => values(&seller.postal_code),
+        city: Edited => value(&seller.city).required(),
+        country: Edited => value(&seller.country).kind(countries()).required(),
+        vat_id: Edited<Optional> = "vat-number" => heading("invoice-tax").values(&seller.vat_id),
+        vat_at_payment: Edited = "seller-tax-due"
+            => values(seller.vat_at_payment.then_some("yes")).select(tax_times(ctx)),
+        rate: Edited<Optional> = "billing-vat-rate"
+            => values(latest_rate(seller)).hint("billing-vat-rate-hint"),
+        rate_from: Edited<Optional<Date>> = "billing-vat-from"
+            => values(rate_start(seller).map(|from| from.date())).hint("billing-vat-from-hint"),
+        currency: Edited<Optional> = "billing-tax-currency"
+            => values(&seller.currency).hint("billing-tax-currency-hint"),
+    }
+}
+
+form! {
+    struct TermsForm(ctx, seller: &SetSeller) {
+        invoice_day: Optional<Number<u8>> = "seller-invoice-day"
+            => heading("billing-terms").value(seller.invoice_day).hint("billing-invoice-day-hint"),
+        payment_days: Optional<Number<u8>> = "seller-payment-days" => value(seller.payment_days),
+    }
+}
+
+form! {
+    struct BankForm(ctx, account: Option<&BankAccountView>, threshold: Option<&str>) {
+        number: Edited<Optional> = "billing-iban-or-number" => values(account.map(|it| &it.number)),
+        bic: Edited<Optional> = "billing-bic" => values(account.and_then(|it| it.bic.as_ref())),
+        bank: Edited<Optional> = "billing-bank"
+            => values(account.and_then(|it| it.bank.as_ref())).hint("billing-bank-hint"),
+        threshold: Edited<Optional> = "seller-alone" => values(threshold).hint("billing-threshold-hint"),
+    }
+}
+
+fn tax_times(ctx: &RequestContext) -> [(String, String); 2] {
+    [(String::new(), ctx.t("billing-vat-with-invoice")), ("yes".into(), ctx.t("billing-vat-with-payment"))]
+}
+
+fn latest_rate(seller: &SetSeller) -> Option<String> {
+    seller.rates.iter().max_by_key(|(from, _)| from.0).map(|(_, rate)| rate.clone())
+}
+
+/// When the latest rate begins. `None`: it has always applied.
+fn rate_start(seller: &SetSeller) -> Option<Timestamp> {
+    seller.rates.iter().map(|(from, _)| from.0).max().filter(|from| *from > Timestamp(0))
+}
 
 async fn load(ctx: &RequestContext) -> Result<SetSeller, PageError> {
     Ok(ShowSeller {}.run(&ctx.operation_context()?).await?.unwrap_or_default())
@@ -35,52 +88,15 @@ fn currencies(
 }
 
 fn stored_fields(ctx: &RequestContext, seller: &SetSeller, chosen: Option<Currency>) -> Vec<Field> {
-    let input = |name: &'static str, id: &str, old: &str| Field::new(name, ctx.t(id), old);
-    let optional = |name, id: &str, old: Option<&String>| input(name, id, old.map_or("", String::as_str));
-    let latest = seller.rates.iter().max_by_key(|(from, _)| from.0);
-    let since = latest.filter(|(from, _)| from.0 > Timestamp(0)).map(|(from, _)| from.0.date());
-    let times = [("", "billing-vat-with-invoice"), ("yes", "billing-vat-with-payment")]
-        .map(|(value, id)| (value.into(), ctx.t(id)));
-
-    let mut fields = vec![
-        input("name", "billing-legal-name", &seller.name).required(),
-        optional("company_id", "seller-company", seller.company_id.as_ref()),
-        input("street", "street", &seller.street.join("\n")).kind(FieldKind::TextArea(2)).required(),
-        optional("postal_code", "postal-code", seller.postal_code.as_ref()),
-        input("city", "city", &seller.city).required(),
-        input("country", "country", &seller.country).kind(crate::pages::contact_form::countries()).required(),
-        Field::heading(ctx.t("invoice-tax")),
-        optional("vat_id", "vat-number", seller.vat_id.as_ref()),
-        input("vat_at_payment", "seller-tax-due", if seller.vat_at_payment { "yes" } else { "" })
-            .kind(FieldKind::Select(times.into())),
-        optional("rate", "billing-vat-rate", latest.map(|(_, rate)| rate))
-            .hint(ctx.t("billing-vat-rate-hint")),
-        optional("rate_from", "billing-vat-from", since.as_ref())
-            .kind(FieldKind::Input("date"))
-            .hint(ctx.t("billing-vat-from-hint")),
-        optional("currency", "billing-tax-currency", seller.currency.as_ref())
-            .hint(ctx.t("billing-tax-currency-hint")),
-        Field::heading(ctx.t("billing-terms")),
-        input("invoice_day", "seller-invoice-day", &seller.invoice_day.to_string())
-            .hint(ctx.t("billing-invoice-day-hint")),
-        input("payment_days", "seller-payment-days", &seller.payment_days.to_string()),
-    ];
-
+    let mut fields = [SellerForm::fields(ctx, seller), TermsForm::fields(ctx, seller)].concat();
     if let Some(currency) = chosen {
         let account =
             seller.bank_accounts.iter().flatten().find(|account| account.currency == currency.as_str());
-        let threshold =
-            seller.alone.iter().find_map(|text| text.strip_suffix(currency.as_str())).unwrap_or_default();
-        fields.extend([
-            Field::heading(ctx.t_args("billing-payments-in", &[("currency", currency.to_string().into())])),
-            optional("number", "billing-iban-or-number", account.map(|it| &it.number)),
-            optional("bic", "billing-bic", account.and_then(|it| it.bic.as_ref())),
-            optional("bank", "billing-bank", account.and_then(|it| it.bank.as_ref()))
-                .hint(ctx.t("billing-bank-hint")),
-            input("threshold", "seller-alone", threshold.trim()).hint(ctx.t("billing-threshold-hint")),
-        ]);
+        let threshold = seller.alone.iter().find_map(|text| text.strip_suffix(currency.as_str()));
+        let title = ctx.t_args("billing-payments-in", &[("currency", currency.to_string().into())]);
+        fields.push(Field::heading(title));
+        fields.extend(BankForm::fields(ctx, account, threshold.map(str::trim)));
     }
-
     fields
 }
 
@@ -102,14 +118,7 @@ fn page(ctx: &RequestContext, seller: &SetSeller) -> Result<Page, PageError> {
     }
 
     let action = chosen.map_or("/seller".into(), |currency| format!("/seller?in={currency}"));
-    let back = Some(Button::new("/balances", ctx.t("back")));
-    Ok(page.block(preview::form_card(Form {
-        action,
-        fields,
-        button: ctx.t("billing-review"),
-        back,
-        ..Form::default()
-    })))
+    Ok(page.form(Form::new(action, fields, ctx.t("billing-review")).back(ctx, "/balances")))
 }
 
 pub async fn edit(ctx: RequestContext) -> PageResult {
@@ -125,22 +134,11 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     if !has_edits {
         return edit_form::unchanged(&ctx, page);
     }
-    let edits = &ctx.form;
-    let form = &edit_form::with_stored(edits, &stored);
 
-    let days =
-        (ctx.number("invoice_day", "seller-invoice-day"), ctx.number("payment_days", "seller-payment-days"));
-    let (invoice_day, payment_days) = match days {
-        (Ok(invoice), Ok(payment)) => {
-            (invoice.unwrap_or(old.invoice_day), payment.unwrap_or(old.payment_days))
-        }
-        (Err(error), _) | (_, Err(error)) => return Ok(PageResponse::form_error(page, error)),
-    };
-    let Some(from) =
-        form.non_empty("rate_from").map_or(Some(Timestamp(0)), |text| operations::parse_time(&text))
-    else {
-        return Ok(PageResponse::field_error(page, "rate_from", ctx.t("date-unreadable")));
-    };
+    let terms = TermsForm::parse(&ctx).or_show(&page)?;
+    let input = SellerForm::parse(&ctx).or_show(&page)?;
+    let rate = input.rate.unwrap_or_else(|| latest_rate(&old));
+    let from = input.rate_from.unwrap_or_else(|| rate_start(&old)).unwrap_or(Timestamp(0));
 
     // The form holds one VAT rate and one currency's account, so the others are kept from the stored seller.
     let SetSeller { mut rates, mut alone, mut bank_accounts, .. } = old;
@@ -148,49 +146,47 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
 
     // The form has only a date, so a rate of the same day keeps its exact start time.
     let from = same_day.map_or(DateTime(from), |at| rates.remove(at).0);
-    rates.extend(
-        form.non_empty("rate")
-            .map(|rate| (from, rate.replace(',', ".").trim_end_matches([' ', '%']).to_owned())),
-    );
+    rates.extend(rate.map(|rate| (from, rate.replace(',', ".").trim_end_matches([' ', '%']).to_owned())));
     rates.sort_by_key(|(from, _)| from.0);
 
-    if let Some(currency) = chosen.filter(|_| ["number", "bic", "bank"].iter().any(|name| edits.has(name))) {
+    let BankForm { number, bic, bank, threshold } = BankForm::parse(&ctx)?;
+    if let Some(currency) = chosen.filter(|_| number.is_some() || bic.is_some() || bank.is_some()) {
         let accounts = bank_accounts.get_or_insert_default();
         let position = accounts.iter().position(|account| account.currency == currency.as_str());
-        let account = form.non_empty("number").map(|number| BankAccountView {
+        let stored = position.map(|at| &accounts[at]);
+        let account = number.unwrap_or_else(|| Some(stored?.number.clone())).map(|number| BankAccountView {
             currency: currency.to_string(),
             number,
-            bic: form.non_empty("bic"),
-            bank: form.non_empty("bank"),
+            bic: bic.unwrap_or_else(|| stored?.bic.clone()),
+            bank: bank.unwrap_or_else(|| stored?.bank.clone()),
         });
         let replaced = position.map_or(accounts.len()..accounts.len(), |at| at..at + 1);
         accounts.splice(replaced, account);
     }
-    if let Some(currency) = chosen.filter(|_| edits.has("threshold")) {
+    if let Some((currency, threshold)) = chosen.zip(threshold) {
         alone.retain(|text| !text.ends_with(currency.as_str()));
-        match form.non_empty("threshold").map(|_| form.amount("threshold", currency)) {
-            Some(None) => {
-                return Ok(PageResponse::field_error(page, "threshold", ctx.t("amount-unreadable")));
-            }
-            units => alone.extend(units.flatten().map(|units| Money { units, currency }.to_string())),
+        if threshold.is_some() {
+            let units = ctx.form.amount("threshold", currency);
+            let units = units.ok_or_else(|| page.error_at("threshold", ctx.t("amount-unreadable")))?;
+            alone.push(Money { units, currency }.to_string());
         }
     }
 
-    let code = |name| form.non_empty(name).map(|text| text.replace(' ', "").to_ascii_uppercase());
+    let code = |text: String| text.replace(' ', "").to_ascii_uppercase();
     let seller = SetSeller {
-        name: edits.edited("name").unwrap_or(old.name),
-        street: edits.lines_or("street", old.street),
-        postal_code: edits.optional_or("postal_code", old.postal_code),
-        city: edits.edited("city").unwrap_or(old.city),
-        country: code("country").unwrap_or_default(),
-        vat_id: if edits.has("vat_id") { code("vat_id") } else { old.vat_id },
-        company_id: edits.optional_or("company_id", old.company_id),
+        name: input.name.unwrap_or(old.name),
+        street: input.street.unwrap_or(old.street),
+        postal_code: input.postal_code.unwrap_or(old.postal_code),
+        city: input.city.unwrap_or(old.city),
+        country: code(input.country.unwrap_or(old.country)),
+        vat_id: input.vat_id.map_or(old.vat_id, |id| id.map(code)),
+        company_id: input.company_id.unwrap_or(old.company_id),
         rates,
         alone,
-        invoice_day,
-        vat_at_payment: form.get("vat_at_payment") == "yes",
-        payment_days,
-        currency: code("currency"),
+        invoice_day: terms.invoice_day.unwrap_or(old.invoice_day),
+        vat_at_payment: input.vat_at_payment.map_or(old.vat_at_payment, |word| word == "yes"),
+        payment_days: terms.payment_days.unwrap_or(old.payment_days),
+        currency: input.currency.unwrap_or(old.currency).map(code),
         bank_accounts,
     };
 

@@ -3,6 +3,7 @@
 use crate::{
     components::{Card, Field, FieldKind, Form},
     file_upload,
+    forms::{self, Choices, FormError, Optional, Text},
     request_context::RequestContext,
 };
 use finance::{ColumnRole, DATE_ORDERS, StatementOptions, StatementTable, VALUE_MEANINGS};
@@ -17,34 +18,36 @@ fn field_name(role: ColumnRole) -> &'static str {
 }
 
 /// The form shows all that was remembered, so its choices replace that.
-pub fn choices(ctx: &RequestContext) -> CsvChoices {
+pub fn choices(ctx: &RequestContext, is_resent: bool) -> Result<CsvChoices, FormError> {
     let mut choices = CsvChoices {
-        date_order: ctx.form.non_empty("date-order"),
-        forget_columns: ctx.form.has(file_upload::RESENT),
+        date_order: forms::read::<Optional>(ctx, "date-order", "", None)?,
+        forget_columns: is_resent,
         ..CsvChoices::default()
     };
     for role in ColumnRole::ALL {
-        let numbers = ctx.form.all(field_name(*role)).filter(|number| !number.is_empty());
+        let numbers = forms::read::<Choices>(ctx, field_name(*role), "", None)?;
+        let numbers = numbers.iter().filter(|number| !number.is_empty());
         choices.columns.extend(numbers.map(|number| format!("{}={number}", role.as_str())));
     }
     for (name, meaning) in WORD_FIELDS.into_iter().zip(VALUE_MEANINGS) {
-        let words = ctx.form.get(name).split(',').map(str::trim).filter(|word| !word.is_empty());
+        let words = forms::read::<Text>(ctx, name, "", None)?;
+        let words = words.split(',').map(str::trim).filter(|word| !word.is_empty());
         choices.values.extend(words.map(|word| format!("{meaning}={word}")));
     }
-    choices
+    Ok(choices)
 }
 
-/// `upload` is the field that has the file. `None`: it is no table.
-pub fn card(ctx: &RequestContext, request: &ImportStatement, upload: &str) -> Option<Card> {
+/// `is_resent`: this form sent the file, not the one for uploads. `None`: it is no table.
+pub fn card(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) -> Option<Card> {
     let options = request.options(&ctx.view).ok()?;
     let (_, text) = request.texts().find(|(_, text)| finance::is_table(text))?;
     let table = StatementTable::read(text, &options);
     let table = table.or_else(|_| StatementTable::read(text, &StatementOptions::default())).ok()?;
 
-    let is_resent = upload == file_upload::RESENT;
+    let upload = if is_resent { file_upload::RESENT } else { "file" };
     let field = |name: &'static str, value: String| {
         let value = if is_resent { Vec::from_iter(ctx.form.all(name)).join(",") } else { value };
-        Field::new(name, ctx.t(&format!("billing-csv-{name}")), value)
+        forms::field::<Text>(ctx, name, &format!("billing-csv-{name}")).value(value).build()
     };
     let select = |options: Vec<(String, String)>| {
         FieldKind::Select([vec![(String::new(), ctx.t("billing-csv-automatic"))], options].concat())
@@ -74,7 +77,6 @@ pub fn card(ctx: &RequestContext, request: &ImportStatement, upload: &str) -> Op
         fields.push(field(name, words).hint(ctx.t("billing-csv-words-hint")));
     }
 
-    let action = "/payments/import".into();
-    let form = Form { id: "csv", action, fields, button: ctx.t("billing-review"), ..Form::default() };
+    let form = Form { id: "csv", ..Form::new("/payments/import", fields, ctx.t("billing-review")) };
     Some(Card::new("columns", ctx.t("billing-csv")).hint(ctx.t("billing-csv-hint")).section(form))
 }

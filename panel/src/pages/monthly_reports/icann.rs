@@ -2,16 +2,16 @@
 
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity,
-        Shape, Table,
+        Alert, Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Shape, Table,
     },
+    forms::{FieldType, Number, Optional, Options, OrShow, Parsed, Reason, Text, form},
     i18n::{format_count, group_digits},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::{account_statement::month_name, domains::unicode, registrars},
     preview::{self, Dialog},
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
 use operations::{
     DecideExemption, MonthlyReportView, MonthlyReportsView, Mutation, Query, SendMonthlyReports, SetDisputes,
@@ -27,13 +27,50 @@ use registry::{
     types::time::Month,
 };
 
-/// The fields of the form for DNS figures, with their labels.
-const DNS_FIELDS: [(&str, &str); 4] = [
-    ("udp_received", "reports-udp-received"),
-    ("udp_responded", "reports-udp-responded"),
-    ("tcp_received", "reports-tcp-received"),
-    ("tcp_responded", "reports-tcp-responded"),
-];
+form! {
+    struct DnsForm {
+        provider: Text = "reports-provider" => hint("reports-provider-hint").required(),
+        udp_received: Optional<Count> = "reports-udp-received" => heading_text("UDP".into()),
+        udp_responded: Optional<Count> = "reports-udp-responded",
+        tcp_received: Optional<Count> = "reports-tcp-received" => heading_text("TCP".into()),
+        tcp_responded: Optional<Count> = "reports-tcp-responded",
+    }
+}
+
+form! {
+    struct ExemptionForm(ctx, registrars: Options, months: Options) {
+        registrar: Text => select(registrars),
+        month: Text = "reports-deleted-in" => select(months),
+        requested: Optional<Number<u32>> = "reports-requested" => required(),
+        granted: Optional<Number<u32>> = "reports-granted" => hint("reports-granted-hint").required(),
+        reason: Reason,
+    }
+}
+
+form! {
+    /// An empty field keeps its count.
+    struct DisputesForm(ctx, registrars: Options) {
+        registrar: Text => select(registrars),
+        won: Optional<Number<u32>> = "reports-won",
+        lost: Optional<Number<u32>> = "reports-lost-disputes",
+        undecided: Optional<Number<u32>> = "reports-undecided",
+    }
+}
+
+/// A number that may have been pasted with separators between its thousands.
+enum Count {}
+
+impl FieldType for Count {
+    type Value = u64;
+
+    fn parse(form: &Params, name: &str) -> Parsed<u64> {
+        let groups: Vec<&str> = form.get(name).split([',', '.', ' ', '\u{a0}', '\u{202f}']).collect();
+        match groups.concat().parse() {
+            Ok(count) if groups[1..].iter().all(|group| group.len() == 3) => Ok(count),
+            _ => Number::<u64>::parse(form, name),
+        }
+    }
+}
 
 pub fn path(tld: &DomainName, month: Month) -> String {
     format!("/reports/{tld}/{month}")
@@ -73,12 +110,7 @@ impl Subject {
         let hint = ctx.t(&format!("reports-{id}-hint"));
         let mut card = Card::new(id, title.clone()).hint(hint.clone());
         if ctx.has_permission(Permission::AccountCredit) {
-            let form = Form {
-                action: format!("{}/{action}", self.path()),
-                fields,
-                button: ctx.t("billing-review"),
-                ..Form::default()
-            };
+            let form = Form::new(format!("{}/{action}", self.path()), fields, ctx.t("billing-review"));
             object.form(action, title, hint, form);
             card = card.header_end(Inline::link(object.form_url(action), ctx.t("reports-enter")));
         }
@@ -103,8 +135,7 @@ impl Subject {
         } else if ctx.has_permission(Permission::AccountCredit)
             && (shown.transactions.can_be_sent() || shown.activity.can_be_sent())
         {
-            let action = format!("{}/send", self.path());
-            let form = Form { action, button: ctx.t("billing-review"), ..Form::default() };
+            let form = Form::new(format!("{}/send", self.path()), Vec::new(), ctx.t("billing-review"));
             object.primary_form("send", ctx.t("reports-send"), ctx.t("reports-send-hint"), form);
         }
 
@@ -113,14 +144,12 @@ impl Subject {
         let left = self.report_card(ctx, "transactions", &shown.transactions, &transactions);
         let right = self.report_card(ctx, "activity", &shown.activity, &activity);
 
-        let options =
-            registrar::all(&ctx.view)?.into_iter().map(|(_, found)| (found.handle, found.profile.name));
-        let registrar = Field::new("registrar", ctx.t("registrar"), ctx.form.get("registrar"))
-            .kind(FieldKind::Select(options.collect()));
+        let all = registrar::all(&ctx.view)?.into_iter();
+        let registrars: Options = all.map(|(_, found)| (found.handle, found.profile.name)).collect();
         object.page.blocks.push(Block::Columns("even", vec![left.into()], vec![right.into()]));
         self.add_dns(ctx, &mut object);
-        self.add_exemptions(ctx, &mut object, registrar.clone());
-        self.add_disputes(ctx, &mut object, registrar)?;
+        self.add_exemptions(ctx, &mut object, registrars.clone());
+        self.add_disputes(ctx, &mut object, registrars)?;
         Ok(object.finish())
     }
 
@@ -175,22 +204,17 @@ impl Subject {
     }
 
     fn add_dns(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>) {
-        let [a, b, c, d] = DNS_FIELDS.map(|(_, id)| Column::number(ctx.t(id)));
+        let titles = ["udp-received", "udp-responded", "tcp-received", "tcp-responded"];
+        let [a, b, c, d] = titles.map(|word| Column::number(ctx.t(&format!("reports-{word}"))));
         let columns = vec![Column::key(ctx.t("reports-provider")), a, b.secondary(), c, d.secondary()];
         let row = |(name, counts): (&String, &[u64; 4])| {
             [name.clone()].into_iter().chain(counts.map(format_count)).map(Cell::from).collect::<Vec<_>>()
         };
         let table = Table::new(ctx.t("reports-dns"), columns).with_rows(self.shown.dns.iter().map(row));
-
-        let provider =
-            input(ctx, "provider", "reports-provider").hint(ctx.t("reports-provider-hint")).required();
-        let [a, b, c, d] = DNS_FIELDS.map(|(name, id)| input(ctx, name, id));
-        let udp = Field::heading("UDP".into());
-        let tcp = Field::heading("TCP".into());
-        self.add_card(ctx, object, "dns", table, vec![provider, udp, a, b, tcp, c, d]);
+        self.add_card(ctx, object, "dns", table, DnsForm::fields(ctx));
     }
 
-    fn add_exemptions(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>, registrar: Field) {
+    fn add_exemptions(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>, registrars: Options) {
         let columns = vec![
             Column::key(ctx.t("registrar")),
             Column::new(ctx.t("reports-deleted-in")).secondary(),
@@ -213,76 +237,28 @@ impl Subject {
         let last = Month::of(ctx.state_time()).previous();
         let months = std::iter::successors(Some(last), |month| Some(month.previous())).take(3);
         let months = months.map(|month| (month.to_string(), month_name(ctx, month))).collect();
-        let fields = vec![
-            registrar,
-            input(ctx, "month", "reports-deleted-in").kind(FieldKind::Select(months)),
-            input(ctx, "requested", "reports-requested").required(),
-            input(ctx, "granted", "reports-granted").hint(ctx.t("reports-granted-hint")).required(),
-            input(ctx, "reason", "reason").required(),
-        ];
-        self.add_card(ctx, object, "exemption", table, fields);
+        self.add_card(ctx, object, "exemption", table, ExemptionForm::fields(ctx, registrars, months));
     }
 
     fn add_disputes(
         &self,
         ctx: &RequestContext,
         object: &mut ObjectPage<'_>,
-        registrar: Field,
+        registrars: Options,
     ) -> Result<(), PageError> {
-        let names =
-            [("won", "reports-won"), ("lost", "reports-lost-disputes"), ("undecided", "reports-undecided")];
-        let columns = [Column::key(ctx.t("registrar"))]
-            .into_iter()
-            .chain(names.map(|(_, id)| Column::number(ctx.t(id))));
+        let counts =
+            ["reports-won", "reports-lost-disputes", "reports-undecided"].map(|id| Column::number(ctx.t(id)));
+        let columns = [Column::key(ctx.t("registrar"))].into_iter().chain(counts);
         let mut table = Table::new(ctx.t("reports-disputes"), columns.collect());
         for (id, it) in reports::staff_figures(&ctx.view, self.tld.id, self.month)?.disputes {
-            let counts = [it.won, it.lost, it.undecided].map(|count| count.to_string());
-            table.push(
-                [registrar::handle_of(&ctx.view, id)?]
-                    .into_iter()
-                    .chain(counts)
-                    .map(Cell::from)
-                    .collect::<Vec<_>>(),
-            );
+            let [won, lost, undecided] = [it.won, it.lost, it.undecided].map(|count| count.to_string());
+            let cells = [registrar::handle_of(&ctx.view, id)?, won, lost, undecided];
+            table.push(Vec::from(cells.map(Cell::from)));
         }
 
-        let fields = [registrar].into_iter().chain(names.map(|(name, id)| input(ctx, name, id)));
-        self.add_card(ctx, object, "disputes", table, fields.collect());
+        self.add_card(ctx, object, "disputes", table, DisputesForm::fields(ctx, registrars));
         Ok(())
     }
-
-    async fn propose(
-        &self,
-        ctx: &RequestContext,
-        title: &str,
-        request: Result<impl Mutation, Line>,
-    ) -> PageResult {
-        let page = self.page(ctx)?;
-        let button = ctx.t(if title == "reports-send" { title } else { "save" });
-        // an exemption is reported in the month of its decision
-        let done = if title == "reports-exemptions" {
-            path(&self.name, Month::of(ctx.state_time()))
-        } else {
-            self.path()
-        };
-
-        match request {
-            Ok(request) => {
-                preview::propose(
-                    ctx,
-                    request,
-                    Dialog::new(ctx.t(title), button, done).back(self.path()),
-                    Some(page),
-                )
-                .await
-            }
-            Err(error) => Ok(PageResponse::form_error(page, error)),
-        }
-    }
-}
-
-fn input(ctx: &RequestContext, name: &'static str, id: &str) -> Field {
-    Field::new(name, ctx.t(id), ctx.form.get(name))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -295,71 +271,57 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     Ok(PageResponse::Csv { name: report.file.trim_end_matches(".csv").to_owned(), text: report.csv })
 }
 
-/// A count that may have been pasted with separators between its thousands.
-fn count(ctx: &RequestContext, name: &str, label: &str) -> Result<Option<u64>, Line> {
-    let groups: Vec<&str> = ctx.form.get(name).split([',', '.', ' ', '\u{a0}', '\u{202f}']).collect();
-    match groups.concat().parse() {
-        Ok(count) if groups[1..].iter().all(|group| group.len() == 3) => Ok(Some(count)),
-        _ => ctx.number(name, label),
-    }
-}
-
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let subject = Subject::load(&ctx).await?;
-    let form = &ctx.form;
+    let page = subject.page(&ctx)?;
+    let context = ctx.operation_context()?;
     let tld = subject.name.to_string();
     let month = subject.month.to_string();
-    let registrar = form.get("registrar").to_owned();
-    let small = |name, label| ctx.number::<u32>(name, label).map(Option::unwrap_or_default);
+    let mut done = subject.path();
 
-    match ctx.path.get("act") {
-        "send" => subject.propose(&ctx, "reports-send", Ok(SendMonthlyReports { tld, month })).await,
+    let (title, prepared) = match ctx.path.get("act") {
+        "send" => ("reports-send", SendMonthlyReports { tld, month }.prepare(&context).await),
         "dns" => {
-            let request = DNS_FIELDS
-                .into_iter()
-                .map(|(name, label)| count(&ctx, name, label))
-                .collect::<Result<Vec<_>, _>>()
-                .map(|counts| SetDnsFigures {
-                    tld,
-                    month,
-                    provider: form.get("provider").into(),
-                    udp_received: counts[0],
-                    udp_responded: counts[1],
-                    tcp_received: counts[2],
-                    tcp_responded: counts[3],
-                    remove: counts.iter().all(Option::is_none),
-                });
-            subject.propose(&ctx, "reports-dns", request).await
+            let input = DnsForm::parse(&ctx).or_show(&page)?;
+            let counts = [input.udp_received, input.udp_responded, input.tcp_received, input.tcp_responded];
+            let request = SetDnsFigures {
+                tld,
+                month,
+                provider: input.provider,
+                udp_received: input.udp_received,
+                udp_responded: input.udp_responded,
+                tcp_received: input.tcp_received,
+                tcp_responded: input.tcp_responded,
+                remove: counts.iter().all(Option::is_none),
+            };
+            ("reports-dns", request.prepare(&context).await)
         }
         "disputes" => {
-            // An empty field keeps its count.
+            let DisputesForm { registrar, won, lost, undecided } =
+                DisputesForm::parse(&ctx).or_show(&page)?;
             let all = reports::staff_figures(&ctx.view, subject.tld.id, subject.month)?.disputes;
             let stored = registrar::by_handle(&ctx.view, &registrar)?
                 .and_then(|(id, _)| all.get(&id).copied())
                 .unwrap_or_default();
-            let request = ctx.number("won", "reports-won").and_then(|won: Option<u32>| {
-                let won = won.unwrap_or(stored.won);
-                let lost = ctx.number("lost", "reports-lost-disputes")?.unwrap_or(stored.lost);
-                let undecided = ctx.number("undecided", "reports-undecided")?.unwrap_or(stored.undecided);
-                Ok(SetDisputes { tld, month, registrar, won, lost, undecided })
-            });
-            subject.propose(&ctx, "reports-disputes", request).await
+            let won = won.unwrap_or(stored.won);
+            let lost = lost.unwrap_or(stored.lost);
+            let undecided = undecided.unwrap_or(stored.undecided);
+            let request = SetDisputes { tld, month, registrar, won, lost, undecided };
+            ("reports-disputes", request.prepare(&context).await)
         }
         "exemption" => {
-            let request = small("requested", "reports-requested").and_then(|requested| {
-                let month = form.get("month").into();
-                let reason = form.get("reason").into();
-                Ok(DecideExemption {
-                    tld,
-                    month,
-                    registrar,
-                    requested,
-                    granted: small("granted", "reports-granted")?,
-                    reason,
-                })
-            });
-            subject.propose(&ctx, "reports-exemptions", request).await
+            let ExemptionForm { registrar, month, requested, granted, reason } =
+                ExemptionForm::parse(&ctx).or_show(&page)?;
+            let [requested, granted] = [requested, granted].map(Option::unwrap_or_default);
+            // An exemption is reported in the month of its decision.
+            done = path(&subject.name, Month::of(ctx.state_time()));
+            let request = DecideExemption { tld, month, registrar, requested, granted, reason };
+            ("reports-exemptions", request.prepare(&context).await)
         }
-        _ => Err(PageError::NotFound),
-    }
+        _ => return Err(PageError::NotFound),
+    };
+
+    let button = ctx.t(if title == "reports-send" { title } else { "save" });
+    let dialog = Dialog::new(ctx.t(title), button, done).back(subject.path());
+    preview::show(&ctx, prepared, dialog, Some(page)).await
 }

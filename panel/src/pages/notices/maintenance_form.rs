@@ -1,11 +1,12 @@
 //! Staff schedule, edit and cancel a maintenance.
 
-use super::{PATH, find, form_page, impact_label, reason_label, systems_with};
+use super::{PATH, find, form_page, impact_label, systems_with};
 use crate::{
-    components::{Field, FieldKind, Page},
+    components::{Field, Page},
     edit_form,
+    forms::{self, Choices, Edited, FieldType, Invalid, OrShow, Parsed, Words, form},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
     request_context::{Params, RequestContext},
 };
@@ -19,44 +20,52 @@ const NEW: &str = "/maintenance/new";
 /// The examples of RFC 9167, and our other services. The CLI takes any name.
 const SYSTEMS: [&str; 7] = ["EPP", "API", "Portal", "RDAP", "WHOIS", "DAS", "DNS"];
 
-fn fields(ctx: &RequestContext, plan: Option<&MaintenancePlan>) -> Vec<Field> {
-    let time = |name: &'static str, label: String, at: Option<Timestamp>| {
-        let value: String =
-            at.map(|at| at.to_string().chars().take("2027-03-01T12:00".len()).collect()).unwrap_or_default();
-        Field::new(name, label, value).kind(FieldKind::Input("datetime-local")).required()
-    };
-    let reasons = ["planned", "emergency"].map(|word| (word.to_owned(), reason_label(ctx, word)));
-    let mut fields = vec![
-        time("start", ctx.t("maintenance-start"), plan.map(|plan| plan.start)),
-        time("end", ctx.t("maintenance-end"), plan.map(|plan| plan.end)),
-        Field::new("kind", ctx.t("reason"), plan.map_or("planned", MaintenancePlan::reason))
-            .kind(FieldKind::Select(reasons.into())),
-    ];
+form! {
+    /// A row of systems for each impact follows `kind`.
+    struct MaintenanceForm(ctx, plan: Option<&MaintenancePlan>) {
+        start: Edited<Time> = "maintenance-start" => values(plan.map(|it| to_minutes(it.start))),
+        end: Edited<Time> = "maintenance-end" => values(plan.map(|it| to_minutes(it.end))),
+        kind: Edited = "reason" => value(plan.map_or("planned", MaintenancePlan::reason))
+            .select_words("maintenance-is-{}", ["planned", "emergency"]),
+        tlds: Edited<Words> = "menu-zones" => values(plan.iter().flat_map(|it| &it.tlds)).hint("maintenance-tlds-hint"),
+        url: Edited = "maintenance-url" => values(plan.and_then(|it| it.url.as_ref())),
+        description: Edited = "maintenance-description"
+            => rows(4).values(plan.and_then(|it| it.description.as_ref())).hint("notices-text-hint"),
+    }
+}
 
+enum Time {}
+
+impl FieldType for Time {
+    type Value = DateTime;
+
+    fn widget(field: forms::FieldBuilder<'_>) -> forms::FieldBuilder<'_> {
+        field.input("datetime-local").required()
+    }
+
+    fn parse(form: &Params, name: &str) -> Parsed<DateTime> {
+        form.get(name).parse().map_err(|_| Invalid("maintenance-time-invalid"))
+    }
+}
+
+fn to_minutes(at: Timestamp) -> String {
+    at.to_string().chars().take("2027-03-01T12:00".len()).collect()
+}
+
+fn fields(ctx: &RequestContext, plan: Option<&MaintenancePlan>) -> Vec<Field> {
     let stored = plan.into_iter().flat_map(|plan| &plan.systems).map(|system| system.name.as_str());
     let names = SYSTEMS.into_iter().chain(stored.filter(|name| !SYSTEMS.contains(name)));
     let options: Vec<_> = names.map(|name| (name.to_owned(), name.to_owned())).collect();
-    for impact in Impact::ALL {
-        let checked = plan.map(|plan| systems_with(plan, impact).join(",")).unwrap_or_default();
-        fields.push(
-            Field::new(impact.as_str(), impact_label(ctx, impact), checked)
-                .kind(FieldKind::Choices(options.clone())),
-        );
-    }
+    let systems = Impact::ALL.map(|impact| {
+        let field = forms::field::<Choices>(ctx, impact.as_str(), "").label(impact_label(ctx, impact));
+        field
+            .select(options.clone())
+            .values(plan.into_iter().flat_map(|plan| systems_with(plan, impact)))
+            .build()
+    });
 
-    let tlds: Vec<_> = plan.into_iter().flat_map(|plan| &plan.tlds).map(ToString::to_string).collect();
-    let description = plan.and_then(|plan| plan.description.clone()).unwrap_or_default();
-    fields.extend([
-        Field::new("tlds", ctx.t("menu-zones"), tlds.join(" ")).hint(ctx.t("maintenance-tlds-hint")),
-        Field::new(
-            "url",
-            ctx.t("maintenance-url"),
-            plan.and_then(|plan| plan.url.clone()).unwrap_or_default(),
-        ),
-        Field::new("description", ctx.t("maintenance-description"), description)
-            .kind(FieldKind::TextArea(4))
-            .hint(ctx.t("notices-text-hint")),
-    ]);
+    let mut fields = MaintenanceForm::fields(ctx, plan);
+    fields.splice(3..3, systems);
     fields
 }
 
@@ -70,39 +79,27 @@ fn checked_systems(form: &Params) -> Vec<String> {
     systems
 }
 
-fn time(ctx: &RequestContext, name: &str) -> Option<DateTime> {
-    ctx.form.get(name).parse().ok()
-}
-
-fn invalid_time(ctx: &RequestContext, form: Page, name: &'static str) -> PageResponse {
-    PageResponse::field_error(form, name, ctx.t("maintenance-time-invalid"))
-}
-
 fn dialog(ctx: &RequestContext, id: &str) -> Dialog {
     Dialog::new(ctx.t(id), ctx.t("maintenance-notify"), PATH).explain(ctx.t("notices-final"))
 }
 
-fn new_page(ctx: &RequestContext) -> Page {
-    form_page(ctx, ctx.t("maintenance-schedule"), NEW.into(), fields(ctx, None))
-        .subtitle(ctx.t("maintenance-lede"))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx).into())
+pub fn new(ctx: &RequestContext) -> Result<Page, PageError> {
+    let page = form_page(ctx, ctx.t("maintenance-schedule"), NEW.into(), fields(ctx, None));
+    Ok(page.subtitle(ctx.t("maintenance-lede")))
 }
 
 pub async fn schedule(ctx: RequestContext) -> PageResult {
-    let form = new_page(&ctx);
-    let Some(start) = time(&ctx, "start") else { return Ok(invalid_time(&ctx, form, "start")) };
-    let Some(end) = time(&ctx, "end") else { return Ok(invalid_time(&ctx, form, "end")) };
+    let form = new(&ctx)?;
+    let input = MaintenanceForm::parse(&ctx).or_show(&form)?;
+    let missing = |name| form.error_at(name, ctx.t("maintenance-time-invalid"));
     let request = ScheduleMaintenance {
-        start,
-        end,
+        start: input.start.ok_or_else(|| missing("start"))?,
+        end: input.end.ok_or_else(|| missing("end"))?,
         systems: checked_systems(&ctx.form),
-        tlds: ctx.form.words("tlds"),
-        emergency: ctx.form.get("kind") == "emergency",
-        description: ctx.form.non_empty("description"),
-        url: ctx.form.non_empty("url"),
+        tlds: input.tlds.unwrap_or_default(),
+        emergency: input.kind.is_some_and(|kind| kind == "emergency"),
+        description: input.description.filter(|text| !text.is_empty()),
+        url: input.url.filter(|url| !url.is_empty()),
     };
     preview::propose(&ctx, request, dialog(&ctx, "maintenance-schedule").back(NEW), Some(form)).await
 }
@@ -116,8 +113,8 @@ fn edit_page(ctx: &RequestContext, item: &Maintenance) -> Page {
     form_page(ctx, ctx.t("maintenance-edit"), action, fields(ctx, Some(&item.plan)))
 }
 
-pub async fn edit(ctx: RequestContext) -> PageResult {
-    Ok(edit_page(&ctx, &in_path(&ctx)?).into())
+pub fn edit(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(edit_page(ctx, &in_path(ctx)?))
 }
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
@@ -128,23 +125,13 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     if !has_edits {
         return edit_form::unchanged(&ctx, form);
     }
-    if let Some(name) =
-        ["start", "end"].into_iter().find(|name| ctx.form.has(name) && time(&ctx, name).is_none())
-    {
-        return Ok(invalid_time(&ctx, form, name));
-    }
 
+    let MaintenanceForm { start, end, kind, tlds, url, description } =
+        MaintenanceForm::parse(&ctx).or_show(&form)?;
     let has_systems = Impact::ALL.into_iter().any(|impact| ctx.form.has(impact.as_str()));
-    let request = UpdateMaintenance {
-        id: item.id,
-        start: time(&ctx, "start"),
-        end: time(&ctx, "end"),
-        systems: has_systems.then(|| checked_systems(&edit_form::with_stored(&ctx.form, &stored))),
-        tlds: ctx.form.has("tlds").then(|| ctx.form.words("tlds")),
-        emergency: ctx.form.edited("kind").map(|kind| kind == "emergency"),
-        description: ctx.form.edited("description"),
-        url: ctx.form.edited("url"),
-    };
+    let systems = has_systems.then(|| checked_systems(&edit_form::with_stored(&ctx.form, &stored)));
+    let emergency = kind.map(|kind| kind == "emergency");
+    let request = UpdateMaintenance { id: item.id, start, end, systems, tlds, emergency, description, url };
     let dialog = dialog(&ctx, "maintenance-edit").back(format!("/maintenance/{}/edit", item.id));
     preview::propose(&ctx, request, dialog, Some(form)).await
 }

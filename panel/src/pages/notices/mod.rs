@@ -9,7 +9,6 @@ use crate::{
     },
     edit_form,
     page_response::PageResult,
-    preview,
     request_context::RequestContext,
     routes::can_open,
 };
@@ -166,13 +165,6 @@ pub fn describe_error(error: NoticeError) -> (&'static str, &'static [&'static s
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
-    let form = Form {
-        action,
-        fields: edit_form::fields(ctx, fields),
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new(PATH, ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("notices", title).breadcrumb(PATH, ctx.t("menu-notices")).block(preview::form_card(form))
+    let form = Form::review(ctx, action, edit_form::fields(ctx, fields)).hint(ctx.t("nothing-changes-yet"));
+    Page::new("notices", title).breadcrumb(PATH, ctx.t("menu-notices")).form(form.back(ctx, PATH))
 }

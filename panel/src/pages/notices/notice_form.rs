@@ -2,7 +2,9 @@
 
 use super::{PATH, form_page};
 use crate::{
-    components::{Field, FieldKind, Page},
+    components::Page,
+    forms::{Text, Words, form},
+    page_error::PageError,
     page_response::PageResult,
     preview::{self, Dialog},
     request_context::RequestContext,
@@ -11,25 +13,22 @@ use operations::SendNotice;
 
 const NEW: &str = "/notices/new";
 
-fn page(ctx: &RequestContext) -> Page {
-    let fields = vec![
-        Field::new("text", ctx.t("notices-text"), "")
-            .kind(FieldKind::TextArea(8))
-            .hint(ctx.t("notices-text-hint"))
-            .required(),
-        Field::new("recipients", ctx.t("registrars"), "").hint(ctx.t("notices-recipients-hint")),
-    ];
-    form_page(ctx, ctx.t("notices-send"), NEW.into(), fields)
+form! {
+    struct NoticeForm {
+        text: Text = "notices-text" => value("").rows(8).hint("notices-text-hint").required(),
+        recipients: Words = "registrars" => value("").hint("notices-recipients-hint"),
+    }
 }
 
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx).into())
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(form_page(ctx, ctx.t("notices-send"), NEW.into(), NoticeForm::fields(ctx)))
 }
 
 pub async fn send(ctx: RequestContext) -> PageResult {
-    let request = SendNotice { text: ctx.form.get("text").into(), registrars: ctx.form.words("recipients") };
+    let NoticeForm { text, recipients } = NoticeForm::parse(&ctx)?;
+    let request = SendNotice { text, registrars: recipients };
     let dialog = Dialog::new(ctx.t("notices-send"), ctx.t("notices-send"), PATH)
         .back(NEW)
         .explain(ctx.t("notices-final"));
-    preview::propose(&ctx, request, dialog, Some(page(&ctx))).await
+    preview::propose(&ctx, request, dialog, Some(page(&ctx)?)).await
 }

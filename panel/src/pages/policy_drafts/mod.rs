@@ -137,17 +137,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
     let state = draft_status(&ctx, &draft, &tld)?;
+    let with_status = || plain().status(state.to_inline(&ctx));
     match &state {
         DraftStatus::InForce => {
             let alert = Alert::new(Severity::Ok, ctx.t("draft-in-force-text"));
-            return Ok(
-                with_discard_form(&ctx, number, plain().status(state.to_inline(&ctx)).block(alert)).into()
-            );
+            return Ok(with_discard_form(&ctx, number, with_status().block(alert)).into());
         }
         DraftStatus::AwaitsApproval(approval) => {
             let link = Inline::link(format!("/approvals/{approval}"), ctx.t("draft-see-approval"));
             let alert = Alert::new(Severity::Warn, Line::from(ctx.t("draft-waits-text")).and(link));
-            let page = plain().status(state.to_inline(&ctx)).block(alert);
+            let page = with_status().block(alert);
             return Ok(with_differences(&ctx, page, &tld, replace).await?.into());
         }
         DraftStatus::Open => {}
@@ -155,9 +154,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let conflicts = conflicts_card(&ctx, &tld.policy, &draft);
     if !ctx.has_permission(Permission::RulesDraft) {
-        return Ok(with_differences(&ctx, plain().status(state.to_inline(&ctx)), &tld, replace)
-            .await?
-            .into());
+        return Ok(with_differences(&ctx, with_status(), &tld, replace).await?.into());
     }
 
     let prepared = replace.clone().prepare(&ctx.operation_context()?).await;
@@ -199,8 +196,7 @@ fn with_discard_form(ctx: &RequestContext, number: u64, page: Page) -> Page {
     if !ctx.has_permission(Permission::RulesDraft) {
         return page;
     }
-    let form =
-        Form { action: path(number), button: ctx.t("draft-drop"), destructive: true, ..Form::default() };
+    let form = Form::new(path(number), Vec::new(), ctx.t("draft-drop")).destructive(true);
     let mut object = ObjectPage::new(ctx, page, path(number));
     object.form("discard", ctx.t("draft-drop"), ctx.t("draft-drop-hint"), form);
     object.finish()

@@ -5,13 +5,23 @@ use super::{
     tlds::policy_keys::{self, GROUPS, ValueKind, value_label, words},
 };
 use crate::{
-    components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
+    components::{Alert, Field, FieldKind, Page, Severity},
     edit_form,
+    forms::{self, Email, Lines, Text, form},
+    page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview,
     request_context::{Params, RequestContext},
 };
 use registry::tld::{KEYS, Policy, PolicyKey};
+
+form! {
+    /// The texts of the key `dns`. Its numbers stand before the records.
+    struct DnsForm(ctx, policy: &Policy) {
+        dns_servers: Lines = "key-dns" => rows(3).values(&policy.dns.servers).hint("key-dns-hint"),
+        dns_contact: Email = "key-dns-contact" => values(&policy.dns.contact),
+        dns_records: Lines = "key-dns-records" => values(&policy.dns.records).hint("key-dns-records-hint"),
+    }
+}
 
 /// The numbers of a key that has several: the name of each field, the id of its label, and its value.
 fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
@@ -42,20 +52,13 @@ fn parts(key: &str, policy: &Policy) -> Vec<(&'static str, &'static str, u32)> {
 
 fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: &Policy) -> Vec<Field> {
     let number = |(name, id, value): (&'static str, &str, u32)| {
-        Field::new(name, ctx.t(id), value.to_string()).kind(FieldKind::Input("number")).required()
+        forms::field::<Text>(ctx, name, id).input("number").value(value).required().build()
     };
     let mut fields: Vec<Field> = parts(key.name, policy).into_iter().map(number).collect();
     if key.name == "dns" {
-        let servers = policy.dns.servers.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
-        let servers = Field::new("dns_servers", ctx.t("key-dns"), servers).hint(ctx.t("key-dns-hint"));
-        let contact = Field::new(
-            "dns_contact",
-            ctx.t("key-dns-contact"),
-            policy.dns.contact.clone().unwrap_or_default(),
-        );
-        fields.splice(..0, [servers.kind(FieldKind::TextArea(3)), contact.kind(FieldKind::Input("email"))]);
-        let records = Field::new("dns_records", ctx.t("key-dns-records"), policy.dns.records.join("\n"));
-        fields.push(records.kind(FieldKind::TextArea(2)).hint(ctx.t("key-dns-records-hint")));
+        let mut all = DnsForm::fields(ctx, policy);
+        all.splice(2..2, fields);
+        return all;
     }
     if !fields.is_empty() {
         return fields;
@@ -70,6 +73,7 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
         words.iter().map(|word| (format!("{quote}{word}{quote}"), value_label(ctx, key.name, word))).collect()
     };
 
+    let field = forms::field::<Text>(ctx, key.name, "").label(label);
     let (kind, value) = match policy_keys::kind(key) {
         ValueKind::Boolean => (FieldKind::Select(options(&["true", "false"], "")), value),
         ValueKind::OneOf(all) => (FieldKind::Select(options(&all, "\"")), value),
@@ -83,12 +87,12 @@ fn fields(ctx: &RequestContext, key: &'static PolicyKey, value: String, policy: 
         ValueKind::Toml => {
             let rows = u8::try_from(value.lines().count()).unwrap_or(u8::MAX).clamp(1, 16);
             let hint = ctx.t_args("key-toml-hint", &[("key", key.name.into())]);
-            return vec![Field::new(key.name, label, value).kind(FieldKind::TextArea(rows)).hint(hint)];
+            return vec![field.value(value).rows(rows).hint_text(hint).build()];
         }
     };
 
     let hint = ctx.texts.find(&format!("key-{}-hint", key.name.replace('_', "-")), &[]).unwrap_or_default();
-    fields.push(Field::new(key.name, label, value).kind(kind).hint(hint));
+    fields.push(field.value(value).kind(kind).hint_text(hint).build());
     fields
 }
 
@@ -163,26 +167,11 @@ fn stored_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
 fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     let mut all = edit_form::fields(ctx, stored_fields(ctx, base));
     all.push(Field::heading(ctx.t("draft-title")));
-    all.extend(base.fields(ctx));
-
-    let tld_path = super::tlds::path(&base.tld_name);
-    let form = Form {
-        action: format!("{tld_path}/rules"),
-        fields: all,
-        button: ctx.t("see-changes"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new(tld_path.clone(), ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("zones", ctx.t_args("rules-title", &[("zone", base.tld_name.to_string().into())]))
-        .breadcrumb("/zones", ctx.t("menu-zones"))
-        .breadcrumb(tld_path, format!(".{}", base.tld_name))
-        .block(preview::form_card(form))
+    base.page(ctx, "rules", "rules-title", all)
 }
 
-pub async fn form(ctx: RequestContext) -> PageResult {
-    let base = DraftEditor::from_request(&ctx)?;
-    Ok(page(&ctx, &base).into())
+pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(page(ctx, &DraftEditor::from_request(ctx)?))
 }
 
 pub async fn save(mut ctx: RequestContext) -> PageResult {
@@ -190,7 +179,7 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
     let stored = stored_fields(&ctx, &base);
     let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
     let page = page(&ctx, &base);
-    if !has_edits && base.draft.as_ref().is_none_or(|(_, draft)| draft.title == ctx.form.get("title")) {
+    if !has_edits && !base.is_renamed() {
         return edit_form::unchanged(&ctx, page);
     }
 

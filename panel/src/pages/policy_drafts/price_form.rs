@@ -2,10 +2,11 @@
 
 use super::merge_and_save::DraftEditor;
 use crate::{
-    components::{Button, Field, FieldKind, Form, Line, Page},
+    components::{Field, FieldKind, Line, Page},
     edit_form, field_errors,
-    page_response::{PageResponse, PageResult},
-    preview,
+    forms::{self, Amount, CurrencyCode, Date, Optional, OrShow, Text, form},
+    page_error::PageError,
+    page_response::PageResult,
     request_context::RequestContext,
 };
 use registry::{
@@ -14,6 +15,32 @@ use registry::{
 };
 
 const GROUP_PREFIX: &str = "group:";
+
+form! {
+    struct RowForm(ctx, currencies: &[Currency], classes: &str, earliest: Timestamp) {
+        currency: CurrencyCode => or_query()
+            .or(currencies.first().map(ToString::to_string).unwrap_or_default())
+            .with(|field| offer_currencies(ctx, field, currencies)),
+        class: Text = "price-class" => or_query().or(STANDARD).required()
+            .hint_text(ctx.t_args("price-classes", &[("all", classes.into())])),
+        from: Date = "price-from" => or_query().or(earliest.date()).required()
+            .hint_text(ctx.t_args("price-from-hint", &[("date", ctx.texts.date(earliest).into())])),
+        whom: Text = "price-whom" => or_query().hint("price-whom-hint"),
+    }
+}
+
+/// The first currency of a TLD is typed.
+fn offer_currencies(ctx: &RequestContext, field: Field, all: &[Currency]) -> Field {
+    if all.is_empty() {
+        return field.hint(ctx.t("currency-hint")).required();
+    }
+    field.kind(FieldKind::Select(all.iter().map(|code| (code.to_string(), code.to_string())).collect()))
+}
+
+/// What the form says, or else the link that opened it.
+fn chosen<'c>(ctx: &'c RequestContext, name: &str) -> &'c str {
+    if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) }
+}
 
 /// Who pays the price: everybody, a group of registrars, or one registrar.
 fn parse_scope(text: &str) -> PriceScope {
@@ -57,103 +84,62 @@ fn earliest_start(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
 
 /// The prices that apply to the form's currency, class, buyer and day.
 fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
-    let chosen = |name: &str| if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) };
     let currency =
-        Currency::parse(&chosen("currency").to_uppercase()).or(base.policy.currencies.first().copied());
-    let day = operations::parse_time(chosen("from")).unwrap_or_else(|| earliest_start(ctx, base));
+        Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(base.policy.currencies.first().copied());
+    let day = operations::parse_time(chosen(ctx, "from")).unwrap_or_else(|| earliest_start(ctx, base));
     let prices = currency
-        .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen("whom")), day));
+        .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen(ctx, "whom")), day));
 
     let fields = PricedCommand::ALL.into_iter().zip(prices.unwrap_or_default()).map(|(column, price)| {
         let word = column.as_str();
         let text = price.map(|money| money.currency.format_amount(money.units)).unwrap_or_default();
-        Field::new(word, ctx.t(&format!("price-{word}")), text).hint(ctx.t("price-year-hint"))
+        forms::field::<Amount>(ctx, word, &format!("price-{word}"))
+            .value(text)
+            .hint("price-year-hint")
+            .build()
     });
     fields.collect()
 }
 
 fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let input = |name: &'static str, id: &str, default: String| {
-        let value = ctx.form.non_empty(name).or_else(|| ctx.query.non_empty(name)).unwrap_or(default);
-        Field::new(name, ctx.t(id), value)
-    };
-
-    let currencies = &base.policy.currencies;
-    let known = currencies.first().copied();
-    let currency = input("currency", "currency", known.map(|code| code.to_string()).unwrap_or_default());
-    let currency = match currencies.is_empty() {
-        true => currency.hint(ctx.t("currency-hint")).required(),
-        false => currency
-            .kind(FieldKind::Select(currencies.iter().map(|c| (c.to_string(), c.to_string())).collect())),
-    };
-
     let mut classes: Vec<String> = base.policy.price.iter().map(|row| row.class.to_string()).collect();
     classes.push(STANDARD.into());
     classes.sort_unstable();
     classes.dedup();
 
-    let day = earliest_start(ctx, base);
-    let class = input("class", "price-class", STANDARD.into());
-
-    let mut fields = vec![
-        currency,
-        class.hint(ctx.t_args("price-classes", &[("all", classes.join(", ").into())])).required(),
-        input("from", "price-from", day.date())
-            .kind(FieldKind::Input("date"))
-            .hint(ctx.t_args("price-from-hint", &[("date", ctx.texts.date(day).into())]))
-            .required(),
-        input("whom", "price-whom", String::new()).hint(ctx.t("price-whom-hint")),
-    ];
-
+    let mut fields =
+        RowForm::fields(ctx, &base.policy.currencies, &classes.join(", "), earliest_start(ctx, base));
     fields.extend(edit_form::fields(ctx, price_fields(ctx, base)));
-    fields.extend(base.fields(ctx));
-
-    let tld_path = super::tlds::path(&base.tld_name);
-    let form = Form {
-        action: format!("{tld_path}/prices"),
-        fields,
-        button: ctx.t("see-changes"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new("/prices", ctx.t("back"))),
-        ..Form::default()
-    };
     Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld_name.to_string().into())]))
         .breadcrumb("/prices", ctx.t("menu-prices"))
         .subtitle(ctx.t("new-prices-lede"))
-        .block(preview::form_card(form))
+        .form(base.form(ctx, "prices", fields).back(ctx, "/prices"))
 }
 
 fn class_name(ctx: &RequestContext) -> &str {
-    let sent = if ctx.form.has("class") { ctx.form.get("class") } else { ctx.query.get("class") };
-    if sent.is_empty() { STANDARD } else { sent }
+    Some(chosen(ctx, "class")).filter(|class| !class.is_empty()).unwrap_or(STANDARD)
 }
 
-pub async fn form(ctx: RequestContext) -> PageResult {
-    let base = DraftEditor::from_request(&ctx)?;
-    Ok(page(&ctx, &base).into())
+pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(page(ctx, &DraftEditor::from_request(ctx)?))
 }
 
 /// The new row, or the text that says what is wrong.
 fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line> {
-    let code = ctx.form.get("currency").to_uppercase();
-    let currency =
-        Currency::parse(&code).ok_or_else(|| field_errors::at("currency", ctx.t("amount-unreadable")))?;
-    let from = operations::parse_time(ctx.form.get("from"))
-        .ok_or_else(|| field_errors::at("from", ctx.t("date-unreadable")))?;
+    let RowForm { currency, from, whom, .. } = RowForm::parse(ctx)?;
     let class = class_name(ctx);
-    let scope = parse_scope(ctx.form.get("whom"));
+    let scope = parse_scope(&whom);
 
     let now = prices_at(base, currency, class, &scope, from);
     let mut prices = [const { None }; 4];
     for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
-        if ctx.form.get(column.as_str()).is_empty() {
+        let Some(Money { units, .. }) = forms::read::<Optional<Amount>>(ctx, column.as_str(), "", None)?
+        else {
             continue;
+        };
+        if !(0..=Money::MAX).contains(&units) {
+            return Err(field_errors::at(column.as_str(), ctx.t("amount-unreadable")));
         }
-        let units = ctx
-            .form
-            .amount(column.as_str(), currency)
-            .filter(|units| (0..=Money::MAX).contains(units))
-            .ok_or_else(|| field_errors::at(column.as_str(), ctx.t("amount-unreadable")))?;
         // prices that stay the same need no row of their own
         if now[at].is_none_or(|money| money.units != units) {
             prices[at] = Some(Price::Year(units));
@@ -188,15 +174,11 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
     edit_form::keep_edits(&mut ctx.form, &stored);
 
     let page = page(&ctx, &base);
-    match parse_row(&ctx, &base) {
-        Ok(row) => {
-            let mut policy = base.policy.clone();
-            if !policy.currencies.contains(&row.currency) {
-                policy.currencies.push(row.currency);
-            }
-            policy.price.push(row);
-            base.save(&ctx, &policy, page).await
-        }
-        Err(error) => Ok(PageResponse::form_error(page, error)),
+    let row = parse_row(&ctx, &base).or_show(&page)?;
+    let mut policy = base.policy.clone();
+    if !policy.currencies.contains(&row.currency) {
+        policy.currencies.push(row.currency);
     }
+    policy.price.push(row);
+    base.save(&ctx, &policy, page).await
 }

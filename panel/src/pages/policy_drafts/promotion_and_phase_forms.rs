@@ -2,10 +2,11 @@
 
 use super::merge_and_save::DraftEditor;
 use crate::{
-    components::{Button, Field, FieldKind, Form, Page},
-    page_response::{PageResponse, PageResult},
-    preview,
-    request_context::RequestContext,
+    components::{Field, Page},
+    forms::{Date, FieldType, Invalid, Number, Optional, Options, OrShow, Parsed, Text, Words, form},
+    page_error::PageError,
+    page_response::PageResult,
+    request_context::{Params, RequestContext},
 };
 use registry::{
     DAY_MS, Timestamp,
@@ -24,155 +25,128 @@ const SERVICES: [(&str, BillableService); 4] = [
 /// Phases that RFC 8334 names.
 const PHASES: [&str; 5] = ["sunrise", "landrush", "claims", "limited", "custom"];
 
-fn input(ctx: &RequestContext, name: &'static str, id: &str, default: impl Into<String>) -> Field {
-    let value = if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default.into() };
-    Field::new(name, ctx.t(id), value)
+form! {
+    /// Both forms have these after their second field.
+    struct PeriodForm(ctx) {
+        from: Date = "first-day" => initial(day_after(ctx, 1)).hint("first-day-hint").required(),
+        until: Date = "end-day" => initial(day_after(ctx, 1 + MONTH_DAYS)).hint("end-day-hint").required(),
+    }
 }
 
-/// A first and a last day, a month apart.
-fn date_fields(ctx: &RequestContext) -> [Field; 2] {
-    let day = |days: i64| Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + days) * DAY_MS).date();
-    [("from", "first-day", 1), ("until", "end-day", 1 + MONTH_DAYS)].map(|(name, id, after)| {
-        input(ctx, name, id, day(after))
-            .kind(FieldKind::Input("date"))
-            .hint(ctx.t(&format!("{id}-hint")))
-            .required()
-    })
+form! {
+    struct PromotionForm(ctx, service: &str, percent: u8, years: u8, classes: &str, group: &str) {
+        name: Text = "promotion-name" => hint("promotion-name-hint").required(),
+        on: Text = "promotion-on" => initial(service).select_words("price-{}", SERVICES.map(|(word, _)| word)),
+        percent: Percent = "promotion-percent" => initial(percent).hint("promotion-percent-hint").required(),
+        years: Optional<Number<u8>> = "promotion-years" => initial(years).hint("promotion-years-hint"),
+        classes: Words = "price-class" => initial(classes),
+        group: Optional = "promotion-group" => initial(group).hint("promotion-group-hint"),
+        limit: Optional<Number<u32>> = "promotion-limit" => hint("promotion-limit-hint"),
+    }
+}
+
+form! {
+    struct PhaseForm(ctx, kinds: Options) {
+        phase: Text => initial("landrush").select_words("phase-{}", PHASES),
+        kind: Text = "phase-rules" => select(kinds),
+    }
+}
+
+/// From 1 to 100, with or without its sign.
+enum Percent {}
+
+impl FieldType for Percent {
+    type Value = u8;
+
+    fn parse(form: &Params, name: &str) -> Parsed<u8> {
+        let number = form.get(name).trim_end_matches('%').trim().parse().ok();
+        number.filter(|percent| (1..=100).contains(percent)).ok_or(Invalid("percent-unreadable"))
+    }
+}
+
+fn day_after(ctx: &RequestContext, days: i64) -> String {
+    Timestamp((ctx.state_time().0.div_euclid(DAY_MS) + days) * DAY_MS).date()
+}
+
+fn period(ctx: &RequestContext, page: &Page) -> Result<PeriodForm, PageError> {
+    let period = PeriodForm::parse(ctx).ok().filter(|it| it.from < it.until);
+    period.ok_or_else(|| page.error_at("until", ctx.t("days-unreadable")))
 }
 
 fn page(ctx: &RequestContext, base: &DraftEditor, word: &str, mut fields: Vec<Field>) -> Page {
-    fields.extend(base.fields(ctx));
-    let tld_path = super::tlds::path(&base.tld_name);
-    let form = Form {
-        action: format!("{tld_path}/{word}"),
-        fields,
-        button: ctx.t("see-changes"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new(tld_path.clone(), ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new(
-        "zones",
-        ctx.t_args(&format!("new-{word}-title"), &[("zone", base.tld_name.to_string().into())]),
-    )
-    .breadcrumb("/zones", ctx.t("menu-zones"))
-    .breadcrumb(tld_path, format!(".{}", base.tld_name))
-    .subtitle(ctx.t(&format!("new-{word}-lede")))
-    .block(preview::form_card(form))
+    fields.splice(2..2, PeriodForm::fields(ctx));
+    base.page(ctx, word, &format!("new-{word}-title"), fields).subtitle(ctx.t(&format!("new-{word}-lede")))
 }
 
 fn promotion_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     let last = base.policy.promotion.last();
-    let percent = match last.map(|last| &last.discount) {
-        Some(Discount::Percent(percent)) => percent.to_string(),
-        _ => "10".into(),
-    };
     let service = last.and_then(|last| SERVICES.iter().find(|(_, service)| last.on.contains(service)));
-    let services = SERVICES.map(|(word, _)| (word.to_owned(), ctx.t(&format!("price-{word}"))));
-    let group = last.and_then(|last| {
-        last.whom.iter().find_map(|scope| {
-            if let PriceScope::Group(group) = scope { Some(group.to_string()) } else { None }
-        })
-    });
+    let service = service.map_or("create", |(word, _)| word);
+    let percent = match last.map(|last| &last.discount) {
+        Some(Discount::Percent(percent)) => *percent,
+        _ => 10,
+    };
+    let years = last.map_or(1, |last| last.years);
     let classes = last.map_or_else(|| STANDARD.to_owned(), |last| last.classes.join(" "));
+    let mut scopes = last.into_iter().flat_map(|last| &last.whom);
+    let group =
+        scopes.find_map(|scope| if let PriceScope::Group(group) = scope { Some(&**group) } else { None });
 
-    let [from, until] = date_fields(ctx);
-    let fields = vec![
-        input(ctx, "name", "promotion-name", "").hint(ctx.t("promotion-name-hint")).required(),
-        input(ctx, "on", "promotion-on", service.map_or("create", |(word, _)| word))
-            .kind(FieldKind::Select(services.into())),
-        from,
-        until,
-        input(ctx, "percent", "promotion-percent", percent).hint(ctx.t("promotion-percent-hint")).required(),
-        input(ctx, "years", "promotion-years", last.map_or(1, |last| last.years).to_string())
-            .hint(ctx.t("promotion-years-hint")),
-        input(ctx, "classes", "price-class", classes),
-        input(ctx, "group", "promotion-group", group.unwrap_or_default()).hint(ctx.t("promotion-group-hint")),
-        input(ctx, "limit", "promotion-limit", "").hint(ctx.t("promotion-limit-hint")),
-    ];
+    let fields = PromotionForm::fields(ctx, service, percent, years, &classes, group.unwrap_or_default());
     page(ctx, base, "promotion", fields)
 }
 
-pub async fn promotion_form(ctx: RequestContext) -> PageResult {
-    let base = DraftEditor::from_request(&ctx)?;
-    Ok(promotion_page(&ctx, &base).into())
-}
-
-fn parse_dates(ctx: &RequestContext) -> Option<(Timestamp, Timestamp)> {
-    let day = |name| operations::parse_time(ctx.form.get(name));
-    day("from").zip(day("until")).filter(|(from, until)| from < until)
+pub fn promotion_form(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(promotion_page(ctx, &DraftEditor::from_request(ctx)?))
 }
 
 pub async fn add_promotion(ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
     let page = promotion_page(&ctx, &base);
-
-    let Some((from, until)) = parse_dates(&ctx) else {
-        return Ok(PageResponse::field_error(page, "until", ctx.t("days-unreadable")));
-    };
-    let percent =
-        ctx.form.get("percent").trim_end_matches('%').trim().parse().ok().filter(|p| (1..=100).contains(p));
-    let Some(percent) = percent else {
-        return Ok(PageResponse::field_error(page, "percent", ctx.t("percent-unreadable")));
-    };
-
-    let on = SERVICES
-        .iter()
-        .find(|(word, _)| *word == ctx.form.get("on"))
-        .map_or(BillableService::Create, |(_, s)| *s);
-    let (years, limit) =
-        match (ctx.number("years", "promotion-years"), ctx.number("limit", "promotion-limit")) {
-            (Ok(years), Ok(limit)) => (years.unwrap_or(1), limit),
-            (Err(error), _) | (_, Err(error)) => return Ok(PageResponse::form_error(page, error)),
-        };
-    let classes = ctx.form.words("classes").into_iter().map(Into::into).collect::<Vec<Box<str>>>();
+    let PeriodForm { from, until } = period(&ctx, &page)?;
+    let input = PromotionForm::parse(&ctx).or_show(&page)?;
+    let service = SERVICES.iter().find(|(word, _)| *word == input.on);
+    let classes: Vec<Box<str>> = input.classes.into_iter().map(Into::into).collect();
 
     let mut policy = base.policy.clone();
     policy.promotion.push(Promotion {
-        name: ctx.form.get("name").into(),
+        name: input.name.into(),
         from,
         until,
-        on: vec![on],
-        discount: Discount::Percent(percent),
-        years,
+        on: vec![service.map_or(BillableService::Create, |(_, service)| *service)],
+        discount: Discount::Percent(input.percent),
+        years: input.years.unwrap_or(1),
         classes: if classes.is_empty() { vec![STANDARD.into()] } else { classes },
-        whom: ctx.form.non_empty("group").map(|group| PriceScope::Group(group.into())).into_iter().collect(),
-        limit,
+        whom: input.group.map(|group| PriceScope::Group(group.into())).into_iter().collect(),
+        limit: input.limit,
         limit_each: None,
     });
     base.save(&ctx, &policy, page).await
 }
 
 fn phase_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let choice = PHASES.map(|word| (word.to_owned(), ctx.t(&format!("phase-{word}"))));
-    let [from, until] = date_fields(ctx);
-    let name = input(ctx, "phase", "phase", "landrush").kind(FieldKind::Select(choice.into()));
+    let option = |word: &str| (word.to_owned(), ctx.t(&format!("phase-kind-{word}")));
     let mut kinds = vec![(String::new(), ctx.t("phase-kind-none"))];
-    kinds.extend(
-        PhaseKind::ALL
-            .map(|kind| (kind.as_str().to_owned(), ctx.t(&format!("phase-kind-{}", kind.as_str())))),
-    );
-    let kind = input(ctx, "kind", "phase-rules", "").kind(FieldKind::Select(kinds));
-    page(ctx, base, "phase", vec![name, kind, from, until])
+    kinds.extend(PhaseKind::ALL.map(|kind| option(kind.as_str())));
+    page(ctx, base, "phase", PhaseForm::fields(ctx, kinds))
 }
 
-pub async fn phase_form(ctx: RequestContext) -> PageResult {
-    let base = DraftEditor::from_request(&ctx)?;
-    Ok(phase_page(&ctx, &base).into())
+pub fn phase_form(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(phase_page(ctx, &DraftEditor::from_request(ctx)?))
 }
 
 pub async fn add_phase(ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
     let page = phase_page(&ctx, &base);
-    let Some((from, until)) = parse_dates(&ctx) else {
-        return Ok(PageResponse::field_error(page, "until", ctx.t("days-unreadable")));
-    };
+    let PeriodForm { from, until } = period(&ctx, &page)?;
+    let PhaseForm { phase, kind } = PhaseForm::parse(&ctx)?;
+
     let mut policy = base.policy.clone();
     policy.phases.push(LaunchPhase {
-        phase: ctx.form.get("phase").into(),
+        phase: phase.into(),
         from,
         until,
-        kind: PhaseKind::parse(ctx.form.get("kind")),
+        kind: PhaseKind::parse(&kind),
         idn_only: false,
         acceptance_hours: None,
     });

@@ -13,6 +13,7 @@ use crate::{
         Banner, Block, Button, Card, Cell, CheckItem, Column, Inline, Line, Page, Section, Severity, Shape,
         Stat, Table,
     },
+    forms::{self, Reason},
     history::History,
     object_page::ObjectPage,
     page_error::PageError,
@@ -149,7 +150,8 @@ pub async fn delete(ctx: RequestContext) -> PageResult {
     let (name, _) = find(&ctx)?;
     let title = ctx.t_args("tld-delete-title", &[("name", name.as_str().into())]);
     let dialog = Dialog::new(title, ctx.t("tld-delete"), "/zones").back(path(&name)).destructive(true);
-    let request = DeleteTld { name: name.to_string(), reason: ctx.form.get("reason").into() };
+    let request =
+        DeleteTld { name: name.to_string(), reason: forms::read::<Reason>(&ctx, "reason", "reason", None)? };
     preview::propose(&ctx, request, dialog, None).await
 }
 
