@@ -5,12 +5,12 @@
 use crate::{
     auth::login,
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Stat,
-        Table,
+        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Stat, Table,
     },
     csv_export::CsvRow,
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
     effect_cards, encrypted_form_field, field_changes,
+    forms::{Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
@@ -73,6 +73,13 @@ struct BulkTicket {
     needs_approval: bool,
 }
 
+form! {
+    struct ConfirmForm(ctx, sealed: &str, is_export: bool) {
+        ticket: Text => hidden(sealed),
+        format as "as": Text => hidden("csv").only_if(is_export),
+    }
+}
+
 /// A domain that is skipped, and the reason.
 struct Skipped {
     name: String,
@@ -87,13 +94,17 @@ struct Included {
 
 /// Shows what the commands would do. Domains whose command would be refused are skipped.
 pub async fn preview(ctx: &RequestContext, batch: BulkProposal) -> PageResult {
-    preview_with_steps(ctx, batch, Vec::new()).await
+    Ok(preview_with_steps(ctx, batch, Vec::new()).await?.into())
 }
 
 /// Like [`preview()`], with commands that must run first, such as the creation of name servers that all domains get.
-pub async fn preview_with_steps(ctx: &RequestContext, batch: BulkProposal, before: Vec<Step>) -> PageResult {
+pub async fn preview_with_steps(
+    ctx: &RequestContext,
+    batch: BulkProposal,
+    before: Vec<Step>,
+) -> Result<Page, PageError> {
     let view = ctx.latest_view().await;
-    ctx.blocking(move |ctx| preview_page(ctx, &view, batch, before).map(PageResponse::from)).await
+    ctx.blocking(move |ctx| preview_page(ctx, &view, batch, before)).await
 }
 
 /// Why the steps of a bulk action would be refused. Ask before the preview, so that the form can show it.
@@ -175,11 +186,7 @@ fn preview_page(
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
 
     let ticket = BulkTicket { batch, before, planned, at, needs_approval };
-    Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
-}
-
-fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
-    if ticket.needs_approval { ctx.t("send-for-approval") } else { ticket.batch.button.clone() }
+    Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
 }
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError> {
@@ -193,27 +200,24 @@ fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError
 /// The ticket was altered, or belongs to another user.
 pub fn confirm_page(ctx: &RequestContext, text: &str, alert: Alert) -> Result<Page, PageError> {
     let ticket = open_ticket(ctx, text)?;
-    let form = confirm_form(ctx, &ticket, button_label(ctx, &ticket))?;
+    let form = confirm_form(ctx, &ticket, false)?;
     Ok(Page::new("domains", ticket.batch.title).block(alert).block(Block::ConfirmBar(form)))
 }
 
-fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Result<Form, PageError> {
+fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, is_export: bool) -> Result<Form, PageError> {
     let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, &ctx.current_user()?.user.name, ticket)?;
 
     // The form also needs room for the typed names.
     if sealed.len() > BULK_BYTES_MAX / 4 * 3 {
         return Err(PageError::Invalid(ctx.t("list-too-large")));
     }
-    Ok(Form {
-        action: "/apply-all".into(),
-        fields: vec![Field::hidden("ticket", sealed)],
-        button,
-        destructive: ticket.batch.destructive && !ticket.needs_approval,
-        hint: ctx.t("batch-hint"),
-        back: Some(Button::new(ticket.batch.back.clone(), ctx.t("back"))),
-        is_confirmation: true,
-        ..Form::default()
-    })
+
+    let button = if ticket.needs_approval { ctx.t("send-for-approval") } else { ticket.batch.button.clone() };
+    let form = Form::new("/apply-all", ConfirmForm::fields(ctx, &sealed, is_export), button)
+        .destructive(ticket.batch.destructive && !ticket.needs_approval && !is_export)
+        .hint(ctx.t("batch-hint"))
+        .back(ctx, &ticket.batch.back);
+    Ok(Form { is_confirmation: true, ..form })
 }
 
 fn summary_stats(
@@ -293,14 +297,11 @@ enum ItemOutcome {
 
 /// Executes the previewed commands that are not done yet.
 pub async fn apply(ctx: RequestContext) -> PageResult {
-    let text = ctx.form.get("ticket");
-    let mut ticket = open_ticket(&ctx, text)?;
+    let ConfirmForm { ticket: text, format } = ConfirmForm::parse(&ctx)?;
+    let mut ticket = open_ticket(&ctx, &text)?;
     let retry = |warning: String| -> PageResult {
-        Ok(PageResponse::InvalidForm(Box::new(confirm_page(
-            &ctx,
-            text,
-            Alert::new(Severity::Warn, warning),
-        )?)))
+        let page = confirm_page(&ctx, &text, Alert::new(Severity::Warn, warning))?;
+        Ok(PageResponse::InvalidForm(Box::new(page)))
     };
 
     // The newest state shows what an earlier confirmation has executed, on any node.
@@ -326,7 +327,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         && known.len() < ticket.planned.len()
         && !ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now())
     {
-        return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
+        return Ok(login::step_up_page(&ctx, ("batch", &text), None).into());
     }
 
     let (settled, ticket) =
@@ -363,7 +364,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
 
     // the next pages must show the changes
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
-    result_page(&latest, &ticket, &outcomes)
+    result_page(&latest, &ticket, &outcomes, &format)
 }
 
 /// For each command, its outcome if it must not be submitted: it was submitted before, or its domain or price has changed
@@ -414,7 +415,12 @@ fn item_outcome(ctx: &RequestContext, outcome: &Outcome) -> ItemOutcome {
     }
 }
 
-fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcome]) -> PageResult {
+fn result_page(
+    ctx: &RequestContext,
+    ticket: &BulkTicket,
+    outcomes: &[ItemOutcome],
+    format: &str,
+) -> PageResult {
     let words = |item: &ItemOutcome| match item {
         ItemOutcome::Done => (ctx.t("done"), String::new()),
         ItemOutcome::AwaitsApproval => (ctx.t("waits"), String::new()),
@@ -423,7 +429,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     };
     let all = || ticket.batch.commands.iter().zip(outcomes);
 
-    if ctx.form.get("as") == "csv" {
+    if format == "csv" {
         let head: CsvRow = ["name", "outcome", "reason"].map(Into::into).into();
         let rows = all().map(|((name, _), item)| {
             let (outcome, error) = words(item);
@@ -463,14 +469,11 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     page = page.block(Card::new("outcome", ctx.t("outcome")).section(folded(ctx, table, outcomes.len())));
 
     // Both buttons post the ticket again. Commands with a known outcome are not repeated.
-    let again = if unknown > 0 { "batch-go-on" } else { "export" };
-    let mut form = confirm_form(ctx, ticket, ctx.t(again))?;
-    if unknown == 0 {
-        form.fields.push(Field::hidden("as", "csv"));
-        (form.destructive, form.hint) = (false, String::new());
-    } else {
-        form.hint = ctx.t("batch-go-on-hint");
-    }
+    let form = match unknown {
+        0 => Form { button: ctx.t("export"), hint: String::new(), ..confirm_form(ctx, ticket, true)? },
+        _ => Form { button: ctx.t("batch-go-on"), ..confirm_form(ctx, ticket, false)? }
+            .hint(ctx.t("batch-go-on-hint")),
+    };
     Ok(page.block(Block::ConfirmBar(form)).into())
 }
 

@@ -1,10 +1,16 @@
 //! Builds the page of an object. Its tabs are at `PATH?tab=ID`, and each of its forms opens alone at `PATH?form=ID`.
 
 use crate::{
-    components::{Block, Button, Card, Field, Form, Page, Tab},
-    preview,
+    components::{Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Tab},
+    forms::{StaffReason, form},
     request_context::RequestContext,
 };
+
+form! {
+    pub struct DeleteForm {
+        reason: StaffReason => value(""),
+    }
+}
 
 pub struct ObjectPage<'c> {
     ctx: &'c RequestContext,
@@ -68,8 +74,7 @@ impl<'c> ObjectPage<'c> {
         if !text.is_empty() {
             page = page.subtitle(text);
         }
-        let back = Some(Button::new(self.path.as_str(), self.ctx.t("back")));
-        self.open_form = Some(page.block(preview::form_card(Form { back, ..form })));
+        self.open_form = Some(page.form(form.back(self.ctx, &self.path)));
     }
 
     /// Adds the first tab: the main content, and supporting details without frames.
@@ -80,15 +85,8 @@ impl<'c> ObjectPage<'c> {
 
     /// Adds the form that posts to `PATH/delete`. Staff give a reason.
     pub fn delete_form(&mut self, title: String, text: String) {
-        let reason = self.ctx.is_staff().then(|| Field::new("reason", self.ctx.t("reason"), "").required());
-        let form = Form {
-            action: format!("{}/delete", self.path),
-            fields: reason.into_iter().collect(),
-            button: title.clone(),
-            destructive: true,
-            ..Form::default()
-        };
-        self.form("delete", title, text, form);
+        let form = Form::new(format!("{}/delete", self.path), DeleteForm::fields(self.ctx), title.clone());
+        self.form("delete", title, text, form.destructive(true));
     }
 
     /// Adds a tab, unless it is empty. The first one is open by default.
@@ -118,4 +116,17 @@ impl<'c> ObjectPage<'c> {
         }
         page
     }
+}
+
+pub fn statuses_property(ctx: &RequestContext, statuses: &[&str]) -> Property {
+    Property::new(ctx.t("statuses"), Inline::Codes(statuses.iter().map(|word| (*word).to_owned()).collect()))
+}
+
+/// The first domains that use a contact or a host. `all` is the URL of their list, if there may be more.
+pub fn used_by_card(ctx: &RequestContext, mut domains: Vec<Line>, all: Option<String>) -> Card {
+    domains.extend(all.map(|url| Line::from(Inline::link(url, ctx.t("search-show-all")))));
+    if domains.is_empty() {
+        domains.push(Inline::Muted(ctx.t("used-nowhere")).into());
+    }
+    Card::new("used", ctx.t("used-by")).section(Section::Paragraphs(domains))
 }

@@ -64,6 +64,16 @@ impl<'c> FieldBuilder<'c> {
         self.kind(FieldKind::TextArea(rows))
     }
 
+    /// See [`Field::is_set`].
+    pub fn set_of_lines(self, rows: u8) -> Self {
+        self.with(|field| field.set_of_lines(rows))
+    }
+
+    /// The style sheet shows the field only while this action is chosen.
+    pub fn only_for(self, action: &'static str) -> Self {
+        self.with(|field| field.only_for(action))
+    }
+
     /// Offers options: as checkboxes for [`super::Choices`], or else as a list.
     pub fn select(self, options: impl IntoIterator<Item = (String, String)>) -> Self {
         let options = Options::from_iter(options);
@@ -105,6 +115,12 @@ impl<'c> FieldBuilder<'c> {
     /// Shows this value if the form was not sent with the field.
     pub fn initial(self, value: impl Display) -> Self {
         if self.ctx.form.has(self.field.name) { self } else { self.value(value) }
+    }
+
+    /// Shows the query's parameter of the same name if the form was not sent with the field.
+    pub fn initial_query(self) -> Self {
+        let linked = self.ctx.query.get(self.field.name);
+        self.initial(linked)
     }
 
     /// Shows this value in place of an empty one.

@@ -4,6 +4,7 @@ use super::identity_number_fields;
 use crate::{
     components::{Field, FieldKind, Line},
     field_errors,
+    forms::{self, Edited, Email, FormError, Lines, Optional, Text, form},
     i18n::Texts,
     request_context::RequestContext,
 };
@@ -28,6 +29,28 @@ const INT: AddressFields =
 const REQUIRED: [&str; 4] = ["name", "city", "country", "email"];
 /// The characters of a generated handle, which are easy to tell apart.
 const HANDLE_ALPHABET: &[u8; 32] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
+
+form! {
+    struct EmailAndPhoneForm(ctx, data: Option<&ContactData>) {
+        email: Edited<Optional<Email>> => values(data.map(|data| &data.email)),
+        voice: Edited<Optional> = "phone" => input("tel")
+            .values(data.and_then(|data| Some(&data.voice.as_ref()?.number)))
+            .hint("register-phone-hint"),
+    }
+}
+
+form! {
+    /// The phone numbers' parts that few contacts have.
+    struct FaxForm(ctx, voice: Option<&Phone>, fax: Option<&Phone>) {
+        voice_extension: Edited<Optional> = "phone-extension" => values(voice.and_then(extension)),
+        fax: Edited<Optional> = "field-contact-fax" => input("tel").values(fax.map(|fax| &fax.number)),
+        fax_extension: Edited<Optional> = "fax-extension" => values(fax.and_then(extension)),
+    }
+}
+
+fn extension(phone: &Phone) -> Option<String> {
+    phone.extension.clone()
+}
 
 /// A handle that is almost certainly free: it has 50 random bits.
 pub fn new_handle(ctx: &RequestContext) -> String {
@@ -68,7 +91,7 @@ pub fn countries() -> FieldKind {
 fn address_fields(ctx: &RequestContext, names: AddressFields, postal: Option<&PostalInfo>) -> Vec<Field> {
     let [name, org, street, postal_code, city, state, country] = names;
     let field = |name, label: &str, part: fn(&PostalInfo) -> String| {
-        Field::new(name, ctx.t(label), postal.map(part).unwrap_or_default())
+        forms::field::<Text>(ctx, name, label).values(postal.map(part)).build()
     };
     vec![
         field(name, "full-name", |p| p.name.clone()),
@@ -83,35 +106,20 @@ fn address_fields(ctx: &RequestContext, names: AddressFields, postal: Option<&Po
 
 /// The fields that most contacts need, with the stored values.
 pub fn main_fields(ctx: &RequestContext, data: Option<&ContactData>) -> Vec<Field> {
-    let voice = data.and_then(|data| data.voice.as_ref()).map_or("", |voice| voice.number.as_str());
-    let email = Field::new("email", ctx.t("email"), data.map_or("", |data| data.email.as_str()));
-    let voice = Field::new("voice", ctx.t("phone"), voice).hint(ctx.t("register-phone-hint"));
-
     let mut fields = address_fields(ctx, MAIN, data.and_then(preferred_postal));
-    fields.splice(2..2, [email.kind(FieldKind::Input("email")), voice.kind(FieldKind::Input("tel"))]);
+    fields.splice(2..2, EmailAndPhoneForm::fields(ctx, data));
     fields.extend(identity_number_fields::fields(ctx, data.and_then(|data| data.identity.as_ref())));
     fields
 }
 
 /// The fields of the contact's own form, with the stored values. `more` comes before the second address.
-pub fn all_fields(ctx: &RequestContext, data: Option<&ContactData>, more: Field) -> Vec<Field> {
+pub fn all_fields(ctx: &RequestContext, data: Option<&ContactData>, more: Vec<Field>) -> Vec<Field> {
     let mark = |field: Field| if REQUIRED.contains(&field.name) { field.required() } else { field };
     let mut fields: Vec<_> = main_fields(ctx, data).into_iter().map(mark).collect();
 
     let fax = data.and_then(|data| data.fax.as_ref());
-    let extension =
-        |phone: Option<&Phone>| phone.and_then(|phone| phone.extension.clone()).unwrap_or_default();
-    fields.extend([
-        Field::new(
-            "voice_extension",
-            ctx.t("phone-extension"),
-            extension(data.and_then(|data| data.voice.as_ref())),
-        ),
-        Field::new("fax", ctx.t("field-contact-fax"), fax.map_or("", |fax| fax.number.as_str()))
-            .kind(FieldKind::Input("tel")),
-        Field::new("fax_extension", ctx.t("fax-extension"), extension(fax)),
-    ]);
-    fields.push(more);
+    fields.extend(FaxForm::fields(ctx, data.and_then(|data| data.voice.as_ref()), fax));
+    fields.extend(more);
 
     let (names, title) = if is_only_localized(data) {
         (INT, "contact-ascii-address")
@@ -134,10 +142,9 @@ pub fn parse(ctx: &RequestContext, old: Option<&ContactData>) -> Result<ContactD
     let mut main = parse_address(ctx, MAIN, kind, old.and_then(preferred_postal))?
         .ok_or_else(|| missing(ctx, "name", "full-name"))?;
     let second = parse_address(ctx, second_names, second_kind, old.and_then(second_postal))?;
-    let email = ctx
-        .form
-        .optional_or("email", old.map(|old| old.email.clone()))
-        .ok_or_else(|| missing(ctx, "email", "email"))?;
+    let EmailAndPhoneForm { email, voice } = EmailAndPhoneForm::parse(ctx)?;
+    let email = email.unwrap_or_else(|| old.map(|old| old.email.clone()));
+    let email = email.ok_or_else(|| missing(ctx, "email", "email"))?;
 
     // EPP allows only ASCII in the internationalized form. What was disclosed of the address stays so in its new form.
     let mut disclose = old.and_then(|old| old.disclose.clone());
@@ -146,8 +153,12 @@ pub fn parse(ctx: &RequestContext, old: Option<&ContactData>) -> Result<ContactD
         disclose = disclose.and_then(localize);
     }
 
-    let voice = parse_phone(ctx, "voice", &main.country, old.and_then(|old| old.voice.as_ref()))?;
-    let fax = parse_phone(ctx, "fax", &main.country, old.and_then(|old| old.fax.as_ref()))?;
+    let FaxForm { voice_extension, fax, fax_extension } = FaxForm::parse(ctx)?;
+    let old_voice = old.and_then(|old| old.voice.as_ref());
+    let old_fax = old.and_then(|old| old.fax.as_ref());
+    let voice = parse_phone(ctx, "voice", voice, voice_extension, &main.country, old_voice)?;
+    let fax = parse_phone(ctx, "fax", fax, fax_extension, &main.country, old_fax)?;
+
     let mut postal: Vec<_> = [main].into_iter().chain(second).collect();
     let first_kind = old.and_then(|old| old.postal.first()).map(|first| first.kind);
     postal.sort_by_key(|postal| Some(postal.kind) != first_kind);
@@ -159,7 +170,7 @@ pub fn parse(ctx: &RequestContext, old: Option<&ContactData>) -> Result<ContactD
         email,
         disclose,
         kind: old.map(|old| old.kind).unwrap_or_default(),
-        identity: identity_number_fields::parse(ctx, old.and_then(|old| old.identity.clone())),
+        identity: identity_number_fields::parse(ctx, old.and_then(|old| old.identity.as_ref()))?,
     })
 }
 
@@ -187,17 +198,19 @@ fn parse_address(
 ) -> Result<Option<PostalInfo>, Line> {
     let [name, org, street, postal_code, city, state, country] = names;
     let part = |name: &str, stored: fn(&PostalInfo) -> Option<String>| {
-        ctx.form.optional_or(name, old.and_then(stored))
+        let edited = forms::read::<Edited<Optional>>(ctx, name, name, None)?;
+        Ok::<_, FormError>(edited.unwrap_or_else(|| old.and_then(stored)))
     };
+    let lines = forms::read::<Edited<Lines>>(ctx, street, street, None)?;
     let postal = PostalInfo {
         kind,
-        name: part(name, |p| Some(p.name.clone())).unwrap_or_default(),
-        org: part(org, |p| p.org.clone()),
-        street: ctx.form.lines_or(street, old.map(|p| p.street.clone()).unwrap_or_default()),
-        city: part(city, |p| Some(p.city.clone())).unwrap_or_default(),
-        state: part(state, |p| p.state.clone()),
-        postal_code: part(postal_code, |p| p.postal_code.clone()),
-        country: part(country, |p| Some(p.country.clone())).unwrap_or_default().to_ascii_uppercase(),
+        name: part(name, |p| Some(p.name.clone()))?.unwrap_or_default(),
+        org: part(org, |p| p.org.clone())?,
+        street: lines.or_else(|| old.map(|p| p.street.clone())).unwrap_or_default(),
+        city: part(city, |p| Some(p.city.clone()))?.unwrap_or_default(),
+        state: part(state, |p| p.state.clone())?,
+        postal_code: part(postal_code, |p| p.postal_code.clone())?,
+        country: part(country, |p| Some(p.country.clone()))?.unwrap_or_default().to_ascii_uppercase(),
     };
     if whole_text(&postal).is_empty() {
         return Ok(None);
@@ -221,17 +234,19 @@ fn parse_address(
 fn parse_phone(
     ctx: &RequestContext,
     name: &str,
+    edited_number: Option<Option<String>>,
+    edited_extension: Option<Option<String>>,
     country: &str,
     old: Option<&Phone>,
 ) -> Result<Option<Phone>, Line> {
-    let Some(text) = ctx.form.optional_or(name, old.map(|old| old.number.clone())) else { return Ok(None) };
+    let Some(text) = edited_number.unwrap_or_else(|| old.map(|old| old.number.clone())) else {
+        return Ok(None);
+    };
     let number = phone_number::normalize(&text, country);
     let number = number.ok_or_else(|| {
         field_errors::at(name, ctx.t_args("register-phone-invalid", &[("text", text.into())]))
     })?;
-    let extension =
-        ctx.form.optional_or(&format!("{name}_extension"), old.and_then(|old| old.extension.clone()));
-    Ok(Some(Phone { number, extension }))
+    Ok(Some(Phone { number, extension: edited_extension.unwrap_or_else(|| old.and_then(extension)) }))
 }
 
 fn join<'p>(parts: impl Iterator<Item = &'p String>) -> String {

@@ -3,6 +3,7 @@
 use super::contacts;
 use crate::{
     components::{Alert, Field, FieldKind, Page, PickerOption, PickerSearch, Severity},
+    forms::{Checkbox, Text, form},
     page_error::PageError,
     request_context::RequestContext,
     search_indexes::are_people_pending,
@@ -15,9 +16,19 @@ const SUGGESTED_MAX: usize = 50;
 /// Among how many contacts of all registrars it looks before the user has searched.
 const EXAMINED_MAX: usize = 2000;
 
+form! {
+    /// The picker shows the search field and its button itself.
+    struct SearchForm(ctx, text: &str) {
+        find: Text => only_if(false),
+        search: Checkbox => only_if(false),
+        /// The text of the last search.
+        found: Text => hidden(text),
+    }
+}
+
 /// Whether the form was sent to search. Enter in the search field presses the main button, so new text counts too.
 pub fn is_search(ctx: &RequestContext) -> bool {
-    ctx.form.has("search") || ctx.form.get("find") != ctx.form.get("found")
+    SearchForm::parse(ctx).is_ok_and(|sent| sent.search || sent.find != sent.found)
 }
 
 /// Turns the registrant's field of a page's form, if it has one, into a picker of a registrar's contacts. `none` is the id of
@@ -32,18 +43,19 @@ pub async fn add(
     let form = page.forms_mut().into_iter().find(|form| form.fields.iter().any(is_registrant));
     let Some(form) = form else { return Ok(page) };
 
-    let is_pending = !ctx.is_staff() && are_people_pending(ctx, ctx.form.get("find")).await;
-    let found = search(ctx, sponsor, !is_pending).await?;
+    let text = SearchForm::parse(ctx)?.find;
+    let is_pending = !ctx.is_staff() && are_people_pending(ctx, &text).await;
+    let found = search(ctx, &text, sponsor, !is_pending).await?;
     for field in &mut form.fields {
         if is_registrant(field) {
-            field.kind = picker(ctx, &found, &field.value, none)?;
+            field.kind = picker(ctx, &text, &found, &field.value, none)?;
         } else if matches!(field.name, "admin" | "tech" | "billing") {
             *field = field
                 .clone()
                 .suggestions(found.iter().map(|it| (it.value.clone(), it.text.clone())).collect());
         }
     }
-    form.fields.push(Field::hidden("found", ctx.form.get("find")));
+    form.fields.extend(SearchForm::fields(ctx, &text));
     Ok(if is_pending {
         page.alert(Alert::new(Severity::Info, ctx.t("search-people-indexing")))
     } else {
@@ -54,10 +66,10 @@ pub async fn add(
 /// The matches by ID come first, so that a whole ID always finds its contact.
 async fn search(
     ctx: &RequestContext,
+    text: &str,
     sponsor: Option<RegistrarId>,
     has_index: bool,
 ) -> Result<Vec<PickerOption>, PageError> {
-    let text = ctx.form.get("find");
     if !ctx.has_permission(Permission::ContactRead) {
         // Such a user can still enter an ID.
         return Ok(Vec::from_iter((!text.is_empty()).then(|| by_id(text))));
@@ -86,6 +98,7 @@ async fn search(
 
 fn picker(
     ctx: &RequestContext,
+    text: &str,
     found: &[PickerOption],
     picked: &str,
     none: &str,
@@ -96,7 +109,6 @@ fn picker(
         options.insert(0, PickerOption { value: picked.into(), ..known.unwrap_or_else(|| by_id(picked)) });
     }
 
-    let text = ctx.form.get("find");
     let hint = if found.is_empty() && !text.is_empty() { ctx.t("picker-no-match") } else { String::new() };
     options.push(PickerOption { value: String::new(), text: ctx.t(none), hint });
     let label = ctx.t(if ctx.is_staff() { "picker-find-id" } else { "picker-find-contact" });

@@ -7,9 +7,10 @@ use crate::{
         Severity, Table,
     },
     csv_export, edit_form, field_changes,
+    forms::{Optional, OrShow, Reason, form},
     history::History,
     list_query::ListQuery,
-    object_page::ObjectPage,
+    object_page::{self, DeleteForm, ObjectPage},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -22,7 +23,7 @@ use registry::{
     audit::history::{ObjectDiff, ObjectKind},
     auth::Permission,
     contact::{self, Contact, ContactData},
-    crypto::seal::{SealError, Sealed},
+    crypto::seal::Sealed,
     domain::info::Visibility,
     registrar,
     view::{self, paged_lists},
@@ -31,6 +32,18 @@ use registry::{
 const ROWS: usize = 50;
 /// Contacts that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
+
+form! {
+    struct HandleForm {
+        handle: Optional => hint("register-handle-hint"),
+    }
+}
+
+form! {
+    struct RevealForm {
+        reason: Reason => value("").hint("look-reason-hint").with(|field| field.in_form("look")),
+    }
+}
 
 /// A contact that the user may see.
 pub(super) fn find(ctx: &RequestContext) -> Result<(ContactId, Contact), PageError> {
@@ -217,7 +230,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (id, contact) = find(&ctx)?;
     let data = unseal(&ctx, &contact)?;
-    let reveal = RevealContact { handle: contact.handle.clone(), reason: ctx.form.get("reason").into() };
+    let reveal = RevealContact { handle: contact.handle.clone(), reason: RevealForm::parse(&ctx)?.reason };
     Ok(match ctx.execute(reveal).await? {
         Ok(_) => page(&ctx, id, &contact, Some(&data))
             .await?
@@ -230,17 +243,6 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
     })
 }
 
-/// The form on which staff give their reason.
-fn reveal_form(ctx: &RequestContext, handle: &str) -> Form {
-    let reason = Field::new("reason", ctx.t("reason"), "").hint(ctx.t("look-reason-hint"));
-    Form {
-        action: format!("{}/look", path(handle)),
-        fields: vec![reason.in_form("look").required()],
-        button: ctx.t("look-button"),
-        ..Form::default()
-    }
-}
-
 async fn page(
     ctx: &RequestContext,
     id: ContactId,
@@ -249,10 +251,7 @@ async fn page(
 ) -> Result<Page, PageError> {
     let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
     let is_sponsor = ctx.tenant()?.covers(contact.sponsor);
-    let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let filter =
-        view::DomainFilter { contact: Some(contact.handle.clone()), registrar: own, ..Default::default() };
-    let used_by = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, 20)?;
+    let used_by = domains_using(ctx, &contact.handle, 20)?;
 
     // The list above can't tell this, because it leaves out other registrars' domains.
     let is_linked = view::domains_of_contact(&ctx.view, id).next().is_some();
@@ -266,25 +265,11 @@ async fn page(
         Some(data) => properties.extend(data_properties(ctx, data)),
         None => properties.push(Property::new(ctx.t("personal-data"), Inline::Muted(ctx.t("hidden")))),
     }
-    let statuses = contact.status_names(is_linked);
-    properties.push(
-        Property::new(
-            ctx.t("statuses"),
-            Inline::Codes(statuses.iter().map(|word| (*word).to_owned()).collect()),
-        )
-        .starts_group(),
-    );
+    properties.push(object_page::statuses_property(ctx, &contact.status_names(is_linked)).starts_group());
 
-    let mut used: Vec<Line> =
-        used_by.domains.iter().map(|item| domains::link_if_visible(ctx, item.name.as_str()).into()).collect();
-    if used_by.next.is_some() {
-        used.push(
-            Inline::link(format!("/domains?q=contact:{}", contact.handle), ctx.t("search-show-all")).into(),
-        );
-    } else if used.is_empty() {
-        used.push(Inline::Muted(ctx.t("used-nowhere")).into());
-    }
-    let mut aside = vec![Card::new("used", ctx.t("used-by")).section(Section::Paragraphs(used))];
+    let used = used_by.domains.iter().map(|item| domains::link_if_visible(ctx, item.name.as_str()).into());
+    let all = used_by.next.is_some().then(|| format!("/domains?q=contact:{}", contact.handle));
+    let mut aside = vec![object_page::used_by_card(ctx, used.collect(), all)];
     let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
 
     let to = path(&contact.handle);
@@ -302,7 +287,9 @@ async fn page(
     }
 
     if data.is_none() && ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) {
-        object.primary_form("look", ctx.t("look-button"), String::new(), reveal_form(ctx, &contact.handle));
+        let action = format!("{}/look", path(&contact.handle));
+        let form = Form::new(action, RevealForm::fields(ctx), ctx.t("look-button"));
+        object.primary_form("look", ctx.t("look-button"), String::new(), form);
     }
     aside.extend(verification_cases::add_to_contact(ctx, &mut object, id, contact)?);
     object.page.banner = super::contact_transfers::banner(ctx, contact)?.or(object.page.banner.take());
@@ -318,6 +305,17 @@ async fn page(
     Ok(object.finish())
 }
 
+/// The first domains with this contact, of those that the user may see.
+pub(super) fn domains_using(
+    ctx: &RequestContext,
+    handle: &str,
+    max: usize,
+) -> Result<view::DomainPage, PageError> {
+    let registrar = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
+    let filter = view::DomainFilter { contact: Some(handle.to_owned()), registrar, ..Default::default() };
+    Ok(view::domains(&ctx.view, &ctx.panel.cache, &filter, None, max)?)
+}
+
 /// The whole data of a contact.
 pub(super) fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageError> {
     open(ctx, &contact.handle, &contact.sealed)
@@ -325,7 +323,7 @@ pub(super) fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactD
 
 fn open(ctx: &RequestContext, handle: &str, sealed: &Sealed) -> Result<ContactData, PageError> {
     contact::open(&ctx.panel.services.keys, &ctx.panel.repository(&ctx.view)?, handle, sealed)
-        .map_err(seal_error)
+        .map_err(|error| PageError::Internal(error.to_string()))
 }
 
 pub(super) fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
@@ -339,58 +337,37 @@ pub(super) fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<P
 }
 
 fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
-    let form = Form {
-        action,
-        fields: edit_form::fields(ctx, fields),
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("contact-hint"),
-        back: Some(Button::new("/contacts", ctx.t("back"))),
-        ..Form::default()
-    };
+    let form = Form::review(ctx, action, edit_form::fields(ctx, fields)).hint(ctx.t("contact-hint"));
     Page::new("contacts", title)
         .breadcrumb("/contacts", ctx.t("menu-contacts"))
-        .block(preview::form_card(form))
+        .form(form.back(ctx, "/contacts"))
 }
 
-fn new_page(ctx: &RequestContext) -> Page {
-    let handle =
-        Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("register-handle-hint"));
-    let all = contact_form::all_fields(ctx, None, handle);
-    form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), all)
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx).into())
-}
-
-fn seal_error(error: SealError) -> PageError {
-    PageError::Internal(error.to_string())
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let fields = contact_form::all_fields(ctx, None, HandleForm::fields(ctx));
+    Ok(form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), fields))
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let data = match contact_form::parse(&ctx, None) {
-        Ok(data) => data,
-        Err(message) => return Ok(PageResponse::form_error(new_page(&ctx), message)),
-    };
-    let handle = ctx.form.non_empty("handle").unwrap_or_else(|| contact_form::new_handle(&ctx));
+    let page = new_page(&ctx)?;
+    let data = contact_form::parse(&ctx, None).or_show(&page)?;
+    let handle = HandleForm::parse(&ctx)?.handle.unwrap_or_else(|| contact_form::new_handle(&ctx));
+
     let title = ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]);
     let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(&handle)).back("/contacts/new");
-    let create = CreateContact { handle, data, sponsor: None };
-    preview::propose(&ctx, create, dialog, Some(new_page(&ctx))).await
+    preview::propose(&ctx, CreateContact { handle, data, sponsor: None }, dialog, Some(page)).await
 }
 
 fn stored_fields(ctx: &RequestContext, contact: &Contact, data: &ContactData) -> Vec<Field> {
-    contact_form::all_fields(
-        ctx,
-        Some(data),
-        status_switches::field(ctx, status_switches::OF_CONTACT, contact.statuses),
-    )
+    let statuses = status_switches::field(ctx, status_switches::OF_CONTACT, contact.statuses);
+    contact_form::all_fields(ctx, Some(data), vec![statuses])
 }
 
-fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError> {
-    let data = unseal(ctx, contact)?;
+pub fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let contact = find_sponsored(ctx)?;
+    let fields = stored_fields(ctx, &contact, &unseal(ctx, &contact)?);
     let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
-    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), stored_fields(ctx, contact, &data)))
+    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), fields))
 }
 
 /// Only the registrar's own users may edit personal data.
@@ -399,35 +376,29 @@ fn find_sponsored(ctx: &RequestContext) -> Result<Contact, PageError> {
     if ctx.registrar() == Some(contact.sponsor) { Ok(contact) } else { Err(PageError::Forbidden) }
 }
 
-pub async fn edit(ctx: RequestContext) -> PageResult {
-    Ok(edit_page(&ctx, &find_sponsored(&ctx)?)?.into())
-}
-
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let contact = find_sponsored(&ctx)?;
     let old = unseal(&ctx, &contact)?;
     let stored = stored_fields(&ctx, &contact, &old);
-    if !edit_form::keep_edits(&mut ctx.form, &stored) {
-        return edit_form::unchanged(&ctx, edit_page(&ctx, &contact)?);
+    let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
+    let page = edit_page(&ctx)?;
+    if !has_edits {
+        return edit_form::unchanged(&ctx, page);
     }
 
-    let data = match contact_form::parse(&ctx, Some(&old)) {
-        Ok(data) => data,
-        Err(message) => return Ok(PageResponse::form_error(edit_page(&ctx, &contact)?, message)),
-    };
+    let data = contact_form::parse(&ctx, Some(&old)).or_show(&page)?;
     let [add, remove] = status_switches::changes(&ctx, status_switches::OF_CONTACT, contact.statuses);
-    let update = ReplaceContactData { contact: Box::new(contact.clone()), data, add, remove };
-
-    let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
     let to = path(&contact.handle);
-    let dialog = Dialog::new(title, ctx.t("act-update-button"), &to).back(format!("{to}/update"));
-    preview::propose(&ctx, update, dialog, Some(edit_page(&ctx, &contact)?)).await
+    let dialog =
+        Dialog::new(page.title.clone(), ctx.t("act-update-button"), &to).back(format!("{to}/update"));
+    let update = ReplaceContactData { contact: Box::new(contact), data, add, remove };
+    preview::propose(&ctx, update, dialog, Some(page)).await
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
     let (_, contact) = find(&ctx)?;
     let title = ctx.t_args("act-delete-title", &[("name", contact.handle.as_str().into())]);
     let dialog = Dialog::new(title, ctx.t("act-delete-button"), "/contacts").back(path(&contact.handle));
-    let delete = DeleteContact { handle: contact.handle, reason: ctx.form.get("reason").into() };
+    let delete = DeleteContact { handle: contact.handle, reason: DeleteForm::parse(&ctx)?.reason };
     preview::propose(&ctx, delete, dialog.destructive(true), None).await
 }

@@ -6,16 +6,17 @@ use crate::{
         Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section, Table,
     },
     csv_export, edit_form,
+    forms::{Name, OrShow, StaffReason, Words, form},
     history::History,
     list_query::ListQuery,
-    object_page::ObjectPage,
+    object_page::{self, DeleteForm, ObjectPage},
     page_error::PageError,
     page_response::PageResult,
     preview::{self, Dialog},
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
+use operations::{CreateHost, DeleteHost, UpdateHost};
 use registry::{
     DomainName, HostId,
     audit::history::ObjectKind,
@@ -31,6 +32,22 @@ const EXPORT_STEP: usize = 1000;
 /// How many of a host's domains its page examines, and how many it lists.
 const EXAMINED_MAX: usize = 200;
 const USED_BY_MAX: usize = 20;
+
+form! {
+    struct HostForm(ctx, host: Option<&Host>) {
+        name: Name => values(host.map(|host| &host.name)).required(),
+        addresses: Words => set_of_lines(3)
+            .values(host.iter().flat_map(|host| &host.addresses))
+            .hint("addresses-hint"),
+    }
+}
+
+form! {
+    /// It is no stored value, so it stays out of the comparison with those.
+    struct ReasonForm {
+        reason: StaffReason,
+    }
+}
 
 fn path(name: &DomainName) -> String {
     format!("/hosts/{name}")
@@ -141,10 +158,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         Property::new(ctx.t("addresses"), address_list(&ctx, &host)),
         Property::new(ctx.t("registrar"), registrar_link(&ctx, &sponsor)),
         Property::new(ctx.t("created"), ctx.texts.date_time(host.created)),
-        Property::new(
-            ctx.t("statuses"),
-            Inline::Codes(statuses.iter().map(|word| (*word).to_owned()).collect()),
-        ),
+        object_page::statuses_property(&ctx, &statuses),
     ];
     let mut page = Page::new("hosts", host.name.to_string())
         .breadcrumb("/hosts", ctx.t("menu-hosts"))
@@ -167,33 +181,18 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
     let history = History::load(&ctx, ObjectKind::Host, host.name.as_str())?;
-    if linked_domains.len() > USED_BY_MAX || view::domains_of_host(&ctx.view, id).nth(EXAMINED_MAX).is_some()
-    {
-        linked_domains.truncate(USED_BY_MAX);
-        linked_domains
-            .push(Inline::link(format!("/domains?q=ns:{}", host.name), ctx.t("search-show-all")).into());
-    } else if linked_domains.is_empty() {
-        linked_domains.push(Inline::Muted(ctx.t("used-nowhere")).into());
-    }
-    let used = Card::new("used", ctx.t("used-by")).section(Section::Paragraphs(linked_domains));
+    let has_more = linked_domains.len() > USED_BY_MAX
+        || view::domains_of_host(&ctx.view, id).nth(EXAMINED_MAX).is_some();
+    linked_domains.truncate(USED_BY_MAX);
+    let all = has_more.then(|| format!("/domains?q=ns:{}", host.name));
+    let used = object_page::used_by_card(&ctx, linked_domains, all);
     object.overview(vec![details.into(), history.recent(&ctx, &object)], vec![used]);
     history.add_tab(&ctx, &mut object);
     Ok(object.finish().into())
 }
 
-fn reason_field(ctx: &RequestContext) -> Vec<Field> {
-    let field = || Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required();
-    ctx.is_staff().then(field).into_iter().collect()
-}
-
 fn stored_fields(ctx: &RequestContext, host: Option<&Host>) -> Vec<Field> {
-    let addresses: Vec<_> = host.iter().flat_map(|host| &host.addresses).map(ToString::to_string).collect();
-    let mut fields = vec![
-        Field::new("name", ctx.t("name"), host.map_or("", |host| host.name.as_str())).required(),
-        Field::new("addresses", ctx.t("addresses"), addresses.join("\n"))
-            .set_of_lines(3)
-            .hint(ctx.t("addresses-hint")),
-    ];
+    let mut fields = HostForm::fields(ctx, host);
     fields.extend(host.map(|host| status_switches::field(ctx, status_switches::OF_HOST, host.statuses)));
     fields
 }
@@ -208,62 +207,39 @@ fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
     };
 
     let mut fields = edit_form::fields(ctx, stored_fields(ctx, host));
-    fields.extend(reason_field(ctx));
-
-    let form = Form {
-        action: to,
-        fields,
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new("/hosts", ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("hosts", title.clone())
-        .breadcrumb("/hosts", ctx.t("menu-hosts"))
-        .block(preview::form_card(form))
+    fields.extend(ReasonForm::fields(ctx));
+    let form = Form::review(ctx, to, fields).hint(ctx.t("nothing-changes-yet")).back(ctx, "/hosts");
+    Page::new("hosts", title).breadcrumb("/hosts", ctx.t("menu-hosts")).form(form)
 }
 
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(form_page(&ctx, None).into())
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(form_page(ctx, None))
 }
 
-pub async fn edit(ctx: RequestContext) -> PageResult {
-    let (_, host) = find(&ctx)?;
-    Ok(form_page(&ctx, Some(&host)).into())
+pub fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(form_page(ctx, Some(&find(ctx)?.1)))
 }
 
-/// The addresses in the form, or the first word that is not an address.
-fn parse_addresses(ctx: &RequestContext) -> Result<Vec<IpAddr>, registry::Refusal> {
-    let read = |text: String| text.parse().map_err(|_| registry::Refusal::AddressNotGlobal { address: text });
-    ctx.form.words("addresses").into_iter().map(read).collect()
+/// The error names the first word that is not an address.
+fn parse_addresses(ctx: &RequestContext, words: Vec<String>) -> Result<Vec<IpAddr>, Line> {
+    let refused =
+        |address| preview::refusal_alert(ctx, &registry::Refusal::AddressNotGlobal { address }).line;
+    words.into_iter().map(|word| word.parse().map_err(|_| refused(word))).collect()
 }
 
-/// `request` gets the addresses of the form. `name` is the host's name afterwards.
-async fn propose<M: Mutation>(
-    ctx: &RequestContext,
-    request: impl FnOnce(Vec<IpAddr>) -> M,
-    title: String,
-    name: &str,
-    form: Page,
-) -> PageResult {
-    let dialog = Dialog::new(title, ctx.t("save"), format!("/hosts/{name}")).back(&ctx.url);
-    match parse_addresses(ctx) {
-        Ok(addresses) => preview::propose(ctx, request(addresses), dialog, Some(form)).await,
-        Err(refusal) => preview::show(ctx, Err(refusal.into()), dialog, Some(form)).await,
-    }
+/// `name` is the host's name afterwards.
+fn dialog(ctx: &RequestContext, title: String, name: &str) -> Dialog {
+    Dialog::new(title, ctx.t("save"), format!("/hosts/{name}")).back(&ctx.url)
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let name = ctx.form.domain_name("name");
-    let title = ctx.t_args("host-create-title", &[("name", name.as_str().into())]);
+    let page = form_page(&ctx, None);
+    let HostForm { name, addresses } = HostForm::parse(&ctx)?;
+    let addresses = parse_addresses(&ctx, addresses).or_show(&page)?;
 
-    let request = |addresses| CreateHost {
-        name: name.clone(),
-        sponsor: String::new(),
-        addresses,
-        reason: String::new(),
-    };
-    propose(&ctx, request, title, &name, form_page(&ctx, None)).await
+    let dialog = dialog(&ctx, ctx.t_args("host-create-title", &[("name", name.as_str().into())]), &name);
+    let request = CreateHost { name, sponsor: String::new(), addresses, reason: String::new() };
+    preview::propose(&ctx, request, dialog, Some(page)).await
 }
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
@@ -274,28 +250,31 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     }
     ctx.form = edit_form::with_stored(&ctx.form, &stored);
 
+    let page = form_page(&ctx, Some(&host));
+    let HostForm { name, addresses } = HostForm::parse(&ctx)?;
+    let new = parse_addresses(&ctx, addresses).or_show(&page)?;
     let [add, remove] = status_switches::changes(&ctx, status_switches::OF_HOST, host.statuses);
-    let name = ctx.form.domain_name("name");
-    let title = ctx.t_args("act-update-title", &[("name", host.name.to_string().into())]);
+
+    let dialog = dialog(&ctx, page.title.clone(), &name);
     let without = |all: &[IpAddr], others: &[IpAddr]| -> Vec<IpAddr> {
         all.iter().filter(|address| !others.contains(address)).copied().collect()
     };
-    let request = |new: Vec<IpAddr>| UpdateHost {
+    let request = UpdateHost {
         name: host.name.to_string(),
         add_addresses: without(&new, &host.addresses),
         remove_addresses: without(&host.addresses, &new),
-        new_name: (name != host.name.as_str()).then(|| name.clone()),
-        reason: ctx.form.get("reason").into(),
+        new_name: (name != host.name.as_str()).then_some(name),
+        reason: ReasonForm::parse(&ctx)?.reason,
         add,
         remove,
     };
-    propose(&ctx, request, title, &name, form_page(&ctx, Some(&host))).await
+    preview::propose(&ctx, request, dialog, Some(page)).await
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
     let (_, host) = find(&ctx)?;
     let title = ctx.t_args("act-delete-title", &[("name", host.name.to_string().into())]);
     let dialog = Dialog::new(title, ctx.t("act-delete-button"), "/hosts").back(path(&host.name));
-    let delete = DeleteHost { name: host.name.to_string(), reason: ctx.form.get("reason").into() };
+    let delete = DeleteHost { name: host.name.to_string(), reason: DeleteForm::parse(&ctx)?.reason };
     preview::propose(&ctx, delete, dialog.destructive(true), None).await
 }

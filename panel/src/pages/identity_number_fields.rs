@@ -1,7 +1,8 @@
 //! The identity number in the forms and on the page of a contact.
 
 use crate::{
-    components::{Field, FieldKind, Property},
+    components::{Field, Property},
+    forms::{Edited, FormError, Optional, Text, form},
     request_context::RequestContext,
 };
 use registry::{
@@ -9,33 +10,30 @@ use registry::{
     tld,
 };
 
-const KIND: &str = "identity_kind";
-const NUMBER: &str = "identity_number";
+form! {
+    struct IdentityForm(ctx, old: Option<&IdentityNumber>) {
+        identity_kind: Text = "identity-kind" => select_words("identity-{}", IdentityKind::ALL)
+            .value(old.map_or(IdentityKind::Personal, |old| old.kind)),
+        identity_number: Edited<Optional> = "identity-number" => values(old.map(|old| &old.number))
+            .hint("identity-hint"),
+    }
+}
 
 /// None, unless a TLD requires a number or the contact has one.
 pub fn fields(ctx: &RequestContext, old: Option<&IdentityNumber>) -> Vec<Field> {
     let is_required = tld::any_policy(&ctx.view, |policy| policy.registrant_identity.is_required());
-    if old.is_none() && !is_required.unwrap_or(false) {
-        return Vec::new();
-    }
-    let kind = old.map_or(IdentityKind::Personal, |identity| identity.kind);
-    let kinds = IdentityKind::ALL.map(|kind| (kind.to_string(), ctx.t(&format!("identity-{kind}"))));
-    vec![
-        Field::new(KIND, ctx.t("identity-kind"), kind.as_str()).kind(FieldKind::Select(kinds.into())),
-        Field::new(
-            NUMBER,
-            ctx.t("identity-number"),
-            old.map(|identity| identity.number.clone()).unwrap_or_default(),
-        )
-        .hint(ctx.t("identity-hint")),
-    ]
+    if old.is_some() || is_required.unwrap_or(false) { IdentityForm::fields(ctx, old) } else { Vec::new() }
 }
 
 /// A form without the fields keeps the number.
-pub fn parse(ctx: &RequestContext, old: Option<IdentityNumber>) -> Option<IdentityNumber> {
-    let kind = IdentityKind::parse(ctx.form.get(KIND)).or(old.as_ref().map(|old| old.kind));
-    let number = ctx.form.optional_or(NUMBER, old.map(|old| old.number))?;
-    Some(IdentityNumber { kind: kind.unwrap_or(IdentityKind::Personal), number })
+pub fn parse(
+    ctx: &RequestContext,
+    old: Option<&IdentityNumber>,
+) -> Result<Option<IdentityNumber>, FormError> {
+    let IdentityForm { identity_kind, identity_number } = IdentityForm::parse(ctx)?;
+    let kind = IdentityKind::parse(&identity_kind).or(old.map(|old| old.kind));
+    let number = identity_number.unwrap_or_else(|| old.map(|old| old.number.clone()));
+    Ok(number.map(|number| IdentityNumber { kind: kind.unwrap_or(IdentityKind::Personal), number }))
 }
 
 pub fn property(ctx: &RequestContext, identity: &IdentityNumber) -> Property {

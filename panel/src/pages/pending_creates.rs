@@ -2,7 +2,8 @@
 
 use super::{domains, registrar_link};
 use crate::{
-    components::{Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Table},
+    components::{Button, Card, Cell, Column, Form, Inline, Line, Page, Table},
+    forms::{Text, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
     page_response::PageResult,
@@ -18,6 +19,13 @@ use registry::{
 };
 
 const PATH: &str = "/pending-creates";
+
+form! {
+    struct DecisionForm(ctx, approve: bool) {
+        reason: Text => hint("pending-create-reason")
+            .with(|field| if approve { field } else { field.required() }),
+    }
+}
 
 /// Whether any TLD needs approvals, or any domain still waits for one.
 pub fn is_enabled(ctx: &RequestContext) -> bool {
@@ -105,46 +113,30 @@ impl Decision {
     fn path(&self) -> String {
         format!("{PATH}/{}/{}", self.name, self.word())
     }
-
-    fn title(&self, ctx: &RequestContext) -> String {
-        ctx.t_args(
-            &format!("pending-create-{}-title", self.word()),
-            &[("name", domains::unicode(&self.name).into())],
-        )
-    }
-
-    fn page(&self, ctx: &RequestContext) -> Page {
-        let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"))
-            .hint(ctx.t("pending-create-reason"));
-        let form = Form {
-            action: self.path(),
-            fields: vec![if self.approve { reason } else { reason.required() }],
-            button: ctx.t("see-the-plan"),
-            hint: ctx.t(&format!("pending-create-{}-hint", self.word())),
-            back: Some(Button::new(PATH, ctx.t("back"))),
-            ..Form::default()
-        };
-        Page::new("pending-creates", self.title(ctx))
-            .breadcrumb(PATH, ctx.t("menu-pending-creates"))
-            .block(preview::form_card(form))
-    }
 }
 
-pub async fn form(ctx: RequestContext) -> PageResult {
-    Ok(Decision::from_path(&ctx)?.page(&ctx).into())
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let decision = Decision::from_path(ctx)?;
+    let word = decision.word();
+    let name = domains::unicode(&decision.name);
+    let title = ctx.t_args(&format!("pending-create-{word}-title"), &[("name", name.into())]);
+    let form = Form::review(ctx, decision.path(), DecisionForm::fields(ctx, decision.approve))
+        .hint(ctx.t(&format!("pending-create-{word}-hint")))
+        .back(ctx, PATH);
+    Ok(Page::new("pending-creates", title).breadcrumb(PATH, ctx.t("menu-pending-creates")).form(form))
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let decision = Decision::from_path(&ctx)?;
     let name = decision.name.to_string();
-    let reason = ctx.form.get("reason").to_owned();
+    let page = page(&ctx)?;
+    let DecisionForm { reason } = DecisionForm::parse(&ctx)?;
     let button = ctx.t(&format!("pending-create-{}", decision.word()));
     let dialog =
-        Dialog::new(decision.title(&ctx), button, PATH).back(decision.path()).destructive(!decision.approve);
-    let form = Some(decision.page(&ctx));
+        Dialog::new(page.title.clone(), button, PATH).back(decision.path()).destructive(!decision.approve);
     match decision.approve {
-        true => preview::propose(&ctx, ApproveCreate { name, reason }, dialog, form).await,
-        false => preview::propose(&ctx, RejectCreate { name, reason }, dialog, form).await,
+        true => preview::propose(&ctx, ApproveCreate { name, reason }, dialog, Some(page)).await,
+        false => preview::propose(&ctx, RejectCreate { name, reason }, dialog, Some(page)).await,
     }
 }
 

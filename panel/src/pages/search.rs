@@ -149,20 +149,11 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
     if ctx.has_permission(Permission::DomainRead)
         && let Ok(name) = view::parse_name(text)
     {
-        let domain = registry::domain::find_effective(&ctx.view, &name)?;
-        if domain.is_some_and(|domain| tenant.covers(domain.sponsor)) {
-            return Ok(Some(domains::path(name.as_str())));
-        }
-        if let Some((_, host)) = host::info::find_effective(&ctx.view, &name)?
-            && tenant.covers(host.sponsor)
-        {
-            return Ok(Some(format!("/hosts/{}", host.name)));
-        }
-        if let Some(above) = registrable_name(ctx, text)?
-            && registry::domain::find_effective(&ctx.view, &above)?
-                .is_some_and(|one| tenant.covers(one.sponsor))
-        {
-            return Ok(Some(domains::path(above.as_str())));
+        let above = registrable_name(ctx, text)?.map(RoidObject::Domain);
+        for object in [Some(RoidObject::Domain(name.clone())), Some(RoidObject::Host(name)), above] {
+            if let Some(path) = page_of(ctx, object)? {
+                return Ok(Some(path));
+            }
         }
     }
 
@@ -198,7 +189,7 @@ fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageEr
     if roid::is_roid(text) { page_of(ctx, roid_search::find(&ctx.view, text)?) } else { Ok(None) }
 }
 
-/// The page of the object with a ROID, if the user may see it.
+/// The page of an object, if the user may see it.
 fn page_of(ctx: &RequestContext, object: Option<RoidObject>) -> Result<Option<String>, PageError> {
     let (sponsor, permission, path) = match object {
         None => return Ok(None),

@@ -11,13 +11,7 @@ use crate::{
     server::percent_encode,
 };
 use operations::{ApiErrorKind, SearchContacts, Workflow};
-use registry::{
-    Refusal,
-    auth::Permission,
-    contact::ContactSearch,
-    registrar,
-    view::{self, DomainFilter},
-};
+use registry::{Refusal, auth::Permission, contact::ContactSearch};
 
 /// The most domains in a row.
 const DOMAINS_SHOWN: usize = 5;
@@ -84,9 +78,7 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
 }
 
 fn domains_of(ctx: &RequestContext, handle: &str) -> Result<Line, PageError> {
-    let registrar = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let filter = DomainFilter { contact: Some(handle.to_owned()), registrar, ..DomainFilter::default() };
-    let page = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, DOMAINS_SHOWN)?;
+    let page = contacts::domains_using(ctx, handle, DOMAINS_SHOWN)?;
     let mut line = Line::default();
     for (at, item) in page.domains.iter().enumerate() {
         line = line.and((at > 0).then_some(",")).and(domains::link_if_visible(ctx, item.name.as_str()));

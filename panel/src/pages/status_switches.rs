@@ -1,7 +1,8 @@
 //! One checkbox for each status that the user can set: the client statuses for a registrar, the server statuses for staff.
 
 use crate::{
-    components::{Field, FieldKind},
+    components::Field,
+    forms::{self, Choices, Edited},
     request_context::RequestContext,
 };
 use registry::types::epp_status::{
@@ -38,23 +39,20 @@ pub fn field(ctx: &RequestContext, all: &[Status], set: Statuses) -> Field {
         let word = status.as_str();
         (word.to_owned(), format!("{word} ({})", ctx.t(&format!("status-{}", word.to_lowercase()))))
     };
-    let checked: Vec<_> =
-        own.iter().filter(|status| set.has(**status)).map(|status| status.as_str()).collect();
-    let field = Field::new(NAME, ctx.t("statuses"), checked.join(","))
-        .kind(FieldKind::Choices(own.iter().map(choice).collect()));
-    if set.has(ClientUpdateProhibited) && !ctx.is_staff() {
-        field.hint(ctx.t("statuses-locked-hint"))
-    } else {
-        field
-    }
+    let checked = own.iter().filter(|status| set.has(**status)).map(|status| status.as_str());
+    let field = forms::field::<Choices>(ctx, NAME, "statuses").select(own.iter().map(choice)).values(checked);
+    let is_locked = set.has(ClientUpdateProhibited) && !ctx.is_staff();
+    if is_locked { field.hint("statuses-locked-hint").build() } else { field.build() }
 }
 
 /// The statuses to add, and those to remove.
 pub fn changes(ctx: &RequestContext, all: &[Status], set: Statuses) -> [Vec<String>; 2] {
-    let is_checked = |status: Status| ctx.form.all(NAME).any(|word| word == status.as_str());
+    let Ok(Some(checked)) = forms::read::<Edited<Choices>>(ctx, NAME, NAME, None) else {
+        return Default::default();
+    };
+    let is_checked = |status: Status| checked.iter().any(|word| word == status.as_str());
     [true, false].map(|is_on| {
-        let is_switched =
-            |status: &Status| ctx.form.has(NAME) && is_checked(*status) == is_on && set.has(*status) != is_on;
+        let is_switched = |status: &Status| is_checked(*status) == is_on && set.has(*status) != is_on;
         own(ctx, all).into_iter().filter(is_switched).map(|status| status.as_str().to_owned()).collect()
     })
 }

@@ -2,9 +2,8 @@
 
 use super::{domains, registrar_link};
 use crate::{
-    components::{
-        Block, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table,
-    },
+    components::{Block, Card, Cell, Column, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table},
+    forms::{Text, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     list_query::{Found, ListQuery},
     object_page::ObjectPage,
@@ -29,6 +28,13 @@ use registry::{
 const PAST_ROWS: usize = 50;
 /// How many parts of the journal one page of past transfers examines.
 const SCANS_MAX: usize = 10;
+
+form! {
+    struct RequestForm {
+        name: Text => required(),
+        code: Text = "transfer-code" => value("").hint("transfer-code-hint").required(),
+    }
+}
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     Ok(if ctx.query.get("list") == "past" { past_page(&ctx).await? } else { page(&ctx)? }.into())
@@ -171,15 +177,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         return Ok(page);
     }
 
-    let form = Form {
-        action: "/transfers".into(),
-        fields: vec![
-            Field::new("name", ctx.t("name"), ctx.form.get("name")).required(),
-            Field::new("code", ctx.t("transfer-code"), "").hint(ctx.t("transfer-code-hint")).required(),
-        ],
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
+    let form = Form::review(ctx, "/transfers", RequestForm::fields(ctx));
     let mut object = ObjectPage::new(ctx, page, "/transfers");
     object.primary_form("request", ctx.t("transfer-in"), String::new(), form);
     Ok(object.finish())
@@ -187,16 +185,14 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 /// Requests a transfer with the domain's authinfo.
 pub async fn request(ctx: RequestContext) -> PageResult {
-    let name = view::parse_name(&ctx.form.domain_name("name")).map_err(|_| PageError::NotFound);
+    let RequestForm { name: typed, code } = RequestForm::parse(&ctx)?;
+    let name = view::parse_name(&view::pasted_name(&typed)).map_err(|_| PageError::NotFound);
     let found = name.as_ref().ok().map(|name| find_effective(&ctx.view, name)).transpose()?.flatten();
     let (Ok(name), Some(domain)) = (name, found) else {
-        let missing =
-            Refusal::NotFound { about: registry::CommandField::Object, object: ctx.form.get("name").into() };
-        return Ok(PageResponse::InvalidForm(Box::new(
-            page(&ctx)?.alert(preview::refusal_alert(&ctx, &missing)),
-        )));
+        let missing = Refusal::NotFound { about: registry::CommandField::Object, object: typed };
+        return Ok(PageResponse::form_error(page(&ctx)?, preview::refusal_alert(&ctx, &missing).line));
     };
-    let proof = check_authinfo(&ctx, &name, &domain).await?;
+    let proof = check_authinfo(&ctx, &name, &domain, &code).await?;
     let title = ctx.t_args("transfer-title", &[("name", domains::unicode(&name).into())]);
     let dialog = Dialog::new(title, ctx.t("transfer-button"), "/transfers");
     let request = RequestTransfer { name: name.to_string(), proof };
@@ -208,11 +204,12 @@ async fn check_authinfo(
     ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,
+    code: &str,
 ) -> Result<AuthProof, PageError> {
     let throttle_keys = [format!("code {name} {}", ctx.registrar().unwrap_or_default())];
     let _permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
     let stored = domain.authinfo.filter(|set| set.is_valid_at(ctx.state_time()));
-    let is_match = authinfo::matches(&ctx.panel.services.keys, stored.as_ref(), ctx.form.get("code"));
+    let is_match = authinfo::matches(&ctx.panel.services.keys, stored.as_ref(), code);
     match stored {
         Some(stored) if is_match.map_err(|error| PageError::Internal(error.to_string()))? => {
             Ok(AuthProof::Matches(stored))

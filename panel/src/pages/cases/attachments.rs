@@ -1,9 +1,10 @@
 //! The files of a case. Staff upload, download and erase them; no page ever shows their content.
 
-use super::{number, path, title};
+use super::{number, path, subpage, title};
 use crate::{
-    components::{Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Table},
+    components::{Card, Cell, Column, Field, Form, Inline, Line, Page, Table},
     file_upload,
+    forms::{Reason, Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -15,6 +16,19 @@ use operations::{
     Workflow,
 };
 use registry::cases;
+
+form! {
+    struct UploadForm {
+        /// The request takes the content in base64, as the form has it.
+        file: Text = "attachment-file" => input("file").value("").hint("attachment-hint").required(),
+    }
+}
+
+form! {
+    struct EraseForm {
+        reason: Reason => hint("privacy-reason-hint"),
+    }
+}
 
 /// `None`: there are no files, and the user can't attach one.
 pub(super) fn card(ctx: &RequestContext, details: &DomainCaseDetails, may_attach: bool) -> Option<Card> {
@@ -49,30 +63,15 @@ pub(super) fn card(ctx: &RequestContext, details: &DomainCaseDetails, may_attach
 }
 
 /// `id` is that of the title and the button.
-fn form_page(ctx: &RequestContext, id: &str, field: Field) -> Result<Page, PageError> {
+fn form_page(ctx: &RequestContext, id: &str, fields: Vec<Field>) -> Result<Page, PageError> {
     let number = number(ctx)?;
     cases::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?;
-    let back = Some(Button::new(path(number), ctx.t("back")));
-    let form = Form {
-        action: ctx.url.clone(),
-        fields: vec![field.required()],
-        button: ctx.t(id),
-        back,
-        ..Form::default()
-    };
-    Ok(Page::new("cases", ctx.t(id))
-        .breadcrumb("/cases", ctx.t("menu-cases"))
-        .breadcrumb(path(number), title(ctx, number))
-        .block(preview::form_card(form)))
+    let form = Form::new(&ctx.url, fields, ctx.t(id)).back(ctx, path(number));
+    Ok(subpage(ctx, ctx.t(id)).breadcrumb(path(number), title(ctx, number)).form(form))
 }
 
-fn upload_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let file = Field::new("file", ctx.t("attachment-file"), "").kind(FieldKind::Input("file"));
-    form_page(ctx, "attachment-add", file.hint(ctx.t("attachment-hint")))
-}
-
-pub async fn upload_form(ctx: RequestContext) -> PageResult {
-    Ok(upload_page(&ctx)?.into())
+pub fn upload_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    form_page(ctx, "attachment-add", UploadForm::fields(ctx))
 }
 
 pub async fn upload(ctx: RequestContext) -> PageResult {
@@ -80,11 +79,11 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     let number = number(&ctx)?;
     let name = file_upload::file_name(&ctx.form, "file");
     if name.is_empty() {
-        return Ok(PageResponse::field_error(form, "file", ctx.t("refusal-attachment-size")));
+        return Err(form.error_at("file", ctx.t("refusal-attachment-size")));
     }
 
-    let request =
-        AttachCaseFile { number, file: CaseFile { name: name.into(), content: ctx.form.get("file").into() } };
+    let content = UploadForm::parse(&ctx)?.file;
+    let request = AttachCaseFile { number, file: CaseFile { name: name.into(), content } };
     let context = ctx.operation_context()?;
     // A task of its own finishes the upload even if the browser goes away.
     let task = tokio::spawn(async move { request.execute(&context).await });
@@ -100,13 +99,8 @@ pub async fn download(ctx: RequestContext) -> PageResult {
     Ok(PageResponse::Attachment { bytes: file.bytes()?, name: file.name })
 }
 
-fn erase_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
-    form_page(ctx, "attachment-erase", reason.hint(ctx.t("privacy-reason-hint")))
-}
-
-pub async fn erase_form(ctx: RequestContext) -> PageResult {
-    Ok(erase_page(&ctx)?.into())
+pub fn erase_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    form_page(ctx, "attachment-erase", EraseForm::fields(ctx))
 }
 
 pub async fn erase(ctx: RequestContext) -> PageResult {
@@ -115,6 +109,6 @@ pub async fn erase(ctx: RequestContext) -> PageResult {
     let title = ctx.t_args("will-erase-file", &[("number", number.to_string().into())]);
     let dialog = Dialog::new(title, ctx.t("attachment-erase"), path(number)).destructive(true);
     let request =
-        EraseCaseFile { number, id: ctx.path.get("file").into(), reason: ctx.form.get("reason").into() };
+        EraseCaseFile { number, id: ctx.path.get("file").into(), reason: EraseForm::parse(&ctx)?.reason };
     preview::propose(&ctx, request, dialog, Some(form)).await
 }

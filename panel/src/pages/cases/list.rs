@@ -1,6 +1,6 @@
 //! The queues of cases.
 
-use super::{label, may_act, options, path, status, title};
+use super::{categories, label, may_act, path, status, title};
 use crate::{
     components::{Button, Cell, Column, Inline, Line, List, ListAction, Page, Table},
     list_query::{Found, ListQuery, TOTAL_MAX},
@@ -11,7 +11,7 @@ use crate::{
 use operations::{CASE_QUEUES, DomainCaseView, ListDomainCases};
 use registry::{
     Timestamp,
-    cases::{self, CaseQueue, Category},
+    cases::{self, CaseQueue},
     view,
 };
 
@@ -80,11 +80,7 @@ fn build(ctx: &RequestContext) -> Result<List, PageError> {
     let mut list = List::new(&query, &found, table(ctx, &query, &found.items, is_short), empty);
     add_views(ctx, &mut list);
     list.search("domain", ctx.t("abuse-domain"));
-    list.chip(
-        "category",
-        ctx.t("abuse-category"),
-        options(ctx, "category", Category::ALL.iter().map(|it| it.as_str())),
-    );
+    list.chip("category", ctx.t("abuse-category"), categories(ctx, |_| true));
     if may_act(ctx) && query.get("queue") != "closed" {
         let actions = [("/cases/close", "close-cases"), ("/cases/merge", "merge-cases")]
             .map(|(url, id)| ListAction { url, text: ctx.t(id), ..ListAction::default() });

@@ -11,10 +11,11 @@ pub mod show;
 pub mod statistics;
 
 use crate::{
-    components::{Field, FieldKind, Inline, Severity, Shape},
+    components::{Inline, Page, Severity, Shape},
+    forms::{Choices, FieldBuilder, FieldType, Options, Parsed},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
 use operations::DomainCaseView;
 use registry::{
@@ -40,30 +41,30 @@ pub fn label(ctx: &RequestContext, kind: &str, word: &str) -> String {
     ctx.t(&format!("abuse-{kind}-{word}"))
 }
 
-fn options<'w>(
-    ctx: &RequestContext,
-    kind: &str,
-    words: impl IntoIterator<Item = &'w str>,
-) -> Vec<(String, String)> {
-    words.into_iter().map(|word| (word.to_owned(), label(ctx, kind, word))).collect()
-}
-
-fn category_field(ctx: &RequestContext, is_offered: fn(Category) -> bool) -> Field {
+fn categories(ctx: &RequestContext, is_offered: fn(Category) -> bool) -> Options {
     let words = Category::ALL.iter().copied().filter(|it| is_offered(*it)).map(Category::as_str);
-    Field::new("category", ctx.t("abuse-category"), ctx.form.get("category"))
-        .kind(FieldKind::Select(options(ctx, "category", words)))
+    words.map(|word| (word.to_owned(), label(ctx, "category", word))).collect()
 }
 
-/// Nobody is checked at first: a court may forbid telling the registrant.
-fn notify_field(ctx: &RequestContext) -> Field {
-    let choices = options(ctx, "notify", operations::CASE_AUDIENCE);
-    Field::new("notify", ctx.t("abuse-notify"), notified(ctx).join(","))
-        .kind(FieldKind::Choices(choices))
-        .hint(ctx.t("abuse-notify-hint"))
+/// The field that says who is told. Nobody is checked at first: a court may forbid telling the registrant.
+pub enum Audience {}
+
+impl FieldType for Audience {
+    type Value = Vec<String>;
+
+    fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
+        let boxes = Choices::widget(field).select_words("abuse-notify-{}", operations::CASE_AUDIENCE);
+        boxes.hint("abuse-notify-hint")
+    }
+
+    fn parse(form: &Params, name: &str) -> Parsed<Vec<String>> {
+        Choices::parse(form, name)
+    }
 }
 
-fn notified(ctx: &RequestContext) -> Vec<String> {
-    ctx.form.all("notify").map(str::to_owned).collect()
+/// An empty page below the list of cases.
+fn subpage(ctx: &RequestContext, title: String) -> Page {
+    Page::new("cases", title).breadcrumb("/cases", ctx.t("menu-cases"))
 }
 
 fn may_act(ctx: &RequestContext) -> bool {

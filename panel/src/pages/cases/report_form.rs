@@ -1,8 +1,9 @@
 //! The public form for abuse reports (Registry Agreement, Specification 6, section 4.1).
 
-use super::{category_field, title};
+use super::{categories, title};
 use crate::{
-    components::{Card, Field, FieldKind, Form, Inline, Line, Page, Section},
+    components::{Card, Form, Inline, Line, Page, Section},
+    forms::{Email, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -18,44 +19,31 @@ use registry::{
 /// How many URLs or domains one report can have.
 const LINES_MAX: usize = 20;
 
-fn page(ctx: &RequestContext, invalid: &str, error: &str) -> Page {
-    let field =
-        |name: &'static str| Field::new(name, ctx.t(&format!("abuse-report-{name}")), ctx.form.get(name));
-    let urls = ctx.form.non_empty("urls").unwrap_or_else(|| ctx.query.get("domain").to_owned());
-    let urls = Field::new("urls", ctx.t("abuse-report-urls"), urls).kind(FieldKind::TextArea(3));
-    let fields = [
-        urls.hint(ctx.t("abuse-report-urls-hint")).required(),
-        category_field(ctx, Category::is_abuse),
-        field("text").kind(FieldKind::TextArea(6)).hint(ctx.t("abuse-report-text-hint")).required(),
-        field("name").autocomplete("name"),
-        field("email")
-            .kind(FieldKind::Input("email"))
-            .autocomplete("email")
-            .hint(ctx.t("abuse-report-email-hint")),
-    ];
-
-    let form = Form {
-        action: "/abuse".into(),
-        fields: fields.map(|field| field.error_if_named(invalid, error)).into(),
-        button: ctx.t("abuse-report-button"),
-        hint: ctx.t("abuse-report-privacy"),
-        ..Form::default()
-    };
-    Page::new("", ctx.t("abuse-report-title"))
-        .wide()
-        .subtitle(ctx.t("abuse-report-lede"))
-        .block(preview::form_card(form))
+form! {
+    struct ReportForm(ctx) {
+        urls: Text = "abuse-report-urls" => rows(3)
+            .or(ctx.query.get("domain"))
+            .hint("abuse-report-urls-hint")
+            .required(),
+        category: Text = "abuse-category" => select(categories(ctx, Category::is_abuse)),
+        text: Text = "abuse-report-text" => rows(6).hint("abuse-report-text-hint").required(),
+        name: Text = "abuse-report-name" => with(|field| field.autocomplete("name")),
+        email: Email = "abuse-report-email" => with(|field| field.autocomplete("email"))
+            .hint("abuse-report-email-hint"),
+    }
 }
 
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, "", "").into())
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let form = Form::new("/abuse", ReportForm::fields(ctx), ctx.t("abuse-report-button"))
+        .hint(ctx.t("abuse-report-privacy"));
+    Ok(Page::new("", ctx.t("abuse-report-title")).wide().subtitle(ctx.t("abuse-report-lede")).form(form))
 }
 
-/// The report, or the field that is wrong and why.
-fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, String)>, PageError> {
-    let lines = NameList::parse(ctx.form.get("urls"), None).unwrap_or_default().names;
-    let text = ctx.form.get("text");
-    let invalid = |field: &'static str| Ok(Err((field, ctx.t(&format!("abuse-report-{field}-invalid")))));
+/// The report. An invalid one shows `page` again.
+fn read(ctx: &RequestContext, page: &Page) -> Result<DomainCaseOpen, PageError> {
+    let ReportForm { urls, category, text, name, email } = ReportForm::parse(ctx)?;
+    let lines = NameList::parse(&urls, None).unwrap_or_default().names;
+    let invalid = |field: &str| Err(page.error_at(field, ctx.t(&format!("abuse-report-{field}-invalid"))));
 
     if !(1..=LINES_MAX).contains(&lines.len()) {
         return invalid("urls");
@@ -63,18 +51,16 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
     let found = ReportedDomains::resolve(&ctx.view, &lines)?;
     if let Some(word) = found.unknown.first() {
         let word = defang(&word.chars().take(100).collect::<String>());
-        return Ok(Err(("urls", ctx.t_args("abuse-report-unknown", &[("name", word.into())]))));
+        return Err(page.error_at("urls", ctx.t_args("abuse-report-unknown", &[("name", word.into())])));
     }
 
-    let Some(category) = Category::parse(ctx.form.get("category")).filter(|it| it.is_abuse()) else {
+    let Some(category) = Category::parse(&category).filter(|it| it.is_abuse()) else {
         return invalid("category");
     };
     if text.is_empty() || text.chars().count() > CASE_TEXT_MAX {
         return invalid("text");
     }
 
-    let name = ctx.form.get("name").to_owned();
-    let email = ctx.form.get("email").to_owned();
     // a name is kept only together with an address
     let is_anonymous = name.is_empty() && email.is_empty();
     if !is_anonymous && EmailAddress::parse(&email).is_none() {
@@ -88,27 +74,22 @@ fn read(ctx: &RequestContext) -> Result<Result<DomainCaseOpen, (&'static str, St
         sealed => sealed?,
     };
 
-    let names = found.names;
-    let evidence = services.seal_evidence(text, found.urls)?;
-    let reference = String::new();
-    Ok(Ok(DomainCaseOpen {
+    Ok(DomainCaseOpen {
         category,
-        names,
-        reference,
+        names: found.names,
+        reference: String::new(),
         received: None,
         due: None,
-        evidence,
+        evidence: services.seal_evidence(&text, found.urls)?,
         reporter,
         measure: None,
         notify: Default::default(),
-    }))
+    })
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let report = match read(&ctx)? {
-        Ok(report) => report,
-        Err((field, error)) => return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, field, &error)))),
-    };
+    let page = page(&ctx)?;
+    let report = read(&ctx, &page)?;
 
     // Only valid reports count towards the limit, so correcting the form costs nothing.
     let throttle = &ctx.panel.memory.abuse_throttle;
@@ -121,11 +102,10 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         Ok(Reply::CaseOpened { number }) => number,
         Ok(other) => return Err(PageError::Internal(format!("unexpected reply to a report: {other:?}"))),
         Err(Refusal::TooManyRequests { .. }) => {
-            return Ok(PageResponse::form_error(page(&ctx, "", ""), ctx.t("abuse-report-full")));
+            return Ok(PageResponse::form_error(page, ctx.t("abuse-report-full")));
         }
         Err(refusal) => {
-            let form = page(&ctx, "", "").alert(preview::refusal_alert(&ctx, &refusal));
-            return Ok(PageResponse::InvalidForm(Box::new(form)));
+            return Ok(PageResponse::form_error(page, preview::refusal_alert(&ctx, &refusal).line));
         }
     };
 

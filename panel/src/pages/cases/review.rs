@@ -1,6 +1,6 @@
 //! The review of a command about a case: what it does, which names are left out, and what the shrink check would say.
 
-use super::label;
+use super::{forms::ChoiceForm, label};
 use crate::{
     components::{Alert, Card, Field, Form, Inline, Line, Page, Severity},
     page_response::{PageResponse, PageResult},
@@ -49,7 +49,7 @@ pub(super) async fn show(
         page.blocks.insert(0, approval_card(ctx).into());
     }
     for stop in &stops {
-        page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, stop)));
+        page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, "abuse-shrink", stop)));
     }
 
     if !listed.notices.is_empty() {
@@ -59,7 +59,7 @@ pub(super) async fn show(
     }
     let ReportedDomains { names, unknown, .. } = ReportedDomains::resolve(&ctx.view, &listed.names)?;
     // The effects of a new case list its domains already.
-    if ctx.form.get("do") == "add" {
+    if ChoiceForm::parse(ctx)?.action.as_deref() == Some("add") {
         page = page
             .alert(Alert::new(Severity::Info, Line::from(ctx.t("abuse-domains")).and(Inline::Codes(names))));
     }
@@ -78,22 +78,14 @@ fn approval_card(ctx: &RequestContext) -> Card {
         sent.into_iter().map(|name| Field::hidden(name, ctx.form.get(name))).collect();
     fields.extend(ctx.form.all("notify").map(|who| Field::hidden("notify", who)));
     fields.push(Field::hidden("approve-shrink", "yes"));
-    let button = ctx.t("abuse-shrink-request");
-    let hint = ctx.t("abuse-shrink-request-hint");
-    Card::untitled().section(Form {
-        id: "shrink",
-        action: ctx.url.clone(),
-        fields,
-        button,
-        hint,
-        ..Form::default()
-    })
+    let form = Form::new(&ctx.url, fields, ctx.t("abuse-shrink-request"));
+    Card::untitled().section(Form { id: "shrink", ..form.hint(ctx.t("abuse-shrink-request-hint")) })
 }
 
-fn shrink_text(ctx: &RequestContext, ShrinkStop { zone, removed, allowed }: &ShrinkStop) -> String {
+fn shrink_text(ctx: &RequestContext, id: &str, ShrinkStop { zone, removed, allowed }: &ShrinkStop) -> String {
     let args =
         [("zone", zone.to_string().into()), ("removed", (*removed).into()), ("allowed", (*allowed).into())];
-    ctx.t_args("abuse-shrink", &args)
+    ctx.t_args(id, &args)
 }
 
 /// The id of each label, with its value.
@@ -109,13 +101,9 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
             ("abuse-details", measure_details(&measure).join(", ")),
             ("abuse-domains", name_list(ctx, &names)),
         ],
-        CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
-            let args =
-                [("zone", zone.to_string().into()), ("removed", removed.into()), ("allowed", allowed.into())];
-            vec![(
-                "abuse-shrink-check",
-                ctx.t_args(if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" }, &args),
-            )]
+        CaseEffect::Shrink { stop, is_approved } => {
+            let id = if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" };
+            vec![("abuse-shrink-check", shrink_text(ctx, id, &stop))]
         }
         CaseEffect::Close { outcome } => vec![("abuse-outcome", label(ctx, "outcome", outcome.as_str()))],
         CaseEffect::Cases(numbers) => {

@@ -1,11 +1,16 @@
 //! The page of a case, for staff and for its registrars.
 
-use super::{attachments, label, list, may_act, number, options, path, status, title};
+use super::{
+    attachments,
+    forms::{ChoiceForm, DOMAIN_ACTIONS},
+    label, list, may_act, number, path, status, subpage, title,
+};
 use crate::{
     components::{
-        Banner, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
-        Section, Severity, Table, TimelineItem,
+        Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity,
+        Table, TimelineItem,
     },
+    forms::{Lines, Text, form},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
@@ -23,8 +28,13 @@ use registry::{
     view,
 };
 
-/// What the form below the domains offers.
-const DOMAIN_ACTIONS: [&str; 7] = ["refer", "hold", "lock", "redirect", "lift", "transfer", "delete"];
+form! {
+    /// `kind` is `note` or `answer`.
+    struct CommentForm(ctx, kind: &str) {
+        text: Text => label(label(ctx, kind, "text")).rows(4).hint_text(label(ctx, kind, "hint")).required(),
+        urls: Lines = "abuse-urls" => hint("abuse-note-urls-hint").only_if(ctx.is_staff()),
+    }
+}
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     Ok(page(&ctx).await?.into())
@@ -34,9 +44,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 pub async fn comment(ctx: RequestContext) -> PageResult {
     let number = number(&ctx)?;
     let form = page(&ctx).await?;
-    let text = ctx.form.get("text").to_owned();
+    let CommentForm { text, urls } = CommentForm::parse(&ctx)?;
     if ctx.is_staff() {
-        let note = AddCaseNote { number, text: Some(text), urls: ctx.form.lines("urls") };
+        let note = AddCaseNote { number, text: Some(text), urls };
         return preview::execute(&ctx, note, &path(number), form).await;
     }
     preview::execute(&ctx, AnswerCase { number, text }, &path(number), form).await
@@ -49,30 +59,21 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let is_open = case.outcome.is_none();
     let acts = is_open && may_act(ctx);
 
-    let mut page = Page::new("cases", title(ctx, number))
-        .breadcrumb("/cases", ctx.t("menu-cases"))
+    let page = subpage(ctx, title(ctx, number))
         .status(status(ctx, case))
-        .subtitle(label(ctx, "category", &case.category));
-    if let Some(banner) = banner(ctx, &details)? {
-        page = page.banner(banner);
-    }
+        .subtitle(label(ctx, "category", &case.category))
+        .banner(banner(ctx, &details)?);
 
     let mut object = ObjectPage::new(ctx, page, path(number));
+    let kind = if ctx.is_staff() { "note" } else { "answer" };
+    let action = format!("{}/comment", path(number));
+    let form = Form::new(action, CommentForm::fields(ctx, kind), label(ctx, kind, "button"));
+    let form = Form { id: "comment-form", ..form };
     if acts {
-        object.secondary_form(
-            "comment",
-            label(ctx, "note", "title"),
-            String::new(),
-            comment_form(ctx, number),
-        );
+        object.secondary_form("comment", label(ctx, kind, "title"), String::new(), form);
         object.page = with_actions(ctx, object.page, &details)?;
     } else if is_open && !ctx.is_staff() && ctx.has_permission(Permission::DomainWrite) {
-        object.primary_form(
-            "comment",
-            label(ctx, "answer", "title"),
-            String::new(),
-            comment_form(ctx, number),
-        );
+        object.primary_form("comment", label(ctx, kind, "title"), String::new(), form);
     }
 
     let mut left: Vec<Block> = vec![domains_card(ctx, &details, acts).into()];
@@ -183,20 +184,11 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         let name = view::unicode_name(&it.name).into_owned();
         let measures =
             it.measures.iter().map(|word| label(ctx, "measure", word)).collect::<Vec<_>>().join(", ");
-        let mut cells: Vec<Cell> = match it.is_registered {
-            true => vec![
-                Inline::object_link(domains::path(&it.name), name).into(),
-                crate::pages::registrar_link(ctx, &it.registrar).into(),
-                measures.into(),
-            ],
-            false => {
-                vec![
-                    name.into(),
-                    crate::pages::registrar_link(ctx, &it.registrar).into(),
-                    Inline::Muted(ctx.t("abuse-purged")).into(),
-                ]
-            }
+        let (name, measures) = match it.is_registered {
+            true => (Cell::from(Inline::object_link(domains::path(&it.name), name)), Cell::from(measures)),
+            false => (name.into(), Inline::Muted(ctx.t("abuse-purged")).into()),
         };
+        let mut cells = vec![name, crate::pages::registrar_link(ctx, &it.registrar).into(), measures];
         let pick =
             Inline::Checkbox { form: "measure", name: "pick", value: it.name.clone(), is_checked: false };
         cells.extend(picks.then(|| pick.into()));
@@ -209,18 +201,9 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         return card;
     }
 
-    card.section(Form {
-        id: "measure",
-        action: format!("{}/choose", path(details.case.number)),
-        fields: vec![Field::new("do", ctx.t("abuse-measure"), "").kind(FieldKind::Select(options(
-            ctx,
-            "do",
-            DOMAIN_ACTIONS,
-        )))],
-        button: ctx.t("abuse-continue"),
-        hint: ctx.t("abuse-select-hint"),
-        ..Form::default()
-    })
+    let action = format!("{}/choose", path(details.case.number));
+    let form = Form::new(action, ChoiceForm::fields(ctx), ctx.t("abuse-continue"));
+    card.section(Form { id: "measure", ..form.hint(ctx.t("abuse-select-hint")) })
 }
 
 fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
@@ -253,18 +236,4 @@ fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
         });
     }
     Card::new("history", ctx.t("abuse-history")).section(Section::Timeline(lines))
-}
-
-fn comment_form(ctx: &RequestContext, number: u64) -> Form {
-    let kind = if ctx.is_staff() { "note" } else { "answer" };
-    let text =
-        Field::new("text", label(ctx, kind, "text"), ctx.form.get("text")).kind(FieldKind::TextArea(4));
-    let mut fields = vec![text.hint(label(ctx, kind, "hint")).required()];
-    if ctx.is_staff() {
-        let urls = Field::new("urls", ctx.t("abuse-urls"), ctx.form.get("urls")).kind(FieldKind::TextArea(2));
-        fields.push(urls.hint(ctx.t("abuse-note-urls-hint")));
-    }
-    let action = format!("{}/comment", path(number));
-    let button = label(ctx, kind, "button");
-    Form { id: "comment-form", action, fields, button, ..Form::default() }
 }

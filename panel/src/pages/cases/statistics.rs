@@ -1,10 +1,9 @@
 //! Statistics of cases, as charts and as CSV.
 
-use super::label;
+use super::{label, subpage};
 use crate::{
-    components::{
-        Block, Button, Card, Cell, Chart, Column, Field, FieldKind, Form, Line, Page, Table, chart::Series,
-    },
+    components::{Block, Button, Card, Cell, Chart, Column, Form, Line, Table, chart::Series},
+    forms::{Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -16,6 +15,15 @@ use registry::{MINUTE_MS, types::time::Month};
 
 /// The chart shows the last months of a longer period.
 const BARS_MAX: usize = 36;
+
+form! {
+    /// It is sent as the query.
+    struct FilterForm(ctx, shown: &CaseStatistics) {
+        from: Text = "abuse-from" => input("month").value(&shown.from),
+        to: Text = "abuse-until" => input("month").value(&shown.to),
+        tld: Text = "abuse-tld" => or_query(),
+    }
+}
 
 async fn load(ctx: &RequestContext) -> Result<CaseStatistics, PageError> {
     let [from, to, tld] = ["from", "to", "tld"].map(|name| ctx.query.non_empty(name));
@@ -32,20 +40,8 @@ pub async fn csv(ctx: RequestContext) -> PageResult {
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let all = load(&ctx).await?;
-    let month =
-        |name, id: &str, value: &str| Field::new(name, ctx.t(id), value).kind(FieldKind::Input("month"));
-    let fields = vec![
-        month("from", "abuse-from", &all.from),
-        month("to", "abuse-until", &all.to),
-        Field::new("tld", ctx.t("abuse-tld"), ctx.query.get("tld")),
-    ];
-    let filter = Form {
-        action: "/cases/statistics".into(),
-        uses_get: true,
-        fields,
-        button: ctx.t("abuse-filter"),
-        ..Form::default()
-    };
+    let filter = Form::new("/cases/statistics", FilterForm::fields(&ctx, &all), ctx.t("abuse-filter"));
+    let filter = Form { uses_get: true, ..filter };
 
     let download = format!(
         "/cases/statistics.csv?from={}&to={}&tld={}",
@@ -53,8 +49,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         all.to,
         percent_encode(ctx.query.get("tld"))
     );
-    let page = Page::new("cases", ctx.t("abuse-statistics"))
-        .breadcrumb("/cases", ctx.t("menu-cases"))
+    let page = subpage(&ctx, ctx.t("abuse-statistics"))
         .subtitle(ctx.t("abuse-statistics-lede"))
         .button(Button::new(download, ctx.t("abuse-csv")).icon("down"));
     if all.rows.is_empty() {

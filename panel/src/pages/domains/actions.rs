@@ -9,11 +9,13 @@ use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     dry_run::Step,
     edit_form,
+    forms::{Edited, FieldBuilder, FieldType, Optional, Parsed, StaffReason, Text, Words, form},
+    i18n::Texts,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     pages::{contact_picker, status_switches},
     preview::{self, Dialog},
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
 use operations::{
     ApiError, CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, Mutation, Prepared, RenewDomain,
@@ -21,7 +23,10 @@ use operations::{
 };
 use registry::{
     ContactId, DomainName, Refusal,
-    contact::{self, ContactRole},
+    contact::{
+        self,
+        ContactRole::{self, Admin, Billing, Tech},
+    },
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host, registrar,
     restriction::{self, Cause, StaffMeasure},
@@ -77,6 +82,60 @@ impl DomainAction {
     pub(super) fn is_destructive(self) -> bool {
         matches!(self, DomainAction::Delete | DomainAction::Hold | DomainAction::Reject)
     }
+}
+
+/// A period of one to ten years. `None`: it is no number.
+pub(super) enum Years {}
+
+impl FieldType for Years {
+    type Value = Option<u16>;
+
+    fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
+        let option = |n: i64| (n.to_string(), Texts::current().t_args("years", &[("n", n.into())]));
+        field.select((1..=10).map(option))
+    }
+
+    fn parse(form: &Params, name: &str) -> Parsed<Option<u16>> {
+        Ok(form.get(name).parse().ok())
+    }
+}
+
+form! {
+    struct ActionForm(ctx, action: DomainAction, domain: &Domain) {
+        years: Years = "renew-for" => initial(1)
+            .hint_text(ctx.t_args("renew-hint", &[("date", ctx.texts.date(domain.expiry).into())]))
+            .only_if(action == DomainAction::Renew),
+        /// The expiry that the user saw, so that sending the form twice can't renew twice.
+        from: Optional => kind(FieldKind::Hidden)
+            .initial(domain.expiry.date())
+            .only_if(action == DomainAction::Renew),
+        report: Text = "restore-report" => rows(4)
+            .hint("restore-report-hint")
+            .required()
+            .only_if(action == DomainAction::Restore),
+        code: Optional = "transfer-code" => initial(new_authinfo(ctx))
+            .hint("transfer-new-code-hint")
+            .only_if(action == DomainAction::SetAuthInfo),
+        reason: StaffReason => hint("reason-hint"),
+    }
+}
+
+form! {
+    struct UpdateForm(ctx, old: &EditableFields, has_contacts: bool) {
+        servers: Edited = "name-servers" => set_of_lines(3)
+            .values(&old.name_servers)
+            .hint_text(new_hosts::hint(ctx, "register-servers-hint")),
+        owner: Edited => value(&old.registrant).only_if(has_contacts),
+        admin: Edited<Words> = "contact-admin" => values(old.handles(Admin)).only_if(has_contacts),
+        tech: Edited<Words> = "contact-tech" => values(old.handles(Tech)).only_if(has_contacts),
+        billing: Edited<Words> = "contact-billing" => values(old.handles(Billing)).only_if(has_contacts),
+    }
+}
+
+fn new_authinfo(ctx: &RequestContext) -> String {
+    let bytes: [u8; 32] = ctx.panel.random_bytes();
+    let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
+    bytes[..AUTHINFO_LEN].iter().map(character).collect()
 }
 
 /// The actions that are possible now, each with its button.
@@ -162,13 +221,11 @@ pub(super) async fn prepare(
     domain: &Domain,
 ) -> Result<Result<Prepared, ApiError>, PageError> {
     let context = ctx.operation_context()?;
-    let form = &ctx.form;
-    let unchanged =
-        UpdateDomain { name: name.to_string(), reason: form.get("reason").into(), ..UpdateDomain::default() };
+    let ActionForm { years, from, report, code, reason } = ActionForm::parse(ctx)?;
+    let text = name.to_string();
+    let unchanged = UpdateDomain { name: text.clone(), reason: reason.clone(), ..UpdateDomain::default() };
     let words =
         |statuses: &[Status]| statuses.iter().map(|status| status.as_str().to_owned()).collect::<Vec<_>>();
-    let text = name.to_string();
-    let reason = unchanged.reason.clone();
 
     let hold = Some(StatusPreset::Hold);
     let lock = Some(StatusPreset::Lock);
@@ -193,7 +250,7 @@ pub(super) async fn prepare(
         }
         DomainAction::Update => {
             let old = editable_fields(ctx, domain)?;
-            let update = with_contacts(ctx, with_name_servers(ctx, unchanged, name, &old)?, &old, false);
+            let update = with_contacts(ctx, with_name_servers(ctx, unchanged, name, &old)?, &old)?;
             match dnssec_field::with_changes(ctx, update, domain, tld_of(ctx, name)?.policy.dnssec) {
                 Ok(update) => update,
                 Err(error) => return Ok(Err(error)),
@@ -202,15 +259,15 @@ pub(super) async fn prepare(
         DomainAction::SetNameServers => {
             with_name_servers(ctx, unchanged, name, &editable_fields(ctx, domain)?)?
         }
-        DomainAction::SetContacts => with_contacts(ctx, unchanged, &editable_fields(ctx, domain)?, true),
+        DomainAction::SetContacts => with_contacts(ctx, unchanged, &editable_fields(ctx, domain)?)?,
         DomainAction::Renew => {
-            let years = Some(form.get("years").parse().unwrap_or(1));
-            let from = form.non_empty("from").unwrap_or_else(|| domain.expiry.date());
+            let years = Some(years.unwrap_or(1));
+            let from = from.unwrap_or_else(|| domain.expiry.date());
             return Ok(Ok(RenewDomain { name: text, years, free: false, reason }.prepare_from(from)));
         }
         DomainAction::Restore => {
             // A character takes up to four bytes in UTF-8.
-            let report: String = form.get("report").chars().take(REPORT_MAX / 4).collect();
+            let report: String = report.chars().take(REPORT_MAX / 4).collect();
             return Ok(
                 RestoreDomain { name: text, free: false, reason }.prepare_with_report(&context, &report)
             );
@@ -222,7 +279,7 @@ pub(super) async fn prepare(
         DomainAction::Cancel => return Ok(CancelTransfer { name: text, reason }.prepare(&context).await),
         DomainAction::Delete => return Ok(DeleteDomain { name: text, reason }.prepare(&context).await),
         DomainAction::SetAuthInfo => {
-            let authinfo = form.non_empty("code").map(Secret::new);
+            let authinfo = code.map(Secret::new);
             return Ok(SetAuthInfo { name: text, authinfo, reason }.prepare(&context).await);
         }
     };
@@ -237,8 +294,14 @@ struct EditableFields {
     contacts: Vec<(ContactRole, String)>,
 }
 
-pub(super) const ROLES: [(ContactRole, &str); 3] =
-    [(ContactRole::Admin, "admin"), (ContactRole::Tech, "tech"), (ContactRole::Billing, "billing")];
+impl EditableFields {
+    fn handles(&self, role: ContactRole) -> Vec<String> {
+        self.contacts.iter().filter(|(is, _)| *is == role).map(|(_, handle)| handle.clone()).collect()
+    }
+}
+
+/// The roles besides the registrant, in the order of the forms' fields.
+pub(super) const ROLES: [ContactRole; 3] = [Admin, Tech, Billing];
 
 fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFields, PageError> {
     let hosts = domain.hosts.iter().map(|id| Ok(host::load_linked(&ctx.view, *id)?.name.to_string()));
@@ -275,7 +338,7 @@ fn with_name_servers(
     name: &DomainName,
     old: &EditableFields,
 ) -> Result<UpdateDomain, PageError> {
-    if !ctx.form.has("servers") {
+    if UpdateForm::parse(ctx)?.servers.is_none() {
         return Ok(update);
     }
     let are_objects = uses_host_objects(ctx, name)?;
@@ -289,27 +352,21 @@ fn with_name_servers(
     })
 }
 
-/// `keeps_empty`: whether an empty field leaves its role as it is.
 fn with_contacts(
     ctx: &RequestContext,
     mut update: UpdateDomain,
     old: &EditableFields,
-    keeps_empty: bool,
-) -> UpdateDomain {
-    let is_given =
-        |field: &str| if keeps_empty { !ctx.form.get(field).is_empty() } else { ctx.form.has(field) };
-    for (role, word) in ROLES.into_iter().filter(|(_, word)| is_given(word)) {
-        let had: Vec<String> =
-            old.contacts.iter().filter(|(is, _)| *is == role).map(|(_, h)| h.clone()).collect();
-        let has = ctx.form.words(word);
+) -> Result<UpdateDomain, PageError> {
+    let UpdateForm { owner, admin, tech, billing, .. } = UpdateForm::parse(ctx)?;
+    for (role, edited) in ROLES.into_iter().zip([admin, tech, billing]) {
+        let Some(has) = edited else { continue };
+        let had = old.handles(role);
         let link = |handle| ContactLink { role: role.into(), handle };
         update.add_contacts.extend(without(&has, &had).into_iter().map(link));
         update.remove_contacts.extend(without(&had, &has).into_iter().map(link));
     }
-    let registrant = ctx.form.get("owner").to_owned();
-    update.registrant =
-        (is_given("owner") && !registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
-    update
+    update.registrant = owner.filter(|owner| !owner.eq_ignore_ascii_case(&old.registrant));
+    Ok(update)
 }
 
 /// The steps that create the form's unknown name servers for a domain's sponsor.
@@ -374,24 +431,12 @@ fn stored_fields(
 
     let tld = tld_of(ctx, name)?;
     let old = editable_fields(ctx, domain)?;
-    let servers = Field::new("servers", ctx.t("name-servers"), old.name_servers.join("\n"));
-    let mut fields = vec![servers.set_of_lines(3).hint(new_hosts::hint(ctx, "register-servers-hint"))];
 
     // The TLD's data model may have changed since the domain was created.
     let takes_contacts = tld.policy.required_contacts(&ctx.view, domain.sponsor)?.is_some();
-    if takes_contacts || !old.registrant.is_empty() || !old.contacts.is_empty() {
-        fields.push(Field::new("owner", ctx.t("owner"), old.registrant.as_str()));
-        for (role, word) in ROLES {
-            let handles: Vec<_> = old
-                .contacts
-                .iter()
-                .filter(|(is, _)| *is == role)
-                .map(|(_, handle)| handle.as_str())
-                .collect();
-            fields.push(Field::new(word, ctx.t(&format!("contact-{word}")), handles.join(" ")));
-        }
-    }
+    let has_contacts = takes_contacts || !old.registrant.is_empty() || !old.contacts.is_empty();
 
+    let mut fields = UpdateForm::fields(ctx, &old, has_contacts);
     fields.push(dnssec_field::field(ctx, domain, tld.policy.dnssec));
     Ok(fields)
 }
@@ -402,46 +447,9 @@ fn form_fields(
     name: &DomainName,
     domain: &Domain,
 ) -> Result<Vec<Field>, PageError> {
-    let input = |name: &str, default: String| {
-        if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default }
-    };
-
-    let mut fields = match action {
-        DomainAction::Renew => {
-            let years =
-                (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
-            let until = ctx.t_args("renew-hint", &[("date", ctx.texts.date(domain.expiry).into())]);
-            vec![
-                Field::new("years", ctx.t("renew-for"), input("years", "1".into()))
-                    .kind(FieldKind::Select(years))
-                    .hint(until),
-                // The form carries the expiry that the user saw, so that sending it twice can't renew twice.
-                Field::hidden("from", input("from", domain.expiry.date())),
-            ]
-        }
-        DomainAction::Restore => {
-            let report = Field::new("report", ctx.t("restore-report"), input("report", String::new()));
-            vec![report.kind(FieldKind::TextArea(4)).hint(ctx.t("restore-report-hint")).required()]
-        }
-        DomainAction::SetAuthInfo => {
-            let bytes: [u8; 32] = ctx.panel.random_bytes();
-            let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
-            let code: String = bytes[..AUTHINFO_LEN].iter().map(character).collect();
-            vec![
-                Field::new("code", ctx.t("transfer-code"), input("code", code))
-                    .hint(ctx.t("transfer-new-code-hint")),
-            ]
-        }
-        DomainAction::Update | DomainAction::Statuses => {
-            edit_form::fields(ctx, stored_fields(ctx, action, name, domain)?)
-        }
-        _ => Vec::new(),
-    };
-
-    if ctx.is_staff() {
-        let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
-        fields.push(reason.hint(ctx.t("reason-hint")).required());
-    }
+    let stored = stored_fields(ctx, action, name, domain)?;
+    let mut fields = if stored.is_empty() { stored } else { edit_form::fields(ctx, stored) };
+    fields.extend(ActionForm::fields(ctx, action, domain));
     Ok(fields)
 }
 
@@ -459,19 +467,15 @@ async fn page(
 ) -> Result<Page, PageError> {
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(name).into())]);
     let to = return_path(ctx, action, name);
-    let form = Form {
-        action: format!("{}/{word}", path(name.as_str())),
-        fields: form_fields(ctx, action, name, domain)?,
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new(to.clone(), ctx.t("back"))),
-        ..Form::default()
-    };
+    let fields = form_fields(ctx, action, name, domain)?;
+    let form = Form::review(ctx, format!("{}/{word}", path(name.as_str())), fields)
+        .hint(ctx.t("nothing-changes-yet"))
+        .back(ctx, &to);
     let page = Page::new("domains", title)
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .breadcrumb(to, unicode(name))
         .subtitle(ctx.t(&format!("act-{word}-text")))
-        .block(preview::form_card(form));
+        .form(form);
     contact_picker::add(ctx, page, Some(domain.sponsor), "picker-no-registrant").await
 }
 
@@ -522,19 +526,22 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         return edit_form::unchanged(&ctx, form);
     }
     if let Some(error) = find_syntax_error(&ctx) {
-        return Ok(PageResponse::field_error(form, "servers", error));
+        return Err(form.error_at("servers", error));
     }
-    let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(&name).into())]);
-    let mut dialog =
-        Dialog::new(title, ctx.t(&format!("act-{word}-button")), return_path(&ctx, action, &name))
-            .destructive(action.is_destructive());
+
+    let mut dialog = Dialog::new(
+        form.title.clone(),
+        ctx.t(&format!("act-{word}-button")),
+        return_path(&ctx, action, &name),
+    )
+    .destructive(action.is_destructive());
     dialog = match form_fields(&ctx, action, &name, &domain)?.is_empty() {
         true => dialog.explain(ctx.t(&format!("act-{word}-text"))),
         false => dialog.back(format!("{}/{word}", path(name.as_str()))),
     };
     if action == DomainAction::Update {
         dialog = dialog.with_steps(host_steps(&ctx, &name, &domain).await?, Vec::new());
-    } else if let Some(code) = ctx.form.non_empty("code").filter(|_| action == DomainAction::SetAuthInfo) {
+    } else if let Some(code) = ActionForm::parse(&ctx)?.code.filter(|_| action == DomainAction::SetAuthInfo) {
         dialog = dialog.reveal(ctx.t("transfer-code"), code);
     }
     preview::show(&ctx, prepare(&ctx, action, &name, &domain).await?, dialog, Some(form)).await

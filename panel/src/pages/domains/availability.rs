@@ -20,13 +20,13 @@ use std::collections::BTreeMap;
 /// How many names an order summary lists.
 const SUMMARIZED_MAX: usize = 8;
 
-/// The answer for each name, as typed and as stored, with a checkbox for those that are available. `keeps_picks`: whether
-/// the boxes stay as the form has them.
+/// The answer for each name, as typed and as stored, with a checkbox for those that are available.
+/// `picks`: the names whose boxes the user has checked, if they have seen the table.
 pub fn table(
     ctx: &RequestContext,
     buyer: Option<RegistrarId>,
     names: &[(String, String)],
-    keeps_picks: bool,
+    picks: Option<&[String]>,
 ) -> Result<Table, PageError> {
     let offers =
         names.iter().map(|(name, stored)| Ok((name, stored, check_availability(ctx, buyer, stored)?)));
@@ -34,7 +34,7 @@ pub fn table(
         .collect::<Result<Vec<_>, PageError>>()?
         .into_iter()
         .partition(|(.., offer)| offer.is_available);
-    Ok(availability_table(ctx, &free, &taken, keeps_picks))
+    Ok(availability_table(ctx, &free, &taken, picks))
 }
 
 /// Whether all names are available at a standard price.
@@ -53,11 +53,11 @@ pub fn order_summary(
     ctx: &RequestContext,
     buyer: Option<RegistrarId>,
     names: &[(String, String)],
+    years: u16,
 ) -> Result<Vec<Stat>, PageError> {
-    let number: u16 = ctx.form.get("years").parse().unwrap_or(1);
-    let years = ctx.t_args("years", &[("n", i64::from(number).into())]);
+    let duration = ctx.t_args("years", &[("n", i64::from(years).into())]);
     let client = price::FeeClient { registrar: buyer.unwrap_or_default(), currency: None, token: None };
-    let period = Some(Period { number, unit: PeriodUnit::Year });
+    let period = Some(Period { number: years, unit: PeriodUnit::Year });
     let asked = [price::FeeQuery { command: price::FeeCommand::Create, period, phase: None }];
 
     let mut all = Vec::new();
@@ -73,7 +73,7 @@ pub fn order_summary(
             *totals.entry(money.currency).or_default() += money.units;
         }
         let amount = money.map(|money| group_digits(&money.to_string())).unwrap_or_default();
-        all.push(Stat::new(name.clone(), amount, years.clone()));
+        all.push(Stat::new(name.clone(), amount, duration.clone()));
     }
 
     all.truncate(SUMMARIZED_MAX);
@@ -153,7 +153,7 @@ fn availability_table(
     ctx: &RequestContext,
     free: &[(&String, &String, Availability)],
     taken: &[(&String, &String, Availability)],
-    keeps_picks: bool,
+    picks: Option<&[String]>,
 ) -> Table {
     let columns = vec![
         Column::new(ctx.t("choose")).untitled(),
@@ -172,10 +172,8 @@ fn availability_table(
         table.push(Row::from(head).class("day"));
 
         for (name, stored, offer) in all {
-            let was_chosen = ctx.form.all("pick").any(|pick| pick == *stored);
-
             // A premium name starts unchecked, so that buying it takes a deliberate choice.
-            let is_chosen = if keeps_picks { was_chosen } else { offer.is_standard };
+            let is_chosen = picks.map_or(offer.is_standard, |picks| picks.contains(stored));
             let pick = Inline::Checkbox {
                 form: FORM,
                 name: "pick",

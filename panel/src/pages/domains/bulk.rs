@@ -1,16 +1,17 @@
 //! One action for many domains, which are typed, pasted, or selected in a list.
 
 use super::{
-    actions::{self, ACTIONS, DomainAction, ROLES},
+    actions::{self, ACTIONS, DomainAction, Years},
     matches::{self, Matches},
+    new_hosts,
 };
 use crate::{
     bulk_preview::{self, BulkProposal, EDITED_MAX},
-    components::{Button, Field, FieldKind, Form, ListAction, Page},
+    components::{Form, ListAction, Page},
+    forms::{Optional, OrShow, StaffReason, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::contact_picker,
-    preview,
     request_context::RequestContext,
 };
 use registry::{DomainName, auth::Permission, domain};
@@ -28,6 +29,32 @@ const BULK_ACTIONS: [DomainAction; 10] = [
     DomainAction::Reject,
     DomainAction::Delete,
 ];
+
+form! {
+    struct BulkForm(ctx, names: String) {
+        names: Text => rows(6).value(names).hint("many-hint").required(),
+        act: Text = "many-what" => select_words("many-{}", allowed_actions(ctx).map(|(_, word)| word))
+            .initial_query(),
+        reason: StaffReason => hint("reason-hint"),
+    }
+}
+
+form! {
+    /// What some actions need. [`actions::prepare`] reads it as it reads the forms of one domain.
+    struct DetailsForm(ctx) {
+        years: Years = "renew-for" => initial_query().only_for("renew"),
+        servers: Optional = "name-servers" => rows(3)
+            .initial_query()
+            .hint_text(new_hosts::hint(ctx, "many-servers-hint"))
+            .only_for("servers"),
+        owner: Optional => initial_query().only_for("contacts"),
+        admin: Optional = "contact-admin" => initial_query().hint("many-contacts-hint").only_for("contacts"),
+        tech: Optional = "contact-tech" => initial_query().hint("many-contacts-hint").only_for("contacts"),
+        billing: Optional = "contact-billing" => initial_query()
+            .hint("many-contacts-hint")
+            .only_for("contacts"),
+    }
+}
 
 fn allowed_actions(ctx: &RequestContext) -> impl Iterator<Item = (DomainAction, &'static str)> {
     let writes = ctx.has_permission(Permission::DomainWrite);
@@ -70,55 +97,25 @@ fn all_matches(ctx: &RequestContext) -> Result<Vec<String>, PageError> {
 }
 
 async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
-    contact_picker::add(ctx, form_page(ctx), ctx.registrar(), "picker-same-registrant").await
-}
-
-fn form_page(ctx: &RequestContext) -> Page {
-    let sent = |name: &str| if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) };
     let chosen: Vec<&str> = ctx.query.all("pick").collect();
-    let names = if chosen.is_empty() { sent("names").to_owned() } else { chosen.join("\n") };
-    let choice =
-        allowed_actions(ctx).map(|(_, word)| (word.to_owned(), ctx.t(&format!("many-{word}")))).collect();
-    let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
+    let sent = if ctx.form.has("names") { &ctx.form } else { &ctx.query };
+    let names = if chosen.is_empty() { sent.get("names").to_owned() } else { chosen.join("\n") };
 
-    let mut fields = vec![
-        Field::new("names", ctx.t("names"), names)
-            .kind(FieldKind::TextArea(6))
-            .hint(ctx.t("many-hint"))
-            .required(),
-        Field::new("act", ctx.t("many-what"), sent("act")).kind(FieldKind::Select(choice)),
-    ];
-
+    let mut fields = BulkForm::fields(ctx, names);
     if ctx.has_permission(Permission::DomainWrite) {
-        let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), sent(name));
-        fields.push(input("years", "renew-for").kind(FieldKind::Select(years)).only_for("renew"));
-        let servers = input("servers", "name-servers").kind(FieldKind::TextArea(3));
-        fields.push(servers.hint(super::new_hosts::hint(ctx, "many-servers-hint")).only_for("servers"));
-        let roles = ROLES.map(|(_, role)| input(role, &format!("contact-{role}")));
-        fields.push(input("owner", "owner").only_for("contacts"));
-        fields.extend(roles.map(|field| field.hint(ctx.t("many-contacts-hint")).only_for("contacts")));
+        // The details follow the choice of the action.
+        fields.splice(2..2, DetailsForm::fields(ctx));
     }
 
-    if ctx.is_staff() {
-        let reason = Field::new("reason", ctx.t("reason"), ctx.form.get("reason"));
-        fields.push(reason.hint(ctx.t("reason-hint")).required());
-    }
-
-    let form = Form {
-        action: "/bulk".into(),
-        fields,
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("nothing-changes-yet"),
-        back: Some(Button::new("/domains", ctx.t("back"))),
-        ..Form::default()
-    };
-    Page::new("domains", ctx.t("many-title"))
+    let form = Form::review(ctx, "/bulk", fields).hint(ctx.t("nothing-changes-yet")).back(ctx, "/domains");
+    let page = Page::new("domains", ctx.t("many-title"))
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .subtitle(match chosen.len() {
             0 => ctx.t_args("names-at-a-time", &[("n", EDITED_MAX.into())]),
             n => ctx.t_args("batch-names", &[("n", n.into())]),
         })
-        .block(preview::form_card(form))
+        .form(form);
+    contact_picker::add(ctx, page, ctx.registrar(), "picker-same-registrant").await
 }
 
 pub async fn form(mut ctx: RequestContext) -> PageResult {
@@ -135,22 +132,21 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     if contact_picker::is_search(&ctx) {
         return Ok(form.into());
     }
-    let refused = |message| Ok(PageResponse::form_error(form.clone(), message));
 
-    let Some((action, word)) = allowed_actions(&ctx).find(|(_, word)| *word == ctx.form.get("act")) else {
-        return refused(ctx.t("many-what").into());
-    };
-    let words = crate::pasted_domain_names::parse(&ctx, ctx.form.get("names"));
-    let names = match words.and_then(|words| bulk_preview::normalize_names(&ctx, words, EDITED_MAX)) {
-        Ok(names) => names,
-        Err(message) => return refused(message),
-    };
-    if let Some(message) = find_missing_details(&ctx, action) {
+    let BulkForm { names, act, reason } = BulkForm::parse(&ctx)?;
+    let chosen = allowed_actions(&ctx).find(|(_, word)| *word == act);
+    let (action, word) = chosen.ok_or_else(|| ctx.t("many-what")).or_show(&form)?;
+    let words = crate::pasted_domain_names::parse(&ctx, &names).or_show(&form)?;
+    let names = bulk_preview::normalize_names(&ctx, words, EDITED_MAX).or_show(&form)?;
+    if let Some(message) = find_missing_details(&ctx, action, &DetailsForm::parse(&ctx)?) {
         let field = if action == DomainAction::SetContacts { "owner" } else { "servers" };
-        return refused(crate::field_errors::at(field, message));
+        return Err(form.error_at(field, message));
     }
 
-    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let mut latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    // An empty field leaves its role as it is.
+    latest.form.0.retain(|(_, value)| !value.trim().is_empty());
+
     let mut commands = Vec::new();
     let mut missing = Vec::new();
     let mut steps = Vec::new();
@@ -167,7 +163,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         commands.push((typed.clone(), actions::prepare(&latest, action, &name, &domain).await??.command));
     }
 
-    if let Some(alert) = bulk_preview::check_steps(&latest, &steps, ctx.form.get("reason"))? {
+    if let Some(alert) = bulk_preview::check_steps(&latest, &steps, &reason)? {
         return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
     }
 
@@ -175,22 +171,22 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let batch = BulkProposal {
         title: ctx.t_args(&format!("many-{word}-title"), &n),
         button: ctx.t(&format!("many-{word}")),
-        reason: ctx.form.get("reason").into(),
+        reason,
         destructive: action.is_destructive(),
         back: "/bulk".into(),
         commands,
         missing,
     };
-    bulk_preview::preview_with_steps(&ctx, batch, steps).await
+    Ok(bulk_preview::preview_with_steps(&ctx, batch, steps).await?.into())
 }
 
 /// What an action needs and the form lacks.
-fn find_missing_details(ctx: &RequestContext, action: DomainAction) -> Option<String> {
-    let is_empty = |field: &str| ctx.form.get(field).is_empty();
+fn find_missing_details(ctx: &RequestContext, action: DomainAction, details: &DetailsForm) -> Option<String> {
+    let DetailsForm { servers, owner, admin, tech, billing, .. } = details;
     match action {
-        DomainAction::SetNameServers if is_empty("servers") => Some(ctx.t("many-servers-missing")),
+        DomainAction::SetNameServers if servers.is_none() => Some(ctx.t("many-servers-missing")),
         DomainAction::SetNameServers => actions::find_syntax_error(ctx),
-        DomainAction::SetContacts if is_empty("owner") && ROLES.iter().all(|(_, role)| is_empty(role)) => {
+        DomainAction::SetContacts if [owner, admin, tech, billing].into_iter().all(Option::is_none) => {
             Some(ctx.t("many-contacts-missing"))
         }
         _ => None,

@@ -4,8 +4,8 @@ use super::{
     super::contact_form,
     actions::ROLES,
     availability,
-    create_form::{self, FormStep},
-    launch_fields,
+    create_form::{self, DomainsForm, FormStep, RegistrantForm},
+    launch_fields::{self, NoticeForm},
     new_hosts::{self, NameServer},
     path, unicode,
 };
@@ -15,7 +15,7 @@ use crate::{
     dry_run::Step,
     field_errors,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     pasted_domain_names,
     preview::{self, Dialog},
     request_context::RequestContext,
@@ -35,8 +35,13 @@ pub(super) const FORM: &str = "register";
 /// Each name as it was typed, and as it is stored.
 type Names = Vec<(String, String)>;
 
+/// The names in the form.
+pub(super) fn typed_names(ctx: &RequestContext) -> Result<Result<Names, Line>, PageError> {
+    parse_names(ctx, &DomainsForm::parse(ctx)?.names.unwrap_or_default())
+}
+
 /// The names in a text. A label without a TLD is tried in every TLD.
-pub(super) fn typed_names(ctx: &RequestContext, text: &str) -> Result<Result<Names, Line>, PageError> {
+fn parse_names(ctx: &RequestContext, text: &str) -> Result<Result<Names, Line>, PageError> {
     let words = match pasted_domain_names::parse(ctx, text.trim()) {
         Ok(words) => words,
         Err(message) => return Ok(Err(message)),
@@ -103,7 +108,7 @@ pub(super) fn required_roles(
 
 /// The contact that the user typed. `None`: they picked an existing one.
 fn new_registrant(ctx: &RequestContext) -> Result<Option<ContactData>, Line> {
-    if !ctx.form.get("owner").is_empty() {
+    if RegistrantForm::parse(ctx)?.owner.is_some() {
         return Ok(None);
     }
     let data = contact_form::parse(ctx, None)?;
@@ -113,7 +118,11 @@ fn new_registrant(ctx: &RequestContext) -> Result<Option<ContactData>, Line> {
 
 /// What all names of a registration share.
 struct Details {
+    years: Option<u16>,
+    reason: String,
     registrant: Option<String>,
+    /// The handles for each of [`ROLES`].
+    contacts: [Vec<String>; 3],
     servers: Vec<NameServer>,
     /// The commands that create the registrant and name servers.
     before: Vec<Command>,
@@ -132,7 +141,8 @@ async fn details(
         Err(problem) => return Ok(Err(field_errors::at("servers", problem.message(ctx)))),
     };
 
-    let mut registrant = ctx.form.non_empty("owner");
+    let DomainsForm { years, reason, .. } = DomainsForm::parse(ctx)?;
+    let RegistrantForm { owner: mut registrant, admin, tech, billing } = RegistrantForm::parse(ctx)?;
     let mut before = Vec::new();
     let typed = if required_roles(ctx, names)?.is_some() { new_registrant(ctx) } else { Ok(None) };
     match typed {
@@ -165,7 +175,7 @@ async fn details(
     let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
     let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
     before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);
-    Ok(Ok(Details { registrant, servers, before, later }))
+    Ok(Ok(Details { years, reason, registrant, contacts: [admin, tech, billing], servers, before, later }))
 }
 
 /// The request for one of the names. TLDs without contacts get none, so that one form serves all of them. A required
@@ -176,8 +186,8 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
     let are_objects = tld.is_none_or(|tld| tld.policy.hosts == HostModel::Objects);
 
     let mut contacts = Vec::new();
-    for (role, field) in ROLES.into_iter().filter(|_| required.is_some()) {
-        let mut handles = ctx.form.words(field);
+    for (role, mut handles) in ROLES.into_iter().zip(details.contacts.clone()).filter(|_| required.is_some())
+    {
         if handles.is_empty() && required.as_ref().is_some_and(|required| required.contains(&role)) {
             handles.extend(details.registrant.clone());
         }
@@ -185,10 +195,11 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
     }
 
     let servers = details.servers.iter().filter(|server| !details.later.contains(server));
+    let NoticeForm { notice_id, notice_not_after, notice_accepted } = NoticeForm::parse(ctx)?;
     Ok(CreateDomain {
         name: stored.to_owned(),
         sponsor: sponsor(ctx).to_owned(),
-        years: ctx.form.get("years").parse().ok(),
+        years: details.years,
         registrant: details.registrant.clone().filter(|_| required.is_some()),
         contacts,
         name_servers: servers.map(|server| server.to_request(are_objects)).collect(),
@@ -197,20 +208,20 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
         authinfo: None,
         free: false,
         idn_table: None,
-        notice_id: ctx.form.non_empty("notice_id"),
-        notice_not_after: ctx.form.non_empty("notice_not_after"),
-        notice_accepted: ctx.form.non_empty("notice_accepted"),
+        notice_id,
+        notice_not_after,
+        notice_accepted,
         application: launch_fields::is_application(ctx, stored)?,
-        reason: ctx.form.get("reason").into(),
+        reason: details.reason.clone(),
     })
 }
 
 /// The names of the order: those that were typed, without the ones that are unchecked in the table of their availability.
 pub(super) fn chosen_names(ctx: &RequestContext) -> Result<Result<Names, Line>, PageError> {
-    let picks = ctx.form.all("pick").collect::<Vec<_>>().join("\n");
-    let text = if ctx.form.has("names") { ctx.form.get("names") } else { picks.as_str() };
+    let DomainsForm { names, pick, .. } = DomainsForm::parse(ctx)?;
+    let picks = pick.join("\n");
     let has_picks = has_picks(ctx);
-    Ok(typed_names(ctx, text)?.and_then(|mut names| {
+    Ok(parse_names(ctx, names.as_deref().unwrap_or(&picks))?.and_then(|mut names| {
         names.retain(|(_, stored)| !has_picks || picks.lines().any(|pick| pick == stored));
         if names.is_empty() {
             Err(field_errors::at("names", ctx.t("register-none-chosen")))
@@ -228,25 +239,26 @@ pub(super) fn has_picks(ctx: &RequestContext) -> bool {
 /// The first step, or the one to which Back or a new sign-in returns.
 pub async fn new(mut ctx: RequestContext) -> PageResult {
     let linked = format!("{}\n{}", ctx.query.get("names"), ctx.query.get("name"));
-    if !ctx.form.has("names") && !linked.trim().is_empty() {
+    if DomainsForm::parse(&ctx)?.names.is_none() && !linked.trim().is_empty() {
         ctx.form.0.push(("names".into(), linked));
     }
-    if !ctx.form.get("names").is_empty()
-        && let Err(message) = typed_names(&ctx, ctx.form.get("names"))?
+    if let Some(names) = DomainsForm::parse(&ctx)?.names.filter(|names| !names.is_empty())
+        && let Err(message) = parse_names(&ctx, &names)?
     {
         return create_form::refused(&ctx, Alert::new(Severity::Error, message)).await;
     }
 
-    let step = FormStep::parse(ctx.query.get("step")).or(FormStep::parse(ctx.form.get("step")));
+    let step = FormStep::of(&ctx.query).or(FormStep::of(&ctx.form));
     Ok(create_form::page(&ctx, step.unwrap_or(FormStep::Domains)).await?.into())
 }
 
 /// Checks a step, and shows the next one. A form that names no step has all fields.
 pub async fn register(ctx: RequestContext) -> PageResult {
-    let has_bare_label = pasted_domain_names::parse(&ctx, ctx.form.get("names"))
+    let DomainsForm { names, check, .. } = DomainsForm::parse(&ctx)?;
+    let has_bare_label = pasted_domain_names::parse(&ctx, &names.unwrap_or_default())
         .is_ok_and(|all| all.iter().any(|word| !word.contains('.')));
     let is_search = crate::pages::contact_picker::is_search(&ctx);
-    if ctx.query.has("step") || ctx.form.has("check") || has_bare_label || is_search {
+    if ctx.query.has("step") || check || has_bare_label || is_search {
         return new(ctx).await;
     }
 
@@ -259,7 +271,7 @@ pub async fn register(ctx: RequestContext) -> PageResult {
         return refuse(field_errors::at("sponsor", ctx.t("register-choose-registrar"))).await;
     }
 
-    let next = match FormStep::parse(ctx.form.get("step")) {
+    let next = match FormStep::of(&ctx.form) {
         // A name that is taken or premium takes a deliberate choice.
         Some(FormStep::Domains)
             if !has_picks(&ctx) && !availability::are_plain(&ctx, buyer(&ctx)?, &names)? =>
@@ -317,7 +329,7 @@ async fn review(
         return preview::build(ctx, prepared, dialog).await;
     }
 
-    let reason = ctx.form.get("reason").to_owned();
+    let reason = details.reason.clone();
     let mut commands = Vec::new();
     if let Some(alert) = bulk_preview::check_steps(ctx, &before, &reason)? {
         return Ok(Err(alert));
@@ -332,8 +344,5 @@ async fn review(
     let title = ctx.t_args("register-many-title", &count);
     let batch =
         BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };
-    match bulk_preview::preview_with_steps(ctx, batch, before).await? {
-        PageResponse::Page(page) => Ok(Ok(*page)),
-        _ => Err(PageError::Internal("a bulk review is not a page".into())),
-    }
+    bulk_preview::preview_with_steps(ctx, batch, before).await.map(Ok)
 }

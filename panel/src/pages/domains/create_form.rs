@@ -2,7 +2,7 @@
 
 use super::{
     super::{contact_form, contact_picker, registrars},
-    actions::ROLES,
+    actions::Years,
     availability,
     create::{FORM, buyer, chosen_names, has_picks, required_roles, sponsor, tld_of, typed_names},
     launch_fields, new_hosts,
@@ -10,11 +10,14 @@ use super::{
 use crate::{
     bulk_preview,
     components::{Alert, Block, Button, Card, Field, FieldKind, Flow, Form, Page},
+    forms::{Checkbox, Choices, Edited, Optional, Options, StaffReason, Text, Words, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
+use registry::contact::ContactRole::{self, Admin, Billing, Tech};
+use std::collections::BTreeSet;
 
 const PATH: &str = "/domains/new";
 
@@ -36,49 +39,64 @@ impl FormStep {
         }
     }
 
-    pub(super) fn parse(word: &str) -> Option<FormStep> {
-        FormStep::ALL.into_iter().find(|step| step.as_str() == word)
+    /// The step that a form or a query names.
+    pub(super) fn of(sent: &Params) -> Option<FormStep> {
+        FormStep::ALL.into_iter().find(|step| step.as_str() == sent.get("step"))
     }
 }
 
-fn input(ctx: &RequestContext, name: &'static str, label: &str) -> Field {
-    Field::new(name, ctx.t(label), ctx.form.get(name))
-}
-
-fn domain_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
-    let typed = typed_names(ctx, ctx.form.get("names"))?.unwrap_or_default();
-    let checked = typed.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join("\n");
-    let names = if typed.is_empty() { ctx.form.get("names") } else { checked.as_str() };
-    let hint = ctx.t_args("register-names-hint", &[("n", bulk_preview::NAMES_MAX.into())]);
-    let years = (1..=10).map(|n: i64| (n.to_string(), ctx.t_args("years", &[("n", n.into())]))).collect();
-
-    let mut fields = vec![
-        Field::new("names", ctx.t("register-domains"), names)
-            .kind(FieldKind::TextArea(3))
-            .hint(hint)
+form! {
+    pub(super) struct DomainsForm(ctx, checked: &str, registrars: Options) {
+        names: Edited = "register-domains" => rows(3)
+            .value(checked)
+            .or(ctx.form.get("names"))
+            .hint_text(ctx.t_args("register-names-hint", &[("n", bulk_preview::NAMES_MAX.into())]))
             .required(),
-        Field::hidden("checked", checked.as_str()),
-        Field::new("check", ctx.t("register-check"), "yes").kind(FieldKind::Submit),
-        input(ctx, "years", "register-for").kind(FieldKind::Select(years)),
-    ];
-    if ctx.is_staff() {
-        let options = registrars::options(ctx, ctx.t("register-choose-registrar"))?;
-        fields.push(
-            Field::new("sponsor", ctx.t("registrar"), sponsor(ctx))
-                .kind(FieldKind::Select(options))
-                .required(),
-        );
-        fields.push(input(ctx, "reason", "reason").hint(ctx.t("reason-hint")).required());
+        checked: Text => hidden(checked),
+        check: Checkbox = "register-check" => kind(FieldKind::Submit).value("yes"),
+        /// These boxes are in the table of the names' availability.
+        pick: Choices => only_if(false),
+        years: Years = "register-for",
+        sponsor: Text = "registrar" => select(registrars)
+            .value(sponsor(ctx))
+            .required()
+            .only_if(ctx.is_staff()),
+        reason: StaffReason => hint("reason-hint"),
     }
-    Ok(fields)
+}
+
+form! {
+    pub(super) struct RegistrantForm(ctx, roles: &BTreeSet<ContactRole>) {
+        /// `None`: the form has the data of a new contact.
+        owner: Optional,
+        admin: Words = "contact-admin" => hint("order-role-hint").only_if(roles.contains(&Admin)),
+        tech: Words = "contact-tech" => hint("order-role-hint").only_if(roles.contains(&Tech)),
+        billing: Words = "contact-billing" => hint("order-role-hint").only_if(roles.contains(&Billing)),
+    }
+}
+
+form! {
+    struct ServersForm(ctx) {
+        servers: Words = "name-servers" => rows(4).hint_text(new_hosts::hint(ctx, "register-servers-hint")),
+    }
+}
+
+/// The names as they were typed, one in each line.
+fn lines(names: &[(String, String)]) -> String {
+    names.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join("\n")
 }
 
 fn fields(ctx: &RequestContext, step: FormStep, names: &[(String, String)]) -> Result<Vec<Field>, PageError> {
     let mut fields = vec![Field::heading(ctx.t(&format!("order-heading-{}", step.as_str())))];
     match step {
-        FormStep::Domains => fields.extend(domain_fields(ctx)?),
+        FormStep::Domains => {
+            let checked = lines(&typed_names(ctx)?.unwrap_or_default());
+            let none = ctx.t("register-choose-registrar");
+            let registrars = if ctx.is_staff() { registrars::options(ctx, none)? } else { Vec::new() };
+            fields.extend(DomainsForm::fields(ctx, &checked, registrars));
+        }
         FormStep::Registrant => {
-            fields.push(input(ctx, "owner", "owner"));
+            fields.extend(RegistrantForm::fields(ctx, &required_roles(ctx, names)?.unwrap_or_default()));
 
             let mut needs_identity = false;
             for (_, stored) in names {
@@ -86,20 +104,18 @@ fn fields(ctx: &RequestContext, step: FormStep, names: &[(String, String)]) -> R
                     tld_of(ctx, stored)?.is_some_and(|tld| tld.policy.registrant_identity.is_required());
             }
             let is_asked = |field: &Field| needs_identity || !field.name.starts_with("identity");
-            for mut field in contact_form::main_fields(ctx, None).into_iter().filter(is_asked) {
+            let as_typed = |mut field: Field| {
                 field.value = ctx.form.get(field.name).into();
-                fields.push(field.only_for("new-contact"));
-            }
-
-            let required = required_roles(ctx, names)?.unwrap_or_default();
-            for (_, role) in ROLES.into_iter().filter(|(role, _)| required.contains(role)) {
-                let field = input(ctx, role, &format!("contact-{role}"));
-                fields.push(field.hint(ctx.t("order-role-hint")));
-            }
+                field.only_for("new-contact")
+            };
+            // A new contact's data follows the heading and the picker.
+            fields.splice(
+                2..2,
+                contact_form::main_fields(ctx, None).into_iter().filter(is_asked).map(as_typed),
+            );
         }
         FormStep::Servers => {
-            let hint = new_hosts::hint(ctx, "register-servers-hint");
-            fields.push(input(ctx, "servers", "name-servers").kind(FieldKind::TextArea(4)).hint(hint));
+            fields.extend(ServersForm::fields(ctx));
             fields.extend(launch_fields::notice_fields(ctx, names)?);
         }
     }
@@ -142,31 +158,26 @@ pub(super) async fn page(ctx: &RequestContext, step: FormStep) -> Result<Page, P
         all.extend(carried.map(|field| Field::hidden(field.name, field.value)));
     }
 
-    let typed = typed_names(ctx, ctx.form.get("names"))?.unwrap_or_default();
+    let typed = typed_names(ctx)?.unwrap_or_default();
     if step != FormStep::Domains {
-        all.push(Field::hidden(
-            "checked",
-            typed.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join("\n"),
-        ));
+        all.push(Field::hidden("checked", lines(&typed)));
         all.extend(names.iter().map(|(_, stored)| Field::hidden("pick", stored.as_str())));
-        flow.summary = availability::order_summary(ctx, buyer(ctx)?, &names)?;
+        flow.summary = availability::order_summary(
+            ctx,
+            buyer(ctx)?,
+            &names,
+            DomainsForm::parse(ctx)?.years.unwrap_or(1),
+        )?;
     } else if !typed.is_empty() {
-        let table = availability::table(ctx, buyer(ctx)?, &typed, has_picks(ctx))?;
+        let picks = has_picks(ctx).then_some(DomainsForm::parse(ctx)?.pick);
+        let table = availability::table(ctx, buyer(ctx)?, &typed, picks.as_deref())?;
         flow.blocks.push(Card::new("availability", ctx.t("register-availability")).section(table).into());
     }
 
     let back =
         flow.current.checked_sub(1).map(|place| Button::new(flow.steps[place].0.clone(), ctx.t("back")));
-    flow.blocks.push(preview::form_card(Form {
-        id: FORM,
-        action: PATH.into(),
-        fields: all,
-        button: ctx.t("continue"),
-        hint: ctx.t("nothing-changes-yet"),
-        back,
-        back_submits: true,
-        ..Form::default()
-    }));
+    let form = Form::new(PATH, all, ctx.t("continue")).hint(ctx.t("nothing-changes-yet"));
+    flow.blocks.push(preview::form_card(Form { id: FORM, back, back_submits: true, ..form }));
     let page = Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
     contact_picker::add(ctx, page.block(Block::Flow(flow)), buyer(ctx)?, "picker-new-contact").await
 }
@@ -174,7 +185,7 @@ pub(super) async fn page(ctx: &RequestContext, step: FormStep) -> Result<Page, P
 /// The step with the field that an error is about, or else the one that was sent.
 pub(super) async fn refused(ctx: &RequestContext, alert: Alert) -> PageResult {
     let names = chosen_names(ctx)?.unwrap_or_default();
-    let mut shown = FormStep::parse(ctx.form.get("step")).unwrap_or(FormStep::Domains);
+    let mut shown = FormStep::of(&ctx.form).unwrap_or(FormStep::Domains);
     for step in FormStep::ALL {
         let fields = fields(ctx, step, &names)?;
         if alert.line.field_error().is_some_and(|error| error.position(&fields).is_some()) {

@@ -1,6 +1,10 @@
 //! A domain's DNSSEC data in the form that its TLD takes: DS records, or keys.
 
-use crate::{components::Field, request_context::RequestContext};
+use crate::{
+    components::Field,
+    forms::{self, Edited, Text},
+    request_context::RequestContext,
+};
 use operations::{ApiError, UpdateDomain};
 use registry::{domain::Domain, tld::DnssecInterface, types::pasted_record};
 
@@ -21,7 +25,11 @@ pub fn field(ctx: &RequestContext, domain: &Domain, interface: DnssecInterface) 
         DnssecInterface::Ds => ("ds-records", "ds-records-hint"),
         DnssecInterface::Key => ("dnskey-records", "dnskey-records-hint"),
     };
-    Field::new(NAME, ctx.t(label), stored(domain, interface).join("\n")).set_of_lines(2).hint(ctx.t(hint))
+    forms::field::<Text>(ctx, NAME, label)
+        .set_of_lines(2)
+        .values(stored(domain, interface))
+        .hint(hint)
+        .build()
 }
 
 /// Adds the field's edits to `update`.
@@ -31,14 +39,12 @@ pub fn with_changes(
     domain: &Domain,
     interface: DnssecInterface,
 ) -> Result<UpdateDomain, ApiError> {
-    if !ctx.form.has(NAME) {
-        return Ok(update);
-    }
+    let Ok(Some(text)) = forms::read::<Edited>(ctx, NAME, NAME, None) else { return Ok(update) };
 
     // Records are compared by their data, since each can be written in many ways.
     let mut removed = stored(domain, interface);
     let mut added = Vec::new();
-    for line in pasted_record::lines(ctx.form.get(NAME)) {
+    for line in pasted_record::lines(&text) {
         let (data, error) = match interface {
             DnssecInterface::Ds => (pasted_record::ds(&line).map(|ds| ds.data.to_string()), "ds-unreadable"),
             // The fields of a DS record can pass for those of a key, whose protocol is always 3.

@@ -2,6 +2,7 @@
 
 use crate::{
     components::{Field, Inline, Severity},
+    forms::{Optional, form},
     page_error::PageError,
     request_context::RequestContext,
 };
@@ -9,6 +10,15 @@ use registry::{
     RuleError,
     launch::{self, PhaseKind},
 };
+
+form! {
+    pub(super) struct NoticeForm(ctx, key: String) {
+        notice_id: Optional = "claims-notice-id" => heading("claims-heading")
+            .hint_text(ctx.t_args("claims-notice-hint", &[("key", key.into())])),
+        notice_not_after: Optional = "claims-not-after" => hint("claims-time-hint"),
+        notice_accepted: Optional = "claims-accepted" => hint("claims-time-hint"),
+    }
+}
 
 /// A name that would be refused has no requirements; the review says why.
 fn unless_refused<T>(found: Result<Option<T>, RuleError>) -> Result<Option<T>, PageError> {
@@ -45,12 +55,5 @@ pub(super) fn notice_fields(
     names: &[(String, String)],
 ) -> Result<Vec<Field>, PageError> {
     let [(_, name)] = names else { return Ok(Vec::new()) };
-    let Some(key) = claim_key(ctx, name)? else { return Ok(Vec::new()) };
-    let input = |field: &'static str, label: &str| Field::new(field, ctx.t(label), ctx.form.get(field));
-    Ok(vec![
-        Field::heading(ctx.t("claims-heading")),
-        input("notice_id", "claims-notice-id").hint(ctx.t_args("claims-notice-hint", &[("key", key.into())])),
-        input("notice_not_after", "claims-not-after").hint(ctx.t("claims-time-hint")),
-        input("notice_accepted", "claims-accepted").hint(ctx.t("claims-time-hint")),
-    ])
+    Ok(claim_key(ctx, name)?.map(|key| NoticeForm::fields(ctx, key)).unwrap_or_default())
 }
