@@ -1,6 +1,6 @@
 //! Tables. Narrow screens hide less important columns. Their content can appear as a second line in the first cell.
 
-use super::{Icon, Inline, Line};
+use super::{Icon, Inline, Line, Section};
 use crate::list_query::ListQuery;
 use askama::Template;
 
@@ -196,6 +196,11 @@ impl Table {
     #[must_use]
     pub fn compact(self) -> Table {
         Table { class: "diff", ..self }
+    }
+
+    /// This table, or a text in place of an empty one.
+    pub fn or_text(self, text: impl Into<Line>) -> Section {
+        if self.is_empty() { Section::from(text.into()) } else { self.into() }
     }
 
     pub fn is_empty(&self) -> bool {

@@ -51,6 +51,10 @@ impl<'c> FieldBuilder<'c> {
         self.with(Field::required)
     }
 
+    pub fn autocomplete(self, autocomplete: &'static str) -> Self {
+        self.with(|field| field.autocomplete(autocomplete))
+    }
+
     pub fn kind(self, kind: FieldKind) -> Self {
         self.with(|field| field.kind(kind))
     }

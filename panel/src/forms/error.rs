@@ -54,6 +54,14 @@ impl Page {
         self.with_error(field_errors::at(name, text))
     }
 
+    /// Like [`Self::error_at`], but never as an alert. It also works on public pages, whose URL is not known.
+    pub fn error_in_field(&self, name: &str, text: &str) -> PageError {
+        let mut page = self.clone();
+        let fields = page.forms_mut().into_iter().flat_map(|form| &mut form.fields);
+        fields.filter(|field| field.name == name).for_each(|field| field.error = text.into());
+        PageError::InvalidForm(Box::new(page))
+    }
+
     fn with_error(&self, message: Line) -> PageError {
         PageError::InvalidForm(Box::new(self.clone().alert(Alert::new(Severity::Error, message))))
     }
