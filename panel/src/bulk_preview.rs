@@ -327,7 +327,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         && known.len() < ticket.planned.len()
         && !ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now())
     {
-        return Ok(login::step_up_page(&ctx, ("batch", &text), None).into());
+        return Ok(login::step_up_page(&ctx, ("batch", &text)).into());
     }
 
     let (settled, ticket) =

@@ -6,7 +6,7 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{ApiError, ApiErrorKind};
-use registry::{Refusal, RuleError, Unavailable};
+use registry::{Refusal, RuleError, Unavailable, crypto::seal::SealError};
 use storage::StorageError;
 
 #[derive(Debug)]
@@ -31,6 +31,8 @@ pub enum PageError {
     Invalid(String),
     /// A form to show again, with its error.
     InvalidForm(Box<Page>),
+    /// The user must first give a second factor, on this page.
+    StepUpRequired(Box<Page>),
     Refused(Refusal),
     Unavailable(Unavailable),
     Internal(String),
@@ -63,6 +65,12 @@ impl From<StorageError> for PageError {
     }
 }
 
+impl From<SealError> for PageError {
+    fn from(source: SealError) -> PageError {
+        PageError::Internal(source.to_string())
+    }
+}
+
 impl From<Unavailable> for PageError {
     fn from(error: Unavailable) -> PageError {
         PageError::Unavailable(error)
@@ -88,6 +96,7 @@ impl From<ApiError> for PageError {
 impl PageError {
     pub fn status(&self) -> u16 {
         match self {
+            PageError::StepUpRequired(_) => 200,
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
@@ -100,7 +109,7 @@ impl PageError {
 
     pub fn page(&self, ctx: &RequestContext) -> Page {
         let id = match self {
-            PageError::InvalidForm(page) => return Page::clone(page),
+            PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",

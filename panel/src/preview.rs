@@ -7,12 +7,11 @@
 
 use crate::{
     auth::login,
-    components::{
-        Alert, Block, Button, Card, Field, FieldKind, Form, Inline, Page, Property, Section, Severity,
-    },
+    components::{Alert, Block, Button, Card, Form, Inline, Page, Property, Section, Severity},
     done_notice,
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal, lacks_only_approval},
     effect_cards, encrypted_form_field, field_errors,
+    forms::{Checkbox, StaffReason, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     refusal_messages,
@@ -100,12 +99,27 @@ impl Dialog {
     }
 }
 
+form! {
+    /// The reason for a change, which only staff are asked for.
+    pub struct ReasonForm {
+        reason: StaffReason,
+    }
+}
+
+form! {
+    struct ConfirmationForm(ctx, sealed: &str, acknowledgement: Option<&str>) {
+        ticket: Text => hidden(sealed),
+        acknowledged: Checkbox
+            => label(acknowledgement.unwrap_or_default().into()).value("").only_if(acknowledgement.is_some()),
+    }
+}
+
 /// A request without a reason of its own, and the reason that the journal gets.
 pub struct WithReason<M>(M, String);
 
 /// Adds the form's field `reason` to a request.
 pub fn with_reason<M>(ctx: &RequestContext, request: M) -> WithReason<M> {
-    WithReason(request, ctx.form.get("reason").into())
+    WithReason(request, ReasonForm::parse(ctx).map(|form| form.reason).unwrap_or_default())
 }
 
 impl<M: Mutation> Mutation for WithReason<M> {
@@ -288,19 +302,12 @@ async fn preview_page(
     let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));
     page.blocks.extend(effect_cards::step_cards(ctx, steps)?);
 
-    let mut fields = vec![Field::hidden("ticket", sealed)];
-    let checkbox = |label: &String| Field::new("acknowledged", label.clone(), "").kind(FieldKind::Checkbox);
-    fields.extend(dialog.acknowledgement.as_ref().map(checkbox));
-    let form = Form {
-        action: "/apply".into(),
-        fields,
-        button: if needs_approval { ctx.t("send-for-approval") } else { dialog.button.clone() },
-        destructive: dialog.destructive && !needs_approval,
-        hint: ctx.t("plan-hint"),
-        back: Some(Button::new(dialog.back.clone(), ctx.t("back"))),
-        is_confirmation: true,
-        ..Form::default()
-    };
+    let fields = ConfirmationForm::fields(ctx, &sealed, dialog.acknowledgement.as_deref());
+    let button = if needs_approval { ctx.t("send-for-approval") } else { dialog.button.clone() };
+    let form = Form { is_confirmation: true, ..Form::new("/apply", fields, button) }
+        .destructive(dialog.destructive && !needs_approval)
+        .hint(ctx.t("plan-hint"))
+        .back(ctx, &dialog.back);
     Ok(page.block(Block::ConfirmBar(form)))
 }
 
@@ -346,7 +353,7 @@ pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError>
 
 /// Executes a confirmed command.
 pub async fn apply(ctx: RequestContext) -> PageResult {
-    let text = ctx.form.get("ticket").to_owned();
+    let ConfirmationForm { ticket: text, acknowledged } = ConfirmationForm::parse(&ctx)?;
     let mut ticket = open_ticket(&ctx, &text)?;
     let current = ctx.current_user()?;
     let by = current.user.actor(&ticket.reason);
@@ -356,10 +363,10 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket) || auth::requires_approval(&ctx.view, &by, &ticket.command, now)?)
     {
-        return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
+        return Ok(login::step_up_page(&ctx, ("ticket", &text)).into());
     }
 
-    if ticket.dialog.acknowledgement.is_some() && !ctx.form.has("acknowledged") {
+    if ticket.dialog.acknowledgement.is_some() && !acknowledged {
         return retry_response(&ctx, ctx.view.clone(), ticket, ctx.t("review-not-acknowledged")).await;
     }
 
@@ -564,6 +571,11 @@ pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
     let sentences: Vec<String> =
         [refusal_messages::refusal_message(ctx.texts, refusal)].into_iter().chain(advice).collect();
     Alert::new(Severity::Error, field_errors::of_refusal(refusal, sentences.join(" ")))
+}
+
+/// Shows a form again, with the reason why it was refused.
+pub fn refused(ctx: &RequestContext, form: Page, refusal: &Refusal) -> PageResult {
+    Ok(PageResponse::InvalidForm(Box::new(form.alert(refusal_alert(ctx, refusal)))))
 }
 
 /// The alert above a form whose command has steps.

@@ -1,8 +1,12 @@
 //! Links that log in without a password. Only the demonstration of `namingo dev` has them, and only for clients on the
 //! same machine.
 
-use super::login;
-use crate::{page_error::PageError, page_response::PageResult, request_context::RequestContext};
+use super::second_factor::{self, Proof};
+use crate::{
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::RequestContext,
+};
 use registry::auth;
 
 /// The path and query of the link that logs in as `user`. `key` is the one of [`crate::PanelMemory::with_login_links`].
@@ -22,5 +26,6 @@ pub async fn open(ctx: RequestContext) -> PageResult {
     // a session needs a code number above the last one; the lowest leaves the authenticator's codes usable
     let code = auth::last_code(&view, &user.name)?.map_or(0, |last| last + 1);
     drop(view);
-    Ok(login::begin_session(&ctx, &user, code, "/").await??)
+    let cookie = second_factor::open_session(&ctx, &user, Proof::Totp(code), None).await??;
+    Ok(PageResponse::RedirectWithCookie { to: "/".into(), cookie })
 }

@@ -1,5 +1,6 @@
 //! Slows down sources that open too many invalid links. Registrants with a valid link are not affected.
 
+use crate::page_error::PageError;
 use std::{
     collections::HashMap,
     net::IpAddr,
@@ -32,6 +33,20 @@ impl<const WINDOW_S: u64> LinkThrottle<WINDOW_S> {
         sources
             .get(&net::source_block(peer))
             .is_some_and(|(failures, started)| *failures >= FAILURES_MAX && started.elapsed() < Self::WINDOW)
+    }
+
+    /// # Errors
+    /// This source has reached the limit.
+    pub fn ensure_unblocked(&self, peer: IpAddr) -> Result<(), PageError> {
+        if self.is_blocked(peer) { Err(PageError::RateLimited(self.retry_after_s(peer))) } else { Ok(()) }
+    }
+
+    /// Counts a request.
+    ///
+    /// # Errors
+    /// It is over the limit.
+    pub fn ensure_admitted(&self, peer: IpAddr) -> Result<(), PageError> {
+        if self.admit(peer) { Ok(()) } else { Err(PageError::RateLimited(self.retry_after_s(peer))) }
     }
 
     /// The seconds until the limit of this source ends; at least 1.

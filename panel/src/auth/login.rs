@@ -1,10 +1,11 @@
 //! Login with name, password and a second factor. Sensitive changes need step-up authentication: a second factor again.
 
-use super::second_factor::{self, Proof};
+use super::second_factor::{self, CodeForm, RecoveryForm};
 use crate::{
     bulk_preview,
-    components::{Alert, Block, Button, Field, FieldKind, Form, Inline, Line, Page, Severity},
+    components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
     encrypted_form_field,
+    forms::{Edited, Password, Text, form},
     i18n::Texts,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -35,6 +36,31 @@ struct PasswordStep {
     at: Timestamp,
 }
 
+form! {
+    struct PasswordForm(ctx, to: &str) {
+        name: Text = "user-name" => autocomplete("username").required(),
+        password: Password => autocomplete("current-password").required(),
+        to: Text => hidden(local_path(to)),
+    }
+}
+
+form! {
+    /// What each form of the second step carries.
+    struct SecondStepForm(ctx, sealed: &str, to: &str) {
+        first: Edited => hidden(sealed),
+        to: Text => hidden(local_path(to)),
+    }
+}
+
+form! {
+    /// The step-up page sends one of these. See [`Continuation`].
+    struct ContinuationForm {
+        to: Edited,
+        batch: Edited,
+        ticket: Text,
+    }
+}
+
 /// Accepts only paths of the panel, so that a login never redirects to another site.
 fn local_path(text: &str) -> &str {
     // browsers drop tabs and line breaks, and read a backslash as a slash
@@ -63,7 +89,7 @@ pub fn ask_to_sign_in(ctx: &RequestContext) -> PageResponse {
 
 /// Leads a user who has signed in back to their work, or else to the page `to`.
 async fn welcome(ctx: &RequestContext, to: &str, cookie: String) -> PageResult {
-    if !ctx.form.get(typed_input::FIELD).is_empty() {
+    if !typed_input::carried(ctx).value.is_empty() {
         let view = ctx.latest_view().await;
         let token = auth::token(&URL_SAFE_NO_PAD.decode(&cookie).unwrap_or_default());
         let current_user = CurrentUser::find(&view, token, ctx.panel.services.backend.now())?;
@@ -82,18 +108,8 @@ async fn welcome(ctx: &RequestContext, to: &str, cookie: String) -> PageResult {
 }
 
 fn password_page(ctx: &RequestContext, to: &str, error_id: Option<&str>) -> Page {
-    let password = Field::new("password", ctx.t("password"), "").kind(FieldKind::Input("password"));
-    let form = Form {
-        action: "/login".into(),
-        fields: vec![
-            Field::new("name", ctx.t("user-name"), ctx.form.get("name")).autocomplete("username").required(),
-            password.autocomplete("current-password").required(),
-            Field::hidden("to", local_path(to)),
-            typed_input::carried(ctx),
-        ],
-        button: ctx.t("continue"),
-        ..Form::default()
-    };
+    let mut form = Form::new("/login", PasswordForm::fields(ctx, to), ctx.t("continue"));
+    form.fields.push(typed_input::carried(ctx));
     let mut page = Page::new("door", ctx.t("log-in")).subtitle(ctx.t("log-in-text"));
     if let Some(id) = error_id {
         page = page.block(Alert::new(Severity::Error, ctx.t(id)));
@@ -106,18 +122,11 @@ fn password_page(ctx: &RequestContext, to: &str, error_id: Option<&str>) -> Page
     page.block(Block::StandaloneForm { form, footer })
 }
 
-fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>) -> Result<Page, PageError> {
-    let hidden = [
-        Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_KIND, SEAL_OWNER, first)?),
-        Field::hidden("to", local_path(ctx.form.get("to"))),
-        typed_input::carried(ctx),
-    ];
-    let form = Form {
-        action: "/login".into(),
-        fields: [second_factor::code_field(ctx, error_id)].into_iter().chain(hidden.clone()).collect(),
-        button: ctx.t("log-in"),
-        ..Form::default()
-    };
+fn code_page(ctx: &RequestContext, first: &PasswordStep, to: &str) -> Result<Page, PageError> {
+    let sealed = encrypted_form_field::seal(ctx, SEAL_KIND, SEAL_OWNER, first)?;
+    let mut hidden = SecondStepForm::fields(ctx, &sealed, to);
+    hidden.push(typed_input::carried(ctx));
+    let form = Form::new("/login", [CodeForm::fields(ctx), hidden.clone()].concat(), ctx.t("log-in"));
     let mut page = Page::new("door", ctx.t("code-title")).subtitle(ctx.t("accounts-code-text"));
     page = page.block(Block::StandaloneForm { form, footer: Line::default() });
     page.blocks.extend(second_factor::alternatives(ctx, &first.name, "/login", &hidden));
@@ -128,18 +137,17 @@ fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>)
 /// Checks name, password and second factor together. The response doesn't say which of them was wrong.
 pub async fn login(ctx: RequestContext) -> PageResult {
     let now = ctx.panel.services.backend.now();
+    let SecondStepForm { first, to } = SecondStepForm::parse(&ctx)?;
 
     // The password is not checked yet, so that the first step doesn't reveal whether it is right.
-    if !ctx.form.has("first") {
-        let name = ctx.form.get("name").to_lowercase();
-        let password = ctx.form.raw("password").into();
-        return Ok(code_page(&ctx, &PasswordStep { name, password, at: now }, None)?.into());
-    }
+    let Some(sealed) = first else {
+        let PasswordForm { name, password, .. } = PasswordForm::parse(&ctx)?;
+        let first = PasswordStep { name: name.to_lowercase(), password, at: now };
+        return Ok(code_page(&ctx, &first, &to)?.into());
+    };
 
-    let again =
-        |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, ctx.form.get("to"), Some(id)))));
-    let first: Option<PasswordStep> =
-        encrypted_form_field::open(&ctx, SEAL_KIND, SEAL_OWNER, ctx.form.get("first"));
+    let again = |id| Ok(PageResponse::InvalidForm(Box::new(password_page(&ctx, &to, Some(id)))));
+    let first: Option<PasswordStep> = encrypted_form_field::open(&ctx, SEAL_KIND, SEAL_OWNER, &sealed);
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
         return again("log-in-late");
     };
@@ -157,26 +165,16 @@ pub async fn login(ctx: RequestContext) -> PageResult {
     };
 
     // whoever needed a recovery code should see how many are left, and replace the authenticator
-    let to = if ctx.form.has("recovery") { "/me?saved=recovery" } else { local_path(ctx.form.get("to")) };
+    let used_recovery = RecoveryForm::parse(&ctx)?.recovery.is_some();
+    let next = if used_recovery { "/me?saved=recovery" } else { local_path(&to) };
     match second_factor::open_session(&ctx, &user, proof, None).await? {
-        Ok(cookie) => welcome(&ctx, to, cookie).await,
+        Ok(cookie) => welcome(&ctx, next, cookie).await,
         Err(Refusal::CodeUsed) => {
-            Ok(PageResponse::InvalidForm(Box::new(code_page(&ctx, &first, Some("code-used"))?)))
+            Err(code_page(&ctx, &first, &to)?.error_in_field("code", &ctx.t("code-used")))
         }
         Err(Refusal::AuthenticationFailed) => again("log-in-wrong"),
         Err(refusal) => Err(PageError::Refused(refusal)),
     }
-}
-
-/// Starts a session for a user who is authenticated, and redirects to `to` with its cookie.
-pub async fn begin_session(
-    ctx: &RequestContext,
-    user: &User,
-    code: u64,
-    to: &str,
-) -> Result<Result<PageResponse, Refusal>, PageError> {
-    let cookie = second_factor::open_session(ctx, user, Proof::Totp(code), None).await?;
-    Ok(cookie.map(|cookie| PageResponse::RedirectWithCookie { to: to.into(), cookie }))
 }
 
 /// Checks a password, and then whatever `more` checks. If one of them is wrong, the next attempt has to wait.
@@ -220,29 +218,25 @@ pub async fn is_own_password(ctx: &RequestContext, password: &str) -> Result<boo
 pub async fn logout(ctx: RequestContext) -> PageResult {
     let CurrentUser { user, token, .. } = ctx.current_user()?;
     let end = SessionEnd { user: user.name.clone(), token: Some(*token) };
-    ctx.panel
-        .services
-        .backend
-        .submit(Command::SessionEnd(end), user.actor(""), ctx.panel.services.svtrids.next())
-        .await?;
-    Ok(PageResponse::RedirectWithCookie { to: "/login".into(), cookie: String::new() })
+    let services = &ctx.panel.services;
+    services.backend.submit(Command::SessionEnd(end), user.actor(""), services.svtrids.next()).await?;
+    Ok(signed_out("/login"))
+}
+
+/// A redirect that removes the session cookie.
+pub fn signed_out(to: &str) -> PageResponse {
+    PageResponse::RedirectWithCookie { to: to.into(), cookie: String::new() }
 }
 
 /// What follows after the code: the field `ticket` or `batch` with a preview, or `to` with a page of the panel.
 pub type Continuation<'a> = (&'static str, &'a str);
 
 /// Asks for a second factor before a sensitive change.
-pub fn step_up_page(ctx: &RequestContext, next: Continuation<'_>, error_id: Option<&str>) -> Page {
-    let hidden = [Field::hidden(next.0, next.1), typed_input::carried(ctx)];
-    let form = Form {
-        action: "/prove".into(),
-        fields: [second_factor::code_field(ctx, error_id)].into_iter().chain(hidden.clone()).collect(),
-        button: ctx.t("continue"),
-        back: Some(Button::new("/", ctx.t("back"))),
-        ..Form::default()
-    };
+pub fn step_up_page(ctx: &RequestContext, next: Continuation<'_>) -> Page {
+    let hidden = vec![Field::hidden(next.0, next.1), typed_input::carried(ctx)];
+    let form = Form::new("/prove", [CodeForm::fields(ctx), hidden.clone()].concat(), ctx.t("continue"));
     let mut page =
-        Page::new("", ctx.t("prove-title")).subtitle(ctx.t("prove-text")).block(preview::form_card(form));
+        Page::new("", ctx.t("prove-title")).subtitle(ctx.t("prove-text")).form(form.back(ctx, "/"));
     let name = ctx.current_user.as_ref().map_or("", |current| &current.user.name);
     page.blocks.extend(second_factor::alternatives(ctx, name, "/prove", &hidden));
     page
@@ -250,21 +244,20 @@ pub fn step_up_page(ctx: &RequestContext, next: Continuation<'_>, error_id: Opti
 
 pub async fn step_up(ctx: RequestContext) -> PageResult {
     let CurrentUser { user, token, .. } = ctx.current_user()?;
-    let next = match ctx.form.has("to") {
-        true => ("to", local_path(ctx.form.get("to"))),
-        false if ctx.form.has("batch") => ("batch", ctx.form.get("batch")),
-        false => ("ticket", ctx.form.get("ticket")),
+    let has_code = CodeForm::parse(&ctx)?.code.is_some();
+    let sent = ContinuationForm::parse(&ctx)?;
+    let next = match (&sent.to, &sent.batch) {
+        (Some(to), _) => ("to", local_path(to)),
+        (None, Some(batch)) => ("batch", batch.as_str()),
+        (None, None) => ("ticket", sent.ticket.as_str()),
     };
 
     // counted apart from logins, so that an attacker can't delay a user who is logged in
     let throttle_keys = [format!("proof {}", user.name)];
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
-    let again = |id| {
-        let page = step_up_page(&ctx, next, Some(id).filter(|_| ctx.form.has("code")));
-        Ok(match ctx.form.has("code") {
-            true => PageResponse::InvalidForm(Box::new(page)),
-            false => PageResponse::form_error(page, ctx.t("accounts-factor-wrong")),
-        })
+    let again = |id| match has_code {
+        true => Err(step_up_page(&ctx, next).error_in_field("code", &ctx.t(id))),
+        false => Ok(PageResponse::form_error(step_up_page(&ctx, next), ctx.t("accounts-factor-wrong"))),
     };
     let Some(proof) = second_factor::verify(&ctx, user)? else {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
@@ -293,11 +286,15 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     }
 }
 
-/// For sensitive actions that are not commands. Returns the step-up page, unless the user entered a code recently.
-/// That page redirects to `to`.
-pub fn require_step_up(ctx: &RequestContext, to: &str) -> Result<Option<Page>, PageError> {
-    let is_recent = ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now());
-    Ok((!is_recent).then(|| step_up_page(ctx, ("to", to), None)))
+/// For sensitive actions without a review.
+///
+/// # Errors
+/// The user has given no second factor recently. The step-up page redirects to `to`.
+pub fn require_step_up(ctx: &RequestContext, to: &str) -> Result<(), PageError> {
+    match ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now()) {
+        true => Ok(()),
+        false => Err(PageError::StepUpRequired(Box::new(step_up_page(ctx, ("to", to))))),
+    }
 }
 
 #[cfg(test)]

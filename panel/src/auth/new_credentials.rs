@@ -1,10 +1,11 @@
 //! The parts of forms in which users choose a password, set up an authenticator app, and get recovery codes.
 
-use super::second_factor::wall_clock;
+use super::second_factor::{CodeForm, wall_clock};
 use crate::{
     branding::Brand,
-    components::{Alert, Button, Card, Field, FieldKind, Inline, Line, Page, QrCode, Section, Severity},
+    components::{Alert, Button, Card, Field, Inline, Line, Page, QrCode, Section, Severity},
     encrypted_form_field,
+    forms::{Password, Text, form},
     page_error::PageError,
     request_context::RequestContext,
     server::percent_encode,
@@ -20,38 +21,33 @@ use registry::{
 
 const SEAL_KIND: &str = "panel authenticator";
 
-/// A field's name, and the id of the text that says what is wrong with it.
-pub type FieldError = (&'static str, &'static str);
-
-/// Puts an error at its field.
-pub fn with_error(ctx: &RequestContext, fields: Vec<Field>, error: Option<FieldError>) -> Vec<Field> {
-    let Some((name, id)) = error else { return fields };
-    fields.into_iter().map(|field| field.error_if_named(name, &ctx.t(id))).collect()
+form! {
+    pub struct NewPasswordForm {
+        password: Password = "accounts-new-password"
+            => autocomplete("new-password").hint("accounts-password-hint").required(),
+        repeat: Password = "accounts-repeat-password" => autocomplete("new-password").required(),
+    }
 }
 
-pub fn password_fields(ctx: &RequestContext) -> Vec<Field> {
-    let field = |name, label: String| {
-        Field::new(name, label, "").kind(FieldKind::Input("password")).autocomplete("new-password").required()
-    };
-    vec![
-        field("password", ctx.t("accounts-new-password")).hint(ctx.t("accounts-password-hint")),
-        field("repeat", ctx.t("accounts-repeat-password")),
-    ]
+form! {
+    struct SecretForm(ctx, sealed: &str) {
+        secret: Text => hidden(sealed),
+    }
 }
 
-/// Checks, hashes and seals the password of [`password_fields`].
-pub async fn password(ctx: &RequestContext, user: &str) -> Result<Result<Sealed, FieldError>, PageError> {
-    let text = ctx.form.raw("password");
-    let error = match auth::validate_password(text, user) {
+/// Checks, hashes and seals the password of [`NewPasswordForm`]. An error is shown on `page`.
+pub async fn password(ctx: &RequestContext, user: &str, page: &Page) -> Result<Sealed, PageError> {
+    let NewPasswordForm { password, repeat } = NewPasswordForm::parse(ctx)?;
+    let (field, id) = match auth::validate_password(&password, user) {
         Err(WeakPassword::Length | WeakPassword::TooShortForUser) => ("password", "accounts-password-length"),
         Err(_) => ("password", "accounts-password-weak"),
-        Ok(()) if text != ctx.form.raw("repeat") => ("repeat", "accounts-password-differs"),
-        Ok(()) => match ctx.panel.services.seal_user_password(user, Secret::new(text.into())).await {
+        Ok(()) if password != repeat => ("repeat", "accounts-password-differs"),
+        Ok(()) => match ctx.panel.services.seal_user_password(user, Secret::new(password)).await {
             Err(error) if error.reason == "password_unusable" => ("password", "password-common"),
-            sealed => return Ok(Ok(sealed?)),
+            sealed => return Ok(sealed?),
         },
     };
-    Ok(Err(error))
+    Err(page.error_in_field(field, &ctx.t(id)))
 }
 
 /// A TOTP secret that is not stored yet. The form carries it, so a wrong code doesn't mean scanning again.
@@ -64,12 +60,9 @@ pub struct Authenticator<'a> {
 impl<'a> Authenticator<'a> {
     /// The secret that the form sent, or else a new one.
     pub fn new(ctx: &'a RequestContext, user: &'a str) -> Authenticator<'a> {
-        let sent = encrypted_form_field::open(ctx, SEAL_KIND, user, ctx.form.get("secret"));
-        Authenticator {
-            ctx,
-            user,
-            bytes: sent.unwrap_or_else(|| ctx.panel.random_bytes::<TOTP_SECRET_LEN>()),
-        }
+        let open = |form: SecretForm| encrypted_form_field::open(ctx, SEAL_KIND, user, &form.secret);
+        let sent = SecretForm::parse(ctx).ok().and_then(open);
+        Authenticator { ctx, user, bytes: sent.unwrap_or_else(|| ctx.panel.random_bytes()) }
     }
 
     /// What to do, the QR code, and the key for those who can't scan.
@@ -86,22 +79,23 @@ impl<'a> Authenticator<'a> {
         ]
     }
 
-    pub fn fields(&self) -> Result<[Field; 2], PageError> {
+    pub fn fields(&self) -> Result<Vec<Field>, PageError> {
         let sealed = encrypted_form_field::seal(self.ctx, SEAL_KIND, self.user, &self.bytes)?;
-        Ok([super::second_factor::code_field(self.ctx, None), Field::hidden("secret", sealed)])
+        Ok([CodeForm::fields(self.ctx), SecretForm::fields(self.ctx, &sealed)].concat())
     }
 
-    /// The sealed secret and the number of its code, if the form's code shows that the app has it.
-    pub fn verify(&self) -> Result<Result<(Sealed, u64), FieldError>, PageError> {
+    /// The sealed secret and the number of its code, if the form's code shows that the app has it. An error is
+    /// shown on `page`.
+    pub fn verify(&self, page: &Page) -> Result<(Sealed, u64), PageError> {
         let panel = &self.ctx.panel;
         let secret = TotpSecret::new(self.bytes);
-        let Some(code) = secret.verify(self.ctx.form.get("code"), wall_clock()) else {
-            return Ok(Err(("code", "code-wrong")));
+        let typed = CodeForm::parse(self.ctx)?.code.unwrap_or_default();
+        let Some(code) = secret.verify(&typed, wall_clock()) else {
+            return Err(page.error_in_field("code", &self.ctx.t("code-wrong")));
         };
         let keys = &panel.services.keys;
         let repository = &panel.services.repository;
-        let sealed = auth::seal_totp_secret(keys, repository, self.user, panel.random_bytes(), &secret);
-        Ok(Ok((sealed.map_err(|error| PageError::Internal(error.to_string()))?, code)))
+        Ok((auth::seal_totp_secret(keys, repository, self.user, panel.random_bytes(), &secret)?, code))
     }
 }
 

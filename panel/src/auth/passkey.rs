@@ -5,8 +5,9 @@
 
 use super::second_factor::wall_clock;
 use crate::{
-    components::{Field, Form, PasskeyForm},
+    components::{Form, PasskeyForm},
     encrypted_form_field,
+    forms::{Edited, Text, form},
     request_context::RequestContext,
 };
 use registry::{
@@ -43,6 +44,14 @@ type PublicKey = CompressedPubKey<[u8; 32], [u8; 32], [u8; 48], Vec<u8>>;
 /// The library's state of a ceremony, and when it began.
 type Challenge = (Vec<u8>, Timestamp);
 
+form! {
+    pub struct AnswerForm(ctx, sealed: &str) {
+        challenge: Text => hidden(sealed),
+        /// [`PasskeyForm`] has this input, and the script fills it.
+        passkey: Edited => only_if(false),
+    }
+}
+
 /// The host name that the browser sees. `None`: it is an IP address, with which browsers allow no passkeys.
 pub fn relying_party(ctx: &RequestContext) -> Option<&str> {
     let name = ctx.host.split(':').next()?;
@@ -68,13 +77,16 @@ fn with_challenge(
 ) -> Option<PasskeyForm> {
     let challenge: Challenge = (state, wall_clock());
     let sealed = encrypted_form_field::seal(ctx, &format!("passkey {method}"), user, &challenge).ok()?;
-    form.fields.push(Field::hidden("challenge", sealed));
+    form.fields.extend(AnswerForm::fields(ctx, &sealed));
     let options = serde_json::to_string(options).ok()?;
     Some(PasskeyForm { form, method, options, error: ctx.t("accounts-passkey-failed"), unsupported: None })
 }
 
-fn sent_challenge(ctx: &RequestContext, method: &str, user: &str) -> Option<Challenge> {
-    encrypted_form_field::open(ctx, &format!("passkey {method}"), user, ctx.form.get("challenge"))
+/// The challenge that the form carried, and the browser's answer to it.
+fn sent_answer(ctx: &RequestContext, method: &str, user: &str) -> Option<(Challenge, String)> {
+    let AnswerForm { challenge, passkey } = AnswerForm::parse(ctx).ok()?;
+    let challenge = encrypted_form_field::open(ctx, &format!("passkey {method}"), user, &challenge)?;
+    Some((challenge, passkey.unwrap_or_default()))
 }
 
 /// Makes `form` create a passkey. `None`: passkeys don't work at this address.
@@ -99,9 +111,9 @@ pub fn creation_form(
 }
 
 /// The passkey that the form of [`creation_form`] sent. `None`: it is not valid.
-pub fn verify_creation(ctx: &RequestContext, user: &str) -> Option<Passkey> {
-    let (state, created) = sent_challenge(ctx, "create", user)?;
-    let answer = Registration::from_json_custom(ctx.form.get("passkey").as_bytes()).inspect_err(log).ok()?;
+pub fn verify_creation(ctx: &RequestContext, user: &str, label: String) -> Option<Passkey> {
+    let ((state, created), answer) = sent_answer(ctx, "create", user)?;
+    let answer = Registration::from_json_custom(answer.as_bytes()).inspect_err(log).ok()?;
     let origins = [format!("https://{}", ctx.host)];
     let options = RegistrationVerificationOptions::<String, String> {
         allowed_origins: &origins,
@@ -112,7 +124,7 @@ pub fn verify_creation(ctx: &RequestContext, user: &str) -> Option<Passkey> {
     let credential = server.verify(&rp_id(ctx)?, &answer, &options).inspect_err(log).ok()?;
     Some(Passkey {
         id: credential.id().inner().to_vec(),
-        label: ctx.form.get("label").to_owned(),
+        label,
         relying_party: relying_party(ctx)?.to_owned(),
         public_key: credential.static_state().encode().ok()?,
         state: credential.dynamic_state().encode().ok()?.to_vec(),
@@ -132,8 +144,8 @@ pub fn request_form(ctx: &RequestContext, user: &str, form: Form) -> Option<Pass
 
 /// Checks the signature that the form of [`request_form`] sent. The rules make sure that it counts only once.
 pub fn verify_request(ctx: &RequestContext, user: &str, passkeys: &[Passkey]) -> Option<SecondFactor> {
-    let (state, challenge) = sent_challenge(ctx, "get", user)?;
-    let answer = DiscoverableAuthentication16::from_json_custom(ctx.form.get("passkey").as_bytes());
+    let ((state, challenge), answer) = sent_answer(ctx, "get", user)?;
+    let answer = DiscoverableAuthentication16::from_json_custom(answer.as_bytes());
     let answer = answer.inspect_err(log).ok()?;
     let id = answer.raw_id();
     let handle = user_handle(ctx, user)?;

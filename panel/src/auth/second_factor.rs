@@ -3,6 +3,7 @@
 use super::passkey;
 use crate::{
     components::{Block, Field, Form},
+    forms::{Edited, form},
     page_error::PageError,
     request_context::RequestContext,
 };
@@ -16,6 +17,19 @@ use registry::{
 };
 use std::time::UNIX_EPOCH;
 
+form! {
+    pub struct CodeForm {
+        code: Edited => value("").autocomplete("one-time-code").hint("code-hint").required(),
+    }
+}
+
+form! {
+    pub struct RecoveryForm {
+        recovery: Edited = "accounts-recovery-code"
+            => value("").hint("accounts-recovery-code-hint").required(),
+    }
+}
+
 /// A second factor that is right. Only the rules know whether it was used before.
 pub enum Proof {
     /// The number of the code.
@@ -28,26 +42,13 @@ pub fn wall_clock() -> Timestamp {
     Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
 }
 
-pub fn code_field(ctx: &RequestContext, error_id: Option<&str>) -> Field {
-    let error = error_id.map(|id| ctx.t(id)).unwrap_or_default();
-    let code = Field::new("code", ctx.t("code"), "").autocomplete("one-time-code").required();
-    code.hint(ctx.t("code-hint")).error_if_named("code", &error)
-}
-
 /// The forms for a passkey and a recovery code. They send `hidden` to `action`, as the form for the TOTP code does.
 pub fn alternatives(ctx: &RequestContext, user: &str, action: &str, hidden: &[Field]) -> Vec<Block> {
-    let form = |button: String, own: Option<Field>| Form {
-        action: action.into(),
-        fields: own.into_iter().chain(hidden.iter().cloned()).collect(),
-        button,
-        ..Form::default()
-    };
-    let passkey = passkey::request_form(ctx, user, form(ctx.t("accounts-use-passkey"), None));
-    let code = Field::new("recovery", ctx.t("accounts-recovery-code"), "")
-        .hint(ctx.t("accounts-recovery-code-hint"));
+    let form = |own: &[Field], button: &str| Form::new(action, [own, hidden].concat(), ctx.t(button));
+    let passkey = passkey::request_form(ctx, user, form(&[], "accounts-use-passkey"));
     let recovery = Block::CollapsedForm {
         summary: ctx.t("accounts-use-recovery-code"),
-        form: form(ctx.t("accounts-verify"), Some(code.required())),
+        form: form(&RecoveryForm::fields(ctx), "accounts-verify"),
     };
     passkey.map(Block::Passkey).into_iter().chain([recovery]).collect()
 }
@@ -55,18 +56,19 @@ pub fn alternatives(ctx: &RequestContext, user: &str, action: &str, hidden: &[Fi
 /// Checks whichever second factor the form has.
 pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageError> {
     let found = sign_in::load(&ctx.view, &user.name)?;
-    if ctx.form.has("passkey") {
+    if passkey::AnswerForm::parse(ctx)?.passkey.is_some() {
         return Ok(passkey::verify_request(ctx, &user.name, &found.passkeys).map(Proof::Other));
     }
-    if ctx.form.has("recovery") {
-        let code = RecoveryCode::hash(&user.name, ctx.form.get("recovery"));
+    if let Some(typed) = RecoveryForm::parse(ctx)?.recovery {
+        let code = RecoveryCode::hash(&user.name, &typed);
         return Ok(found
             .recovery_codes
             .contains(&code)
             .then_some(Proof::Other(SecondFactor::RecoveryCode(code))));
     }
     let keys = ctx.panel.services.keys.for_repository(&ctx.panel.services.repository);
-    let code = auth::verify_totp(keys, user, ctx.form.get("code"), wall_clock());
+    let typed = CodeForm::parse(ctx)?.code.unwrap_or_default();
+    let code = auth::verify_totp(keys, user, &typed, wall_clock());
     Ok(code.map_err(|error| PageError::Internal(error.to_string()))?.map(Proof::Totp))
 }
 

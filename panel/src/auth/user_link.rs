@@ -3,11 +3,13 @@
 //! Opening a page changes nothing, because mail filters open links, too.
 
 use super::{
-    new_credentials::{self, Authenticator, FieldError},
+    login,
+    new_credentials::{self, Authenticator, NewPasswordForm},
     second_factor::{self, Proof},
 };
 use crate::{
-    components::{Block, Field, Form, Inline, Line, Page},
+    components::{Block, Form, Inline, Line, Page},
+    forms::{Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -20,12 +22,16 @@ use registry::{
     },
 };
 
+form! {
+    struct ResetForm {
+        name: Text = "user-name" => value("").autocomplete("username").required(),
+    }
+}
+
 async fn open(ctx: &RequestContext) -> Result<OpenedUserLink, PageError> {
     let throttle = &ctx.panel.memory.link_throttle;
     let services = &ctx.panel.services;
-    if throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    throttle.ensure_unblocked(ctx.peer)?;
     let view = ctx.latest_view().await;
     let opened = sign_in::open_link(&view, &services.keys, ctx.path.get("link"), services.backend.now())?;
     opened.ok_or_else(|| {
@@ -38,7 +44,7 @@ fn back_to_sign_in(ctx: &RequestContext) -> Line {
     Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into()
 }
 
-fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>) -> Result<Page, PageError> {
+fn page(ctx: &RequestContext, opened: &OpenedUserLink) -> Result<Page, PageError> {
     let name = opened.user.name.as_str();
     let text = |id: &str| ctx.t_args(id, &[("name", name.into())]);
     let (page, fields, button) = match opened.link.kind {
@@ -46,13 +52,13 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>
             let app = Authenticator::new(ctx, name);
             let mut page = Page::new("door", ctx.t("accounts-set-up")).subtitle(text("accounts-set-up-text"));
             page.subtitle.extend(app.instructions());
-            let fields = new_credentials::password_fields(ctx).into_iter().chain(app.fields()?).collect();
+            let fields = [NewPasswordForm::fields(ctx), app.fields()?].concat();
             (page, fields, "accounts-create-account")
         }
         UserLinkKind::PasswordReset => {
             let page = Page::new("door", ctx.t("accounts-choose-password"))
                 .subtitle(text("accounts-choose-password-text"));
-            (page, new_credentials::password_fields(ctx), "accounts-change-password")
+            (page, NewPasswordForm::fields(ctx), "accounts-change-password")
         }
         UserLinkKind::EmailConfirmation => {
             let address = ctx.panel.services.user_email(name, opened.link.email.as_ref());
@@ -62,12 +68,7 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>
         }
     };
 
-    let form = Form {
-        action: format!("/user/{}", percent_encode(ctx.path.get("link"))),
-        fields: new_credentials::with_error(ctx, fields, error),
-        button: ctx.t(button),
-        ..Form::default()
-    };
+    let form = Form::new(format!("/user/{}", percent_encode(ctx.path.get("link"))), fields, ctx.t(button));
     let expiry =
         ctx.t_args("accounts-link-expires", &[("date", ctx.texts.date_time(opened.link.until()).into())]);
     Ok(page.block(Block::StandaloneForm { form, footer: expiry.into() }))
@@ -75,27 +76,25 @@ fn page(ctx: &RequestContext, opened: &OpenedUserLink, error: Option<FieldError>
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let opened = open(&ctx).await?;
-    Ok(page(&ctx, &opened, None)?.into())
+    Ok(page(&ctx, &opened)?.into())
 }
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let opened = open(&ctx).await?;
-    let done = match opened.link.kind {
-        UserLinkKind::Invitation => accept(&ctx, &opened).await?,
-        UserLinkKind::PasswordReset => match new_credentials::password(&ctx, &opened.user.name).await? {
-            Ok(password) => {
-                use_link(&ctx, &opened, LinkAction::ResetPassword(password)).await?;
-                Ok(PageResponse::RedirectWithCookie { to: "/login?reset=yes".into(), cookie: String::new() })
-            }
-            Err(error) => Err(error),
-        },
+    match opened.link.kind {
+        UserLinkKind::Invitation => accept(&ctx, &opened).await,
+        UserLinkKind::PasswordReset => {
+            let form = page(&ctx, &opened)?;
+            let password = new_credentials::password(&ctx, &opened.user.name, &form).await?;
+            use_link(&ctx, &opened, LinkAction::ResetPassword(password)).await?;
+            Ok(login::signed_out("/login?reset=yes"))
+        }
         UserLinkKind::EmailConfirmation => {
             use_link(&ctx, &opened, LinkAction::ConfirmEmail).await?;
             let page = Page::new("door", ctx.t("accounts-email-confirmed"));
             Ok(page.subtitle(Inline::link("/me", ctx.t("accounts-to-account"))).into())
         }
-    };
-    done.or_else(|error| Ok(PageResponse::InvalidForm(Box::new(page(&ctx, &opened, Some(error))?))))
+    }
 }
 
 async fn use_link(
@@ -112,19 +111,12 @@ async fn use_link(
 }
 
 /// Stores the user's own credentials, signs them in, and shows their recovery codes.
-async fn accept(
-    ctx: &RequestContext,
-    opened: &OpenedUserLink,
-) -> Result<Result<PageResponse, FieldError>, PageError> {
+async fn accept(ctx: &RequestContext, opened: &OpenedUserLink) -> PageResult {
     let name = &opened.user.name;
-    let (totp_secret, code) = match Authenticator::new(ctx, name).verify()? {
-        Ok(verified) => verified,
-        Err(error) => return Ok(Err(error)),
-    };
-    let password = match new_credentials::password(ctx, name).await? {
-        Ok(password) => password,
-        Err(error) => return Ok(Err(error)),
-    };
+    let form = page(ctx, opened)?;
+    let (totp_secret, code) = Authenticator::new(ctx, name).verify(&form)?;
+    let password = new_credentials::password(ctx, name, &form).await?;
+
     let (recovery_codes, page) = new_credentials::recovery_codes(ctx, name, "/");
     let was_mailed = opened.channel == LinkChannel::Mail;
     use_link(ctx, opened, LinkAction::AcceptInvitation { password, totp_secret, recovery_codes, was_mailed })
@@ -132,36 +124,24 @@ async fn accept(
     // the codes must be shown even if no session begins; the user can then sign in
     let session = second_factor::open_session(ctx, &opened.user, Proof::Totp(code), None).await;
     let cookie = session.ok().and_then(Result::ok).unwrap_or_default();
-    Ok(Ok(PageResponse::PageWithCookie { page: Box::new(page), cookie }))
+    Ok(PageResponse::PageWithCookie { page: Box::new(page), cookie })
 }
 
-pub async fn forgot_password(ctx: RequestContext) -> PageResult {
+pub fn forgot_password(ctx: &RequestContext) -> Result<Page, PageError> {
     let page = Page::new("door", ctx.t("accounts-reset-password"));
     if ctx.panel.services.control.mail_server().is_none() {
-        return Ok(page
-            .subtitle(ctx.t("accounts-reset-without-mail"))
-            .subtitle(back_to_sign_in(&ctx))
-            .into());
+        return Ok(page.subtitle(ctx.t("accounts-reset-without-mail")).subtitle(back_to_sign_in(ctx)));
     }
-    let name = Field::new("name", ctx.t("user-name"), "");
-    let form = Form {
-        action: "/login/forgot".into(),
-        fields: vec![name.autocomplete("username").required()],
-        button: ctx.t("accounts-send-link"),
-        ..Form::default()
-    };
-    let form = Block::StandaloneForm { form, footer: back_to_sign_in(&ctx) };
-    Ok(page.subtitle(ctx.t("accounts-reset-text")).block(form).into())
+    let form = Form::new("/login/forgot", ResetForm::fields(ctx), ctx.t("accounts-send-link"));
+    let form = Block::StandaloneForm { form, footer: back_to_sign_in(ctx) };
+    Ok(page.subtitle(ctx.t("accounts-reset-text")).block(form))
 }
 
 /// Neither the response nor its timing says whether the user exists.
 pub async fn request_reset(ctx: RequestContext) -> PageResult {
-    let throttle = &ctx.panel.memory.reset_throttle;
-    if !throttle.admit(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.reset_throttle.ensure_admitted(ctx.peer)?;
     let services = ctx.panel.services.clone();
-    let name = ctx.form.get("name").to_lowercase();
+    let name = ResetForm::parse(&ctx)?.name.to_lowercase();
     if registry::auth::user_by_name(&ctx.view, &name)?.is_some() {
         let command = Command::PasswordResetRequest(PasswordResetRequest { name });
         tokio::spawn(async move {

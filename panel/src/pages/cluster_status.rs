@@ -264,9 +264,7 @@ pub async fn preview_leader_transfer(ctx: RequestContext) -> PageResult {
 
 /// Transfers leadership. Writes pause for less than a tenth of a second.
 pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
-    if let Some(page) = login::require_step_up(&ctx, "/cluster/leader")? {
-        return Ok(page.into());
-    }
+    login::require_step_up(&ctx, "/cluster/leader")?;
     let moved = ctx.panel.services.control.transfer_leader(None).await;
     let alert = match moved {
         Ok(to) => {

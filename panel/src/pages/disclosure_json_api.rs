@@ -1,7 +1,7 @@
 //! `POST /disclosure`: requesters with an account submit requests as JSON. The reply has the request's number and deadline,
 //! and the link and code for collecting the data.
 
-use super::disclosure_request_form::{seal_error, sealing_context, submit};
+use super::disclosure_request_form::{sealing_context, submit};
 use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -114,12 +114,11 @@ async fn execute(
         wants_secrecy: body.quiet,
     };
     let nonces = [ctx.panel.random_bytes(), ctx.panel.random_bytes()];
-    let (command, application) = request.seal(keys, code, needed.as_ref(), nonces).map_err(seal_error)?;
+    let (command, application) = request.seal(keys, code, needed.as_ref(), nonces)?;
 
     match submit(ctx, Command::DisclosureSubmit(Box::new(command))).await? {
         Ok(RegistryReply::Disclosure { number, state, due }) => {
-            let link =
-                disclosure::link(&ctx.panel.services.keys, number, &application).map_err(seal_error)?;
+            let link = disclosure::link(&ctx.panel.services.keys, number, &application)?;
             let created = CreatedBody {
                 number,
                 state: state.as_str(),

@@ -1,8 +1,11 @@
 //! Shows registrants who received their data and why, and who is requesting it now. The link goes to their verified address.
 
-use super::disclosure_request_form::{claim_labels, legal_basis_label, seal_error, sealing_context, submit};
+use super::disclosure_request_form::{
+    claim_labels, legal_basis_label, open_document, sealing_context, submit,
+};
 use crate::{
-    components::{Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Line, Page, Severity, Table},
+    components::{Alert, Block, Card, Cell, Column, Form, Line, Page, Severity, Table},
+    forms::{Optional, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -19,6 +22,13 @@ use registry::{
 use std::cmp::Reverse;
 use storage::View;
 
+form! {
+    struct ObjectionForm(ctx, number: DisclosureId) {
+        request: Text => hidden(number),
+        text: Optional = "objection-text" => value("").rows(6).hint("objection-hint"),
+    }
+}
+
 /// What a link opens. One mail may be about several contacts or requests.
 enum LinkTarget {
     /// The logs of the registrant's contacts.
@@ -29,9 +39,7 @@ enum LinkTarget {
 
 /// Reads the link in the path. Whatever is wrong with it, the response is the same.
 async fn open_link(ctx: &RequestContext) -> Result<LinkTarget, PageError> {
-    if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.link_throttle.ensure_unblocked(ctx.peer)?;
     let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     if let Some(opened) = resolve_link(ctx, &view)? {
         return Ok(opened);
@@ -46,7 +54,7 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
     let is_for = |registrant| -> Result<bool, PageError> {
         let Some(contact) = view::contact_by_id(view, registrant)? else { return Ok(false) };
         let data = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
-        Ok(link.is_valid_for(&ctx.panel.services.keys, &data.map_err(seal_error)?.email))
+        Ok(link.is_valid_for(&ctx.panel.services.keys, &data?.email))
     };
 
     let mut registrants = Vec::new();
@@ -98,31 +106,23 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Records a registrant's response to a request.
 pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     let LinkTarget::Objection(requests) = open_link(&ctx).await? else { return Err(PageError::NotFound) };
-    let is_selected =
-        |(number, _): &(DisclosureId, DisclosureRequest)| ctx.form.get("request") == number.to_string();
+    let input = ObjectionForm::parse(&ctx)?;
+    let is_selected = |(number, _): &(DisclosureId, DisclosureRequest)| input.request == number.to_string();
     let is_last = requests.len() == 1;
     let (number, request) = requests.into_iter().find(is_selected).ok_or(PageError::NotFound)?;
     let registrant = request.objection_period.ok_or(PageError::NotFound)?.registrant;
 
     let repository = ctx.panel.repository(&ctx.view)?;
-    let text: Option<String> = ctx.form.non_empty("text").map(|text| text.chars().take(REASON_MAX).collect());
-    let seal = |text| {
-        disclosure::seal(
-            sealing_context(&ctx, &repository),
-            &request.code,
-            Paper::Objection,
-            ctx.panel.random_bytes(),
-            &text,
-        )
-    };
-    let text = text.map(seal).transpose().map_err(seal_error)?;
+    let text: Option<String> = input.text.map(|text| text.chars().take(REASON_MAX).collect());
+    let keys = sealing_context(&ctx, &repository);
+    let seal =
+        |text| disclosure::seal(keys, &request.code, Paper::Objection, ctx.panel.random_bytes(), &text);
+    let text = text.map(seal).transpose()?;
     let command = Command::DisclosureObjection(Box::new(DisclosureObjection { number, registrant, text }));
 
     let page = Page::new("", ctx.t("log-page")).wide();
     Ok(match submit(&ctx, command).await? {
-        Ok(_) if !is_last => {
-            PageResponse::Redirect(format!("/holder/{}", percent_encode(ctx.path.get("link"))))
-        }
+        Ok(_) if !is_last => PageResponse::Redirect(link_path(&ctx)),
         Ok(_) => page.block(Alert::new(Severity::Ok, ctx.t("objection-thanks"))).into(),
         Err(_) => page.block(Alert::new(Severity::Info, ctx.t("objection-late"))).into(),
     })
@@ -130,14 +130,13 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
 
 /// The requester's own name, as long as it is kept.
 fn requester_name(ctx: &RequestContext, request: &DisclosureRequest) -> Result<String, PageError> {
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let Some(sealed) = &request.documents.application else {
-        return Ok(ctx.t(&format!("who-{}", request.requester_kind)));
-    };
-    let application: DisclosureApplication =
-        disclosure::open(sealing_context(ctx, &repository), &request.code, Paper::Application, sealed)
-            .map_err(seal_error)?;
-    Ok(application.name)
+    let application: Option<DisclosureApplication> =
+        open_document(ctx, request, Paper::Application, request.documents.application.as_ref())?;
+    Ok(application.map_or_else(|| ctx.t(&format!("who-{}", request.requester_kind)), |it| it.name))
+}
+
+fn link_path(ctx: &RequestContext) -> String {
+    format!("/holder/{}", percent_encode(ctx.path.get("link")))
 }
 
 /// Every disclosure that the registrant may know of: `registrants` are the numbers of its contacts.
@@ -150,10 +149,6 @@ pub(super) fn disclosures_card(ctx: &RequestContext, registrants: &[ContactId]) 
 
     let title = ctx.t("log-title");
     let card = Card::new("disclosures", title.clone());
-    if all.is_empty() {
-        return Ok(card.section(Line::from(ctx.t("log-none"))).into());
-    }
-
     let columns = vec![
         Column::key(ctx.t("desk-answered-on")),
         Column::new(ctx.t("desk-who")),
@@ -173,18 +168,12 @@ pub(super) fn disclosures_card(ctx: &RequestContext, registrants: &[ContactId]) 
     };
 
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    Ok(card.section(Table::new(title, columns).with_rows(rows)).into())
+    Ok(card.section(Table::new(title, columns).with_rows(rows).or_text(ctx.t("log-none"))).into())
 }
 
 /// The form with which a registrant answers a request, before staff decide.
 fn objection_form(ctx: &RequestContext, number: DisclosureId, request: &DisclosureRequest) -> Card {
-    let text = Field::new("text", ctx.t("objection-text"), "").kind(FieldKind::TextArea(6));
-    let form = Form {
-        action: format!("/holder/{}", percent_encode(ctx.path.get("link"))),
-        fields: vec![Field::hidden("request", number.to_string()), text.hint(ctx.t("objection-hint"))],
-        button: ctx.t("objection-button"),
-        ..Form::default()
-    };
+    let form = Form::new(link_path(ctx), ObjectionForm::fields(ctx, number), ctx.t("objection-button"));
     let words = [
         ("name", super::domains::unicode(&request.name).into()),
         ("who", ctx.t(&format!("who-{}", request.requester_kind)).into()),

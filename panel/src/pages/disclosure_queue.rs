@@ -4,19 +4,20 @@
 use super::{
     disclosure_request_form::{
         checked_claims, claim_checkboxes, claim_label, claim_labels, decision_reason, legal_basis_label,
-        seal_error, sealing_context,
+        open_document,
     },
     domains::unicode,
 };
 use crate::{
     components::{
-        Alert, Banner, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page,
-        Property, Section, Severity, Shape, Table,
+        Alert, Banner, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section,
+        Severity, Shape, Table,
     },
+    forms::{Reason, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
     request_context::RequestContext,
 };
@@ -34,6 +35,19 @@ use registry::{
 const ROWS: usize = 100;
 /// Less than a third of the usual time.
 const SOON_MS: i64 = 24 * HOUR_MS;
+
+form! {
+    struct RevealForm {
+        reason: Reason => value("").hint("look-reason-hint"),
+    }
+}
+
+form! {
+    /// It follows the checkboxes of the claims.
+    struct DecisionForm {
+        reason: Reason => rows(4).hint("desk-reason-hint"),
+    }
+}
 
 fn path(number: DisclosureId) -> String {
     format!("/disclosure/{number}")
@@ -101,24 +115,19 @@ fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, Disclosure
     Table::new(caption, columns).with_rows(all.iter().map(row))
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let waiting = disclosure::list_open(&ctx.view, ROWS)?;
     let answered = disclosure::list_decided(&ctx.view, None, ROWS / 4)?;
     let card = |id, title: &str, none: &str, all: &[(DisclosureId, DisclosureRequest)]| {
         let title = ctx.t(title);
-        let card = Card::new(id, title.clone());
-        match all.is_empty() {
-            true => card.section(Line::from(ctx.t(none))),
-            false => card.section(table(&ctx, title, all)),
-        }
+        Card::new(id, title.clone()).section(table(ctx, title, all).or_text(ctx.t(none)))
     };
     let count = ctx.t_args("desk-lede", &[("n", (waiting.len() as u64).into())]);
     Ok(Page::new("disclosure", ctx.t("menu-disclosure"))
         .subtitle(count)
         .button(Button::new("/requesters", ctx.t("requesters")).icon("key"))
         .block(card("waiting", "desk-waiting", "desk-waiting-none", &waiting))
-        .block(card("answered", "desk-answered", "desk-answered-none", &answered))
-        .into())
+        .block(card("answered", "desk-answered", "desk-answered-none", &answered)))
 }
 
 fn find(ctx: &RequestContext) -> Result<(DisclosureId, DisclosureRequest), PageError> {
@@ -127,41 +136,31 @@ fn find(ctx: &RequestContext) -> Result<(DisclosureId, DisclosureRequest), PageE
     Ok((number, found.ok_or(PageError::NotFound)?))
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let (number, request) = find(&ctx)?;
-    Ok(page(&ctx, number, &request, None)?.into())
+pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
+    let (number, request) = find(ctx)?;
+    page(ctx, number, &request, None)
 }
 
 /// Reveals the requester, the justification and the requested data. The journal first records who reads them.
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let documents = document_cards(&ctx, &request)?;
-    let reveal = ShowDisclosure { number: number.0, reason: Some(ctx.form.get("reason").into()) };
-    Ok(match ctx.execute(reveal).await? {
-        Ok(_) => page(&ctx, number, &request, Some(documents))?
-            .alert(Alert::new(Severity::Info, ctx.t("look-noted")))
-            .into(),
-        Err(refusal) => {
-            let page = page(&ctx, number, &request, None)?;
-            PageResponse::InvalidForm(Box::new(page.alert(preview::refusal_alert(&ctx, &refusal))))
-        }
-    })
+    let reveal = ShowDisclosure { number: number.0, reason: Some(RevealForm::parse(&ctx)?.reason) };
+    if let Err(refusal) = ctx.execute(reveal).await? {
+        return preview::refused(&ctx, page(&ctx, number, &request, None)?, &refusal);
+    }
+    let noted = Alert::new(Severity::Info, ctx.t("look-noted"));
+    Ok(page(&ctx, number, &request, Some(documents))?.alert(noted).into())
 }
 
 /// What staff read to decide: the application, and only those fields of the registrant that could be disclosed.
 fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[Card; 2], PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
-    let keys = sealing_context(ctx, &repository);
     let documents = &request.documents;
-    let application = documents.application.as_ref();
-    let application: Option<DisclosureApplication> = application
-        .map(|sealed| disclosure::open(keys, &request.code, Paper::Application, sealed))
-        .transpose()
-        .map_err(seal_error)?;
-    let objection: Option<String> = (documents.objection.as_ref())
-        .map(|sealed| disclosure::open(keys, &request.code, Paper::Objection, sealed))
-        .transpose()
-        .map_err(seal_error)?;
+    let application: Option<DisclosureApplication> =
+        open_document(ctx, request, Paper::Application, documents.application.as_ref())?;
+    let objection: Option<String> =
+        open_document(ctx, request, Paper::Objection, documents.objection.as_ref())?;
 
     let application = application.unwrap_or_default();
     let mut properties = vec![
@@ -176,8 +175,7 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
         disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| request.decision.is_none())
     {
         let all =
-            contact::open(&ctx.panel.services.keys, &repository, &registrant.handle, &registrant.sealed)
-                .map_err(seal_error)?;
+            contact::open(&ctx.panel.services.keys, &repository, &registrant.handle, &registrant.sealed)?;
         for (claim, lines) in disclosure::extract(&all, request.allowed_fields()) {
             data.push(Property::new(claim_label(ctx, claim), lines.join("; ")));
         }
@@ -219,7 +217,8 @@ fn page(
     if let Some(cards) = documents {
         object.page.blocks.extend(cards.map(Block::Card));
     } else if ctx.has_permission(Permission::DisclosurePropose) {
-        object.secondary_form("look", ctx.t("look-button"), String::new(), reveal_form(ctx, number));
+        let form = Form::new(format!("{}/look", path(number)), RevealForm::fields(ctx), ctx.t("look-button"));
+        object.secondary_form("look", ctx.t("look-button"), String::new(), form);
     }
     Ok(object.finish())
 }
@@ -255,41 +254,23 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
         } else {
             claim_labels(ctx, proposal.fields)
         };
-        properties.push(Property::new(
-            ctx.t("desk-proposed"),
-            Line::from(what).and(Inline::Muted(proposal.by.to_string())),
-        ));
+        let line = Line::from(what).and(Inline::Muted(proposal.by.to_string()));
+        properties.push(Property::new(ctx.t("desk-proposed"), line));
     }
 
     if let Some(answer) = &request.decision {
         properties.push(Property::new(ctx.t("desk-answered-on"), minute(answer.at)).starts_group());
         properties.push(Property::new(ctx.t("request-given"), claim_labels(ctx, answer.fields)));
-        properties.push(Property::new(
-            ctx.t("decided-by"),
-            match answer.deciders.is_empty() {
-                true => ctx.t("desk-by-rule"),
-                false => answer.deciders.join(", "),
-            },
-        ));
+        let by = if answer.deciders.is_empty() { ctx.t("desk-by-rule") } else { answer.deciders.join(", ") };
+        properties.push(Property::new(ctx.t("decided-by"), by));
         properties.extend(answer.notify_at.map(|at| Property::new(ctx.t("desk-holder-knows"), minute(at))));
         properties.extend(request.collected.map(|at| Property::new(ctx.t("desk-read"), minute(at))));
-        let reason = if ctx.has_permission(Permission::DisclosurePropose) {
-            decision_reason(ctx, request)?
-        } else {
-            None
-        };
-        properties.extend(reason.map(|reason| Property::new(ctx.t("reason"), reason)));
+        if ctx.has_permission(Permission::DisclosurePropose) {
+            properties
+                .extend(decision_reason(ctx, request)?.map(|text| Property::new(ctx.t("reason"), text)));
+        }
     }
     Ok(properties)
-}
-
-fn reveal_form(ctx: &RequestContext, number: DisclosureId) -> Form {
-    Form {
-        action: format!("{}/look", path(number)),
-        fields: vec![Field::new("reason", ctx.t("reason"), "").hint(ctx.t("look-reason-hint")).required()],
-        button: ctx.t("look-button"),
-        ..Form::default()
-    }
 }
 
 fn add_decision_forms(
@@ -298,12 +279,7 @@ fn add_decision_forms(
     number: DisclosureId,
     request: &DisclosureRequest,
 ) {
-    let form = |word: &str, fields: Vec<Field>| Form {
-        action: format!("{}/{word}", path(number)),
-        fields,
-        button: ctx.t("see-the-plan"),
-        ..Form::default()
-    };
+    let form = |word: &str, fields: Vec<Field>| Form::review(ctx, format!("{}/{word}", path(number)), fields);
 
     // A user can't approve their own proposal.
     let is_self = |name: &str| ctx.current_user.as_ref().is_some_and(|who| who.user.name == name);
@@ -315,10 +291,8 @@ fn add_decision_forms(
     }
 
     if ctx.has_permission(Permission::DisclosurePropose) {
-        let reason =
-            Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).kind(FieldKind::TextArea(4));
-        let reason = reason.required().hint(ctx.t("desk-reason-hint"));
-        let form = form("propose", claim_checkboxes(ctx, request.allowed_fields()).chain([reason]).collect());
+        let claims = claim_checkboxes(ctx, request.allowed_fields());
+        let form = form("propose", claims.chain(DecisionForm::fields(ctx)).collect());
         match request.proposal {
             None => object.primary_form("propose", ctx.t("desk-decide"), ctx.t("desk-propose-hint"), form),
             Some(_) => object.form("propose", ctx.t("desk-decide-again"), ctx.t("desk-propose-hint"), form),
@@ -329,13 +303,12 @@ fn add_decision_forms(
 pub async fn propose(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let disclosed = checked_claims(&ctx);
-    let text = ctx.form.get("reason");
-    if text.is_empty() || text.chars().count() > disclosure::REASON_MAX {
-        let page = page(&ctx, number, &request, None)?;
-        return Ok(PageResponse::field_error(page, "reason", ctx.t("desk-reason-missing")));
+    let DecisionForm { reason } = DecisionForm::parse(&ctx)?;
+    if reason.is_empty() || reason.chars().count() > disclosure::REASON_MAX {
+        return Err(page(&ctx, number, &request, None)?.error_at("reason", ctx.t("desk-reason-missing")));
     }
     let fields = disclosed.iter().map(|claim| claim.to_string()).collect();
-    let proposal = ProposeDisclosure { number: number.0, fields, reason: text.into() };
+    let proposal = ProposeDisclosure { number: number.0, fields, reason };
     preview::propose(&ctx, proposal, decision_dialog(&ctx, number, &request, disclosed), None).await
 }
 

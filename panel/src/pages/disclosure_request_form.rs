@@ -3,7 +3,8 @@
 
 use super::domains::unicode;
 use crate::{
-    components::{Alert, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity},
+    components::{Alert, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
+    forms::{self, Checkbox, Email, Options, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -12,7 +13,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, DisclosureId, DomainName, Freshness, Refusal, RegistrarId, Reply as RegistryReply,
-    crypto::seal::RepositoryKeys,
+    crypto::seal::{RepositoryKeys, Sealed},
     disclosure::{
         self, CollectionCode, DisclosedFields, DisclosureApplication, DisclosureCollect, DisclosureConfirm,
         DisclosureRequest, DisclosureState, DisclosureSubmit, DocumentKind as Paper, Requester,
@@ -22,20 +23,62 @@ use registry::{
     verification::{Claim, Claims},
     view,
 };
+use serde::de::DeserializeOwned;
 use std::{collections::BTreeSet, sync::Arc};
+
+form! {
+    /// The fields above the checkboxes of the claims.
+    struct SubjectForm(ctx, legal_bases: Options) {
+        domain: Text = "domain-name" => or_query().required(),
+        ground: Text = "ask-ground" => select(legal_bases),
+    }
+}
+
+form! {
+    struct ApplicationForm {
+        why: Text = "ask-why" => rows(6).hint("ask-why-hint").required(),
+        name: Text = "ask-name" => autocomplete("name").hint("ask-name-hint").required(),
+        email: Email => autocomplete("email").hint("ask-email-hint").required(),
+        urgent: Checkbox = "ask-urgent",
+    }
+}
+
+form! {
+    struct ConfirmationForm {
+        say: Text => hidden("confirm"),
+    }
+}
+
+form! {
+    struct CollectionForm(ctx, hint: String) {
+        code: Text = "request-code" => value("").hint_text(hint).required(),
+    }
+}
 
 /// The keys and the repository's name, with which documents are sealed.
 pub fn sealing_context<'a>(ctx: &'a RequestContext, repository: &'a str) -> RepositoryKeys<'a> {
     ctx.panel.services.keys.for_repository(repository)
 }
 
-pub fn seal_error(error: registry::crypto::seal::SealError) -> PageError {
-    PageError::Internal(error.to_string())
+/// Opens one of a request's documents, if it is still kept.
+pub fn open_document<T: DeserializeOwned>(
+    ctx: &RequestContext,
+    request: &DisclosureRequest,
+    kind: Paper,
+    sealed: Option<&Sealed>,
+) -> Result<Option<T>, PageError> {
+    let Some(sealed) = sealed else { return Ok(None) };
+    let repository = ctx.panel.repository(&ctx.view)?;
+    Ok(Some(disclosure::open(sealing_context(ctx, &repository), &request.code, kind, sealed)?))
 }
 
 /// The claims whose checkboxes are checked.
 pub fn checked_claims(ctx: &RequestContext) -> Claims {
-    Claim::ALL.into_iter().filter(|claim| ctx.form.has(checkbox_name(*claim))).collect()
+    Claim::ALL.into_iter().filter(|claim| is_checked(ctx, *claim)).collect()
+}
+
+fn is_checked(ctx: &RequestContext, claim: Claim) -> bool {
+    forms::read::<Checkbox>(ctx, checkbox_name(claim), "", None).unwrap_or_default()
 }
 
 fn checkbox_name(claim: Claim) -> &'static str {
@@ -50,9 +93,9 @@ fn checkbox_name(claim: Claim) -> &'static str {
 /// A checkbox for each claim.
 pub fn claim_checkboxes(ctx: &RequestContext, claims: Claims) -> impl Iterator<Item = Field> {
     claims.iter().map(|claim| {
-        let value = if ctx.form.has(checkbox_name(claim)) { "yes" } else { "" };
+        let value = if is_checked(ctx, claim) { "yes" } else { "" };
         let label = ctx.t_args("ask-field", &[("field", claim_label(ctx, claim).into())]);
-        Field::new(checkbox_name(claim), label, value).kind(FieldKind::Checkbox)
+        forms::field::<Checkbox>(ctx, checkbox_name(claim), "").label(label).value(value).build()
     })
 }
 
@@ -83,51 +126,23 @@ fn public_legal_bases(ctx: &RequestContext) -> Result<Vec<(String, String)>, Pag
     Ok(words.into_iter().map(|word| (word.to_owned(), legal_basis_label(ctx, word))).collect())
 }
 
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(form_page(&ctx, None)?.into())
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    form_page(ctx, None)
 }
 
-fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Page, PageError> {
+/// `error` is about the checkboxes, which are no single field.
+fn form_page(ctx: &RequestContext, error: Option<String>) -> Result<Page, PageError> {
     let page = Page::new("", ctx.t("ask-title")).wide().subtitle(ctx.t("ask-lede"));
     let legal_bases = public_legal_bases(ctx)?;
     if legal_bases.is_empty() {
         return Ok(page.block(Alert::new(Severity::Info, ctx.t("ask-nowhere"))));
     }
 
-    let (name, error) = invalid.unwrap_or_default();
-    let name_of = ctx.form.non_empty("domain").unwrap_or_else(|| ctx.query.get("domain").to_owned());
-    let text = |id: &'static str, label: &str, value: &str| Field::new(id, ctx.t(label), value).required();
-    let mut fields = vec![
-        text("domain", "domain-name", &name_of),
-        Field::new("ground", ctx.t("ask-ground"), ctx.form.get("ground"))
-            .kind(FieldKind::Select(legal_bases)),
-    ];
+    let mut fields = SubjectForm::fields(ctx, legal_bases);
     fields.extend(claim_checkboxes(ctx, Claim::ALL.into_iter().collect()));
-    fields.extend([
-        text("why", "ask-why", ctx.form.get("why")).kind(FieldKind::TextArea(6)).hint(ctx.t("ask-why-hint")),
-        text("name", "ask-name", ctx.form.get("name")).autocomplete("name").hint(ctx.t("ask-name-hint")),
-        text("email", "email", ctx.form.get("email"))
-            .kind(FieldKind::Input("email"))
-            .autocomplete("email")
-            .hint(ctx.t("ask-email-hint")),
-        Field::new("urgent", ctx.t("ask-urgent"), ctx.form.get("urgent")).kind(FieldKind::Checkbox),
-    ]);
-
-    let form = Form {
-        action: "/disclosure/new".into(),
-        fields: fields.into_iter().map(|field| field.error_if_named(name, &error)).collect(),
-        button: ctx.t("ask-button"),
-        hint: ctx.t("ask-hint"),
-        ..Form::default()
-    };
-
-    let mut page = page;
-
-    // No single field is named `fields`, so the error for the checkboxes needs an alert.
-    if name == "fields" {
-        page = page.block(Alert::new(Severity::Error, error));
-    }
-    Ok(page.block(preview::form_card(form)))
+    fields.extend(ApplicationForm::fields(ctx));
+    let page = page.form(Form::new("/disclosure/new", fields, ctx.t("ask-button")).hint(ctx.t("ask-hint")));
+    Ok(error.map(|text| Alert::new(Severity::Error, text)).into_iter().fold(page, Page::alert))
 }
 
 /// The domain that the input refers to: requesters also type `www.` and the like.
@@ -145,17 +160,13 @@ pub fn resolve_domain(ctx: &RequestContext, text: &str) -> Result<Option<(Domain
 
 /// Creates a request. Nobody works on it before its e-mail address is confirmed.
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let invalid = |field: &str, id: &str| -> PageResult {
-        Ok(PageResponse::InvalidForm(Box::new(form_page(&ctx, Some((field, ctx.t(id))))?)))
-    };
-    let application = DisclosureApplication {
-        name: ctx.form.get("name").into(),
-        email: ctx.form.get("email").into(),
-        reason: ctx.form.get("why").into(),
-        language: ctx.texts.tag().into(),
-    };
+    let invalid =
+        |field: &str, id: &str| -> PageResult { Err(new_page(&ctx)?.error_in_field(field, &ctx.t(id))) };
+    let SubjectForm { domain, ground } = SubjectForm::parse(&ctx)?;
+    let ApplicationForm { why, name, email, urgent } = ApplicationForm::parse(&ctx)?;
+    let application = DisclosureApplication { name, email, reason: why, language: ctx.texts.tag().into() };
 
-    let Some((name, tld)) = resolve_domain(&ctx, ctx.form.get("domain"))? else {
+    let Some((name, tld)) = resolve_domain(&ctx, &domain)? else {
         return invalid("domain", "ask-not-here");
     };
     if tld.policy.disclosure.is_empty() {
@@ -170,46 +181,31 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     }
     let requested = checked_claims(&ctx);
     if requested.is_empty() {
-        return invalid("fields", "ask-fields-none");
+        return Err(PageError::InvalidForm(Box::new(form_page(&ctx, Some(ctx.t("ask-fields-none")))?)));
     }
 
     // each request costs a mail: one source can't send many
-    if !ctx.panel.memory.disclosure_throttle.admit(ctx.peer) {
-        return Err(PageError::RateLimited(ctx.panel.memory.disclosure_throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.disclosure_throttle.ensure_admitted(ctx.peer)?;
 
     let repository = ctx.panel.repository(&ctx.view)?;
     let keys = sealing_context(&ctx, &repository);
     let text = CollectionCode::format(ctx.panel.random_bytes());
     let code = CollectionCode::hash(&text);
+    let nonce = ctx.panel.random_bytes();
     let command = DisclosureSubmit {
-        requester: Requester::Individual(
-            disclosure::address_hash(keys, &application.email).map_err(seal_error)?,
-        ),
+        requester: Requester::Individual(disclosure::address_hash(keys, &application.email)?),
         name: name.to_string(),
-        legal_basis: ctx.form.get("ground").into(),
+        legal_basis: ground.as_str().into(),
         fields: requested,
-        is_urgent: ctx.form.has("urgent"),
+        is_urgent: urgent,
         wants_secrecy: false,
         code,
-        application: disclosure::seal(
-            keys,
-            &code,
-            Paper::Application,
-            ctx.panel.random_bytes(),
-            &application,
-        )
-        .map_err(seal_error)?,
+        application: disclosure::seal(keys, &code, Paper::Application, nonce, &application)?,
         copy: None,
     };
 
-    match submit(&ctx, Command::DisclosureSubmit(Box::new(command))).await? {
-        Ok(_) => {}
-        Err(refusal) => {
-            let mut page = form_page(&ctx, None)?;
-            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
-            return Ok(PageResponse::InvalidForm(Box::new(page)));
-        }
+    if let Err(refusal) = submit(&ctx, Command::DisclosureSubmit(Box::new(command))).await? {
+        return preview::refused(&ctx, new_page(&ctx)?, &refusal);
     }
 
     // Only the code's hash is stored, so this is the one chance to show it.
@@ -260,9 +256,7 @@ pub(super) fn registrar_properties(
 async fn find(
     ctx: &RequestContext,
 ) -> Result<(DisclosureId, DisclosureRequest, DisclosureApplication), PageError> {
-    if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.link_throttle.ensure_unblocked(ctx.peer)?;
     let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     let repository = ctx.panel.repository(&view)?;
     if let Some(found) = disclosure::by_link(sealing_context(ctx, &repository), &view, ctx.path.get("link"))?
@@ -281,43 +275,34 @@ fn request_path(ctx: &RequestContext) -> String {
 /// Changes nothing, because mail filters open links too.
 pub async fn status(ctx: RequestContext) -> PageResult {
     let (_, request, _) = find(&ctx).await?;
-    Ok(page(&ctx, &request, None, None)?.into())
+    Ok(page(&ctx, &request, None)?.into())
 }
 
 /// Confirms a request, or collects its disclosed data.
 pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
     let (number, request, _) = find(&ctx).await?;
-    if ctx.form.get("say") == "confirm" {
-        return match submit(&ctx, Command::DisclosureConfirm(DisclosureConfirm { number })).await? {
-            Ok(_) => {
-                ctx.latest_view().await;
-                Ok(PageResponse::Redirect(request_path(&ctx)))
-            }
-            Err(refusal) => Err(refusal.into()),
-        };
+    if ConfirmationForm::parse(&ctx)?.say == "confirm" {
+        submit(&ctx, Command::DisclosureConfirm(DisclosureConfirm { number })).await??;
+        ctx.latest_view().await;
+        return Ok(PageResponse::Redirect(request_path(&ctx)));
     }
 
-    let Some(copy) = &request.documents.copy else {
-        return Ok(page(&ctx, &request, None, None)?.into());
+    let Some(data) = open_document(&ctx, &request, Paper::Data, request.documents.copy.as_ref())? else {
+        return Ok(page(&ctx, &request, None)?.into());
     };
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let data: DisclosedFields =
-        disclosure::open(sealing_context(&ctx, &repository), &request.code, Paper::Data, copy)
-            .map_err(seal_error)?;
 
     // The data is shown only after the registry has checked the code, because it counts the wrong attempts.
-    let code = CollectionCode::hash(ctx.form.get("code"));
+    let code = CollectionCode::hash(&CollectionForm::parse(&ctx)?.code);
     match submit(&ctx, Command::DisclosureCollect(DisclosureCollect { number, code })).await? {
         Ok(RegistryReply::CodeChecked { is_right: true, .. }) => {
-            Ok(page(&ctx, &request, Some(&data), None)?.into())
+            Ok(page(&ctx, &request, Some(&data))?.into())
         }
         Ok(RegistryReply::CodeChecked { left: 0, .. }) | Err(Refusal::NotFound { .. }) => {
-            let alert = Alert::new(Severity::Error, ctx.t("copy-closed"));
-            Ok(PageResponse::InvalidForm(Box::new(Page::new("", unicode(&request.name)).wide().block(alert))))
+            Ok(PageResponse::form_error(Page::new("", unicode(&request.name)).wide(), ctx.t("copy-closed")))
         }
         Ok(RegistryReply::CodeChecked { left, .. }) => {
             let invalid = ctx.t_args("copy-code-wrong", &[("n", i64::from(left).into())]);
-            Ok(PageResponse::InvalidForm(Box::new(page(&ctx, &request, None, Some(&invalid))?)))
+            Err(page(&ctx, &request, None)?.error_in_field("code", &invalid))
         }
         Ok(_) => Err(PageError::Busy),
         Err(refusal) => Err(refusal.into()),
@@ -329,7 +314,6 @@ fn page(
     ctx: &RequestContext,
     request: &DisclosureRequest,
     data: Option<&DisclosedFields>,
-    invalid: Option<&str>,
 ) -> Result<Page, PageError> {
     let state = request.state();
     let until = |at: Option<registry::Timestamp>| at.map(|at| ctx.texts.date_time(at)).unwrap_or_default();
@@ -359,37 +343,23 @@ fn page(
         .block(Card::new("request", ctx.t("details")).section(Section::Properties(properties)));
 
     if state == DisclosureState::Unconfirmed {
-        let form = Form {
-            action: request_path(ctx),
-            fields: vec![Field::hidden("say", "confirm")],
-            button: ctx.t("request-confirm"),
-            hint: ctx.t("request-confirm-hint"),
-            ..Form::default()
-        };
-        page = page.block(preview::form_card(form));
+        let form = Form::new(request_path(ctx), ConfirmationForm::fields(ctx), ctx.t("request-confirm"));
+        page = page.form(form.hint(ctx.t("request-confirm-hint")));
     }
 
     if let Some(data) = data {
         let lines = |(claim, lines): &(Claim, Vec<String>)| {
-            Property::new(
-                claim_label(ctx, *claim),
-                if lines.is_empty() { ctx.t("none") } else { lines.join("; ") },
-            )
+            let value = if lines.is_empty() { ctx.t("none") } else { lines.join("; ") };
+            Property::new(claim_label(ctx, *claim), value)
         };
         let card = Card::new("data", ctx.t("request-data")).hint(ctx.t("request-data-hint"));
         return Ok(page.block(card.section(Section::Properties(data.iter().map(lines).collect()))));
     }
 
     if let Some(until) = request.collectable_until() {
-        let code = Field::new("code", ctx.t("request-code"), "").required();
         let hint = ctx.t_args("request-code-hint", &[("time", ctx.texts.date_time(until).into())]);
-        let form = Form {
-            action: request_path(ctx),
-            fields: vec![code.hint(hint).error_if_named("code", invalid.unwrap_or_default())],
-            button: ctx.t("request-read"),
-            ..Form::default()
-        };
-        page = page.block(preview::form_card(form));
+        page =
+            page.form(Form::new(request_path(ctx), CollectionForm::fields(ctx, hint), ctx.t("request-read")));
     } else if state == DisclosureState::Granted {
         page = page.block(Alert::new(Severity::Info, ctx.t("copy-gone")));
     }
@@ -401,9 +371,6 @@ pub fn decision_reason(
     ctx: &RequestContext,
     request: &DisclosureRequest,
 ) -> Result<Option<String>, PageError> {
-    let repository = ctx.panel.repository(&ctx.view)?;
     let sealed = request.documents.reason.as_ref().filter(|_| request.decision.is_some());
-    let open =
-        |sealed| disclosure::open(sealing_context(ctx, &repository), &request.code, Paper::Reason, sealed);
-    sealed.map(open).transpose().map_err(seal_error)
+    open_document(ctx, request, Paper::Reason, sealed)
 }

@@ -96,9 +96,7 @@ pub async fn start(ctx: RequestContext) -> PageResult {
     let Ok(kind) = StartForm::parse(&ctx)?.kind.parse::<DrillKind>() else {
         return Ok(PageResponse::Redirect("/cluster".into()));
     };
-    if let Some(page) = login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))? {
-        return Ok(page.into());
-    }
+    login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))?;
     match ctx.panel.services.control.start_drill(kind).await {
         Ok(_) => {
             tracing::warn!(%kind, by = %ctx.current_user()?.user.name, "a drill was started from the panel");

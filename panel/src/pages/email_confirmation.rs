@@ -3,7 +3,8 @@
 //! Nobody logs in. Opening a page changes nothing, because mail filters open links, too. The buttons do.
 
 use crate::{
-    components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
+    components::{Alert, Block, Form, Inline, Line, Page, Severity},
+    forms::{Text, form},
     page_error::PageError,
     page_response::PageResult,
     request_context::RequestContext,
@@ -22,6 +23,12 @@ use storage::StorageError;
 /// How many names a page lists.
 const NAMES_MAX: usize = 12;
 
+form! {
+    struct AnswerForm(ctx, answer: &str) {
+        answer: Text => hidden(answer),
+    }
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let opened = open_link(&ctx).await?;
     let page = match opened[0].link.purpose {
@@ -35,11 +42,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Submits the registrant's answer, and shows what is left to do.
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let opened = open_link(&ctx).await?;
-    if let Some(one) = opened.iter().find(|one| ctx.form.get("answer") == provider_answer(one)) {
+    let AnswerForm { answer } = AnswerForm::parse(&ctx)?;
+    if let Some(one) = opened.iter().find(|one| answer == provider_answer(one)) {
         return start_provider_check(&ctx, one).await;
     }
 
-    let (choice, done) = match ctx.form.get("answer") {
+    let (choice, done) = match answer.as_str() {
         "confirm" => (RegistrantAnswer::Confirm, "link-confirmed"),
         "deny" => (RegistrantAnswer::Deny, "link-denied"),
         "stop" => (RegistrantAnswer::Stop, "link-stopped"),
@@ -72,9 +80,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
 /// Checks a link. Whatever is wrong with it, the response is the same.
 async fn open_link(ctx: &RequestContext) -> Result<Vec<OpenedLink>, PageError> {
     let throttle = &ctx.panel.memory.link_throttle;
-    if throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    throttle.ensure_unblocked(ctx.peer)?;
     let view = ctx.latest_view().await;
     match verification::open_joined_link(&view, &ctx.panel.services.keys, ctx.path.get("link")) {
         Ok(opened) => Ok(opened),
@@ -106,14 +112,8 @@ fn link_path(ctx: &RequestContext) -> String {
 }
 
 fn button_form(ctx: &RequestContext, answer: &str, text: &str, footer: Line) -> Block {
-    let form = Form {
-        action: link_path(ctx),
-        fields: vec![Field::hidden("answer", answer)],
-        button: ctx.t(text),
-        destructive: answer == "deny",
-        ..Form::default()
-    };
-    Block::StandaloneForm { form, footer }
+    let form = Form::new(link_path(ctx), AnswerForm::fields(ctx, answer), ctx.t(text));
+    Block::StandaloneForm { form: form.destructive(answer == "deny"), footer }
 }
 
 fn is_confirmed(one: &OpenedLink) -> bool {
@@ -123,19 +123,12 @@ fn is_confirmed(one: &OpenedLink) -> bool {
 /// Links to what else this registrant can do: an email with several notices has only one link.
 fn related_links(ctx: &RequestContext, opened: &[OpenedLink]) -> Result<Line, PageError> {
     let mut line = Line::default();
+    let keys = &ctx.panel.services.keys;
     let repository = ctx.panel.repository(&ctx.view)?;
     for one in opened.iter().filter(|one| !one.is_pending) {
-        let data =
-            contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed);
-        let data = data.map_err(|error| PageError::Internal(error.to_string()))?;
-        let page = |purpose, number| match SignedLink::sign(
-            &ctx.panel.services.keys,
-            purpose,
-            number,
-            &data.email,
-        ) {
-            Ok(link) => Ok(format!("/holder/{link}")),
-            Err(error) => Err(PageError::Internal(error.to_string())),
+        let data = contact::open(keys, &repository, &one.contact.handle, &one.contact.sealed)?;
+        let page = |purpose, number| {
+            SignedLink::sign(keys, purpose, number, &data.email).map(|link| format!("/holder/{link}"))
         };
 
         for (number, request) in disclosure::list_objectable(&ctx.view, one.number)? {
@@ -192,8 +185,8 @@ fn provider_answer(one: &OpenedLink) -> String {
 async fn start_provider_check(ctx: &RequestContext, one: &OpenedLink) -> PageResult {
     let Some(provider) = &ctx.panel.provider else { return Err(PageError::NotFound) };
     let repository = ctx.panel.repository(&ctx.view)?;
-    let data = contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed);
-    let data = data.map_err(|error| PageError::Internal(error.to_string()))?;
+    let data =
+        contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed)?;
     let language = MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country)).tag();
     let Some(question) = provider.build_request(&ctx.view, one.number, &data, language)? else {
         return Ok(confirm_page(ctx, from_ref(one))?.into());
@@ -236,12 +229,8 @@ fn with_open_claims(ctx: &RequestContext, opened: &[OpenedLink], page: Page) -> 
     for one in opened.iter().filter(|_| ctx.panel.provider.is_some()) {
         let cases = verification::cases_of(&ctx.view, one.number)?;
         if cases.iter().any(|(_, case)| case.wanted != Claims::only(Claim::Email)) {
-            page = page.block(button_form(
-                ctx,
-                &provider_answer(one),
-                "link-prove",
-                domain_names(ctx, from_ref(one))?,
-            ));
+            let names = domain_names(ctx, from_ref(one))?;
+            page = page.block(button_form(ctx, &provider_answer(one), "link-prove", names));
         }
     }
     Ok(page.subtitle(related_links(ctx, opened)?))

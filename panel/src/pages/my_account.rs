@@ -2,10 +2,12 @@
 
 use super::{my_credentials::passkey_id, roles, users};
 use crate::{
+    auth::login,
     components::{
         Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
         Table,
     },
+    forms::{Optional, Text, form},
     i18n::Texts,
     object_page::ObjectPage,
     page_error::PageError,
@@ -24,28 +26,40 @@ use registry::{
 /// With fewer recovery codes than this, the page warns.
 const FEW_CODES: usize = 3;
 
-pub async fn show(ctx: RequestContext) -> PageResult {
+form! {
+    struct LanguageForm(ctx, user: &User) {
+        language: Optional = "accounts-language" => value(&user.language).select(users::languages(ctx)),
+    }
+}
+
+form! {
+    struct DailyMailForm(ctx, turn: &str) {
+        turn: Text => hidden(turn),
+    }
+}
+
+pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
     let CurrentUser { user, permissions, .. } = ctx.current_user()?;
     let found = sign_in::load(&ctx.view, &user.name)?;
     let mut page = Page::new("me", user.name.clone());
     if let Some(text) = ctx.texts.find(&format!("accounts-saved-{}", ctx.query.get("saved")), &[]) {
         page = page.block(Alert::new(Severity::Ok, text));
     }
-    let mut object = ObjectPage::new(&ctx, page, "/me");
-    add_forms(&ctx, &mut object, user, &found);
+    let mut object = ObjectPage::new(ctx, page, "/me");
+    add_forms(ctx, &mut object, user, &found);
 
     let main = vec![
-        security_card(&ctx, user, &found).into(),
-        passkeys_card(&ctx, &found).into(),
-        preferences_card(&ctx, user, &found).into(),
+        security_card(ctx, user, &found).into(),
+        passkeys_card(ctx, &found).into(),
+        preferences_card(ctx, user, &found).into(),
     ];
-    object.overview(main, vec![about_card(&ctx, user)?]);
-    object.tab("sessions", ctx.t("sessions"), vec![sessions_card(&ctx)?.into()]);
+    object.overview(main, vec![about_card(ctx, user)?]);
+    object.tab("sessions", ctx.t("sessions"), vec![sessions_card(ctx)?.into()]);
 
-    let permissions = permissions.iter().map(|may| Line::from(roles::permission_label(&ctx, *may)));
+    let permissions = permissions.iter().map(|may| Line::from(roles::permission_label(ctx, *may)));
     let permissions = Card::untitled().section(Section::Paragraphs(permissions.collect()));
     object.tab("permissions", ctx.t("you-may"), vec![permissions.into()]);
-    Ok(object.finish().into())
+    Ok(object.finish())
 }
 
 fn about_card(ctx: &RequestContext, user: &User) -> Result<Card, PageError> {
@@ -54,7 +68,7 @@ fn about_card(ctx: &RequestContext, user: &User) -> Result<Card, PageError> {
         Property::new(ctx.t("role"), roles::label(ctx, user.role)?),
     ];
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
-    let logout = Form { action: "/logout".into(), button: ctx.t("log-out"), ..Form::default() };
+    let logout = Form::new("/logout", Vec::new(), ctx.t("log-out"));
     Ok(Card::new("about", ctx.t("about-you")).section(Section::Properties(properties)).section(logout))
 }
 
@@ -87,20 +101,16 @@ fn sessions_card(ctx: &RequestContext) -> Result<Card, PageError> {
 }
 
 fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, user: &User, found: &SignIn) {
-    let form = |action: &str, field: Field, button: &str| Form {
-        action: action.into(),
-        fields: vec![field],
-        button: ctx.t(button),
-        ..Form::default()
-    };
-    let language = form("/me/language", users::language_field(ctx, &user.language), "save");
+    let language = Form::new("/me/language", LanguageForm::fields(ctx, user), ctx.t("save"));
     object.open_if_requested("language", ctx.t("accounts-language"), String::new(), language);
 
     let turn = if found.inbox_mail.is_off { "on" } else { "off" };
-    let mail = form("/me/daily-mail", Field::hidden("turn", turn), &format!("daily-mail-{turn}"));
+    let mail =
+        Form::new("/me/daily-mail", DailyMailForm::fields(ctx, turn), ctx.t(&format!("daily-mail-{turn}")));
     object.open_if_requested("daily-mail", ctx.t("daily-mail"), ctx.t("daily-mail-hint"), mail);
 
-    let end = Form { destructive: true, ..form("/me/sessions", Field::hidden("all", "yes"), "end-sessions") };
+    let end =
+        Form::new("/me/sessions", vec![Field::hidden("all", "yes")], ctx.t("end-sessions")).destructive(true);
     object.open_if_requested("sessions", ctx.t("end-sessions"), ctx.t("end-sessions-hint"), end);
 }
 
@@ -132,7 +142,8 @@ fn settings_card(ctx: &RequestContext, id: &'static str, title: String, rows: Ve
 
 pub async fn set_daily_mail(ctx: RequestContext) -> PageResult {
     let user = &ctx.current_user()?.user;
-    let set = sign_in::InboxMailSet { name: user.name.clone(), is_on: ctx.form.get("turn") != "off" };
+    let set =
+        sign_in::InboxMailSet { name: user.name.clone(), is_on: DailyMailForm::parse(&ctx)?.turn != "off" };
     match ctx.submit(Command::InboxMailSet(set), user.actor("")).await? {
         Ok(_) | Err(Refusal::NothingToDo) => saved(&ctx, "daily-mail").await,
         Err(refusal) => Err(PageError::Refused(refusal)),
@@ -174,15 +185,12 @@ fn passkeys_card(ctx: &RequestContext, found: &SignIn) -> Card {
         Column::new(ctx.t("accounts-action")).narrow().untitled(),
     ];
     let row = |passkey: &sign_in::Passkey| {
+        let remove = format!("/me/passkeys/remove?id={}", passkey_id(passkey));
         vec![
             Cell::from(Line::from(passkey.label.as_str()).and(Inline::Muted(passkey.relying_party.clone()))),
             ctx.texts.date(passkey.created).into(),
             passkey.last_challenge.map(|at| ctx.texts.date_time(at)).into(),
-            Inline::button(
-                format!("/me/passkeys/remove?id={}", passkey_id(passkey)),
-                ctx.t("accounts-remove"),
-            )
-            .into(),
+            Inline::button(remove, ctx.t("accounts-remove")).into(),
         ]
     };
 
@@ -198,10 +206,8 @@ pub async fn saved(ctx: &RequestContext, what: &str) -> PageResult {
 
 pub async fn change_language(ctx: RequestContext) -> PageResult {
     let name = ctx.current_user()?.user.name.clone();
-    match ctx
-        .execute(UpdateUser { name, language: ctx.form.non_empty("language"), ..UpdateUser::default() })
-        .await?
-    {
+    let LanguageForm { language } = LanguageForm::parse(&ctx)?;
+    match ctx.execute(UpdateUser { name, language, ..UpdateUser::default() }).await? {
         Ok(_) | Err(Refusal::NothingToDo) => saved(&ctx, "language").await,
         Err(refusal) => Err(PageError::Refused(refusal)),
     }
@@ -212,15 +218,11 @@ pub async fn end_all_sessions(ctx: RequestContext) -> PageResult {
     let user = &ctx.current_user()?.user;
     let end = Command::SessionEnd(SessionEnd { user: user.name.clone(), token: None });
     match ctx.panel.services.backend.submit(end, user.actor(""), ctx.panel.services.svtrids.next()).await? {
-        Outcome::Done(_) => {
-            Ok(PageResponse::RedirectWithCookie { to: "/login".into(), cookie: String::new() })
-        }
+        Outcome::Done(_) => Ok(login::signed_out("/login")),
         Outcome::Refused(refusal) => Err(PageError::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => {
-            let alert = Alert::new(Severity::Error, ctx.t("outcome-late"));
-            let page =
-                Page::new("me", user.name.clone()).block(alert).button(Button::new("/me", ctx.t("back")));
-            Ok(PageResponse::InvalidForm(Box::new(page)))
+            let page = Page::new("me", user.name.clone()).button(Button::new("/me", ctx.t("back")));
+            Ok(PageResponse::form_error(page, ctx.t("outcome-late")))
         }
     }
 }

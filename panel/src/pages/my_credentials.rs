@@ -1,14 +1,18 @@
 //! Users change their own password, e-mail address and second factors. Each form first asks for a second factor.
 
-use super::my_account::saved;
+use super::{
+    my_account::saved,
+    users::{self, EmailForm},
+};
 use crate::{
     auth::{
-        login,
-        new_credentials::{self, Authenticator, FieldError},
+        login::{self, require_step_up},
+        new_credentials::{self, Authenticator, NewPasswordForm},
         passkey,
     },
-    components::{Alert, Block, Button, Card, Field, FieldKind, Form, Page, PasskeyForm, Section, Severity},
+    components::{Alert, Block, Card, Field, Form, Page, PasskeyForm, Section, Severity},
     edit_form,
+    forms::{Password, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -23,15 +27,21 @@ use registry::{
     },
 };
 
-/// The response of `work`, unless the user must step up first. That leads to the page `to`.
-pub async fn stepped_up(
-    ctx: &RequestContext,
-    to: &str,
-    work: impl Future<Output = PageResult>,
-) -> PageResult {
-    match login::require_step_up(ctx, to)? {
-        Some(page) => Ok(page.into()),
-        None => work.await,
+form! {
+    struct CurrentPasswordForm {
+        current: Password = "accounts-current-password" => autocomplete("current-password").required(),
+    }
+}
+
+form! {
+    struct PasskeyNameForm {
+        label: Text = "accounts-passkey-name" => hint("accounts-passkey-name-hint").required(),
+    }
+}
+
+form! {
+    struct RemovalForm(ctx, id: &str) {
+        id: Text => hidden(id),
     }
 }
 
@@ -50,145 +60,106 @@ fn page(ctx: &RequestContext, title: String) -> Page {
     Page::new("me", title).breadcrumb("/me", ctx.t("accounts-my-account"))
 }
 
-fn form(ctx: &RequestContext, action: &str, fields: Vec<Field>, button: String) -> Form {
-    let back = Some(Button::new("/me", ctx.t("back")));
-    Form { action: action.into(), fields, button, back, is_primary: true, ..Form::default() }
+fn form(ctx: &RequestContext, action: &str, fields: Vec<Field>, button: &str) -> Form {
+    Form { is_primary: true, ..Form::new(action, fields, ctx.t(button)).back(ctx, "/me") }
 }
 
-fn invalid(page: Page) -> PageResponse {
-    PageResponse::InvalidForm(Box::new(page))
-}
-
-fn password_page(ctx: &RequestContext, error: Option<FieldError>) -> Page {
-    let current =
-        Field::new("current", ctx.t("accounts-current-password"), "").kind(FieldKind::Input("password"));
-    let mut fields = new_credentials::password_fields(ctx);
-    fields.push(current.autocomplete("current-password").required());
-    let form = form(
-        ctx,
-        "/me/secrets",
-        new_credentials::with_error(ctx, fields, error),
-        ctx.t("accounts-change-password"),
-    );
-    let form = Form { hint: ctx.t("accounts-other-sessions-end"), ..form };
-    page(ctx, ctx.t("accounts-change-password")).block(preview::form_card(form))
-}
-
-pub async fn password(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, "/me/password", async { Ok(password_page(&ctx, None).into()) }).await
+pub fn password_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, "/me/password")?;
+    let fields = [NewPasswordForm::fields(ctx), CurrentPasswordForm::fields(ctx)].concat();
+    let form = form(ctx, "/me/secrets", fields, "accounts-change-password");
+    Ok(page(ctx, ctx.t("accounts-change-password")).form(form.hint(ctx.t("accounts-other-sessions-end"))))
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let name = user_name(&ctx)?;
-        let password = match new_credentials::password(&ctx, name).await? {
-            Ok(password) => password,
-            Err(error) => return Ok(invalid(password_page(&ctx, Some(error)))),
-        };
-        if !login::is_own_password(&ctx, ctx.form.raw("current")).await? {
-            return Ok(invalid(password_page(&ctx, Some(("current", "accounts-password-wrong")))));
-        }
-        if !Feature::PasswordChangeKeepsSession.is_on(&ctx.view)? {
-            let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: None };
-            ctx.submit(Command::UserSecrets(Box::new(secrets)), ctx.current_user()?.user.actor("")).await??;
-            return Ok(PageResponse::RedirectWithCookie {
-                to: "/login?reset=yes".into(),
-                cookie: String::new(),
-            });
-        }
-        update(&ctx, CredentialEdit::Password(password)).await?;
-        saved(&ctx, "password").await
-    };
-    stepped_up(&ctx, "/me/password", work).await
+    require_step_up(&ctx, "/me/password")?;
+    let page = password_page(&ctx)?;
+    let name = user_name(&ctx)?;
+    let password = new_credentials::password(&ctx, name, &page).await?;
+    let CurrentPasswordForm { current } = CurrentPasswordForm::parse(&ctx)?;
+    if !login::is_own_password(&ctx, &current).await? {
+        return Err(page.error_in_field("current", &ctx.t("accounts-password-wrong")));
+    }
+
+    if !Feature::PasswordChangeKeepsSession.is_on(&ctx.view)? {
+        let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: None };
+        ctx.submit(Command::UserSecrets(Box::new(secrets)), ctx.current_user()?.user.actor("")).await??;
+        return Ok(login::signed_out("/login?reset=yes"));
+    }
+    update(&ctx, CredentialEdit::Password(password)).await?;
+    saved(&ctx, "password").await
 }
 
-fn email_field(ctx: &RequestContext) -> Result<Field, PageError> {
-    let name = user_name(ctx)?;
-    Ok(super::users::stored_email_field(ctx, name, &sign_in::load(&ctx.view, name)?).autocomplete("email"))
+fn email_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
+    let stored = users::email_fields(ctx, user_name(ctx)?)?;
+    Ok(stored.into_iter().map(|field| field.autocomplete("email")).collect())
 }
 
-fn email_page(ctx: &RequestContext, stored: Field) -> Page {
-    let fields = edit_form::fields(ctx, vec![stored]);
-    let page = page(ctx, ctx.t("accounts-change-email"));
-    let page = page.block(preview::form_card(form(ctx, "/me/email", fields, ctx.t("save"))));
-    match ctx.panel.services.control.mail_server() {
+pub fn email_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, "/me/email")?;
+    let form = form(ctx, "/me/email", edit_form::fields(ctx, email_fields(ctx)?), "save");
+    let page = page(ctx, ctx.t("accounts-change-email")).form(form);
+    Ok(match ctx.panel.services.control.mail_server() {
         Some(_) => page,
         None => page.alert(Alert::new(Severity::Warn, ctx.t("accounts-email-without-mail"))),
-    }
-}
-
-pub async fn email(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, "/me/email", async { Ok(email_page(&ctx, email_field(&ctx)?).into()) }).await
+    })
 }
 
 pub async fn change_email(mut ctx: RequestContext) -> PageResult {
-    let stored = email_field(&ctx)?;
-    let has_edits = edit_form::keep_edits(&mut ctx.form, std::slice::from_ref(&stored));
-    let page = email_page(&ctx, stored);
-    let work = async {
-        if !has_edits {
-            return edit_form::unchanged(&ctx, page);
-        }
-        let email = ctx.form.non_empty("email");
-        let what = if email.is_some() { "email" } else { "no-email" };
-        match ctx.execute(SetUserEmail { name: user_name(&ctx)?.into(), email }).await {
-            Ok(Ok(_)) => saved(&ctx, what).await,
-            Ok(Err(refusal)) => Ok(invalid(page.alert(preview::refusal_alert(&ctx, &refusal)))),
-            Err(PageError::Invalid(message)) => Ok(PageResponse::field_error(page, "email", message)),
-            Err(error) => Err(error),
-        }
-    };
-    stepped_up(&ctx, "/me/email", work).await
+    require_step_up(&ctx, "/me/email")?;
+    let stored = email_fields(&ctx)?;
+    let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
+    let page = email_page(&ctx)?;
+    if !has_edits {
+        return edit_form::unchanged(&ctx, page);
+    }
+
+    let EmailForm { email } = EmailForm::parse(&ctx)?;
+    let what = if email.is_some() { "email" } else { "no-email" };
+    match ctx.execute(SetUserEmail { name: user_name(&ctx)?.into(), email }).await {
+        Ok(Ok(_)) => saved(&ctx, what).await,
+        Ok(Err(refusal)) => preview::refused(&ctx, page, &refusal),
+        Err(PageError::Invalid(message)) => Err(page.error_at("email", message)),
+        Err(error) => Err(error),
+    }
 }
 
-fn authenticator_page(ctx: &RequestContext, error: Option<FieldError>) -> Result<Page, PageError> {
+pub fn authenticator_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, "/me/authenticator")?;
     let app = Authenticator::new(ctx, user_name(ctx)?);
-    let fields = new_credentials::with_error(ctx, app.fields()?.into(), error);
-    let form = form(ctx, "/me/authenticator", fields, ctx.t("save"));
-    let form = Form { hint: ctx.t("accounts-authenticator-replaces"), ..form };
+    let form =
+        form(ctx, "/me/authenticator", app.fields()?, "save").hint(ctx.t("accounts-authenticator-replaces"));
     let card = Card::untitled().section(Section::Paragraphs(app.instructions())).section(form);
     Ok(page(ctx, ctx.t("accounts-replace-authenticator")).block(card))
 }
 
-pub async fn authenticator(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, "/me/authenticator", async { Ok(authenticator_page(&ctx, None)?.into()) }).await
-}
-
 pub async fn replace_authenticator(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let verified = Authenticator::new(&ctx, user_name(&ctx)?).verify()?;
-        match verified {
-            Ok((secret, code)) => update(&ctx, CredentialEdit::Totp { secret, code }).await?,
-            Err(error) => return Ok(invalid(authenticator_page(&ctx, Some(error))?)),
-        }
-        saved(&ctx, "authenticator").await
-    };
-    stepped_up(&ctx, "/me/authenticator", work).await
+    require_step_up(&ctx, "/me/authenticator")?;
+    let (secret, code) = Authenticator::new(&ctx, user_name(&ctx)?).verify(&authenticator_page(&ctx)?)?;
+    update(&ctx, CredentialEdit::Totp { secret, code }).await?;
+    saved(&ctx, "authenticator").await
 }
 
-pub async fn recovery_codes(ctx: RequestContext) -> PageResult {
-    let form = form(&ctx, "/me/recovery-codes", Vec::new(), ctx.t("accounts-generate-codes"));
+pub fn recovery_codes_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, "/me/recovery-codes")?;
+    let form = form(ctx, "/me/recovery-codes", Vec::new(), "accounts-generate-codes");
     let text = vec![ctx.t("accounts-recovery-codes-text").into(), ctx.t("accounts-old-codes-end").into()];
     let card = Card::untitled().section(Section::Paragraphs(text)).section(form);
-    let page = page(&ctx, ctx.t("accounts-recovery-codes")).block(card);
-    stepped_up(&ctx, "/me/recovery-codes", async { Ok(page.into()) }).await
+    Ok(page(ctx, ctx.t("accounts-recovery-codes")).block(card))
 }
 
 pub async fn replace_recovery_codes(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let (codes, page) = new_credentials::recovery_codes(&ctx, user_name(&ctx)?, "/me");
-        update(&ctx, CredentialEdit::RecoveryCodes(codes)).await?;
-        ctx.latest_view().await;
-        Ok(page.into())
-    };
-    stepped_up(&ctx, "/me/recovery-codes", work).await
+    require_step_up(&ctx, "/me/recovery-codes")?;
+    let (codes, page) = new_credentials::recovery_codes(&ctx, user_name(&ctx)?, "/me");
+    update(&ctx, CredentialEdit::RecoveryCodes(codes)).await?;
+    ctx.latest_view().await;
+    Ok(page.into())
 }
 
-fn passkey_page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn passkey_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, "/me/passkeys")?;
     let name = user_name(ctx)?;
-    let label = Field::new("label", ctx.t("accounts-passkey-name"), ctx.form.get("label"));
-    let label = label.hint(ctx.t("accounts-passkey-name-hint")).required();
-    let form = form(ctx, "/me/passkeys", vec![label], ctx.t("accounts-add-passkey"));
+    let form = form(ctx, "/me/passkeys", PasskeyNameForm::fields(ctx), "accounts-add-passkey");
     let page = page(ctx, ctx.t("accounts-add-passkey")).subtitle(ctx.t("accounts-passkeys-text"));
     Ok(match passkey::creation_form(ctx, name, &sign_in::load(&ctx.view, name)?.passkeys, form) {
         Some(form) => {
@@ -199,19 +170,14 @@ fn passkey_page(ctx: &RequestContext) -> Result<Page, PageError> {
     })
 }
 
-pub async fn new_passkey(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, "/me/passkeys", async { Ok(passkey_page(&ctx)?.into()) }).await
-}
-
 pub async fn add_passkey(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let Some(passkey) = passkey::verify_creation(&ctx, user_name(&ctx)?) else {
-            return Ok(PageResponse::form_error(passkey_page(&ctx)?, ctx.t("accounts-passkey-failed")));
-        };
-        update(&ctx, CredentialEdit::AddPasskey(passkey)).await?;
-        saved(&ctx, "passkey").await
+    require_step_up(&ctx, "/me/passkeys")?;
+    let PasskeyNameForm { label } = PasskeyNameForm::parse(&ctx)?;
+    let Some(passkey) = passkey::verify_creation(&ctx, user_name(&ctx)?, label) else {
+        return Ok(PageResponse::form_error(passkey_page(&ctx)?, ctx.t("accounts-passkey-failed")));
     };
-    stepped_up(&ctx, "/me/passkeys", work).await
+    update(&ctx, CredentialEdit::AddPasskey(passkey)).await?;
+    saved(&ctx, "passkey").await
 }
 
 /// The query or the form names the passkey by its id. `None`: it is gone already.
@@ -227,20 +193,17 @@ pub fn passkey_id(passkey: &sign_in::Passkey) -> String {
 pub async fn confirm_passkey_removal(ctx: RequestContext) -> PageResult {
     let id = ctx.query.get("id");
     let Some(passkey) = find_passkey(&ctx, id)? else { return Ok(PageResponse::Redirect("/me".into())) };
-    let form = form(&ctx, "/me/passkeys/remove", vec![Field::hidden("id", id)], ctx.t("accounts-remove"));
-    let form = Form { destructive: true, hint: ctx.t("accounts-remove-passkey-text"), ..form };
+    require_step_up(&ctx, &ctx.url)?;
+    let form = form(&ctx, "/me/passkeys/remove", RemovalForm::fields(&ctx, id), "accounts-remove");
     let title = ctx.t_args("accounts-remove-passkey", &[("name", passkey.label.into())]);
-    let page = page(&ctx, title).block(preview::form_card(form));
-    stepped_up(&ctx, &ctx.url, async { Ok(page.into()) }).await
+    Ok(page(&ctx, title).form(form.destructive(true).hint(ctx.t("accounts-remove-passkey-text"))).into())
 }
 
 pub async fn remove_passkey(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let Some(passkey) = find_passkey(&ctx, ctx.form.get("id"))? else {
-            return Ok(PageResponse::Redirect("/me".into()));
-        };
-        update(&ctx, CredentialEdit::RemovePasskey(passkey.id)).await?;
-        saved(&ctx, "no-passkey").await
+    require_step_up(&ctx, "/me")?;
+    let Some(passkey) = find_passkey(&ctx, &RemovalForm::parse(&ctx)?.id)? else {
+        return Ok(PageResponse::Redirect("/me".into()));
     };
-    stepped_up(&ctx, "/me", work).await
+    update(&ctx, CredentialEdit::RemovePasskey(passkey.id)).await?;
+    saved(&ctx, "no-passkey").await
 }

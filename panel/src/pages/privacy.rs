@@ -1,11 +1,10 @@
 //! A data subject's request, the former registrants of a domain, and the retention periods.
 
-use super::my_credentials::stepped_up;
 use crate::{
-    components::{
-        Alert, Block, Button, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-    },
+    auth::login::require_step_up,
+    components::{Alert, Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
     edit_form, field_changes,
+    forms::{self, Date, Number, Optional, OrShow, Reason, Text, Words, form},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
@@ -18,48 +17,43 @@ use operations::{
 };
 use registry::{auth::Permission, retention::RetentionSettings};
 
-fn input(ctx: &RequestContext, name: &'static str, label: String) -> Field {
-    Field::new(name, label, ctx.form.non_empty(name).unwrap_or_else(|| ctx.query.get(name).into()))
+form! {
+    struct SubjectForm {
+        emails: Words = "privacy-emails" => or_query().hint("privacy-emails-hint"),
+        contacts: Words = "privacy-contacts" => or_query().hint("privacy-contacts-hint"),
+        reason: Reason => or_query().hint("privacy-reason-hint"),
+    }
 }
 
-fn reason(ctx: &RequestContext) -> Field {
-    input(ctx, "reason", ctx.t("reason")).hint(ctx.t("privacy-reason-hint")).required()
+form! {
+    struct DownloadForm {
+        format as "as": Text => hidden("csv"),
+    }
 }
 
-fn form(action: &str, fields: Vec<Field>, button: String) -> Form {
-    Form { action: action.into(), fields, button, ..Form::default() }
+form! {
+    struct HistoryForm {
+        name: Text = "privacy-field-domain" => or_query().required(),
+        on: Date = "privacy-day" => or_query().required(),
+        reason: Reason => or_query().hint("privacy-reason-hint"),
+    }
 }
 
-fn start_page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn start_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let page = Page::new("privacy", ctx.t("menu-privacy")).subtitle(ctx.t("privacy-lede"));
     let mut object = ObjectPage::new(ctx, page, "/privacy");
 
-    let fields = vec![
-        input(ctx, "emails", ctx.t("privacy-emails")).hint(ctx.t("privacy-emails-hint")),
-        input(ctx, "contacts", ctx.t("privacy-contacts")).hint(ctx.t("privacy-contacts-hint")),
-        reason(ctx),
-    ];
-    let request = form("/privacy/request", fields, ctx.t("privacy-find"));
+    let request = Form::new("/privacy/request", SubjectForm::fields(ctx), ctx.t("privacy-find"));
     object.primary_form("request", ctx.t("privacy-find"), ctx.t("privacy-request-text"), request);
 
-    let fields = vec![
-        input(ctx, "name", ctx.t("privacy-field-domain")).required(),
-        input(ctx, "on", ctx.t("privacy-day")).kind(FieldKind::Input("date")).required(),
-        reason(ctx),
-    ];
-    let history = form("/privacy/registrant", fields, ctx.t("privacy-look-up"));
+    let history = Form::new("/privacy/registrant", HistoryForm::fields(ctx), ctx.t("privacy-look-up"));
     object.form("history", ctx.t("privacy-history"), ctx.t("privacy-history-text"), history);
 
     if ctx.has_permission(Permission::RulesDraft) {
         let mut fields = edit_form::fields(ctx, retention_fields(ctx)?);
-        fields.push(input(ctx, "reason", ctx.t("reason")).required());
-        let retention = form("/privacy/retention", fields, ctx.t("see-the-plan"));
-        object.form(
-            "retention",
-            ctx.t("privacy-change-retention"),
-            ctx.t("privacy-retention-text"),
-            retention,
-        );
+        forms::field::<Reason>(ctx, "reason", "reason").or_query().add_to(&mut fields);
+        let form = Form::review(ctx, "/privacy/retention", fields);
+        object.form("retention", ctx.t("privacy-change-retention"), ctx.t("privacy-retention-text"), form);
     }
 
     let card = |id: &'static str, action: &str| {
@@ -78,9 +72,7 @@ fn setting_label(key: &str) -> String {
 
 fn retention_fields(ctx: &RequestContext) -> Result<Vec<Field>, PageError> {
     let field = |(key, days): (&'static str, u16)| {
-        Field::new(key, ctx.t(&setting_label(key)), days.to_string())
-            .kind(FieldKind::Input("number"))
-            .required()
+        forms::field::<Text>(ctx, key, &setting_label(key)).input("number").value(days).required().build()
     };
     Ok(RetentionSettings::load(&ctx.view)?.by_name().map(field).into())
 }
@@ -92,17 +84,11 @@ fn retention_card(ctx: &RequestContext) -> Result<Card, PageError> {
     Ok(Card::new("retention", ctx.t("privacy-retention")).section(Section::Settings(settings.into())))
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    Ok(start_page(&ctx)?.into())
-}
-
 /// Shows the forms again if the request was wrong.
 fn form_error(ctx: &RequestContext, error: ApiError) -> PageResult {
     match PageError::from(error) {
         PageError::Invalid(message) => Ok(PageResponse::form_error(start_page(ctx)?, message)),
-        PageError::Refused(refusal) => Ok(PageResponse::InvalidForm(Box::new(
-            start_page(ctx)?.alert(preview::refusal_alert(ctx, &refusal)),
-        ))),
+        PageError::Refused(refusal) => preview::refused(ctx, start_page(ctx)?, &refusal),
         other => Err(other),
     }
 }
@@ -122,13 +108,9 @@ fn properties(ctx: &RequestContext, fields: &[PersonalField]) -> Vec<Property> {
     fields.chunk_by(|one, other| one.name == other.name).map(property).collect()
 }
 
-fn subject(ctx: &RequestContext) -> ShowDataSubject {
-    let form = &ctx.form;
-    ShowDataSubject {
-        emails: form.words("emails"),
-        contacts: form.words("contacts"),
-        reason: form.get("reason").into(),
-    }
+fn subject(ctx: &RequestContext) -> Result<ShowDataSubject, PageError> {
+    let SubjectForm { emails, contacts, reason } = SubjectForm::parse(ctx)?;
+    Ok(ShowDataSubject { emails, contacts, reason })
 }
 
 fn record_card(ctx: &RequestContext, at: usize, record: &SubjectRecord) -> Card {
@@ -157,18 +139,14 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
         ctx.t_args("privacy-found", &[("n", (records.len() as u64).into()), ("erasable", erasable.into())]),
     );
 
-    let hidden = || -> Vec<_> {
-        ["emails", "contacts", "reason"].map(|name| Field::hidden(name, ctx.form.get(name))).into()
-    };
-    let download = form(
-        "/privacy/request",
-        [hidden(), vec![Field::hidden("as", "csv")]].concat(),
-        ctx.t("privacy-download"),
-    );
-    let mut actions = Card::untitled().section(Form { hint: ctx.t("privacy-download-hint"), ..download });
+    let carry = |field: Field| Field::hidden(field.name, edit_form::sent(&ctx.form, &field));
+    let hidden: Vec<Field> = SubjectForm::fields(ctx).into_iter().map(carry).collect();
+    let fields = [hidden.clone(), DownloadForm::fields(ctx)].concat();
+    let download = Form::new("/privacy/request", fields, ctx.t("privacy-download"));
+    let mut actions = Card::untitled().section(download.hint(ctx.t("privacy-download-hint")));
     if erasable > 0 && ctx.has_permission(Permission::ContactWrite) {
-        let erase = form("/privacy/erase", hidden(), ctx.t("privacy-erase"));
-        actions = actions.section(Form { destructive: true, hint: ctx.t("privacy-erase-hint"), ..erase });
+        let erase = Form::new("/privacy/erase", hidden, ctx.t("privacy-erase"));
+        actions = actions.section(erase.destructive(true).hint(ctx.t("privacy-erase-hint")));
     }
 
     page = page.block(actions);
@@ -176,28 +154,28 @@ fn report_page(ctx: &RequestContext, records: &[SubjectRecord]) -> Page {
 }
 
 pub async fn request(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let records = match subject(&ctx).execute(&ctx.operation_context()?).await {
-            Ok(records) => records,
-            Err(error) => return form_error(&ctx, error),
-        };
-        if ctx.form.get("as") != "csv" {
-            return Ok(report_page(&ctx, &records).into());
-        }
-        let mut rows = vec![["kind", "id", "field", "value"].map(Into::into).to_vec()];
-        for SubjectRecord { kind, id, fields, .. } in &records {
-            rows.extend(
-                fields.iter().map(|field| [kind, id, &field.name, &field.value].map(Into::into).to_vec()),
-            );
-        }
-        Ok(PageResponse::Csv { name: "personal-data".into(), text: csv(rows) })
+    require_step_up(&ctx, "/privacy?form=request")?;
+    let subject = subject(&ctx)?;
+    let records = match subject.execute(&ctx.operation_context()?).await {
+        Ok(records) => records,
+        Err(error) => return form_error(&ctx, error),
     };
-    stepped_up(&ctx, "/privacy?form=request", work).await
+    if DownloadForm::parse(&ctx)?.format != "csv" {
+        return Ok(report_page(&ctx, &records).into());
+    }
+    let mut rows = vec![["kind", "id", "field", "value"].map(Into::into).to_vec()];
+    for SubjectRecord { kind, id, fields, .. } in &records {
+        rows.extend(
+            fields.iter().map(|field| [kind, id, &field.name, &field.value].map(Into::into).to_vec()),
+        );
+    }
+    Ok(PageResponse::Csv { name: "personal-data".into(), text: csv(rows) })
 }
 
 pub async fn erase(ctx: RequestContext) -> PageResult {
     let dialog = Dialog::new(ctx.t("privacy-erase"), ctx.t("privacy-erase"), "/privacy").destructive(true);
-    preview::propose(&ctx, EraseDataSubject { subject: subject(&ctx) }, dialog, Some(start_page(&ctx)?)).await
+    let erase = EraseDataSubject { subject: subject(&ctx)? };
+    preview::propose(&ctx, erase, dialog, Some(start_page(&ctx)?)).await
 }
 
 fn holding_card(ctx: &RequestContext, at: usize, holding: &HoldingView) -> Card {
@@ -218,38 +196,23 @@ fn holding_card(ctx: &RequestContext, at: usize, holding: &HoldingView) -> Card 
 }
 
 pub async fn registrant(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let Some(on) = operations::parse_time(ctx.form.get("on")) else {
-            return Ok(PageResponse::field_error(start_page(&ctx)?, "on", ctx.t("date-unreadable")));
-        };
-
-        let name = ctx.form.get("name");
-        let request = ShowRegistrantHistory {
-            name: name.into(),
-            on: DateTime(on),
-            reason: ctx.form.get("reason").into(),
-        };
-        let all = match request.execute(&ctx.operation_context()?).await {
-            Ok(all) => all,
-            Err(error) => return form_error(&ctx, error),
-        };
-
-        let title =
-            ctx.t_args("privacy-history-of", &[("name", name.into()), ("date", ctx.texts.date(on).into())]);
-        let mut page = Page::new("privacy", title)
-            .breadcrumb("/privacy", ctx.t("menu-privacy"))
-            .button(Button::print(ctx.t("accounts-print")));
-        if all.is_empty() {
-            page = page.block(Alert::new(Severity::Info, ctx.t("privacy-not-registered")));
-        }
-        Ok(all
-            .iter()
-            .enumerate()
-            .fold(page, |page, (at, one)| page.block(holding_card(&ctx, at, one)))
-            .into())
+    require_step_up(&ctx, "/privacy?form=history")?;
+    let HistoryForm { name, on, reason } = HistoryForm::parse(&ctx).or_show(&start_page(&ctx)?)?;
+    let request = ShowRegistrantHistory { name: name.clone(), on: DateTime(on), reason };
+    let all = match request.execute(&ctx.operation_context()?).await {
+        Ok(all) => all,
+        Err(error) => return form_error(&ctx, error),
     };
 
-    stepped_up(&ctx, "/privacy?form=history", work).await
+    let title =
+        ctx.t_args("privacy-history-of", &[("name", name.into()), ("date", ctx.texts.date(on).into())]);
+    let mut page = Page::new("privacy", title)
+        .breadcrumb("/privacy", ctx.t("menu-privacy"))
+        .button(Button::print(ctx.t("accounts-print")));
+    if all.is_empty() {
+        page = page.block(Alert::new(Severity::Info, ctx.t("privacy-not-registered")));
+    }
+    Ok(all.iter().enumerate().fold(page, |page, (at, one)| page.block(holding_card(&ctx, at, one))).into())
 }
 
 pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
@@ -262,7 +225,7 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
 
     let mut days = [None; 3];
     for (value, (key, _)) in days.iter_mut().zip(RetentionSettings::default().by_name()) {
-        *value = match ctx.number(key, &setting_label(key)) {
+        *value = match forms::read::<Optional<Number<u16>>>(&ctx, key, &setting_label(key), None) {
             Ok(number) => number,
             Err(error) => return Ok(PageResponse::form_error(page.ok_or(PageError::Forbidden)?, error)),
         };
@@ -274,10 +237,7 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
         former_contact_days,
         ..UpdateSettings::default()
     };
-    let dialog = Dialog::new(
-        ctx.t("privacy-change-retention"),
-        ctx.t("save"),
-        if page.is_some() { "/privacy" } else { "/" },
-    );
+    let done = if page.is_some() { "/privacy" } else { "/" };
+    let dialog = Dialog::new(ctx.t("privacy-change-retention"), ctx.t("save"), done);
     preview::propose(&ctx, with_reason(&ctx, update), dialog, page).await
 }

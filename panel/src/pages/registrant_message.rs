@@ -1,14 +1,14 @@
 //! The public form that passes a message on to a registrant, without showing the address.
 
 use super::{
-    disclosure_request_form::{resolve_domain, seal_error, sealing_context, submit},
+    disclosure_request_form::{resolve_domain, sealing_context, submit},
     domains::unicode,
 };
 use crate::{
-    components::{Field, FieldKind, Form, Page},
+    components::{Form, Page},
+    forms::{Email, Text, form},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
-    preview,
+    page_response::PageResult,
     request_context::RequestContext,
 };
 use registry::{
@@ -17,74 +17,50 @@ use registry::{
     view,
 };
 
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(form_page(&ctx, "").into())
+form! {
+    struct MessageForm(ctx) {
+        domain: Text = "contact-form-domain" => or_query().required(),
+        sender: Text = "contact-form-sender" => autocomplete("name").required(),
+        email: Email = "contact-form-email"
+            => autocomplete("email").hint("contact-form-email-hint").required(),
+        text: Text = "contact-form-text"
+            => rows(8).hint_text(with_limit(ctx, "contact-form-text-hint")).required(),
+    }
 }
 
-/// `invalid` names the field with an error.
-fn form_page(ctx: &RequestContext, invalid: &str) -> Page {
-    let limit = [("max", i64::try_from(TEXT_MAX).unwrap_or_default().into())];
-    let error = if invalid.is_empty() {
-        String::new()
-    } else {
-        ctx.t_args(&format!("contact-form-{invalid}-invalid"), &limit)
-    };
+/// A text that may name the longest message.
+fn with_limit(ctx: &RequestContext, id: &str) -> String {
+    ctx.t_args(id, &[("max", i64::try_from(TEXT_MAX).unwrap_or_default().into())])
+}
 
-    let domain = ctx.form.non_empty("domain").unwrap_or_else(|| ctx.query.get("domain").to_owned());
-    let field =
-        |name: &'static str, label: &str| Field::new(name, ctx.t(label), ctx.form.get(name)).required();
-    let fields = [
-        Field::new("domain", ctx.t("contact-form-domain"), &domain).required(),
-        field("sender", "contact-form-sender").autocomplete("name"),
-        field("email", "contact-form-email")
-            .kind(FieldKind::Input("email"))
-            .autocomplete("email")
-            .hint(ctx.t("contact-form-email-hint")),
-        field("text", "contact-form-text")
-            .kind(FieldKind::TextArea(8))
-            .hint(ctx.t_args("contact-form-text-hint", &limit)),
-    ];
-
-    let form = Form {
-        action: "/message".into(),
-        fields: fields.into_iter().map(|field| field.error_if_named(invalid, &error)).collect(),
-        button: ctx.t("contact-form-send"),
-        hint: ctx.t("contact-form-hint"),
-        ..Form::default()
-    };
-    Page::new("", ctx.t("contact-form-title"))
-        .wide()
-        .subtitle(ctx.t("contact-form-lede"))
-        .block(preview::form_card(form))
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let form = Form::new("/message", MessageForm::fields(ctx), ctx.t("contact-form-send"));
+    let page = Page::new("", ctx.t("contact-form-title")).wide().subtitle(ctx.t("contact-form-lede"));
+    Ok(page.form(form.hint(ctx.t("contact-form-hint"))))
 }
 
 pub async fn send(ctx: RequestContext) -> PageResult {
-    let invalid =
-        |field: &str| -> PageResult { Ok(PageResponse::InvalidForm(Box::new(form_page(&ctx, field)))) };
-    let Some((name, _)) = resolve_domain(&ctx, ctx.form.get("domain"))? else { return invalid("domain") };
+    let invalid = |field: &str| -> PageResult {
+        Err(page(&ctx)?.error_in_field(field, &with_limit(&ctx, &format!("contact-form-{field}-invalid"))))
+    };
+    let MessageForm { domain, sender, email, text } = MessageForm::parse(&ctx)?;
+    let Some((name, _)) = resolve_domain(&ctx, &domain)? else { return invalid("domain") };
     if !view::domain(&ctx.view, &ctx.panel.cache, &name)?.is_some_and(|domain| domain.has_contact_form) {
         return invalid("domain");
     }
 
-    let message = Message {
-        sender: ctx.form.get("sender").into(),
-        email: ctx.form.get("email").into(),
-        text: ctx.form.get("text").replace("\r\n", "\n"),
-    };
+    let message = Message { sender, email, text: text.replace("\r\n", "\n") };
     if let Some(field) = message.invalid_field() {
         return invalid(field);
     }
 
     // Only valid messages count towards the limit, so correcting the form costs nothing.
-    let throttle = &ctx.panel.memory.message_throttle;
-    if !throttle.admit(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.message_throttle.ensure_admitted(ctx.peer)?;
 
     let repository = ctx.panel.repository(&ctx.view)?;
     let id = u64::from_be_bytes(ctx.panel.random_bytes());
     let nonce = ctx.panel.random_bytes();
-    let command = message.seal(sealing_context(&ctx, &repository), &name, id, nonce).map_err(seal_error)?;
+    let command = message.seal(sealing_context(&ctx, &repository), &name, id, nonce)?;
     if submit(&ctx, Command::RegistrantMessage(Box::new(command))).await?.is_err() {
         return invalid("domain");
     }

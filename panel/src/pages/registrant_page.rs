@@ -8,10 +8,10 @@ use super::{
     domains,
 };
 use crate::{
-    components::{Alert, Card, Cell, Column, Field, Form, Line, Page, Section, Severity, Table},
+    components::{Card, Cell, Column, Form, Page, Section, Table},
+    forms::{Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview,
     request_context::RequestContext,
 };
 use registry::{
@@ -24,42 +24,32 @@ use std::collections::BTreeSet;
 /// How many of the domains that use a contact are examined.
 const DOMAINS_MAX: usize = 1000;
 
+form! {
+    struct LinkForm {
+        domain: Text = "contact-form-domain" => required(),
+    }
+}
+
 pub fn is_enabled(ctx: &RequestContext) -> bool {
     tld::any_policy(&ctx.view, |policy| policy.registrant_page).unwrap_or(false)
 }
 
-fn form_page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn form_page(ctx: &RequestContext) -> Result<Page, PageError> {
     if !is_enabled(ctx) {
         return Err(PageError::NotFound);
     }
-    let form = Form {
-        action: "/registrant".into(),
-        fields: vec![Field::new("domain", ctx.t("contact-form-domain"), ctx.form.get("domain")).required()],
-        button: ctx.t("own-data-send"),
-        ..Form::default()
-    };
-    Ok(Page::new("", ctx.t("own-data-title"))
-        .wide()
-        .subtitle(ctx.t("own-data-lede"))
-        .block(preview::form_card(form)))
-}
-
-pub async fn form(ctx: RequestContext) -> PageResult {
-    Ok(form_page(&ctx)?.into())
+    let form = Form::new("/registrant", LinkForm::fields(ctx), ctx.t("own-data-send"));
+    Ok(Page::new("", ctx.t("own-data-title")).wide().subtitle(ctx.t("own-data-lede")).form(form))
 }
 
 /// The response is the same for every name of a TLD, whether it is registered or not.
 pub async fn send_link(ctx: RequestContext) -> PageResult {
     let form = form_page(&ctx)?;
-    let found = resolve_domain(&ctx, ctx.form.get("domain"))?.filter(|(_, tld)| tld.policy.registrant_page);
-    let Some((name, _)) = found else {
-        return Ok(PageResponse::field_error(form, "domain", ctx.t("own-data-domain-invalid")));
-    };
+    let LinkForm { domain } = LinkForm::parse(&ctx)?;
+    let found = resolve_domain(&ctx, &domain)?.filter(|(_, tld)| tld.policy.registrant_page);
+    let (name, _) = found.ok_or_else(|| form.error_at("domain", ctx.t("own-data-domain-invalid")))?;
 
-    let throttle = &ctx.panel.memory.registrant_link_throttle;
-    if !throttle.admit(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.registrant_link_throttle.ensure_admitted(ctx.peer)?;
     submit(&ctx, Command::RegistrantLinkRequest(RegistrantLinkRequest { name })).await??;
     Ok(Page::new("", ctx.t("own-data-sent")).wide().subtitle(ctx.t("own-data-sent-text")).into())
 }
@@ -67,9 +57,7 @@ pub async fn send_link(ctx: RequestContext) -> PageResult {
 /// Changes nothing, because mail filters open links too.
 pub async fn show(mut ctx: RequestContext) -> PageResult {
     let throttle = &ctx.panel.memory.link_throttle;
-    if throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    throttle.ensure_unblocked(ctx.peer)?;
 
     // A change of the address must end the link on every node at once.
     let services = &ctx.panel.services;
@@ -80,8 +68,7 @@ pub async fn show(mut ctx: RequestContext) -> PageResult {
         RegistrantLink::parse(ctx.path.get("link")).map(|link| link.open(&ctx.view, &services.keys, now));
     let Some(registrant) = opened.transpose()?.flatten() else {
         throttle.record_failure(ctx.peer);
-        let alert = Alert::new(Severity::Error, ctx.t("own-data-link-invalid"));
-        return Ok(PageResponse::InvalidForm(Box::new(form.alert(alert))));
+        return Ok(PageResponse::form_error(form, ctx.t("own-data-link-invalid")));
     };
     Ok(ctx.blocking(move |ctx| data_page(ctx, &registrant)).await?.into())
 }
@@ -136,9 +123,6 @@ fn domains_card(
         }
     }
 
-    let card = match table.is_empty() {
-        true => Card::new("domains", title).section(Line::from(ctx.t("own-data-no-domains"))),
-        false => Card::new("domains", title).section(table),
-    };
+    let card = Card::new("domains", title).section(table.or_text(ctx.t("own-data-no-domains")));
     Ok(if names.next().is_some() { card.footer(ctx.t("own-data-more-domains")) } else { card })
 }

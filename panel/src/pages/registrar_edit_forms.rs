@@ -1,25 +1,23 @@
 //! The forms for a registrar's data, prices and EPP password.
 
-use super::{contact_form::countries, registrars::path};
+use super::{
+    contact_form::countries,
+    registrars::{find, path},
+};
 use crate::{
     components::{Field, Form, Page},
     edit_form,
-    forms::{self, Edited, Email, Lines, Number, Optional, OrShow, Reason, form},
+    forms::{Edited, Email, Lines, Number, Optional, OrShow, Password, form},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog, with_reason},
+    preview::{self, Dialog, ReasonForm, with_reason},
     request_context::RequestContext,
 };
 use operations::{
     Mutation, RegistrarAddress, Secret, SetBillingProfile, SetRegistrarPassword, UpdateRegistrar,
     address_view, phone_number,
 };
-use registry::registrar::{self, PostalAddress, Registrar, RegistrarProfile};
-
-fn find(ctx: &RequestContext) -> Result<Registrar, PageError> {
-    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
-    Ok(found.ok_or(PageError::NotFound)?.1)
-}
+use registry::registrar::{PostalAddress, Registrar, RegistrarProfile};
 
 form! {
     struct ProfileForm(ctx, profile: &RegistrarProfile, address: Option<&PostalAddress>, sessions_max: u32) {
@@ -49,6 +47,14 @@ form! {
     }
 }
 
+form! {
+    /// The password is readable, because the user has to copy it into a client.
+    pub struct EppPasswordForm(ctx) {
+        password: Password = "epp-password"
+            => input("text").value(ctx.form.raw("password")).hint("epp-password-hint").required(),
+    }
+}
+
 fn profile_fields(ctx: &RequestContext, registrar: &Registrar) -> Vec<Field> {
     ProfileForm::fields(ctx, &registrar.profile, registrar.profile.address.as_ref(), registrar.sessions_max)
 }
@@ -59,10 +65,10 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
     let route = ctx.url.split('?').next().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let (id, mut fields) = match route {
         "billing" => ("will-billing-set", edit_form::fields(ctx, BillingForm::fields(ctx, registrar))),
-        "password" => ("will-registrar-password", vec![password_field(ctx)]),
+        "password" => ("will-registrar-password", EppPasswordForm::fields(ctx)),
         _ => ("registrar-edit-title", edit_form::fields(ctx, profile_fields(ctx, registrar))),
     };
-    fields.push(forms::field::<Reason>(ctx, "reason", "reason").build());
+    fields.extend(ReasonForm::fields(ctx));
 
     let form = Form::review(ctx, format!("{to}/{route}"), fields).back(ctx, &to);
     let name = registrar.profile.name.as_str();
@@ -72,14 +78,8 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         .form(form)
 }
 
-pub fn password_field(ctx: &RequestContext) -> Field {
-    Field::new("password", ctx.t("epp-password"), ctx.form.raw("password"))
-        .hint(ctx.t("epp-password-hint"))
-        .required()
-}
-
-pub async fn edit(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, &find(&ctx)?).into())
+pub fn edit(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(page(ctx, &find(ctx)?.1))
 }
 
 async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
@@ -89,7 +89,7 @@ async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Regis
 }
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
-    let registrar = find(&ctx)?;
+    let (_, registrar) = find(&ctx)?;
     let stored = profile_fields(&ctx, &registrar);
     if !edit_form::keep_edits(&mut ctx.form, &stored) {
         return edit_form::unchanged(&ctx, page(&ctx, &registrar));
@@ -127,7 +127,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
 }
 
 pub async fn update_billing(mut ctx: RequestContext) -> PageResult {
-    let registrar = find(&ctx)?;
+    let (_, registrar) = find(&ctx)?;
     let stored = BillingForm::fields(&ctx, &registrar);
     if !edit_form::keep_edits(&mut ctx.form, &stored) {
         return edit_form::unchanged(&ctx, page(&ctx, &registrar));
@@ -138,14 +138,13 @@ pub async fn update_billing(mut ctx: RequestContext) -> PageResult {
 }
 
 /// The request that sets the password in the form.
-pub fn password_request(ctx: &RequestContext, registrar: &Registrar) -> SetRegistrarPassword {
-    SetRegistrarPassword {
-        handle: registrar.handle.clone(),
-        password: Secret::new(ctx.form.raw("password").into()),
-    }
+pub fn password_request(ctx: &RequestContext, handle: &str) -> Result<SetRegistrarPassword, PageError> {
+    let EppPasswordForm { password } = EppPasswordForm::parse(ctx)?;
+    Ok(SetRegistrarPassword { handle: handle.into(), password: Secret::new(password) })
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
-    let registrar = find(&ctx)?;
-    propose(&ctx, password_request(&ctx, &registrar), &registrar).await
+    let (_, registrar) = find(&ctx)?;
+    let request = password_request(&ctx, &registrar.handle)?;
+    propose(&ctx, request, &registrar).await
 }

@@ -1,15 +1,20 @@
 //! How a registrar's systems connect: certificates, of which two are valid at a time, networks, and the password.
 //! The registrar's users and staff have the same page.
 
-use super::{registrar_activity, registrar_edit_forms, registrars};
+use super::{
+    registrar_activity,
+    registrar_edit_forms::{self, EppPasswordForm},
+    registrars::{self, certificate_option},
+};
 use crate::{
-    components::{Block, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section},
+    components::{Block, Card, Field, Form, Inline, Line, Page, Property, Section},
     edit_form, field_errors,
+    forms::{Edited, Words, form},
     inbox::{Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview::{self, Dialog},
+    preview::{self, Dialog, ReasonForm},
     request_context::RequestContext,
 };
 use ipnet::IpNet;
@@ -21,13 +26,32 @@ use registry::{
 };
 use std::net::IpAddr;
 
+form! {
+    struct CertificateForm {
+        certificate: Edited = "certificate-pem" => rows(5).hint("certificate-hint").required(),
+    }
+}
+
+form! {
+    struct WithdrawalForm(ctx, registrar: &Registrar) {
+        withdraw: Edited = "certificate"
+            => value("").select(registrar.certificates.iter().map(certificate_option)),
+    }
+}
+
+form! {
+    struct NetworksForm(ctx, registrar: &Registrar) {
+        networks: Words = "allowed-from"
+            => set_of_lines(4).values(&registrar.allow_from).hint("allowed-from-hint"),
+    }
+}
+
 /// The user's own registrar; for staff, the one in the path.
 fn own_registrar(ctx: &RequestContext) -> Result<(RegistrarId, Registrar), PageError> {
-    let found = match ctx.registrar() {
-        Some(id) => registrar::by_id(&ctx.view, id)?.map(|registrar| (id, registrar)),
-        None => registrar::by_handle(&ctx.view, ctx.path.get("handle"))?,
-    };
-    found.ok_or(PageError::NotFound)
+    match ctx.registrar() {
+        Some(id) => Ok((id, registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?)),
+        None => registrars::find(ctx),
+    }
 }
 
 pub fn path(ctx: &RequestContext, registrar: &Registrar) -> String {
@@ -70,11 +94,6 @@ async fn connection_card(ctx: &RequestContext, registrar: &Registrar) -> Option<
     Some(authority.into_iter().fold(card, Card::section))
 }
 
-fn networks_field(ctx: &RequestContext, registrar: &Registrar) -> Field {
-    let networks = registrar.allow_from.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
-    Field::new("networks", ctx.t("allowed-from"), networks).set_of_lines(4).hint(ctx.t("allowed-from-hint"))
-}
-
 async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
     let mut page = Page::new("access", ctx.t("menu-access"));
     if ctx.is_staff() {
@@ -93,84 +112,61 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
     }
 
     let with_reason = |id: &'static str, mut fields: Vec<Field>| {
-        let reason = || Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).in_form(id).required();
-        fields.extend(ctx.is_staff().then(reason));
+        fields.extend(ReasonForm::fields(ctx).into_iter().map(|field| field.in_form(id)));
         fields
     };
-    let form = |fields, button: &'static str| {
-        let action = path(ctx, registrar);
-        let fields = with_reason(button, fields);
-        Form { action, fields, button: ctx.t(button), ..Form::default() }
-    };
-
-    let pem = Field::new("certificate", ctx.t("certificate-pem"), ctx.form.get("certificate"));
-    let add = form(
-        vec![pem.kind(FieldKind::TextArea(5)).hint(ctx.t("certificate-hint")).required()],
-        "certificate-add",
-    );
-
-    let allow = form(edit_form::fields(ctx, vec![networks_field(ctx, registrar)]), "networks-save");
+    let form = |fields, id: &'static str| Form::new(path(ctx, registrar), with_reason(id, fields), ctx.t(id));
 
     let mut object = ObjectPage::new(ctx, page, path(ctx, registrar));
+    let add = form(CertificateForm::fields(ctx), "certificate-add");
     object.primary_form("certificate", ctx.t("certificate-next"), String::new(), add);
+    let allow = form(edit_form::fields(ctx, NetworksForm::fields(ctx, registrar)), "networks-save");
     object.form("networks", ctx.t("allowed-from"), String::new(), allow);
-
     if registrar.certificates.len() > 1 {
-        let choice = registrar.certificates.iter().map(|c| {
-            let hex = registry::types::ds_and_dnskey::hex(&c.fingerprint);
-            (hex.clone(), format!("{}…", hex.get(..16).unwrap_or_default()))
-        });
-        let which =
-            Field::new("withdraw", ctx.t("certificate"), "").kind(FieldKind::Select(choice.collect()));
-        object.form(
-            "withdraw",
-            ctx.t("certificate-old"),
-            String::new(),
-            form(vec![which], "certificate-withdraw"),
-        );
+        let withdraw = form(WithdrawalForm::fields(ctx, registrar), "certificate-withdraw");
+        object.form("withdraw", ctx.t("certificate-old"), String::new(), withdraw);
     }
 
-    let password = Form {
-        action: match ctx.is_staff() {
-            true => format!("{}/password", registrars::path(&registrar.handle)),
-            false => "/access/password".into(),
-        },
-        fields: with_reason("password", vec![registrar_edit_forms::password_field(ctx)]),
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("epp-password-change-hint"),
-        ..Form::default()
+    let action = match ctx.is_staff() {
+        true => format!("{}/password", registrars::path(&registrar.handle)),
+        false => "/access/password".into(),
     };
+    let password = Form::review(ctx, action, with_reason("password", EppPasswordForm::fields(ctx)));
+    let password = password.hint(ctx.t("epp-password-change-hint"));
     object.form("password", ctx.t("epp-password"), String::new(), password);
     object.finish()
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
     let (_, registrar) = own_registrar(&ctx)?;
-    propose(&ctx, registrar_edit_forms::password_request(&ctx, &registrar), &registrar).await
+    let request = registrar_edit_forms::password_request(&ctx, &registrar.handle)?;
+    propose(&ctx, request, &registrar).await
 }
 
-/// The change in the form, or what is wrong with it.
-fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateRegistrar, Line> {
+/// The change in the form, or what is wrong with it. `None`: there is none.
+fn parse_change(ctx: &mut RequestContext, registrar: &Registrar) -> Result<Option<UpdateRegistrar>, Line> {
+    let stored = NetworksForm::fields(ctx, registrar);
+    let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
+
     let mut update = UpdateRegistrar { handle: registrar.handle.clone(), ..UpdateRegistrar::default() };
-    if ctx.form.has("certificate") {
-        let pem = ctx.form.get("certificate");
+    if let Some(pem) = CertificateForm::parse(ctx)?.certificate {
         ClientCertificate::find(pem.as_bytes()).map_err(|error| {
-            field_errors::at(
-                "certificate",
-                match error {
-                    CertificateError::Missing => ctx.t("certificate-unreadable"),
-                    CertificateError::Ambiguous => ctx.t("certificate-ambiguous"),
-                    CertificateError::Key => ctx.t("certificate-key"),
-                    CertificateError::Format => ctx.t("certificate-format"),
-                },
-            )
+            let id = match error {
+                CertificateError::Missing => "certificate-unreadable",
+                CertificateError::Ambiguous => "certificate-ambiguous",
+                CertificateError::Key => "certificate-key",
+                CertificateError::Format => "certificate-format",
+            };
+            field_errors::at("certificate", ctx.t(id))
         })?;
-        update.add_certificate = Some(pem.to_owned());
-    } else if ctx.form.has("withdraw") {
-        update.withdraw_certificate = Some(ctx.form.get("withdraw").to_owned());
+        update.add_certificate = Some(pem);
+    } else if let Some(fingerprint) = WithdrawalForm::parse(ctx)?.withdraw {
+        update.withdraw_certificate = Some(fingerprint);
+    } else if !has_edits {
+        return Ok(None);
     } else {
         let parse = |text: String| text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
-        let new = ctx.form.words("networks").into_iter().map(parse).collect::<Result<Vec<_>, _>>();
+        let new = NetworksForm::parse(ctx)?.networks.into_iter().map(parse).collect::<Result<Vec<_>, _>>();
         let new = new.map_err(|_| field_errors::at("networks", ctx.t("network-unreadable")))?;
 
         let old = &registrar.allow_from;
@@ -183,20 +179,14 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
         }
     }
 
-    Ok(update)
+    Ok(Some(update))
 }
 
 pub async fn update(mut ctx: RequestContext) -> PageResult {
     let (_, registrar) = own_registrar(&ctx)?;
-    let stored = [networks_field(&ctx, &registrar)];
-    if !(edit_form::keep_edits(&mut ctx.form, &stored)
-        || ctx.form.has("certificate")
-        || ctx.form.has("withdraw"))
-    {
-        return edit_form::unchanged(&ctx, page(&ctx, &registrar).await);
-    }
-    match parse_change(&ctx, &registrar) {
-        Ok(update) => propose(&ctx, update, &registrar).await,
+    match parse_change(&mut ctx, &registrar) {
+        Ok(Some(update)) => propose(&ctx, update, &registrar).await,
+        Ok(None) => edit_form::unchanged(&ctx, page(&ctx, &registrar).await),
         Err(message) => Ok(PageResponse::form_error(page(&ctx, &registrar).await, message)),
     }
 }

@@ -2,15 +2,16 @@
 
 use crate::{
     components::{
-        Banner, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, List, Page,
-        Property, Section, Severity, Shape, Table,
+        Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
+        Severity, Shape, Table,
     },
+    forms::{Date, OrShow, Reason, form},
     history::History,
     i18n::format_count,
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
-    preview::{self, Dialog, with_reason},
+    page_response::PageResult,
+    preview::{self, Dialog, ReasonForm, with_reason},
     request_context::RequestContext,
 };
 use operations::{
@@ -23,6 +24,18 @@ use registry::{
     auth::Permission,
     registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
 };
+
+form! {
+    struct DistrustForm {
+        since: Date = "distrust-since" => value("").hint("distrust-hint").required(),
+        reason: Reason,
+    }
+}
+
+/// The registrar in the path.
+pub(super) fn find(ctx: &RequestContext) -> Result<(RegistrarId, Registrar), PageError> {
+    registrar::by_handle(&ctx.view, ctx.path.get("handle"))?.ok_or(PageError::NotFound)
+}
 
 pub fn path(handle: &str) -> String {
     format!("/registrars/{handle}")
@@ -62,7 +75,7 @@ fn status(ctx: &RequestContext, registrar: &Registrar) -> Inline {
     }
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let mut all = registrar::all(&ctx.view)?;
     all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
 
@@ -84,13 +97,13 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str()))
                 .sub(registrar.handle.as_str()),
             Inline::Code(registrar.handle.clone()).into(),
-            status(&ctx, registrar).into(),
+            status(ctx, registrar).into(),
             domains.map(format_count).into(),
             format_count(waiting).into(),
             ctx.texts.date(registrar.created).into(),
         ];
         if sees_money {
-            cells.push(super::billing::balances::cell(&ctx, *id)?);
+            cells.push(super::billing::balances::cell(ctx, *id)?);
         }
         Ok::<_, PageError>(cells)
     };
@@ -98,10 +111,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let title = ctx.t("menu-registrars");
     let mut page = Page::new("registrars", title.clone());
-    if crate::routes::can_open(&ctx, "/registrars/new") {
+    if crate::routes::can_open(ctx, "/registrars/new") {
         page = page.button(Button::new("/registrars/new", ctx.t("accredit")).icon("plus").primary());
     }
-    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
+    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -180,19 +193,24 @@ fn profile_card(ctx: &RequestContext, profile: &RegistrarProfile) -> Card {
     Card::new("profile", ctx.t("profile")).section(Section::Properties(all.into_iter().flatten().collect()))
 }
 
+/// A certificate's fingerprint, and its beginning as pages show it.
+pub(super) fn certificate_option(certificate: &AcceptedCertificate) -> (String, String) {
+    let fingerprint = registry::types::ds_and_dnskey::hex(&certificate.fingerprint);
+    let short = format!("{}…", fingerprint.get(..16).unwrap_or_default());
+    (fingerprint, short)
+}
+
 /// The certificates and networks of a registrar.
 pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     let now = ctx.state_time();
     let columns = vec![Column::key(ctx.t("certificate")), Column::new(ctx.t("expires"))];
     let row = |certificate: &AcceptedCertificate| {
-        let fingerprint = registry::types::ds_and_dnskey::hex(&certificate.fingerprint);
-        let short = fingerprint.get(..16).unwrap_or_default().to_owned();
         let ends: Line = match certificate.until {
             None => Inline::Muted(ctx.t("not-known")).into(),
             Some(until) if until.0 - now.0 < 30 * DAY_MS => Inline::warning(ctx.texts.date(until)).into(),
             Some(until) => Inline::ok(ctx.texts.date(until)).into(),
         };
-        vec![Cell::from(Inline::Code(format!("{short}…"))), ends.into()]
+        vec![Cell::from(Inline::Code(certificate_option(certificate).1)), ends.into()]
     };
     let table = Table::new(ctx.t("certificates"), columns).with_rows(registrar.certificates.iter().map(row));
 
@@ -206,10 +224,7 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     if !ctx.url.starts_with(&to) && ctx.has_permission(Permission::RegistrarAccess) {
         card = card.header_end(Inline::link(to, ctx.t("change")));
     }
-    card = match table.is_empty() {
-        true => card.section(Line::from(Inline::Muted(ctx.t("no-certificates")))),
-        false => card.section(table),
-    };
+    card = card.section(table.or_text(Inline::Muted(ctx.t("no-certificates"))));
     card.section(Section::Properties(vec![Property::new(ctx.t("allowed-from"), networks)]))
 }
 
@@ -240,19 +255,9 @@ fn settings(ctx: &RequestContext, registrar: &Registrar) -> Vec<Block> {
 
 /// The form of the action whose path ends with `word`.
 fn action_form(ctx: &RequestContext, registrar: &Registrar, word: &str) -> Form {
-    let mut fields = Vec::new();
-    if word == "distrust" {
-        let since = Field::new("since", ctx.t("distrust-since"), "").kind(FieldKind::Input("date"));
-        fields.push(since.hint(ctx.t("distrust-hint")).required());
-    }
-    fields.push(Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required());
-    Form {
-        action: format!("{}/{word}", path(&registrar.handle)),
-        fields,
-        button: ctx.t(&format!("registrar-{word}")),
-        destructive: matches!(word, "suspend" | "distrust"),
-        ..Form::default()
-    }
+    let fields = if word == "distrust" { DistrustForm::fields(ctx) } else { ReasonForm::fields(ctx) };
+    Form::new(format!("{}/{word}", path(&registrar.handle)), fields, ctx.t(&format!("registrar-{word}")))
+        .destructive(matches!(word, "suspend" | "distrust"))
 }
 
 fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, registrar: &Registrar) {
@@ -284,8 +289,7 @@ async fn propose<M: Mutation>(
     word: &str,
     request: impl FnOnce(String) -> M,
 ) -> PageResult {
-    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
-    let (_, registrar) = found.ok_or(PageError::NotFound)?;
+    let (_, registrar) = find(&ctx)?;
     let title =
         ctx.t_args(&format!("registrar-{word}-title"), &[("name", registrar.profile.name.as_str().into())]);
     let dialog = Dialog::new(title, ctx.t(&format!("registrar-{word}")), path(&registrar.handle));
@@ -294,7 +298,7 @@ async fn propose<M: Mutation>(
 }
 
 pub async fn suspend(ctx: RequestContext) -> PageResult {
-    let note = ctx.form.get("reason").to_owned();
+    let note = ReasonForm::parse(&ctx)?.reason;
     propose(ctx, "suspend", |handle| SuspendRegistrar { handle, note }).await
 }
 
@@ -303,13 +307,12 @@ pub async fn resume(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
-    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
-    let (_, Registrar { handle, .. }) = found.ok_or(PageError::NotFound)?;
+    let (_, Registrar { handle, .. }) = find(&ctx)?;
+    let ReasonForm { reason } = ReasonForm::parse(&ctx)?;
     let title = ctx.t_args("registrar-delete-title", &[("name", handle.as_str().into())]);
     let dialog =
         Dialog::new(title, ctx.t("registrar-delete"), "/registrars").back(path(&handle)).destructive(true);
-    preview::propose(&ctx, DeleteRegistrar { handle, reason: ctx.form.get("reason").into() }, dialog, None)
-        .await
+    preview::propose(&ctx, DeleteRegistrar { handle, reason }, dialog, None).await
 }
 
 fn set_attests(handle: String, attests: bool) -> UpdateRegistrar {
@@ -337,14 +340,10 @@ pub async fn disable_tolerance(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn revoke_attestations(ctx: RequestContext) -> PageResult {
-    let Some(since) = operations::parse_time(ctx.form.get("since")) else {
-        let (_, registrar) =
-            registrar::by_handle(&ctx.view, ctx.path.get("handle"))?.ok_or(PageError::NotFound)?;
-        let page = Page::new("registrars", registrar.profile.name.clone())
-            .block(preview::form_card(action_form(&ctx, &registrar, "distrust")));
-        return Ok(PageResponse::field_error(page, "since", ctx.t("date-unreadable")));
-    };
+    let (_, registrar) = find(&ctx)?;
+    let form = action_form(&ctx, &registrar, "distrust");
+    let page = Page::new("registrars", registrar.profile.name).form(form);
+    let DistrustForm { since, reason } = DistrustForm::parse(&ctx).or_show(&page)?;
     let since = DateTime(since);
-    let reason = ctx.form.get("reason").into();
     propose(ctx, "distrust", |registrar| RevokeRegistrarAttestations { registrar, since, reason }).await
 }

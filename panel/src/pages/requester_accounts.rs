@@ -1,15 +1,13 @@
 //! Accounts of frequent requesters of registration data.
 
 use crate::{
-    components::{
-        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
-    },
+    components::{Button, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
+    forms::{Email, FieldType, Invalid, OrShow, Parsed, Reason, Text, form},
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview::{self, Dialog},
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
 use operations::{CloseRequesterAccount, OpenRequesterAccount, Secret, SetRequesterToken};
 use registry::{
@@ -22,6 +20,54 @@ use registry::{
 const LIST_PATH: &str = "/requesters";
 const NEW_PATH: &str = "/requesters/new";
 const TOKEN_BYTES: usize = 16;
+const KINDS: [RequesterKind; 3] = [RequesterKind::Authority, RequesterKind::Csirt, RequesterKind::Dispute];
+
+form! {
+    struct AccountForm {
+        name: Text = "requester-name" => hint("requester-name-hint").required(),
+        kind: Text => select_words("who-{}", KINDS).required(),
+        organisation: Text => required(),
+        person: Text = "requester-person" => required(),
+        email: Email => required(),
+    }
+}
+
+form! {
+    /// What gives somebody access: a new token, and how staff checked who gets it.
+    struct AccessForm(ctx) {
+        token: Token = "requester-secret"
+            => value(offered_token(ctx)).hint("requester-secret-hint").required(),
+        reason: Reason => hint("requester-reason-hint"),
+    }
+}
+
+form! {
+    struct ClosingForm {
+        reason: Reason,
+        act: Text => hidden("close"),
+    }
+}
+
+/// A token like those that the form offers.
+enum Token {}
+
+impl FieldType for Token {
+    type Value = Secret;
+
+    fn parse(form: &Params, name: &str) -> Parsed<Secret> {
+        let text = form.get(name);
+        let is_valid = text.len() == 2 * TOKEN_BYTES && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+        is_valid.then(|| Secret::new(text.to_owned())).ok_or(Invalid("requester-secret-wrong"))
+    }
+}
+
+/// The token that was sent, or else a new one.
+fn offered_token(ctx: &RequestContext) -> String {
+    match AccessForm::parse(ctx) {
+        Ok(sent) => sent.token.expose().into(),
+        Err(_) => hex(&ctx.panel.random_bytes::<TOKEN_BYTES>()),
+    }
+}
 
 fn path(name: &str) -> String {
     format!("{LIST_PATH}/{name}/change")
@@ -35,7 +81,7 @@ fn page(ctx: &RequestContext, title: String) -> Page {
     Page::new("disclosure", title).breadcrumb("/disclosure", ctx.t("menu-disclosure"))
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let may_change = ctx.has_permission(Permission::DisclosureApprove);
     let columns = vec![
         Column::key(ctx.t("requester-name")),
@@ -54,7 +100,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         vec![
             Cell::from(if is_link { Inline::object_link(path(&name), name) } else { Inline::Text(name) }),
             account.organisation.into(),
-            kind_label(&ctx, account.kind).into(),
+            kind_label(ctx, account.kind).into(),
             state.into(),
             ctx.texts.date(account.closed.unwrap_or(account.opened)).into(),
         ]
@@ -62,82 +108,30 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let table = Table::new(ctx.t("requesters"), columns)
         .with_rows(disclosure::list_accounts(&ctx.view)?.into_iter().map(row));
-    let card = match table.is_empty() {
-        true => Card::untitled().section(Line::from(ctx.t("requesters-none"))),
-        false => Card::untitled().section(table),
-    };
+    let card = Card::untitled().section(table.or_text(ctx.t("requesters-none")));
 
-    let mut page = page(&ctx, ctx.t("requesters")).subtitle(ctx.t("requesters-lede")).block(card);
+    let mut page = page(ctx, ctx.t("requesters")).subtitle(ctx.t("requesters-lede")).block(card);
     if may_change {
         page = page.button(Button::new(NEW_PATH, ctx.t("requester-new")).icon("plus").primary());
     }
-    Ok(page.into())
+    Ok(page)
 }
 
-fn required_input(ctx: &RequestContext, name: &'static str, label: &str) -> Field {
-    Field::new(name, ctx.t(label), ctx.form.get(name)).required()
-}
-
-/// The fields that give somebody access: a new token, and how staff checked who gets it.
-fn access_fields(ctx: &RequestContext) -> Vec<Field> {
-    let text = ctx.form.non_empty("token").filter(|_| token(ctx).is_some());
-    let text = text.unwrap_or_else(|| hex(&ctx.panel.random_bytes::<TOKEN_BYTES>()));
-    vec![
-        Field::new("token", ctx.t("requester-secret"), text).hint(ctx.t("requester-secret-hint")).required(),
-        required_input(ctx, "reason", "reason").hint(ctx.t("requester-reason-hint")),
-    ]
-}
-
-/// The token in the form. `None`: it is not like those that the form offers.
-fn token(ctx: &RequestContext) -> Option<Secret> {
-    let text = ctx.form.get("token");
-    let is_valid = text.len() == 2 * TOKEN_BYTES && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_valid.then(|| Secret::new(text.to_owned()))
-}
-
-fn form(ctx: &RequestContext, action: String, fields: Vec<Field>) -> Form {
-    Form { action, fields, button: ctx.t("see-the-plan"), ..Form::default() }
-}
-
-fn new_page(ctx: &RequestContext) -> Page {
-    let kinds = [RequesterKind::Authority, RequesterKind::Csirt, RequesterKind::Dispute]
-        .map(|who| (who.to_string(), kind_label(ctx, who)));
-    let mut fields = vec![
-        required_input(ctx, "name", "requester-name").hint(ctx.t("requester-name-hint")),
-        required_input(ctx, "kind", "kind").kind(FieldKind::Select(kinds.into())),
-        required_input(ctx, "organisation", "organisation"),
-        required_input(ctx, "person", "requester-person"),
-        required_input(ctx, "email", "email").kind(FieldKind::Input("email")),
-    ];
-    fields.extend(access_fields(ctx));
-    page(ctx, ctx.t("requester-open"))
-        .breadcrumb(LIST_PATH, ctx.t("requesters"))
-        .block(preview::form_card(form(ctx, NEW_PATH.into(), fields)))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx).into())
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let form = Form::review(ctx, NEW_PATH, [AccountForm::fields(ctx), AccessForm::fields(ctx)].concat());
+    Ok(page(ctx, ctx.t("requester-open")).breadcrumb(LIST_PATH, ctx.t("requesters")).form(form))
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let form = &ctx.form;
-    let page = new_page(&ctx);
-    let Some(token) = token(&ctx) else {
-        return Ok(PageResponse::field_error(page, "token", ctx.t("requester-secret-wrong")));
-    };
-    let open = OpenRequesterAccount {
-        name: form.get("name").into(),
-        kind: form.get("kind").into(),
-        organisation: form.get("organisation").into(),
-        person: form.get("person").into(),
-        email: form.get("email").into(),
-        token,
-        reason: form.get("reason").into(),
-    };
-    preview::propose(&ctx, open, dialog(&ctx, "open", form.get("name")).back(NEW_PATH), Some(page)).await
+    let page = new_page(&ctx)?;
+    let AccountForm { name, kind, organisation, person, email } = AccountForm::parse(&ctx)?;
+    let AccessForm { token, reason } = AccessForm::parse(&ctx).or_show(&page)?;
+    let dialog = dialog(&ctx, "open", &name).back(NEW_PATH);
+    let open = OpenRequesterAccount { name, kind, organisation, person, email, token, reason };
+    preview::propose(&ctx, open, dialog, Some(page)).await
 }
 
-fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let name = ctx.path.get("id");
     let account = disclosure::find_account(&ctx.view, name)?.filter(|account| account.closed.is_none());
     let account = account.ok_or(PageError::NotFound)?;
@@ -152,29 +146,22 @@ fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
         .block(Card::untitled().section(Section::Properties(properties)));
 
     let mut object = ObjectPage::new(ctx, page, path(name));
-    let replace = form(ctx, path(name), access_fields(ctx));
+    let replace = Form::review(ctx, path(name), AccessForm::fields(ctx));
     object.primary_form("replace", ctx.t("requester-replace"), String::new(), replace);
-    let close =
-        form(ctx, path(name), vec![required_input(ctx, "reason", "reason"), Field::hidden("act", "close")]);
-    object.form("close", ctx.t("requester-close"), String::new(), Form { destructive: true, ..close });
+    let close = Form::review(ctx, path(name), ClosingForm::fields(ctx)).destructive(true);
+    object.form("close", ctx.t("requester-close"), String::new(), close);
     Ok(object.finish())
-}
-
-pub async fn edit(ctx: RequestContext) -> PageResult {
-    Ok(edit_page(&ctx)?.into())
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
     let name = ctx.path.get("id").to_owned();
     let page = edit_page(&ctx)?;
-    let reason = ctx.form.get("reason").to_owned();
-    if ctx.form.get("act") == "close" {
+    let ClosingForm { reason, act } = ClosingForm::parse(&ctx)?;
+    if act == "close" {
         let dialog = dialog(&ctx, "close", &name).destructive(true);
         return preview::propose(&ctx, CloseRequesterAccount { name, reason }, dialog, Some(page)).await;
     }
-    let Some(token) = token(&ctx) else {
-        return Ok(PageResponse::field_error(page, "token", ctx.t("requester-secret-wrong")));
-    };
+    let AccessForm { token, reason } = AccessForm::parse(&ctx).or_show(&page)?;
     let dialog = dialog(&ctx, "replace", &name);
     preview::propose(&ctx, SetRequesterToken { name, token, reason }, dialog, Some(page)).await
 }

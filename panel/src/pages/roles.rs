@@ -1,13 +1,14 @@
 //! Roles and their permissions. Staff can change the default roles and add their own.
 
 use crate::{
-    components::{Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Table},
+    components::{Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
     edit_form,
+    forms::{self, Checkbox, Optional, Options, Text, form},
     history::History,
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
+    preview::{self, Dialog, ReasonForm},
     request_context::RequestContext,
 };
 use operations::SetRole;
@@ -15,6 +16,14 @@ use registry::{
     audit::history::ObjectKind,
     auth::{self, Permission, Role},
 };
+
+form! {
+    struct NewRoleForm(ctx) {
+        name: Text = "role-name" => hint("role-name-hint").required(),
+        whom: Text = "works-for"
+            => select([("staff".into(), ctx.t("registry")), ("portal".into(), ctx.t("registrar"))]),
+    }
+}
 
 fn path(name: &str) -> String {
     format!("/roles/{name}")
@@ -31,21 +40,21 @@ fn translate(ctx: &RequestContext, word: &str) -> String {
 }
 
 /// The roles for a tenant's users. A role without permissions is not offered.
-pub fn options(ctx: &RequestContext, is_staff: bool) -> Result<FieldKind, PageError> {
+pub fn options(ctx: &RequestContext, is_staff: bool) -> Result<Options, PageError> {
     let mut all = Vec::new();
     for (word, role) in auth::roles(&ctx.view)? {
         if role.is_staff() == is_staff && !auth::permissions(&ctx.view, role)?.is_empty() {
             all.push((word.clone(), translate(ctx, &word)));
         }
     }
-    Ok(FieldKind::Select(all))
+    Ok(all)
 }
 
 pub fn permission_label(ctx: &RequestContext, permission: Permission) -> String {
     ctx.t(&format!("may-{}", permission.as_str().replace('.', "-")))
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let columns = vec![
         Column::key(ctx.t("role")),
         Column::new(ctx.t("works-for")).secondary(),
@@ -58,7 +67,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let state =
             if is_default { Inline::Muted(ctx.t("role-usual")) } else { Inline::Text(ctx.t("role-changed")) };
         Ok::<_, PageError>(vec![
-            Cell::from(Inline::object_link(path(word), translate(&ctx, word))),
+            Cell::from(Inline::object_link(path(word), translate(ctx, word))),
             ctx.t(if role.is_staff() { "registry" } else { "registrar" }).into(),
             crate::i18n::format_count(permissions.len() as u64).into(),
             state.into(),
@@ -73,7 +82,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.has_permission(Permission::UserManage) {
         page = page.button(Button::new("/roles/new", ctx.t("role-new")).icon("plus").primary());
     }
-    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
+    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))))
 }
 
 fn checkboxes(ctx: &RequestContext, role: Option<Role>) -> Result<Vec<Field>, PageError> {
@@ -82,47 +91,35 @@ fn checkboxes(ctx: &RequestContext, role: Option<Role>) -> Result<Vec<Field>, Pa
         |permission: &&Permission| role.is_none_or(|role| role.is_staff()) || permission.is_for_registrars();
     let checkbox = |permission: &Permission| {
         let value = if has.contains(permission) { "yes" } else { "" };
-        Field::new(permission.as_str(), permission_label(ctx, *permission), value).kind(FieldKind::Checkbox)
+        let field = forms::field::<Checkbox>(ctx, permission.as_str(), "");
+        field.label(permission_label(ctx, *permission)).value(value).build()
     };
     Ok(Permission::ALL.iter().filter(is_applicable).map(checkbox).collect())
 }
 
 fn form(ctx: &RequestContext, role: Option<(&str, Role)>) -> Result<Form, PageError> {
-    let mut fields = Vec::new();
-    if role.is_none() {
-        let name = Field::new("name", ctx.t("role-name"), ctx.form.get("name")).hint(ctx.t("role-name-hint"));
-        let audience =
-            [("staff", "registry"), ("portal", "registrar")].map(|(key, id)| (key.to_owned(), ctx.t(id)));
-        fields.push(name.required());
-        fields.push(
-            Field::new("whom", ctx.t("works-for"), ctx.form.get("whom"))
-                .kind(FieldKind::Select(audience.into())),
-        );
-    }
-
+    let mut fields = if role.is_none() { NewRoleForm::fields(ctx) } else { Vec::new() };
     fields.extend(edit_form::fields(ctx, checkboxes(ctx, role.map(|(_, role)| role))?));
-    fields.push(Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required());
-
-    Ok(Form {
-        action: role.map_or_else(|| "/roles/new".into(), |(name, _)| path(name)),
-        fields,
-        button: ctx.t("see-the-plan"),
-        hint: ctx.t("role-hint"),
-        back: Some(Button::new("/roles", ctx.t("back"))),
-        ..Form::default()
-    })
+    fields.extend(ReasonForm::fields(ctx));
+    let action = path(role.map_or("new", |(name, _)| name));
+    Ok(Form::review(ctx, action, fields).hint(ctx.t("role-hint")).back(ctx, "/roles"))
 }
 
-fn find(ctx: &RequestContext) -> Result<(String, Role), PageError> {
-    let name = ctx.path.get("name").to_owned();
-    let role = auth::role_by_name(&ctx.view, &name)?.ok_or(PageError::NotFound)?;
+fn find(ctx: &RequestContext) -> Result<(&str, Role), PageError> {
+    let name = ctx.path.get("name");
+    let role = auth::role_by_name(&ctx.view, name)?.ok_or(PageError::NotFound)?;
     Ok((name, role))
 }
 
-fn page(ctx: &RequestContext, name: &str, role: Role) -> Result<Page, PageError> {
-    let mut page = Page::new("people", translate(ctx, name))
+fn subpage(ctx: &RequestContext, title: String) -> Page {
+    Page::new("people", title)
         .breadcrumb("/people", ctx.t("menu-people"))
-        .breadcrumb("/roles", ctx.t("roles"));
+        .breadcrumb("/roles", ctx.t("roles"))
+}
+
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let (name, role) = find(ctx)?;
+    let mut page = subpage(ctx, translate(ctx, name));
     if role == Role::Administrator {
         page = page.subtitle(ctx.t("role-all"));
     }
@@ -133,47 +130,33 @@ fn page(ctx: &RequestContext, name: &str, role: Role) -> Result<Page, PageError>
     if role != Role::Administrator && ctx.has_permission(Permission::UserManage) {
         object.primary_form("edit", ctx.t("role-edit"), String::new(), form(ctx, Some((name, role)))?);
     }
-    object.tab(
-        "permissions",
-        ctx.t("permissions"),
-        vec![Card::new("may", ctx.t("permissions")).section(permissions).into()],
-    );
+    let card = Card::new("may", ctx.t("permissions")).section(permissions);
+    object.tab("permissions", ctx.t("permissions"), vec![card.into()]);
     if auth::changed_role(&ctx.view, name)?.is_some() {
         History::load(ctx, ObjectKind::RoleSet, name)?.add_tab(ctx, &mut object);
     }
     Ok(object.finish())
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let (name, role) = find(&ctx)?;
-    Ok(page(&ctx, &name, role)?.into())
-}
-
-fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
-    Ok(Page::new("people", ctx.t("role-new"))
-        .breadcrumb("/people", ctx.t("menu-people"))
-        .breadcrumb("/roles", ctx.t("roles"))
-        .block(preview::form_card(form(ctx, None)?)))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx)?.into())
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(subpage(ctx, ctx.t("role-new")).form(form(ctx, None)?))
 }
 
 async fn propose(ctx: &RequestContext, name: String, is_staff: bool, page: Page) -> PageResult {
-    let chosen = Permission::ALL.iter().filter(|permission| !ctx.form.get(permission.as_str()).is_empty());
-    let permissions = chosen.copied().collect();
+    let is_checked = |name| matches!(forms::read::<Optional>(ctx, name, "", None), Ok(Some(_)));
+    let permissions = Permission::ALL.iter().copied().filter(|it| is_checked(it.as_str())).collect();
     let title = ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]);
     let dialog = Dialog::new(title, ctx.t("save"), path(&name));
-    let request = SetRole { name, is_staff, permissions, reason: ctx.form.get("reason").into() };
+    let request = SetRole { name, is_staff, permissions, reason: ReasonForm::parse(ctx)?.reason };
     preview::propose(ctx, request, dialog, Some(page)).await
 }
 
 pub async fn change(mut ctx: RequestContext) -> PageResult {
     let (name, role) = find(&ctx)?;
+    let name = name.to_owned();
     let stored = checkboxes(&ctx, Some(role))?;
     let has_edits = edit_form::keep_edits(&mut ctx.form, &stored);
-    let page = page(&ctx, &name, role)?;
+    let page = page(&ctx)?;
     if !has_edits {
         return edit_form::unchanged(&ctx, page);
     }
@@ -182,8 +165,6 @@ pub async fn change(mut ctx: RequestContext) -> PageResult {
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let name = ctx.form.get("name").to_owned();
-    let is_staff = ctx.form.get("whom") != "portal";
-    let page = new_page(&ctx)?;
-    propose(&ctx, name, is_staff, page).await
+    let NewRoleForm { name, whom } = NewRoleForm::parse(&ctx)?;
+    propose(&ctx, name, whom != "portal", new_page(&ctx)?).await
 }

@@ -1,18 +1,20 @@
 //! Users, their roles, and their invitations.
 
-use super::{my_credentials::stepped_up, roles};
+use super::roles;
 use crate::{
+    auth::login,
     components::{
-        Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
-        Severity, Shape, Table,
+        Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
     edit_form,
+    forms::{Email, Optional, Options, StaffReason, Text, form},
     history::History,
     i18n::Texts,
     object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview::{self, Dialog, with_reason},
+    preview::{self, Dialog, ReasonForm, with_reason},
     request_context::RequestContext,
     server::percent_encode,
 };
@@ -26,6 +28,34 @@ use registry::{
     },
     registrar,
 };
+
+form! {
+    struct InviteForm(ctx, roles: Options) {
+        name: Text = "user-name" => hint("person-name-hint").required(),
+        email: Optional<Email> = "accounts-email" => hint(invitation_hint(ctx)),
+        role: Text => select(roles),
+        language: Optional = "accounts-language" => select(languages(ctx)),
+        reason: StaffReason,
+    }
+}
+
+form! {
+    struct InviteAgainForm(ctx) {
+        email: Optional<Email> = "accounts-email" => hint(invitation_hint(ctx)),
+    }
+}
+
+form! {
+    struct RoleForm(ctx, stored: &str, roles: Options) {
+        role: Text => value(stored).select(roles),
+    }
+}
+
+form! {
+    pub(super) struct EmailForm(ctx, stored: Option<String>) {
+        email: Optional<Email> = "accounts-email" => values(stored).hint("accounts-email-change-hint"),
+    }
+}
 
 pub fn path(name: &str) -> String {
     format!("/people/{name}")
@@ -44,7 +74,13 @@ fn status(ctx: &RequestContext, user: &User) -> Result<Inline, PageError> {
     })
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
+/// The name, the role and the state.
+fn cells(ctx: &RequestContext, user: &User) -> Result<Vec<Cell>, PageError> {
+    let name = Inline::object_link(path(&user.name), user.name.as_str());
+    Ok(vec![name.into(), roles::label(ctx, user.role)?.into(), status(ctx, user)?.into()])
+}
+
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let columns = vec![
         Column::key(ctx.t("user-name")),
         Column::new(ctx.t("role")),
@@ -55,26 +91,23 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let row = |user: &User| {
         let sessions = auth::sessions(&ctx.view, &user.name)?;
         let used = sessions.iter().map(|(_, session)| session.used).max();
-        Ok::<_, PageError>(vec![
-            Cell::from(Inline::object_link(path(&user.name), user.name.as_str())),
-            roles::label(&ctx, user.role)?.into(),
-            status(&ctx, user)?.into(),
-            used.map(|at| ctx.texts.date_time(at)).into(),
-            user.until.map(|at| ctx.texts.date(at)).into(),
-        ])
+        let mut cells = cells(ctx, user)?;
+        cells.push(used.map(|at| ctx.texts.date_time(at)).into());
+        cells.push(user.until.map(|at| ctx.texts.date(at)).into());
+        Ok::<_, PageError>(cells)
     };
     let rows =
         auth::users_of_tenant(&ctx.view, ctx.registrar())?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
 
     let title = ctx.t("menu-people");
     let mut page = Page::new("people", title.clone()).subtitle(ctx.t("people-lede"));
-    if crate::routes::can_open(&ctx, "/roles") {
+    if crate::routes::can_open(ctx, "/roles") {
         page = page.button(Button::new("/roles", ctx.t("roles")).icon("key"));
     }
-    if crate::routes::can_open(&ctx, "/people/new") {
+    if crate::routes::can_open(ctx, "/people/new") {
         page = page.button(Button::new("/people/new", ctx.t("accounts-invite-user")).icon("plus").primary());
     }
-    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
+    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))))
 }
 
 /// A user whom the current user may see.
@@ -86,47 +119,29 @@ fn find(ctx: &RequestContext) -> Result<User, PageError> {
 
 /// The users of a registrar, on its page.
 pub(super) fn registrar_card(ctx: &RequestContext, id: RegistrarId, handle: &str) -> Result<Card, PageError> {
-    let row = |user: &User| {
-        let name = Inline::object_link(path(&user.name), user.name.as_str());
-        Ok::<_, PageError>(vec![
-            Cell::from(name),
-            roles::label(ctx, user.role)?.into(),
-            status(ctx, user)?.into(),
-        ])
-    };
-    let rows = auth::users_of_tenant(&ctx.view, Some(id))?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let mut card = Card::new("people", ctx.t("menu-people"));
-    if ctx.has_permission(Permission::UserManage) {
-        card = card.header_end(Inline::link(
-            format!("/people/new?registrar={handle}"),
-            ctx.t("accounts-invite-user"),
-        ));
-    }
+    let users = auth::users_of_tenant(&ctx.view, Some(id))?;
+    let rows = users.iter().map(|user| cells(ctx, user)).collect::<Result<Vec<_>, _>>()?;
+    let invite = Inline::link(format!("/people/new?registrar={handle}"), ctx.t("accounts-invite-user"));
+    let card = Card::new("people", ctx.t("menu-people"))
+        .header_end(ctx.has_permission(Permission::UserManage).then_some(invite));
     let columns =
         vec![Column::key(ctx.t("user-name")), Column::new(ctx.t("role")), Column::new(ctx.t("state"))];
-    Ok(match rows.is_empty() {
-        true => card.section(Line::from(ctx.t("accounts-no-users"))),
-        false => card.section(Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows)),
-    })
+    let table = Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows);
+    Ok(card.section(table.or_text(ctx.t("accounts-no-users"))))
 }
 
-fn reason_field(ctx: &RequestContext) -> Option<Field> {
-    ctx.is_staff().then(|| Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required())
-}
-
-pub(super) fn email_field(ctx: &RequestContext, name: &'static str) -> Field {
-    let field = Field::new(name, ctx.t("accounts-email"), ctx.form.get(name)).kind(FieldKind::Input("email"));
-    field.hint(ctx.t(match ctx.panel.services.control.mail_server() {
+/// The id of the hint for the address to which an invitation goes.
+pub(super) fn invitation_hint(ctx: &RequestContext) -> &'static str {
+    match ctx.panel.services.control.mail_server() {
         Some(_) => "accounts-invitation-email-hint",
         None => "accounts-invitation-no-mail-hint",
-    }))
+    }
 }
 
-pub(super) fn language_field(ctx: &RequestContext, value: &str) -> Field {
+pub(super) fn languages(ctx: &RequestContext) -> Options {
     let browser = (sign_in::BROWSER_LANGUAGE.to_owned(), ctx.t("accounts-browser-language"));
     let all = Texts::all().map(|texts| (texts.tag().to_owned(), texts.name()));
-    Field::new("language", ctx.t("accounts-language"), value)
-        .kind(FieldKind::Select([browser].into_iter().chain(all).collect()))
+    [browser].into_iter().chain(all).collect()
 }
 
 /// The confirmed address, and the one that waits for its confirmation.
@@ -208,27 +223,24 @@ async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card
 
 pub async fn reveal_invitation(ctx: RequestContext) -> PageResult {
     let to = path(&find(&ctx)?.name);
-    stepped_up(&ctx, &to, async { Ok(PageResponse::Redirect(to.clone())) }).await
+    login::require_step_up(&ctx, &to)?;
+    Ok(PageResponse::Redirect(to))
 }
 
-fn role_field(ctx: &RequestContext, user: &User) -> Result<Field, PageError> {
-    let field = Field::new("role", ctx.t("role"), auth::role_name(&ctx.view, user.role)?);
-    Ok(field.kind(roles::options(ctx, user.registrar.is_none())?))
+fn role_fields(ctx: &RequestContext, user: &User) -> Result<Vec<Field>, PageError> {
+    let stored = auth::role_name(&ctx.view, user.role)?;
+    Ok(RoleForm::fields(ctx, &stored, roles::options(ctx, user.registrar.is_none())?))
 }
 
 /// It has only the confirmed address, so that entering an unconfirmed one again sends a new link.
-pub(super) fn stored_email_field(ctx: &RequestContext, user: &str, found: &SignIn) -> Field {
-    let address = ctx.panel.services.user_email(user, found.email.as_ref());
-    Field::new("email", ctx.t("accounts-email"), address.unwrap_or_default())
-        .kind(FieldKind::Input("email"))
-        .hint(ctx.t("accounts-email-change-hint"))
+pub(super) fn email_fields(ctx: &RequestContext, user: &str) -> Result<Vec<Field>, PageError> {
+    let confirmed = sign_in::load(&ctx.view, user)?.email;
+    Ok(EmailForm::fields(ctx, ctx.panel.services.user_email(user, confirmed.as_ref())))
 }
 
 fn unchanged(ctx: &RequestContext, name: &str) -> PageResult {
-    edit_form::unchanged(
-        ctx,
-        Page::new("people", name.to_owned()).button(Button::new(path(name), ctx.t("back"))),
-    )
+    let page = Page::new("people", name.to_owned()).button(Button::new(path(name), ctx.t("back")));
+    edit_form::unchanged(ctx, page)
 }
 
 fn add_forms(
@@ -237,20 +249,13 @@ fn add_forms(
     user: &User,
     found: &SignIn,
 ) -> Result<(), PageError> {
-    let form = |word: &'static str, field: Option<Field>, button: &str| Form {
-        action: format!("{}/{word}", path(&user.name)),
-        fields: field
-            .into_iter()
-            .flat_map(|field| edit_form::fields(ctx, vec![field]))
-            .chain(reason_field(ctx))
-            .map(|field| field.in_form(word))
-            .collect(),
-        button: ctx.t(button),
-        destructive: word == "remove",
-        ..Form::default()
+    let form = |word: &'static str, stored: Option<Vec<Field>>, button: &str| {
+        let own = stored.into_iter().flat_map(|stored| edit_form::fields(ctx, stored));
+        let fields = own.chain(ReasonForm::fields(ctx)).map(|field| field.in_form(word)).collect();
+        Form::new(format!("{}/{word}", path(&user.name)), fields, ctx.t(button)).destructive(word == "remove")
     };
 
-    let role = role_field(ctx, user)?;
+    let role = role_fields(ctx, user)?;
     object.primary_form("role", ctx.t("person-role"), String::new(), form("role", Some(role), "person-role"));
 
     let is_other = ctx.current_user()?.user.name != user.name;
@@ -260,12 +265,12 @@ fn add_forms(
             true => ("accounts-invite-again", "accounts-invite-again-text"),
             false => ("accounts-reset-sign-in", "accounts-reset-sign-in-text"),
         };
-        let email = found.email.is_none().then(|| email_field(ctx, "email"));
+        let email = found.email.is_none().then(|| InviteAgainForm::fields(ctx));
         object.form("secrets", ctx.t(title), ctx.t(text), form("secrets", email, title));
     }
 
     if is_other && ctx.is_staff() && !is_invited {
-        let form = form("email", Some(stored_email_field(ctx, &user.name, found)), "accounts-change-email");
+        let form = form("email", Some(email_fields(ctx, &user.name)?), "accounts-change-email");
         object.form("email", ctx.t("accounts-change-email"), String::new(), form);
     }
 
@@ -291,55 +296,31 @@ fn new_path(employer: Option<&str>) -> String {
     )
 }
 
-fn new_page(ctx: &RequestContext, employer: Option<&str>) -> Result<Page, PageError> {
-    let mut fields = vec![
-        Field::new("name", ctx.t("user-name"), ctx.form.get("name"))
-            .hint(ctx.t("person-name-hint"))
-            .required(),
-        email_field(ctx, "email"),
-        Field::new("role", ctx.t("role"), ctx.form.get("role"))
-            .kind(roles::options(ctx, employer.is_none())?),
-        language_field(ctx, ctx.form.get("language")),
-    ];
-    fields.extend(reason_field(ctx));
-
-    let (back, text) = match employer.filter(|_| ctx.is_staff()) {
+pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let employer = employer(ctx)?;
+    let fields = InviteForm::fields(ctx, roles::options(ctx, employer.is_none())?);
+    let (back, text) = match employer.as_deref().filter(|_| ctx.is_staff()) {
         Some(handle) => (super::registrars::path(handle), handle.to_owned()),
         None => ("/people".into(), ctx.t("menu-people")),
     };
-    let form = Form {
-        action: new_path(employer),
-        fields,
-        button: ctx.t("see-the-plan"),
-        back: Some(Button::new(back.clone(), ctx.t("back"))),
-        ..Form::default()
-    };
+    let form = Form::review(ctx, new_path(employer.as_deref()), fields).back(ctx, &back);
     let page = Page::new("people", ctx.t("accounts-invite-user")).subtitle(ctx.t("accounts-invite-text"));
-    Ok(page.breadcrumb(back, text).block(preview::form_card(form)))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    Ok(new_page(&ctx, employer(&ctx)?.as_deref())?.into())
+    Ok(page.breadcrumb(back, text).form(form))
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let name = ctx.form.get("name").to_lowercase();
+    let page = new_page(&ctx)?;
+    let InviteForm { name, email, role, language, .. } = InviteForm::parse(&ctx)?;
+    let name = name.to_lowercase();
     let registrar = employer(&ctx)?;
-    let page = new_page(&ctx, registrar.as_deref())?;
     let dialog = invite_dialog(&ctx, &name).back(new_path(registrar.as_deref()));
-    let role = Some(ctx.form.get("role").into());
-    let email = ctx.form.non_empty("email");
-    let language = ctx.form.non_empty("language");
-    let invite = InviteUser { name, role, registrar, email, until: None, language };
+    let invite = InviteUser { name, role: Some(role), registrar, email, until: None, language };
     preview::propose(&ctx, with_reason(&ctx, invite), dialog, Some(page)).await
 }
 
 fn invite_dialog(ctx: &RequestContext, name: &str) -> Dialog {
-    Dialog::new(
-        ctx.t_args("accounts-invite-title", &[("name", name.into())]),
-        ctx.t("accounts-invite"),
-        path(name),
-    )
+    let title = ctx.t_args("accounts-invite-title", &[("name", name.into())]);
+    Dialog::new(title, ctx.t("accounts-invite"), path(name))
 }
 
 fn dialog(ctx: &RequestContext, title: &str, name: &str) -> Dialog {
@@ -348,31 +329,32 @@ fn dialog(ctx: &RequestContext, title: &str, name: &str) -> Dialog {
 
 pub async fn change_role(mut ctx: RequestContext) -> PageResult {
     let user = find(&ctx)?;
-    let stored = [role_field(&ctx, &user)?];
+    let stored = role_fields(&ctx, &user)?;
     let name = user.name;
     if !edit_form::keep_edits(&mut ctx.form, &stored) {
         return unchanged(&ctx, &name);
     }
     let dialog = dialog(&ctx, "person-role-title", &name);
-    let update = UpdateUser { name, role: Some(ctx.form.get("role").into()), ..UpdateUser::default() };
+    let update = UpdateUser { name, role: Some(RoleForm::parse(&ctx)?.role), ..UpdateUser::default() };
     preview::propose(&ctx, with_reason(&ctx, update), dialog, None).await
 }
 
 pub async fn invite_again(ctx: RequestContext) -> PageResult {
     let user = find(&ctx)?;
     let dialog = invite_dialog(&ctx, &user.name).destructive(user.password.is_some());
-    let invite = InviteUser { name: user.name, email: ctx.form.non_empty("email"), ..InviteUser::default() };
+    let InviteAgainForm { email } = InviteAgainForm::parse(&ctx)?;
+    let invite = InviteUser { name: user.name, email, ..InviteUser::default() };
     preview::propose(&ctx, with_reason(&ctx, invite), dialog, None).await
 }
 
 pub async fn change_email(mut ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
-    let stored = [stored_email_field(&ctx, &name, &sign_in::load(&ctx.view, &name)?)];
+    let stored = email_fields(&ctx, &name)?;
     if !edit_form::keep_edits(&mut ctx.form, &stored) {
         return unchanged(&ctx, &name);
     }
     let dialog = dialog(&ctx, "accounts-email-title", &name);
-    let set = SetUserEmail { name, email: ctx.form.non_empty("email") };
+    let set = SetUserEmail { name, email: EmailForm::parse(&ctx)?.email };
     preview::propose(&ctx, with_reason(&ctx, set), dialog, None).await
 }
 

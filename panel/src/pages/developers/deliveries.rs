@@ -91,7 +91,9 @@ fn find(ctx: &RequestContext, endpoint: &Webhook) -> Result<WebhookDelivery, Pag
         .ok_or(PageError::NotFound)
 }
 
-fn page(ctx: &RequestContext, endpoint: &Webhook, delivery: &WebhookDelivery) -> Result<Page, PageError> {
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let endpoint = &webhooks::find(ctx)?;
+    let delivery = &find(ctx, endpoint)?;
     let event = event::by_key(&ctx.view, endpoint.registrar, delivery.event)?.ok_or(PageError::NotFound)?;
     let mut properties = vec![
         Property::new(ctx.t("dev-endpoint"), Inline::Code(endpoint.url.clone())),
@@ -103,8 +105,7 @@ fn page(ctx: &RequestContext, endpoint: &Webhook, delivery: &WebhookDelivery) ->
     let text = serde_json::to_string_pretty(&EventPayload::from(&event)).unwrap_or_default();
     let body = Section::Preformatted { id: "body", title: ctx.t("dev-body"), text, hint: String::new() };
     let hint = next_retry(ctx, endpoint, delivery).unwrap_or_default();
-    let resend =
-        Form { action: path(endpoint, delivery), button: ctx.t("dev-resend"), hint, ..Form::default() };
+    let resend = Form::new(path(endpoint, delivery), Vec::new(), ctx.t("dev-resend")).hint(hint);
     let card = Card::new("delivery", event::id_text(delivery.event)).section(Section::Properties(properties));
     Ok(subpage(ctx, event.event_type())
         .breadcrumb(webhooks::path(endpoint), url::host(&endpoint.url))
@@ -112,20 +113,9 @@ fn page(ctx: &RequestContext, endpoint: &Webhook, delivery: &WebhookDelivery) ->
         .block(card.section(body).section(resend)))
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let endpoint = webhooks::find(&ctx)?;
-    Ok(page(&ctx, &endpoint, &find(&ctx, &endpoint)?)?.into())
-}
-
 pub async fn resend(ctx: RequestContext) -> PageResult {
     let endpoint = webhooks::find(&ctx)?;
     let delivery = find(&ctx, &endpoint)?;
     let retry = Command::WebhookRetry(WebhookRetry { id: endpoint.id, event: Some(delivery.event) });
-    preview::execute(
-        &ctx,
-        Prepared::new(retry),
-        &webhooks::path(&endpoint),
-        page(&ctx, &endpoint, &delivery)?,
-    )
-    .await
+    preview::execute(&ctx, Prepared::new(retry), &webhooks::path(&endpoint), page(&ctx)?).await
 }

@@ -7,7 +7,7 @@ pub mod webhooks;
 use crate::{
     components::{Alert, Block, Button, Card, Field, Form, Inline, Page, Property, Section, Severity},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
+    page_response::PageResult,
     preview,
     request_context::RequestContext,
 };
@@ -28,6 +28,11 @@ fn own_registrar(ctx: &RequestContext) -> Result<RegistrarId, PageError> {
 /// Whether the user's registrar may use the API.
 fn is_usable(ctx: &RequestContext) -> Result<bool, PageError> {
     Ok(is_enabled(ctx) && !api_token::is_refused(&ctx.view, own_registrar(ctx)?)?)
+}
+
+/// The registrar whose tokens and webhooks give this user tasks.
+fn registrar_for_tasks(ctx: &RequestContext) -> Option<RegistrarId> {
+    ctx.registrar().filter(|_| crate::routes::can_open(ctx, PATH) && is_enabled(ctx))
 }
 
 /// The head of a tab, with its primary action.
@@ -82,15 +87,14 @@ fn subpage(ctx: &RequestContext, title: String) -> Page {
 }
 
 fn form(ctx: &RequestContext, action: &str, fields: Vec<Field>, button: &str) -> Form {
-    let back = Some(Button::new(PATH, ctx.t("back")));
-    Form { action: action.into(), fields, button: ctx.t(button), back, ..Form::default() }
+    Form::new(action, fields, ctx.t(button)).back(ctx, PATH)
 }
 
 /// Executes a command that stores a secret, and shows the secret in the response. A redirect would lose it.
 async fn submit_and_reveal(ctx: &RequestContext, command: Command, secret: String, form: Page) -> PageResult {
     let title = ctx.t(&format!("did-{}", command.name().replace('_', "-")));
     if let Err(refusal) = ctx.submit(command, ctx.current_user()?.user.actor("")).await? {
-        return Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::refusal_alert(ctx, &refusal)))));
+        return preview::refused(ctx, form, &refusal);
     }
     ctx.latest_view().await;
 

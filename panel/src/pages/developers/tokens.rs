@@ -2,16 +2,17 @@
 
 use super::{form, own_registrar, submit_and_reveal, subpage, tab_page};
 use crate::{
-    components::{
-        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Table,
+    auth::login::require_step_up,
+    components::{Button, Card, Cell, Column, Inline, Line, Page, Severity, Table},
+    forms::{
+        Choices, FieldBuilder, FieldType, Invalid, Number, Optional, Options, OrShow, Parsed, Text, form,
     },
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
-    pages::my_credentials::stepped_up,
+    page_response::PageResult,
+    pages::roles,
     preview,
-    request_context::RequestContext,
-    routes::can_open,
+    request_context::{Params, RequestContext},
 };
 use operations::{CreateApiToken, DateTime, RevokeApiToken};
 use registry::{
@@ -29,9 +30,33 @@ const LIFETIMES_DAYS: [u16; 4] = [30, 90, 365, 730];
 /// So long before its expiry, a token is marked.
 const WARNING_DAYS: u16 = 14;
 
-pub async fn list(ctx: RequestContext) -> PageResult {
-    let page = tab_page(&ctx, "api-tokens", Button::new(PATH, ctx.t("dev-token-create")))?;
-    Ok(page.block(card(&ctx, own_registrar(&ctx)?)?.title(String::new())).into())
+form! {
+    struct TokenForm(ctx, scopes: Options, lifetimes: Options) {
+        name: Text => hint("dev-token-name-hint").required(),
+        scopes: Scopes = "dev-scopes"
+            => select(scopes).or(if ctx.form.has("name") { "" } else { Permission::DomainRead.as_str() }),
+        days: Optional<Number<u16>> = "expires" => select(lifetimes).or(api_token::LIFETIME_DEFAULT_DAYS),
+    }
+}
+
+/// At least one scope. To the rule, no scopes mean all of them.
+enum Scopes {}
+
+impl FieldType for Scopes {
+    type Value = Vec<String>;
+
+    fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
+        Choices::widget(field)
+    }
+
+    fn parse(form: &Params, name: &str) -> Parsed<Vec<String>> {
+        if form.has(name) { Choices::parse(form, name) } else { Err(Invalid("dev-scopes-none")) }
+    }
+}
+
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
+    let page = tab_page(ctx, "api-tokens", Button::new(PATH, ctx.t("dev-token-create")))?;
+    Ok(page.block(card(ctx, own_registrar(ctx)?)?.title(String::new())))
 }
 
 pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card, PageError> {
@@ -60,11 +85,7 @@ pub(super) fn card(ctx: &RequestContext, registrar: RegistrarId) -> Result<Card,
     }
 
     let card = Card::new("tokens", ctx.t("menu-api-tokens")).hint(ctx.t("dev-tokens-hint"));
-    Ok(card.section(if table.is_empty() {
-        Line::from(ctx.t("dev-tokens-none")).into()
-    } else {
-        Section::Table(table)
-    }))
+    Ok(card.section(table.or_text(ctx.t("dev-tokens-none"))))
 }
 
 /// Registrars don't learn the names of staff.
@@ -84,63 +105,30 @@ fn expiry(ctx: &RequestContext, token: &ApiToken) -> Inline {
     }
 }
 
-fn create_page(ctx: &RequestContext) -> Result<Page, PageError> {
+pub fn create_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, PATH)?;
     let label = |scope: Permission| match scope {
         Permission::RegistrarAccess => ctx.t("dev-scope-webhooks"),
         Permission::ContactReveal => ctx.t("dev-scope-personal-data"),
-        _ => ctx.t(&format!("may-{}", scope.as_str().replace('.', "-"))),
+        _ => roles::permission_label(ctx, scope),
     };
     let scopes = api_token::grantable_scopes(&ctx.view, Some(ctx.current_user()?.user.name.as_str()))?;
     let scopes = scopes.into_iter().map(|scope| (scope.to_string(), format!("{} ({scope})", label(scope))));
-    let checked = if ctx.form.has("name") {
-        Vec::from_iter(ctx.form.all("scopes")).join(",")
-    } else {
-        Permission::DomainRead.to_string()
-    };
-
     let lifetimes = LIFETIMES_DAYS
         .map(|days| (days.to_string(), ctx.t_args("dev-in-days", &[("n", i64::from(days).into())])));
-    let days = ctx.form.non_empty("days").unwrap_or_else(|| api_token::LIFETIME_DEFAULT_DAYS.to_string());
-    let fields = vec![
-        Field::new("name", ctx.t("name"), ctx.form.get("name")).hint(ctx.t("dev-token-name-hint")).required(),
-        Field::new("scopes", ctx.t("dev-scopes"), checked).kind(FieldKind::Choices(scopes.collect())),
-        Field::new("days", ctx.t("expires"), days).kind(FieldKind::Select(lifetimes.into())),
-    ];
-    Ok(subpage(ctx, ctx.t("dev-token-create")).block(preview::form_card(form(
-        ctx,
-        PATH,
-        fields,
-        "dev-token-create",
-    ))))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, PATH, async { Ok(create_page(&ctx)?.into()) }).await
+    let fields = TokenForm::fields(ctx, scopes.collect(), lifetimes.into());
+    Ok(subpage(ctx, ctx.t("dev-token-create")).form(form(ctx, PATH, fields, "dev-token-create")))
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let page = create_page(&ctx)?;
-        // To the rule, no scopes mean all of them.
-        let scopes: Vec<String> = ctx.form.all("scopes").map(str::to_owned).collect();
-        if scopes.is_empty() {
-            return Ok(PageResponse::field_error(page, "scopes", ctx.t("dev-scopes-none")));
-        }
-        let days = match ctx.number::<u16>("days", "expires") {
-            Ok(days) => days,
-            Err(message) => return Ok(PageResponse::form_error(page, message)),
-        };
-
-        let request = CreateApiToken {
-            registrar: registrar::handle_of(&ctx.view, own_registrar(&ctx)?)?,
-            name: ctx.form.get("name").into(),
-            scopes,
-            expires: days.map(|days| DateTime(ctx.panel.services.backend.now().plus_days(days))),
-        };
-        let (secret, prepared) = request.generate(Some(ctx.current_user()?.token))?;
-        submit_and_reveal(&ctx, prepared.command, secret.expose().into(), page).await
-    };
-    stepped_up(&ctx, PATH, Box::pin(work)).await
+    require_step_up(&ctx, PATH)?;
+    let page = create_page(&ctx)?;
+    let TokenForm { name, scopes, days } = TokenForm::parse(&ctx).or_show(&page)?;
+    let registrar = registrar::handle_of(&ctx.view, own_registrar(&ctx)?)?;
+    let expires = days.map(|days| DateTime(ctx.panel.services.backend.now().plus_days(days)));
+    let request = CreateApiToken { registrar, name, scopes, expires };
+    let (secret, prepared) = request.generate(Some(ctx.current_user()?.token))?;
+    submit_and_reveal(&ctx, prepared.command, secret.expose().into(), page).await
 }
 
 fn find(ctx: &RequestContext) -> Result<ApiToken, PageError> {
@@ -148,20 +136,17 @@ fn find(ctx: &RequestContext) -> Result<ApiToken, PageError> {
     own.into_iter().find(|token| token.id.to_string() == ctx.path.get("id")).ok_or(PageError::NotFound)
 }
 
-fn revoke_page(ctx: &RequestContext, token: &ApiToken) -> Page {
+pub fn revoke_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let token = find(ctx)?;
     let form = form(ctx, &format!("{PATH}/{}", token.id), Vec::new(), "dev-token-revoke");
-    subpage(ctx, ctx.t_args("dev-token-revoke-title", &[("name", token.name.as_str().into())]))
+    Ok(subpage(ctx, ctx.t_args("dev-token-revoke-title", &[("name", token.name.into())]))
         .subtitle(ctx.t("dev-token-revoke-text"))
-        .block(preview::form_card(Form { destructive: true, ..form }))
-}
-
-pub async fn confirm_revocation(ctx: RequestContext) -> PageResult {
-    Ok(revoke_page(&ctx, &find(&ctx)?).into())
+        .form(form.destructive(true)))
 }
 
 pub async fn revoke(ctx: RequestContext) -> PageResult {
     let token = find(&ctx)?;
-    let page = revoke_page(&ctx, &token);
+    let page = revoke_page(&ctx)?;
     let request =
         RevokeApiToken { registrar: registrar::handle_of(&ctx.view, token.registrar)?, name: token.name };
     preview::execute(&ctx, request, LIST_PATH, page).await
@@ -178,10 +163,7 @@ pub fn removal_warning(ctx: &RequestContext, user: &str) -> Result<Option<String
 
 /// Tokens that expire soon.
 pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
-    let Some(registrar) = ctx.registrar().filter(|_| can_open(ctx, super::PATH) && super::is_enabled(ctx))
-    else {
-        return Ok(());
-    };
+    let Some(registrar) = super::registrar_for_tasks(ctx) else { return Ok(()) };
     let soon = ctx.state_time()..ctx.state_time().plus_days(WARNING_DAYS);
     let expiring =
         api_token::of_registrar(&ctx.view, registrar)?.into_iter().filter(|it| soon.contains(&it.expires));

@@ -2,18 +2,15 @@
 
 use super::{deliveries, form, own_registrar, submit_and_reveal, subpage, tab_page};
 use crate::{
-    components::{
-        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
-    },
+    auth::login::require_step_up,
+    components::{Button, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
+    forms::{Choices, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
     object_page::ObjectPage,
     page_error::PageError,
-    page_response::{PageResponse, PageResult},
-    pages::my_credentials::stepped_up,
+    page_response::PageResult,
     preview,
     request_context::RequestContext,
-    routes::can_open,
 };
 use operations::{Prepared, WebhookTarget};
 use registry::{
@@ -28,6 +25,21 @@ pub(super) const PATH: &str = "/developers/webhooks";
 pub(super) const LIST_PATH: &str = "/webhooks";
 /// An endpoint's own page has all of its deliveries.
 const DELIVERIES_SHOWN: usize = 100;
+
+form! {
+    struct EndpointForm {
+        url: Text => label("URL".into()).input("url").required(),
+        event_types: Choices = "dev-events"
+            => select(TYPES.iter().map(|word| (word.to_string(), word.to_string()))).hint("dev-events-hint"),
+    }
+}
+
+form! {
+    /// [`ObjectPage`] adds this field to the form of each action.
+    struct ActionForm {
+        action as "form": Text,
+    }
+}
 
 pub(super) fn path(endpoint: &Webhook) -> String {
     format!("{PATH}/{}", webhook::id_text(endpoint.id))
@@ -52,20 +64,16 @@ fn event_types(ctx: &RequestContext, endpoint: &Webhook) -> String {
     if endpoint.event_types.is_empty() { ctx.t("dev-events-all") } else { endpoint.event_types.join(", ") }
 }
 
-pub async fn list(ctx: RequestContext) -> PageResult {
-    let endpoints = webhook::of_registrar(&ctx.view, own_registrar(&ctx)?)?;
-    let mut page = tab_page(&ctx, "webhooks", Button::new(PATH, ctx.t("dev-webhook-add")))?
-        .block(card(&ctx, &endpoints).title(String::new()));
-    page.blocks.extend(deliveries::card(&ctx, &endpoints, DELIVERIES_SHOWN)?.map(Into::into));
-    Ok(page.into())
+pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
+    let endpoints = webhook::of_registrar(&ctx.view, own_registrar(ctx)?)?;
+    let mut page = tab_page(ctx, "webhooks", Button::new(PATH, ctx.t("dev-webhook-add")))?
+        .block(card(ctx, &endpoints).title(String::new()));
+    page.blocks.extend(deliveries::card(ctx, &endpoints, DELIVERIES_SHOWN)?.map(Into::into));
+    Ok(page)
 }
 
 pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
     let card = Card::new("webhooks", ctx.t("menu-webhooks")).hint(ctx.t("dev-webhooks-hint"));
-    if endpoints.is_empty() {
-        return card.section(Line::from(ctx.t("dev-webhooks-none")));
-    }
-
     let columns = vec![
         Column::key(ctx.t("dev-endpoint")),
         Column::new(ctx.t("dev-events")).secondary(),
@@ -82,53 +90,36 @@ pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
                 .into(),
         ]
     };
-    card.section(Section::Table(
-        Table::new(ctx.t("menu-webhooks"), columns).with_rows(endpoints.iter().map(row)),
-    ))
+    let table = Table::new(ctx.t("menu-webhooks"), columns).with_rows(endpoints.iter().map(row));
+    card.section(table.or_text(ctx.t("dev-webhooks-none")))
 }
 
 fn main_action(endpoint: &Webhook) -> &'static str {
     if endpoint.disabled.is_some() || !endpoint.has_room() { "retry" } else { "test" }
 }
 
-fn create_page(ctx: &RequestContext) -> Page {
-    let types = TYPES.iter().map(|word| (word.to_string(), word.to_string())).collect();
-    let checked = Vec::from_iter(ctx.form.all("event_types")).join(",");
-    let fields = vec![
-        Field::new("url", "URL".into(), ctx.form.get("url")).kind(FieldKind::Input("url")).required(),
-        Field::new("event_types", ctx.t("dev-events"), checked)
-            .kind(FieldKind::Choices(types))
-            .hint(ctx.t("dev-events-hint")),
-    ];
-    subpage(ctx, ctx.t("dev-webhook-add")).block(preview::form_card(form(
-        ctx,
-        PATH,
-        fields,
-        "dev-webhook-add",
-    )))
-}
-
-pub async fn new(ctx: RequestContext) -> PageResult {
-    stepped_up(&ctx, PATH, async { Ok(create_page(&ctx).into()) }).await
+pub fn create_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    require_step_up(ctx, PATH)?;
+    let form = form(ctx, PATH, EndpointForm::fields(ctx), "dev-webhook-add");
+    Ok(subpage(ctx, ctx.t("dev-webhook-add")).form(form))
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let work = async {
-        let services = &ctx.panel.services;
-        let page = create_page(&ctx);
-        if WebhookTarget::parse(ctx.form.get("url"), &services.control.webhooks_config()).is_err() {
-            return Ok(PageResponse::field_error(page, "url", ctx.t("dev-url-invalid")));
-        }
+    require_step_up(&ctx, PATH)?;
+    let services = &ctx.panel.services;
+    let page = create_page(&ctx)?;
+    let EndpointForm { url, event_types } = EndpointForm::parse(&ctx)?;
+    if WebhookTarget::parse(&url, &services.control.webhooks_config()).is_err() {
+        return Err(page.error_at("url", ctx.t("dev-url-invalid")));
+    }
 
-        let types: Vec<String> = ctx.form.all("event_types").map(str::to_owned).collect();
-        let create = services.prepare_webhook(ctx.form.get("url"), &types)?;
-        let secret = services.webhook_secret_text(&create.secret)?;
-        submit_and_reveal(&ctx, Command::WebhookCreate(Box::new(create)), secret, page).await
-    };
-    stepped_up(&ctx, PATH, Box::pin(work)).await
+    let create = services.prepare_webhook(&url, &event_types)?;
+    let secret = services.webhook_secret_text(&create.secret)?;
+    submit_and_reveal(&ctx, Command::WebhookCreate(Box::new(create)), secret, page).await
 }
 
-fn page(ctx: &RequestContext, endpoint: &Webhook) -> Result<Page, PageError> {
+pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let endpoint = &find(ctx)?;
     let properties = vec![
         Property::new("URL".into(), Inline::Code(endpoint.url.clone())),
         Property::new("ID".into(), Inline::Code(webhook::id_text(endpoint.id))),
@@ -144,12 +135,7 @@ fn page(ctx: &RequestContext, endpoint: &Webhook) -> Result<Page, PageError> {
     for action in ["test", "retry", "rotate", "delete"] {
         let title = ctx.t(&format!("dev-do-{action}"));
         let text = ctx.t(&format!("dev-do-{action}-text"));
-        let form = Form {
-            action: path(endpoint),
-            button: title.clone(),
-            destructive: action == "delete",
-            ..Form::default()
-        };
+        let form = Form::new(path(endpoint), Vec::new(), title.clone()).destructive(action == "delete");
         if action == main {
             object.primary_form(action, title, text, form);
         } else if action != "test" {
@@ -159,21 +145,19 @@ fn page(ctx: &RequestContext, endpoint: &Webhook) -> Result<Page, PageError> {
     Ok(object.finish())
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    Ok(page(&ctx, &find(&ctx)?)?.into())
-}
-
 pub async fn act(ctx: RequestContext) -> PageResult {
     let endpoint = find(&ctx)?;
-    let page = page(&ctx, &endpoint)?;
+    let page = page(&ctx)?;
     let id = endpoint.id;
     let here = path(&endpoint);
-    let (command, to) = match ctx.form.get("form") {
+    let ActionForm { action } = ActionForm::parse(&ctx)?;
+    let (command, to) = match action.as_str() {
         "test" => (Command::WebhookTest(WebhookTest { id }), here.as_str()),
         "retry" => (Command::WebhookRetry(WebhookRetry { id, event: None }), here.as_str()),
         "delete" => (Command::WebhookDelete(WebhookDelete { id }), LIST_PATH),
         "rotate" => {
-            return stepped_up(&ctx, &format!("{here}?form=rotate"), Box::pin(rotate(&ctx, id, page))).await;
+            require_step_up(&ctx, &format!("{here}?form=rotate"))?;
+            return Box::pin(rotate(&ctx, id, page)).await;
         }
         _ => return Err(PageError::NotFound),
     };
@@ -188,10 +172,7 @@ async fn rotate(ctx: &RequestContext, id: u64, form: Page) -> PageResult {
 
 /// Endpoints that are disabled.
 pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
-    let Some(registrar) = ctx.registrar().filter(|_| can_open(ctx, super::PATH) && super::is_enabled(ctx))
-    else {
-        return Ok(());
-    };
+    let Some(registrar) = super::registrar_for_tasks(ctx) else { return Ok(()) };
     let disabled =
         webhook::of_registrar(&ctx.view, registrar)?.into_iter().filter(|it| it.disabled.is_some());
     let kind = TaskKind { key: "webhook", icon: "code", tab: "webhooks", list: LIST_PATH };
