@@ -46,6 +46,12 @@ impl ListQuery {
         ListQuery { path, params, from: sent.non_empty("from"), skip, trail: sent.words("back") }
     }
 
+    /// Also takes the cursor from the parameter `name`, which older links use.
+    #[must_use]
+    pub fn or_cursor(self, name: &str, sent: &Params) -> ListQuery {
+        ListQuery { from: sent.non_empty(name).or(self.from), ..self }
+    }
+
     pub fn get(&self, name: &str) -> &str {
         self.params.get(name)
     }
@@ -131,6 +137,15 @@ impl ListQuery {
         }
     }
 
+    /// Takes a page from the rows that an operation found after the cursor. `has_more`: it stopped at its own limit.
+    pub fn batch<T>(&self, mut items: Vec<T>, has_more: bool, cursor: impl Fn(&T) -> String) -> Found<T> {
+        let total = self.skip + items.len();
+        let continues = has_more || items.len() > self.rows();
+        items.truncate(self.rows());
+        let next = items.last().filter(|_| continues).map(cursor);
+        Found { items, next, total, is_exact: !has_more }
+    }
+
     /// Takes a page from the rows after the cursor, and counts the matches that follow it. It examines at most `budget`
     /// rows, so a page can be short although the list continues.
     pub fn scan<T, E: Into<PageError>>(
@@ -166,6 +181,26 @@ impl ListQuery {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn batches_lose_no_row() {
+        for limit in [10, 25, 100] {
+            let sent = Params(vec![("after".into(), "5".into())]);
+            let mut query = ListQuery::new("/", &[], &sent).or_cursor("after", &sent);
+            let mut seen = Vec::new();
+            while let Some(from) = &query.from {
+                let after: u32 = from.parse().unwrap();
+                let rows: Vec<u32> = (after + 1..=205).take(limit).collect();
+                let has_more = rows.len() == limit;
+                let found = query.batch(rows, has_more, u32::to_string);
+                assert!(found.items.len() <= query.rows() && (has_more || found.total == 200));
+                seen.extend(found.items);
+                query.skip = seen.len();
+                query.from = found.next;
+            }
+            assert_eq!(seen, (6..=205).collect::<Vec<u32>>(), "{limit}");
+        }
+    }
 
     #[test]
     fn a_scan_that_runs_out_of_budget_loses_no_row() {

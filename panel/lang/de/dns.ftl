@@ -67,7 +67,6 @@ delegation-sound = Keine Probleme gefunden.
 delegation-domain = Domain
 delegation-problems = Probleme
 delegation-since = Seit
-delegation-more = Nächste Seite
 delegation-open-domain = Domain anzeigen
 delegation-scan-done = Letzter Scan: { $time }. Geprüfte Domains: { $checked }.
 delegation-scan-running = Scan läuft seit { $time }. Geprüfte Domains: { $checked }.

@@ -67,7 +67,6 @@ delegation-sound = No problems found.
 delegation-domain = Domain
 delegation-problems = Problems
 delegation-since = Since
-delegation-more = Next page
 delegation-open-domain = View domain
 delegation-scan-done = Last scan: { $time }. Domains checked: { $checked }.
 delegation-scan-running = Scan running since { $time }. Domains checked: { $checked }.

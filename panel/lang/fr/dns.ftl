@@ -67,7 +67,6 @@ delegation-sound = Aucun problème trouvé.
 delegation-domain = Domaine
 delegation-problems = Problèmes
 delegation-since = Depuis
-delegation-more = Page suivante
 delegation-open-domain = Voir le domaine
 delegation-scan-done = Dernière analyse : { $time }. Domaines vérifiés : { $checked }.
 delegation-scan-running = Analyse en cours depuis le { $time }. Domaines vérifiés : { $checked }.

@@ -67,7 +67,6 @@ delegation-sound = Geen problemen gevonden.
 delegation-domain = Domein
 delegation-problems = Problemen
 delegation-since = Sinds
-delegation-more = Volgende pagina
 delegation-open-domain = Domein bekijken
 delegation-scan-done = Laatste scan: { $time }. Gecontroleerde domeinen: { $checked }.
 delegation-scan-running = Scan bezig sinds { $time }. Gecontroleerde domeinen: { $checked }.

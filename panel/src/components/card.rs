@@ -1,6 +1,6 @@
 //! Cards: boxes with a title and sections.
 
-use super::{Button, Chart, Field, Form, Line, Severity, Shape, Table};
+use super::{Button, Chart, Form, Line, Severity, Shape, Table};
 use askama::Template;
 use std::borrow::Cow;
 
@@ -114,18 +114,6 @@ pub struct Stage {
     pub text: String,
 }
 
-/// The search field of a list.
-#[derive(Clone, Debug)]
-pub struct Search {
-    pub action: String,
-    /// The id of the element that scripts replace while the user types.
-    pub swap: &'static str,
-    pub label: String,
-    pub value: String,
-    pub hint: Line,
-    pub button: String,
-}
-
 #[derive(Clone, Debug, Template)]
 #[template(path = "section.html")]
 pub enum Section {
@@ -151,8 +139,6 @@ pub enum Section {
     Timeline(Vec<super::TimelineItem>),
     Chart(Chart),
     Form(Form),
-    /// A search field, and further fields that are sent with it.
-    FilteredSearch(Search, Vec<Field>),
     /// Preformatted text, such as an EPP frame.
     Preformatted {
         id: &'static str,

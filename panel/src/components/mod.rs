@@ -11,7 +11,7 @@ mod passkey_form;
 mod qr_code;
 mod table;
 
-pub use card::{Card, CheckItem, Property, Search, Section, Stage, TodoItem};
+pub use card::{Card, CheckItem, Property, Section, Stage, TodoItem};
 pub use chart::Chart;
 pub use form::{Field, FieldKind, Flow, Form, PickerOption, PickerSearch};
 pub use inline::{Icon, Inline, Line, Severity, Shape};

@@ -149,8 +149,6 @@ pub enum Block {
     Passkey(super::PasskeyForm),
     /// Blocks that scripts refresh every few seconds.
     Live(Vec<Block>),
-    /// Blocks that scripts replace while the user types.
-    Replaceable(&'static str, Vec<Block>),
 }
 
 impl From<Card> for Block {

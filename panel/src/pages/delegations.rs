@@ -3,10 +3,11 @@
 use super::{domains, registrar_link};
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Severity, Table,
+        Alert, Block, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Section, Severity, Table,
     },
     forms::{Text, form},
     i18n::format_count,
+    list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview,
@@ -62,41 +63,44 @@ fn check_form(ctx: &RequestContext, fields: Vec<Field>) -> Option<Section> {
 }
 
 async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
-    let request = ListDelegationFindings { registrar: None, after: ctx.query.non_empty("after") };
-    let found = request.run(&ctx.operation_context()?).await?;
-    let mut page = Page::new("delegations", ctx.t("menu-delegations")).subtitle(ctx.t("delegation-subtitle"));
+    let check = check_form(ctx, CheckForm::fields(ctx));
+    let check = check.unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
+    let mut page = Page::new("delegations", ctx.t("menu-delegations"))
+        .subtitle(ctx.t("delegation-subtitle"))
+        .block(Card::new("check", ctx.t("delegation-check-title")).section(check));
 
-    let mut card = Card::new("faulty", ctx.t("delegation-faulty"));
-    if found.domains.is_empty() {
-        card = card.section(Line::from(ctx.t("delegation-none")));
-    } else {
-        let mut columns =
-            vec![Column::key(ctx.t("delegation-domain")), Column::new(ctx.t("delegation-problems"))];
-        columns.push(Column::new(ctx.t("delegation-since")).secondary());
-        columns.extend(ctx.is_staff().then(|| Column::new(ctx.t("registrar")).secondary()));
-        let rows = found.domains.iter().map(|domain| row(ctx, domain));
-        card = card.section(Section::Table(Table::new(ctx.t("delegation-faulty"), columns).with_rows(rows)));
+    let query = ListQuery::new(PATH, &[], &ctx.query).or_cursor("after", &ctx.query);
+    let request = ListDelegationFindings { registrar: None, after: query.from.clone() };
+    let findings = request.run(&ctx.operation_context()?).await?;
+    let found = query.batch(findings.domains, findings.next.is_some(), |domain| domain.name.clone());
+    let mut list = List::new(&query, &found, table(ctx, &found.items), ctx.t("delegation-none"));
+    list.view(ctx.t("delegation-faulty"), &[], None);
+    if let Some(scan) = &findings.scan {
+        list.note(scan_text(ctx, scan));
     }
-    if let Some(next) = &found.next {
-        card = card.footer(Inline::link(format!("{PATH}?after={next}"), ctx.t("delegation-more")));
-    }
-    if let Some(scan) = &found.scan {
-        card = card.hint(scan_text(ctx, scan));
-    }
+    page = page.block(list);
+
     if ctx.has_permission(Permission::ClusterOperate)
         && (StartDelegationScan {}).prepare(&ctx.operation_context()?).await.is_ok()
     {
-        card = card.section(Form::new("/delegations/scan", Vec::new(), ctx.t("delegation-scan-start")));
+        let form = Form::new("/delegations/scan", Vec::new(), ctx.t("delegation-scan-start"));
+        page = page.block(Card::untitled().section(form));
     }
 
-    let check = check_form(ctx, CheckForm::fields(ctx));
-    let check = check.unwrap_or_else(|| Line::from(ctx.t("delegation-no-resolver")).into());
-    page = page.block(Card::new("check", ctx.t("delegation-check-title")).section(check)).block(card);
-
     let is_automated = tld::all(&ctx.view)?.iter().any(|(_, tld)| tld.policy.cds != CdsPolicy::Off);
-    let opt_out = found.cds_opt_out.filter(|_| is_automated);
+    let opt_out = findings.cds_opt_out.filter(|_| is_automated);
     page.blocks.extend(opt_out.map(|is_out| Block::Card(automation_card(ctx, is_out))));
     Ok(page)
+}
+
+fn table(ctx: &RequestContext, domains: &[FaultyDelegation]) -> Table {
+    let mut columns = vec![
+        Column::key(ctx.t("delegation-domain")),
+        Column::new(ctx.t("delegation-problems")),
+        Column::new(ctx.t("delegation-since")).secondary(),
+    ];
+    columns.extend(ctx.is_staff().then(|| Column::new(ctx.t("registrar")).secondary()));
+    Table::new(ctx.t("delegation-faulty"), columns).with_rows(domains.iter().map(|domain| row(ctx, domain)))
 }
 
 fn row(ctx: &RequestContext, domain: &FaultyDelegation) -> Vec<Cell> {

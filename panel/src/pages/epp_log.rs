@@ -1,42 +1,31 @@
 //! The EPP command log of all nodes, with the reasons for refusals and advice.
 
-use super::registrar_link;
+use super::{registrar_link, registrars};
 use crate::{
     components::{
-        Alert, Block, Card, Cell, Column, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
+        Alert, Block, Button, Card, Cell, Column, Inline, Line, List, Page, Property, Row, Section, Severity,
+        Table,
     },
-    forms::{Options, Text, form},
+    list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
     refusal_messages,
     request_context::RequestContext,
-    server::percent_encode,
 };
-use command_log::{CommandQuery, CommandRecord};
+use command_log::{CommandMatches, CommandQuery, CommandRecord};
 use registry::{RegistrarId, Timestamp, registrar};
 
-const ROWS: usize = 40;
-
-form! {
-    /// What the search field is sent with. It comes back in the query.
-    struct FilterForm(ctx, only: &str, handle: &str, registrars: Options) {
-        only: Text => hidden(only),
-        registrar: Text => only_if(ctx.is_staff()).value(handle).select(registrars),
-    }
-}
-
-type LogFilter = (Vec<String>, Option<(RegistrarId, String)>);
+/// How many commands an export has.
+const EXPORT_ROWS: usize = 40;
 
 /// The words of the filter, and the registrar. Staff name one in the field `registrar`, or among the words: by its clID,
 /// alone or as `registrar:CLID`.
-fn parse_filter(ctx: &RequestContext) -> Result<LogFilter, PageError> {
+fn parse_filter(ctx: &RequestContext) -> Result<(Vec<String>, Option<RegistrarId>), PageError> {
     let mut words: Vec<String> = ctx.query.get("q").split_whitespace().map(str::to_owned).collect();
     if let Some(own) = ctx.registrar() {
-        return Ok((words, Some((own, String::new()))));
+        return Ok((words, Some(own)));
     }
-    let find = |handle: &str| {
-        registrar::by_handle(&ctx.view, handle).map(|found| found.map(|(id, r)| (id, r.handle)))
-    };
+    let find = |handle: &str| registrar::by_handle(&ctx.view, handle).map(|found| found.map(|(id, _)| id));
     let mut chosen = find(ctx.query.get("registrar"))?;
     for word in std::mem::take(&mut words) {
         match find(word.strip_prefix("registrar:").unwrap_or(&word))? {
@@ -59,63 +48,33 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
     words.extend((only == "logins").then(|| "command:login".to_owned()));
 
-    let query = CommandQuery {
-        registrar: chosen.as_ref().map(|(id, _)| id.0),
+    let mut query = ListQuery::new("/epp", &["q", "registrar"], &ctx.query).or_cursor("before", &ctx.query);
+    query.params.0.push(("only".into(), only.into()));
+    let is_export = ctx.query.get("as") == "csv";
+    let search = CommandQuery {
+        registrar: chosen.map(|id| id.0),
         words,
         refused: only == "refused",
-        before: ctx.query.get("before").parse().ok(),
-        most: ROWS,
+        before: query.from.as_ref().and_then(|from| from.parse().ok()),
+        most: if is_export { EXPORT_ROWS } else { query.rows() },
         frames: false,
     };
-    let handle = chosen.map(|(_, handle)| handle).unwrap_or_default();
-    let (found, unreachable) = ctx.panel.services.control.command_log(query).await;
-    if ctx.query.get("as") == "csv" {
-        return Ok(export(&ctx, &found.records));
+    let (matches, unreachable) = ctx.panel.services.control.command_log(search).await;
+    if is_export {
+        return Ok(export(&ctx, &matches.records));
     }
 
-    let of =
-        if handle.is_empty() { String::new() } else { format!("&registrar={}", percent_encode(&handle)) };
-    let here = |only: &str, more: &str| format!("/epp?q={}&only={only}{of}{more}", percent_encode(&text));
-    let tab = |word: &str| Tab {
-        href: here(word, ""),
-        text: ctx.t(&format!("epp-{word}")),
-        is_current: only == word,
-    };
-    let mut page = Page::new("epp", ctx.t("menu-epp")).subtitle(ctx.t("epp-lede"));
-    page = page.button(crate::components::Button::new(here(only, "&as=csv"), ctx.t("export")).icon("down"));
-    page.tabs = (ctx.t("menu-epp"), vec![tab("refused"), tab("logins"), tab("all")]);
+    let mut page = Page::new("epp", ctx.t("menu-epp"))
+        .subtitle(ctx.t("epp-lede"))
+        .button(Button::new(query.url(&[("as", "csv")]), ctx.t("export")).icon("down"));
     if !unreachable.is_empty() {
         let nodes = unreachable.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         page = page.block(Alert::new(Severity::Warn, ctx.t_args("epp-silent", &[("nodes", nodes.into())])));
     }
 
-    let search = Search {
-        action: "/epp".into(),
-        swap: "commands",
-        label: ctx.t("epp-filter"),
-        value: text.clone(),
-        hint: ctx.t("epp-filter-hint").into(),
-        button: ctx.t("find"),
-    };
-    let selected = ctx.query.non_empty("id").or_else(|| is_id.then(|| text.clone()));
-    let registrars =
-        if ctx.is_staff() { super::registrars::options(&ctx, ctx.t("list-all"))? } else { Vec::new() };
-    let fields = FilterForm::fields(&ctx, only, &handle, registrars);
-    page = page.block(Card::untitled().section(Section::FilteredSearch(search, fields)));
-
-    let mut card = Card::new("list", ctx.t(&format!("epp-{only}"))).hint(ctx.t("newest-first"));
-    card = match found.records.is_empty() {
-        true => card.section(Line::from(ctx.t("epp-none"))),
-        false => card.section(table(&ctx, &found.records, selected.as_deref(), &here(only, ""))),
-    };
-    if let Some(last) = found.records.last().filter(|_| found.is_partial) {
-        card = card.footer(Inline::link(here(only, &format!("&before={}", last.at)), ctx.t("older")));
-    }
-    let list = vec![Block::Replaceable("commands", vec![card.into()])];
-    let Some(id) = selected else {
-        list.into_iter().for_each(|block| page.blocks.push(block));
-        return Ok(page.into());
-    };
+    let selected = ctx.query.non_empty("id").or(is_id.then_some(text));
+    let list = commands(&ctx, &query, matches, selected.as_deref())?;
+    let Some(id) = selected else { return Ok(page.block(list).into()) };
 
     // The list is fetched without frames, so the selected command needs a query of its own.
     let one = CommandQuery {
@@ -127,7 +86,27 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
     let (one, _) = ctx.panel.services.control.command_log(one).await;
     let reason = one.records.first().map(|record| detail_card(&ctx, record).into());
-    Ok(page.block(Block::Columns("split", list, reason.into_iter().collect())).into())
+    Ok(page.block(Block::Columns("split", vec![list.into()], reason.into_iter().collect())).into())
+}
+
+fn commands(
+    ctx: &RequestContext,
+    query: &ListQuery,
+    matches: CommandMatches,
+    selected: Option<&str>,
+) -> Result<List, PageError> {
+    let found = query.batch(matches.records, matches.is_partial, |record| record.at.to_string());
+    let mut list = List::new(query, &found, table(ctx, query, &found.items, selected), ctx.t("epp-none"));
+    for only in ["refused", "logins", "all"] {
+        // Each view keeps the search and the registrar.
+        let mut params = vec![("q", query.get("q")), ("registrar", query.get("registrar")), ("only", only)];
+        params.retain(|(_, value)| !value.is_empty());
+        list.view(ctx.t(&format!("epp-{only}")), &params, None);
+    }
+    list.search("q", ctx.t("epp-filter"));
+    registrars::add_chip(ctx, &mut list)?;
+    list.note(ctx.t("epp-filter-hint"));
+    Ok(list)
 }
 
 /// The clID of a command's registrar; empty for a login with an unknown one.
@@ -160,7 +139,12 @@ fn export(ctx: &RequestContext, records: &[CommandRecord]) -> PageResponse {
     PageResponse::Csv { name: "epp".into(), text: csv([head].into_iter().chain(records.iter().map(row))) }
 }
 
-fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>, here: &str) -> Table {
+fn table(
+    ctx: &RequestContext,
+    query: &ListQuery,
+    records: &[CommandRecord],
+    selected: Option<&str>,
+) -> Table {
     // beside an open command the list is narrow
     let has_registrar = ctx.is_staff() && selected.is_none();
     let mut columns = vec![Column::key(ctx.t("name-and-reason"))];
@@ -168,7 +152,7 @@ fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>
     columns.extend([Column::new(ctx.t("time")).secondary(), Column::number(ctx.t("result-code"))]);
     let row = |record: &CommandRecord| {
         let name = if record.object.is_empty() { record.verb.clone() } else { record.object.clone() };
-        let to = format!("{here}&id={}", percent_encode(&record.svtrid));
+        let to = query.url(&[("id", &record.svtrid)]);
         let brief = summary(ctx, record);
         let time = ctx.texts.date_time(Timestamp(record.at));
         let first = Cell::from(Line::from(Inline::object_link(to, name)).and(Inline::Muted(brief)));
@@ -178,7 +162,7 @@ fn table(ctx: &RequestContext, records: &[CommandRecord], selected: Option<&str>
             cells.push((!handle.is_empty()).then(|| registrar_link(ctx, &handle)).into());
         }
         cells.extend([Cell::from(time), record.code.to_string().into()]);
-        let row = crate::components::Row::from(cells);
+        let row = Row::from(cells);
         if selected == Some(record.svtrid.as_str()) { row.class("on") } else { row }
     };
     Table::new(ctx.t("menu-epp"), columns).with_rows(records.iter().map(row))

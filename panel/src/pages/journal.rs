@@ -39,7 +39,7 @@ pub(super) fn parse_key(text: &str) -> Option<JournalKey> {
     Some((index.parse().ok()?, step.parse().ok()?))
 }
 
-fn key_text(key: JournalKey) -> String {
+pub(super) fn key_text(key: JournalKey) -> String {
     format!("{}.{}", key.0, key.1)
 }
 
@@ -119,8 +119,8 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let mut query = ListQuery::new("/journal", &["q", "kind", "actor"], &ctx.query);
-    query.from = ctx.query.non_empty("before").or(query.from);
+    let query =
+        ListQuery::new("/journal", &["q", "kind", "actor"], &ctx.query).or_cursor("before", &ctx.query);
     if ctx.query.get("as") == "csv" {
         return export(ctx, query).await;
     }

@@ -3,10 +3,11 @@
 use super::domains;
 use crate::{
     components::{
-        Banner, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table,
+        Banner, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section, Severity, Shape, Table,
     },
     forms::{Lines, Number, Optional, OrShow, Reason, Text, form},
     i18n::group_digits,
+    list_query::ListQuery,
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
@@ -67,8 +68,10 @@ pub async fn summary(ctx: &RequestContext, name: &DomainName) -> Result<Line, Pa
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let all =
-        ListRegistryLocks { after: ctx.query.non_empty("after") }.run(&ctx.operation_context()?).await?;
+    let query = ListQuery::new("/locks", &[], &ctx.query).or_cursor("after", &ctx.query);
+    let all = ListRegistryLocks { after: query.from.clone() }.run(&ctx.operation_context()?).await?;
+    let has_more = all.len() == LOCKS_LISTED_MAX;
+    let found = query.batch(all, has_more, |lock| lock.name.clone());
 
     let columns = vec![
         Column::key(ctx.t("abuse-domain")),
@@ -85,16 +88,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ]
     };
 
-    let mut card = match all.is_empty() {
-        true => Card::untitled().section(Line::from(ctx.t("registry-lock-none"))),
-        false => {
-            Card::untitled().section(Table::new(ctx.t("menu-locks"), columns).with_rows(all.iter().map(row)))
-        }
-    };
-    if let Some(last) = all.get(LOCKS_LISTED_MAX - 1) {
-        card = card.footer(Inline::link(format!("/locks?after={}", last.name), ctx.t("abuse-more")));
-    }
-    Ok(Page::new("locks", ctx.t("menu-locks")).subtitle(ctx.t("registry-lock-lede")).block(card).into())
+    let table = Table::new(ctx.t("menu-locks"), columns).with_rows(found.items.iter().map(row));
+    let list = List::new(&query, &found, table, ctx.t("registry-lock-none"));
+    Ok(Page::new("locks", ctx.t("menu-locks")).subtitle(ctx.t("registry-lock-lede")).block(list).into())
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {

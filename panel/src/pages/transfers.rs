@@ -1,8 +1,8 @@
 //! Pending and past transfers, and the form that requests one.
 
-use super::{domains, registrar_link};
+use super::{domains, journal, registrar_link};
 use crate::{
-    components::{Block, Card, Cell, Column, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table},
+    components::{Block, Cell, Column, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table},
     forms::{Text, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     list_query::{Found, ListQuery},
@@ -25,9 +25,8 @@ use registry::{
     view::{self, paged_lists},
 };
 
-const PAST_ROWS: usize = 50;
-/// How many parts of the journal one page of past transfers examines.
-const SCANS_MAX: usize = 10;
+/// How many rows of the journal one page of past transfers examines.
+const SCANNED_MAX: usize = 100_000;
 
 form! {
     struct RequestForm {
@@ -37,7 +36,7 @@ form! {
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    Ok(if ctx.query.get("list") == "past" { past_page(&ctx).await? } else { page(&ctx)? }.into())
+    Ok(if ctx.query.get("list") == "past" { ctx.blocking(past_page).await? } else { page(&ctx)? }.into())
 }
 
 fn frame(ctx: &RequestContext, is_past: bool) -> Page {
@@ -80,29 +79,19 @@ fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r Tran
 }
 
 /// Past transfers, newest first. They are read from the journal, so they need no index.
-async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
+fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let view = ctx.view.clone();
-    let mut next = super::journal::parse_key(ctx.query.get("before"));
-    let search = tokio::task::spawn_blocking(move || {
-        let mut found: Vec<TransferInfo> = Vec::new();
-        for _ in 0..SCANS_MAX {
-            let is_wanted = |row: &JournalRow| ended_transfer(row, own.as_deref()).is_some();
+    let query = ListQuery::new("/transfers", &["list"], &ctx.query).or_cursor("before", &ctx.query);
 
-            // The scan isn't limited to this registrar's rows, because the other party or a deadline can end a
-            // transfer.
-            let part = paged_lists::journal(&view, None, next, PAST_ROWS - found.len(), is_wanted)?;
-            found.extend(
-                part.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref())).cloned(),
-            );
-            next = part.next;
-            if next.is_none() || found.len() == PAST_ROWS {
-                break;
-            }
-        }
-        Ok::<_, PageError>((found, next))
-    });
-    let (found, next) = search.await.map_err(|error| PageError::Internal(error.to_string()))??;
+    // The scan isn't limited to this registrar's rows, because the other party or a deadline can end a transfer.
+    let rows =
+        paged_lists::journal_rows(&ctx.view, query.from.as_deref().and_then(journal::parse_key), false);
+    let found = query.scan(
+        rows,
+        SCANNED_MAX,
+        |(_, row)| ended_transfer(row, own.as_deref()).is_some(),
+        |(key, _)| journal::key_text(*key),
+    )?;
 
     let columns = vec![
         Column::key(ctx.t("name")),
@@ -128,16 +117,9 @@ async fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
         ]
     };
 
-    let mut card = match found.is_empty() {
-        true => Card::untitled().section(Line::from(ctx.t("transfer-past-none"))),
-        false => Card::untitled()
-            .section(Table::new(ctx.t("transfer-past"), columns).with_rows(found.iter().map(row))),
-    };
-    if let Some((index, step)) = next {
-        card =
-            card.footer(Inline::link(format!("/transfers?list=past&before={index}.{step}"), ctx.t("older")));
-    }
-    Ok(frame(ctx, true).block(card))
+    let ended = found.items.iter().filter_map(|(_, row)| ended_transfer(row, own.as_deref()));
+    let table = Table::new(ctx.t("transfer-past"), columns).with_rows(ended.map(row));
+    Ok(frame(ctx, true).block(List::new(&query, &found, table, ctx.t("transfer-past-none"))))
 }
 
 fn page(ctx: &RequestContext) -> Result<Page, PageError> {

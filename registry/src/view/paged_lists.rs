@@ -196,29 +196,3 @@ pub fn journal_rows(
     let backward = (!oldest_first).then(|| db.range_rev(&JOURNAL, (Bound::Unbounded, bound)));
     forward.into_iter().flatten().chain(backward.into_iter().flatten())
 }
-
-/// Journal rows before a key, newest first: all rows, or a registrar's own commands. Only rows that `wanted` accepts
-/// are returned.
-pub fn journal(
-    db: &View,
-    registrar: Option<RegistrarId>,
-    before: Option<JournalKey>,
-    max: usize,
-    wanted: impl Fn(&JournalRow) -> bool,
-) -> Result<ListPage<(JournalKey, JournalRow), JournalKey>, StorageError> {
-    let mut items = Vec::new();
-    let rows = db.range_rev(&JOURNAL, ..before.unwrap_or((u64::MAX, u16::MAX)));
-    let mut last = None;
-    for (scanned, row) in rows.enumerate() {
-        let (key, row) = row?;
-        if items.len() == max || scanned == SCANNED_MAX {
-            return Ok(ListPage { items, next: last });
-        }
-        last = Some(key);
-        let is_own = registrar.is_none_or(|own| row.by.registrar() == Some(own));
-        if is_own && wanted(&row) {
-            items.push((key, row));
-        }
-    }
-    Ok(ListPage { items, next: None })
-}

@@ -3,12 +3,13 @@
 use super::{format_money, statement_columns};
 use crate::{
     components::{
-        Alert, Banner, Block, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Alert, Banner, Block, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
+        Severity, Shape, Table,
     },
     file_upload,
     forms::{File, Optional, Options, OrShow, Words, form},
     i18n::group_digits,
+    list_query::ListQuery,
     object_page::ObjectPage,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -125,25 +126,24 @@ fn upload_form(ctx: &RequestContext) -> Result<Form, PageError> {
 
 async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let context = ctx.operation_context()?;
-    let before = ctx.query.get("from").parse().ok();
     let mut page = Page::new("payments", ctx.t("menu-payments")).subtitle(ctx.t("billing-payments-lede"));
     let waiting = ListBankTransactions { unassigned: true, before: None }.run(&context).await?;
     if !waiting.is_empty() {
         let title = ctx.t("billing-unassigned");
         page = page.block(Card::new("unassigned", title.clone()).section(table(ctx, title, &waiting)));
     }
-    let all = ListBankTransactions { unassigned: false, before }.run(&context).await?;
-    let title = ctx.t("billing-transactions");
-    let mut card = match all.is_empty() {
-        true => Card::new("transactions", title).section(Line::from(ctx.t("billing-no-transactions"))),
-        false => Card::new("transactions", title.clone()).section(table(ctx, title, &all)),
-    };
-    if let Some(last) = all.last().and_then(|last| last.number).filter(|last| all.len() == PAGE && *last > 1)
-    {
-        card = card.footer(Inline::link(format!("/payments?from={last}"), ctx.t("older")));
-    }
 
-    let mut object = ObjectPage::new(ctx, page.block(card), "/payments");
+    let query = ListQuery::new("/payments", &[], &ctx.query);
+    let before = query.from.as_ref().and_then(|from| from.parse().ok());
+    let all = ListBankTransactions { unassigned: false, before }.run(&context).await?;
+    let has_more = all.len() == PAGE && all.last().is_some_and(|last| last.number > Some(1));
+    let found = query.batch(all, has_more, |one| one.number.unwrap_or_default().to_string());
+    let title = ctx.t("billing-transactions");
+    let table = table(ctx, title.clone(), &found.items);
+    let mut list = List::new(&query, &found, table, ctx.t("billing-no-transactions"));
+    list.view(title, &[], None);
+
+    let mut object = ObjectPage::new(ctx, page.block(list), "/payments");
     if ctx.has_permission(Permission::AccountCredit) {
         object.primary_form("import", ctx.t("billing-import"), String::new(), upload_form(ctx)?);
     }
