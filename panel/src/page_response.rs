@@ -2,7 +2,6 @@
 
 use crate::{
     components::{Alert, Line, Page, Severity},
-    field_errors,
     page_error::PageError,
     request_context::RequestContext,
 };
@@ -65,11 +64,6 @@ pub enum PageResponse {
 }
 
 impl PageResponse {
-    /// Shows a form again, with an error at one of its fields.
-    pub fn field_error(page: Page, name: &str, text: String) -> PageResponse {
-        PageResponse::form_error(page, field_errors::at(name, text))
-    }
-
     /// Shows a form again, below an alert that says what is wrong.
     pub fn form_error(page: Page, message: impl Into<Line>) -> PageResponse {
         PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Error, message))))

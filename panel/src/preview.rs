@@ -585,8 +585,3 @@ pub fn step_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
         _ => refusal_alert(ctx, refusal),
     }
 }
-
-/// The main form of a page.
-pub fn form_card(form: Form) -> Block {
-    Block::Form(Form { is_primary: true, ..form })
-}

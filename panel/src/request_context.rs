@@ -1,6 +1,6 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
-use crate::{components::Line, i18n::Texts, page_error::PageError, shared_context::PanelContext};
+use crate::{i18n::Texts, page_error::PageError, shared_context::PanelContext};
 use operations::Mutation;
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Timestamp,
@@ -8,7 +8,7 @@ use registry::{
     billing::Currency,
     view,
 };
-use std::{net::IpAddr, str::FromStr, sync::Arc};
+use std::{net::IpAddr, sync::Arc};
 use storage::{StorageError, View};
 
 /// Form fields, query parameters or path parameters, as they were sent.
@@ -34,21 +34,6 @@ impl Params {
     /// `None`: it was not sent, or is empty.
     pub fn non_empty(&self, name: &str) -> Option<String> {
         Some(self.get(name)).filter(|value| !value.is_empty()).map(str::to_owned)
-    }
-
-    /// `None`: it was not sent. An empty text clears a value.
-    pub fn edited(&self, name: &str) -> Option<String> {
-        self.has(name).then(|| self.get(name).to_owned())
-    }
-
-    /// An optional value after an edit.
-    pub fn optional_or(&self, name: &str, stored: Option<String>) -> Option<String> {
-        if self.has(name) { self.non_empty(name) } else { stored }
-    }
-
-    /// The lines of a value after an edit.
-    pub fn lines_or(&self, name: &str, stored: Vec<String>) -> Vec<String> {
-        if self.has(name) { self.lines(name) } else { stored }
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -170,20 +155,6 @@ impl RequestContext {
 
     pub fn is_staff(&self) -> bool {
         self.current_user.is_some() && self.registrar().is_none()
-    }
-
-    /// A whole number of the form. `None`: the field is empty.
-    ///
-    /// # Errors
-    /// A message that names the field. `label` is the id of the field's label.
-    pub fn number<N: FromStr>(&self, name: &str, label: &str) -> Result<Option<N>, Line> {
-        let number = self.form.non_empty(name).map(|text| text.parse()).transpose();
-        number.map_err(|_| {
-            crate::field_errors::at(
-                name,
-                self.t_args("number-unreadable", &[("field", self.t(label).into())]),
-            )
-        })
     }
 
     /// The newest state; without a leader, this node's own state.

@@ -50,7 +50,7 @@ impl<const WINDOW_S: u64> LinkThrottle<WINDOW_S> {
     }
 
     /// The seconds until the limit of this source ends; at least 1.
-    pub fn retry_after_s(&self, peer: IpAddr) -> u64 {
+    fn retry_after_s(&self, peer: IpAddr) -> u64 {
         let elapsed_s = self
             .lock()
             .get(&net::source_block(peer))
@@ -63,7 +63,7 @@ impl<const WINDOW_S: u64> LinkThrottle<WINDOW_S> {
     }
 
     /// Counts a request, and says whether it is within the limit. That is one step, so parallel requests can't pass.
-    pub fn admit(&self, peer: IpAddr) -> bool {
+    fn admit(&self, peer: IpAddr) -> bool {
         let mut sources = self.lock();
         if sources.len() >= CAPACITY {
             sources.retain(|_, (_, started)| started.elapsed() < Self::WINDOW);

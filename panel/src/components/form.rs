@@ -139,12 +139,6 @@ impl Field {
         format!("{}{}", self.form, self.name)
     }
 
-    /// Adds an error if this is the field with that name.
-    #[must_use]
-    pub fn error_if_named(self, name: &str, error: &str) -> Field {
-        if self.name == name { Field { error: error.into(), ..self } } else { self }
-    }
-
     /// Whether the user sees it and can change its value.
     pub fn is_editable(&self) -> bool {
         !matches!(self.kind, FieldKind::Heading | FieldKind::Submit | FieldKind::Hidden)

@@ -7,9 +7,7 @@ use super::{
 use crate::{
     bulk_preview::{self, BulkProposal},
     command_title,
-    components::{
-        Block, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape, Table,
-    },
+    components::{Block, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
     effect_cards,
     forms::{Checkbox, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
@@ -118,10 +116,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let text = ctx.t("menu-approvals");
     let card = Card::untitled();
-    let card = match rows.is_empty() {
-        true => card.section(Line::from(ctx.t("approvals-none"))),
-        false => card.section(Table::new(text.clone(), columns).with_rows(rows)),
-    };
+    let card =
+        card.section(Table::new(text.clone(), columns).with_rows(rows).or_text(ctx.t("approvals-none")));
     Ok(Page::new("approvals", text).subtitle(ctx.t("approvals-lede")).block(card).into())
 }
 

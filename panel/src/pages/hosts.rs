@@ -6,13 +6,13 @@ use crate::{
         Button, Card, Cell, Column, Field, Form, Inline, Line, List, Page, Property, Section, Table,
     },
     csv_export, edit_form,
-    forms::{Name, OrShow, StaffReason, Words, form},
+    forms::{Name, OrShow, Words, form},
     history::History,
     list_query::ListQuery,
     object_page::{self, DeleteForm, ObjectPage},
     page_error::PageError,
     page_response::PageResult,
-    preview::{self, Dialog},
+    preview::{self, Dialog, ReasonForm},
     request_context::RequestContext,
     server::percent_encode,
 };
@@ -39,13 +39,6 @@ form! {
         addresses: Words => set_of_lines(3)
             .values(host.iter().flat_map(|host| &host.addresses))
             .hint("addresses-hint"),
-    }
-}
-
-form! {
-    /// It is no stored value, so it stays out of the comparison with those.
-    struct ReasonForm {
-        reason: StaffReason,
     }
 }
 
@@ -207,6 +200,7 @@ fn form_page(ctx: &RequestContext, host: Option<&Host>) -> Page {
     };
 
     let mut fields = edit_form::fields(ctx, stored_fields(ctx, host));
+    // The reason is no stored value, so it stays out of the comparison with those.
     fields.extend(ReasonForm::fields(ctx));
     let form = Form::review(ctx, to, fields).hint(ctx.t("nothing-changes-yet")).back(ctx, "/hosts");
     Page::new("hosts", title).breadcrumb("/hosts", ctx.t("menu-hosts")).form(form)

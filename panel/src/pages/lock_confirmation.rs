@@ -27,9 +27,7 @@ form! {
 /// The domain, its request, and the contact whose link this is.
 fn find(ctx: &RequestContext, view: &View) -> Result<(DomainName, LockRequest, u64), PageError> {
     let throttle = &ctx.panel.memory.link_throttle;
-    if throttle.is_blocked(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    throttle.ensure_unblocked(ctx.peer)?;
     let link = SignedLink::parse(ctx.path.get("link")).filter(|link| link.purpose == LinkPurpose::Lock);
     if let (Some(link), Ok(name)) = (link, DomainName::parse(ctx.path.get("name")))
         && let Some(lock) =

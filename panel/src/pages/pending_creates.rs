@@ -58,12 +58,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     columns.extend(may_decide(&ctx).then(|| Column::new(ctx.t("pending-create-decision"))));
     let title = ctx.t("menu-pending-creates");
     let card = Card::new("pending", ctx.t("pending-create-waiting")).hint(ctx.t("pending-create-hint"));
-    let card = match pending.is_empty() {
-        true => card.section(Line::from(ctx.t("pending-create-none"))),
-        false => {
-            card.section(Table::new(title.clone(), columns).with_rows(pending.iter().map(|it| row(&ctx, it))))
-        }
-    };
+    let table = Table::new(title.clone(), columns).with_rows(pending.iter().map(|it| row(&ctx, it)));
+    let card = card.section(table.or_text(ctx.t("pending-create-none")));
     Ok(Page::new("pending-creates", title).block(card).into())
 }
 

@@ -68,8 +68,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     }
 
     let mut card = truncation_notices.into_iter().map(Line::from).fold(Card::untitled(), Card::section);
-    card =
-        if table.is_empty() { card.section(Line::from(ctx.t("reserved-none"))) } else { card.section(table) };
+    card = card.section(table.or_text(ctx.t("reserved-none")));
     let page = Page::new("reserved", ctx.t("menu-reserved")).subtitle(ctx.t("reserved-lede"));
     if !ctx.has_permission(Permission::RulesDraft) {
         return Ok(page.block(card));

@@ -113,10 +113,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     };
 
     let title = ctx.t("menu-verification");
-    let card = match all.is_empty() {
-        true => Card::untitled().section(Line::from(ctx.t("cases-none"))),
-        false => Card::untitled().section(Table::new(title.clone(), columns).with_rows(all.iter().map(row))),
-    };
+    let table = Table::new(title.clone(), columns).with_rows(all.iter().map(row));
+    let card = Card::untitled().section(table.or_text(ctx.t("cases-none")));
     let page = Page::new("verification", title)
         .subtitle(ctx.t_args("cases-lede", &[("leaving", leaving.into()), ("waiting", waiting.into())]));
     Ok(page.block(card).into())

@@ -92,10 +92,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let report = read(&ctx, &page)?;
 
     // Only valid reports count towards the limit, so correcting the form costs nothing.
-    let throttle = &ctx.panel.memory.abuse_throttle;
-    if !throttle.admit(ctx.peer) {
-        return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
-    }
+    ctx.panel.memory.abuse_throttle.ensure_admitted(ctx.peer)?;
 
     let next = if report.reporter.is_some() { "abuse-report-mailed" } else { "abuse-report-keep" };
     let number = match ctx.submit(Command::DomainCaseOpen(Box::new(report)), Actor::System).await? {

@@ -13,7 +13,6 @@ use crate::{
     forms::{Checkbox, Choices, Edited, Optional, Options, StaffReason, Text, Words, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    preview,
     request_context::{Params, RequestContext},
 };
 use registry::contact::ContactRole::{self, Admin, Billing, Tech};
@@ -177,7 +176,7 @@ pub(super) async fn page(ctx: &RequestContext, step: FormStep) -> Result<Page, P
     let back =
         flow.current.checked_sub(1).map(|place| Button::new(flow.steps[place].0.clone(), ctx.t("back")));
     let form = Form::new(PATH, all, ctx.t("continue")).hint(ctx.t("nothing-changes-yet"));
-    flow.blocks.push(preview::form_card(Form { id: FORM, back, back_submits: true, ..form }));
+    flow.blocks.push(Block::Form(Form { id: FORM, is_primary: true, back, back_submits: true, ..form }));
     let page = Page::new("domains", ctx.t("register-names")).breadcrumb("/domains", ctx.t("menu-domains"));
     contact_picker::add(ctx, page.block(Block::Flow(flow)), buyer(ctx)?, "picker-new-contact").await
 }

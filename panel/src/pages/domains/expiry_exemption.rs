@@ -2,7 +2,7 @@
 
 use super::{path, show, unicode};
 use crate::{
-    components::{Card, Cell, Column, Form, Inline, Line, Page, Table},
+    components::{Card, Cell, Column, Form, Inline, Page, Table},
     forms::{Reason, Text, form},
     object_page::ObjectPage,
     page_response::PageResult,
@@ -66,9 +66,6 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         ]
     }));
 
-    let card = match all.is_empty() {
-        true => Card::untitled().section(Line::from(ctx.t("expiry-exempt-none"))),
-        false => Card::untitled().section(table),
-    };
+    let card = Card::untitled().section(table.or_text(ctx.t("expiry-exempt-none")));
     Ok(Page::new(if ctx.is_staff() { "exemptions" } else { "domains" }, title).block(card).into())
 }

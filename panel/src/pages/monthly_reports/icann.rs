@@ -114,11 +114,7 @@ impl Subject {
             object.form(action, title, hint, form);
             card = card.header_end(Inline::link(object.form_url(action), ctx.t("reports-enter")));
         }
-        let card = if table.is_empty() {
-            card.section(Line::from(ctx.t("reports-not-entered")))
-        } else {
-            card.section(table)
-        };
+        let card = card.section(table.or_text(ctx.t("reports-not-entered")));
         object.page.blocks.push(card.into());
     }
 

@@ -97,11 +97,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let rows = tld::drafts(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
 
     let title = ctx.t("menu-drafts");
-    let card = match rows.is_empty() {
-        true => Card::untitled()
-            .section(Line::from(ctx.t("drafts-none")).and(Inline::link("/zones", ctx.t("menu-zones")))),
-        false => Card::untitled().section(Table::new(title.clone(), columns).with_rows(rows)),
-    };
+    let none = Line::from(ctx.t("drafts-none")).and(Inline::link("/zones", ctx.t("menu-zones")));
+    let card = Card::untitled().section(Table::new(title.clone(), columns).with_rows(rows).or_text(none));
     Ok(Page::new("drafts", title).subtitle(ctx.t("drafts-lede")).block(card).into())
 }
 
