@@ -38,6 +38,12 @@ pub enum PageError {
     Internal(String),
 }
 
+impl PageError {
+    pub fn internal(error: impl std::fmt::Display) -> PageError {
+        PageError::Internal(error.to_string())
+    }
+}
+
 impl From<Refusal> for PageError {
     fn from(refusal: Refusal) -> PageError {
         match refusal {

@@ -464,7 +464,7 @@ pub async fn find_outcomes(
         return Ok(found);
     }
     let search = tokio::task::spawn_blocking(move || view::journal_outcomes(&view, ids, since));
-    found.extend(search.await.map_err(|error| PageError::Internal(error.to_string()))??);
+    found.extend(search.await.map_err(PageError::internal)??);
     Ok(found)
 }
 

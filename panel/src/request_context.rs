@@ -176,7 +176,7 @@ impl RequestContext {
         let ctx = self.clone();
         tokio::task::spawn_blocking(move || ctx.texts.sync_scope(|| work(&ctx)))
             .await
-            .map_err(|error| PageError::Internal(error.to_string()))?
+            .map_err(PageError::internal)?
     }
 
     /// Executes a command without a preview.

@@ -204,7 +204,7 @@ async fn check_password<T: Send + 'static>(
         verified
     });
 
-    verified.await.map_err(|error| PageError::Internal(error.to_string()))?
+    verified.await.map_err(PageError::internal)?
 }
 
 /// Whether this is the password of the user who is logged in.

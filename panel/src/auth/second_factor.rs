@@ -69,7 +69,7 @@ pub fn verify(ctx: &RequestContext, user: &User) -> Result<Option<Proof>, PageEr
     let keys = ctx.panel.services.keys.for_repository(&ctx.panel.services.repository);
     let typed = CodeForm::parse(ctx)?.code.unwrap_or_default();
     let code = auth::verify_totp(keys, user, &typed, wall_clock());
-    Ok(code.map_err(|error| PageError::Internal(error.to_string()))?.map(Proof::Totp))
+    Ok(code.map_err(PageError::internal)?.map(Proof::Totp))
 }
 
 /// Starts a session, or steps up the one that it `replaces`. Returns the new cookie.

@@ -1,6 +1,7 @@
 //! A page, and its blocks from top to bottom.
 
 use super::{Banner, Card, Form, Icon, Inline, Line, MoreMenu, Severity, Shape};
+use crate::i18n::Texts;
 use askama::Template;
 
 /// A link that looks like a button.
@@ -20,6 +21,11 @@ pub struct Button {
 impl Button {
     pub fn new(href: impl Into<String>, text: String) -> Button {
         Button { href: href.into(), text, icon: "", class: "", prints: false }
+    }
+
+    /// Downloads a CSV file.
+    pub fn export(href: impl Into<String>) -> Button {
+        Button::new(href, Texts::current().t("export")).icon("down")
     }
 
     /// Prints the page. It is hidden without scripts, because only they can print.

@@ -197,8 +197,7 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
 
     if let Some(first) = found.entries.first() {
         let to = format!("{}&as=csv", cursor_url(&owner.path, currency, first.key));
-        page =
-            page.button(Button::new(to, ctx.t("export")).icon("down")).button(Button::print(ctx.t("print")));
+        page = page.button(Button::export(to)).button(Button::print(ctx.t("print")));
     }
 
     let title = month_name(ctx, found.month);

@@ -125,8 +125,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     list.note(hint);
 
     let to = format!("/contacts?q={}&as=csv", percent_encode(export_filter));
-    let mut page =
-        Page::new("contacts", ctx.t("menu-contacts")).button(Button::new(to, ctx.t("export")).icon("down"));
+    let mut page = Page::new("contacts", ctx.t("menu-contacts")).button(Button::export(to));
     if crate::routes::can_open(&ctx, "/contacts/new") {
         page = page.button(Button::new("/contacts/new", ctx.t("new-contact")).icon("plus").primary());
     }
@@ -323,7 +322,7 @@ pub(super) fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactD
 
 fn open(ctx: &RequestContext, handle: &str, sealed: &Sealed) -> Result<ContactData, PageError> {
     contact::open(&ctx.panel.services.keys, &ctx.panel.repository(&ctx.view)?, handle, sealed)
-        .map_err(|error| PageError::Internal(error.to_string()))
+        .map_err(PageError::internal)
 }
 
 pub(super) fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {

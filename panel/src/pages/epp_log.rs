@@ -66,7 +66,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let mut page = Page::new("epp", ctx.t("menu-epp"))
         .subtitle(ctx.t("epp-lede"))
-        .button(Button::new(query.url(&[("as", "csv")]), ctx.t("export")).icon("down"));
+        .button(Button::export(query.url(&[("as", "csv")])));
     if !unreachable.is_empty() {
         let nodes = unreachable.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         page = page.block(Alert::new(Severity::Warn, ctx.t_args("epp-silent", &[("nodes", nodes.into())])));

@@ -90,8 +90,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     list.search("q", ctx.t("hosts-filter"));
 
     let to = format!("/hosts?q={}&as=csv", percent_encode(&text));
-    let mut page =
-        Page::new("hosts", ctx.t("menu-hosts")).button(Button::new(to, ctx.t("export")).icon("down"));
+    let mut page = Page::new("hosts", ctx.t("menu-hosts")).button(Button::export(to));
     if crate::routes::can_open(&ctx, "/hosts/new") {
         page = page.button(Button::new("/hosts/new", ctx.t("new-host")).icon("plus").primary());
     }

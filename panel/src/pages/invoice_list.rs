@@ -209,8 +209,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx).await;
     }
-    let mut page = Page::new("invoices", ctx.t("menu-invoices"))
-        .more(Button::new(query(&ctx).url(&[("as", "csv")]), ctx.t("export")).icon("down"));
+    let mut page =
+        Page::new("invoices", ctx.t("menu-invoices")).more(Button::export(query(&ctx).url(&[("as", "csv")])));
     if crate::routes::can_open(&ctx, "/close-month") {
         page = page
             .button(Button::new("/close-month", ctx.t("billing-close")).primary())

@@ -30,8 +30,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     match ctx.query.get("as") {
         "csv" => return Ok(export(&ctx, &invoice)),
         "pdf" => {
-            let bytes =
-                finance::invoice_pdf(&invoice).map_err(|error| PageError::Internal(error.to_string()))?;
+            let bytes = finance::invoice_pdf(&invoice).map_err(PageError::internal)?;
             return Ok(PageResponse::Pdf { name: format!("invoice-{number}"), bytes });
         }
         "xml" => {

@@ -125,8 +125,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, query).await;
     }
 
-    let page = Page::new("journal", ctx.t("menu-journal"))
-        .button(Button::new(query.url(&[("as", "csv")]), ctx.t("export")).icon("down"));
+    let page =
+        Page::new("journal", ctx.t("menu-journal")).button(Button::export(query.url(&[("as", "csv")])));
     Ok(page.block(ctx.blocking(move |ctx| entries(ctx, &query)).await?).into())
 }
 

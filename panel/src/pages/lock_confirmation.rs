@@ -69,8 +69,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     for id in proposed {
         let opened = document::by_id(&view, *id)?
             .map(|it| it.open::<Person>(services.keys.for_repository(&services.repository)));
-        let person =
-            opened.transpose().map_err(|error| PageError::Internal(error.to_string()))?.unwrap_or_default();
+        let person = opened.transpose().map_err(PageError::internal)?.unwrap_or_default();
         properties.push(Property::new(
             ctx.t("registry-lock-new-contact"),
             format!("{} <{}>", person.name, person.email),

@@ -378,6 +378,6 @@ fn json_response(
         years: years.iter().map(year).collect(),
         verification_years: verification_years(ctx, tld_name)?,
     };
-    let text = serde_json::to_string_pretty(&all).map_err(|error| PageError::Internal(error.to_string()))?;
+    let text = serde_json::to_string_pretty(&all).map_err(PageError::internal)?;
     Ok(PageResponse::Json { status: 200, text: text + "\n" })
 }

@@ -193,9 +193,7 @@ async fn check_authinfo(
     let stored = domain.authinfo.filter(|set| set.is_valid_at(ctx.state_time()));
     let is_match = authinfo::matches(&ctx.panel.services.keys, stored.as_ref(), code);
     match stored {
-        Some(stored) if is_match.map_err(|error| PageError::Internal(error.to_string()))? => {
-            Ok(AuthProof::Matches(stored))
-        }
+        Some(stored) if is_match.map_err(PageError::internal)? => Ok(AuthProof::Matches(stored)),
         _ => {
             ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
             Ok(AuthProof::Wrong)

@@ -36,7 +36,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     }
 
     let mut page = Page::new("balances", ctx.t("menu-balances")).subtitle(ctx.t("billing-balances-lede"));
-    page = page.button(Button::new("/balances?as=csv", ctx.t("export")).icon("down"));
+    page = page.button(Button::export("/balances?as=csv"));
     page = page.button(
         can_open(&ctx, "/seller").then(|| Button::new("/seller", ctx.t("billing-seller")).icon("gear")),
     );

@@ -87,7 +87,7 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     let context = ctx.operation_context()?;
     // A task of its own finishes the upload even if the browser goes away.
     let task = tokio::spawn(async move { request.execute(&context).await });
-    match task.await.map_err(|error| PageError::Internal(error.to_string()))? {
+    match task.await.map_err(PageError::internal)? {
         Ok(attached) => Ok(preview::redirect_when_visible(&ctx, &path(number), attached.svtrid).await),
         Err(error) => Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(&ctx, error)?)))),
     }

@@ -45,7 +45,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let register = Button::new("/domains/new", ctx.t("register-names")).icon("plus").primary();
     let page = Page::new("domains", ctx.t("menu-domains"))
         .button(can_open(&ctx, "/domains/new").then_some(register))
-        .more(Button::new(query.url(&[("as", "csv")]), ctx.t("export")).icon("down"))
+        .more(Button::export(query.url(&[("as", "csv")])))
         .more(can_open(&ctx, "/bulk").then(|| Button::new("/bulk", ctx.t("many-open")).icon("list")));
     let list = ctx.blocking(move |ctx| {
         let mut list = match rows(ctx, &query) {

@@ -45,7 +45,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .subtitle(ctx.t("reports-lede"))
         .button((month > first).then(|| button(month.previous(), "prev")))
         .button((month < running).then(|| button(month.next(), "next")))
-        .button(Button::new(format!("/reports?month={month}&as=csv"), ctx.t("export")).icon("down"));
+        .button(Button::export(format!("/reports?month={month}&as=csv")));
     if !is_closed {
         page = page.block(Alert::new(Severity::Info, ctx.t("reports-running")));
     }
