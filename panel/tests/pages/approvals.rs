@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, add_user},
+    harness::{Harness, TestResponse, add_user, assert_has},
 };
 use registry::{
     Actor, Command, DomainName, auth,
@@ -14,13 +14,6 @@ use registry::{
 };
 
 const REASON: (&str, &str) = ("reason", "case 4711");
-
-#[track_caller]
-fn assert_shows(page: &TestResponse, texts: &[&str]) {
-    for text in texts {
-        assert!(page.text.contains(text), "{text} is missing in {}", page.text);
-    }
-}
 
 /// Sends a form and confirms its preview.
 async fn submit_and_confirm(
@@ -56,7 +49,7 @@ async fn overruling_a_registrar_needs_approval() {
         let sent = submit_and_confirm(&harness, user_name, path, &fields).await;
         assert!(sent.location.starts_with("/approvals/"), "{path}: {}", sent.text);
         let page = harness.get(user_name, &sent.location).await;
-        assert_shows(&page, &["id=\"change-0", expected]);
+        assert_has(&page, &["id=\"change-0", expected]);
         assert!(!page.text.contains("value=\"grant\""), "authors can't approve");
     }
     assert!(
@@ -83,14 +76,14 @@ async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
     harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
     for (list, name) in [("/registrars", "kelp2"), ("/zones", "exmaple")] {
         let link = format!("href=\"{list}/{name}\"");
-        assert_shows(&harness.get(user_name, list).await, &[&link]);
+        assert_has(&harness.get(user_name, list).await, &[&link]);
         let sent = submit_and_confirm(&harness, user_name, &format!("{list}/{name}/delete"), &[]).await;
         assert!(sent.location.starts_with(list), "{}", sent.text);
         assert!(!harness.get(user_name, list).await.text.contains(&link));
     }
-    assert_shows(&harness.get(user_name, "/journal").await, &["Registrar deleted", "TLD deleted"]);
+    assert_has(&harness.get(user_name, "/journal").await, &["Registrar deleted", "TLD deleted"]);
     let in_use = harness.post(user_name, "/registrars/alpha/delete", &[REASON]).await;
-    assert_shows(&in_use, &["be deleted"]);
+    assert_has(&in_use, &["be deleted"]);
 }
 
 #[tokio::test]
@@ -108,18 +101,18 @@ async fn bulk_action_is_approved_with_one_decision() {
     };
     let all = [("say", "grant"), ("all", "yes")];
     let before = first();
-    assert_shows(&bulk("hold", 101).await, &["101 of 101 domains sent for approval"]);
+    assert_has(&bulk("hold", 101).await, &["101 of 101 domains sent for approval"]);
     assert_eq!(first(), before);
-    assert_shows(&harness.get("abuse", "/approvals").await, &["and 100 more"]);
-    assert_shows(&harness.get("abuse", "/approvals/1").await, &["all 101 domains"]);
-    assert_shows(&harness.post("support", "/approvals/1", &all).await, &["101 domains will be skipped"]);
+    assert_has(&harness.get("abuse", "/approvals").await, &["and 100 more"]);
+    assert_has(&harness.get("abuse", "/approvals/1").await, &["all 101 domains"]);
+    assert_has(&harness.post("support", "/approvals/1", &all).await, &["101 domains will be skipped"]);
     let preview = harness.post("abuse", "/approvals/1", &all).await;
-    assert_shows(&preview, &["spam-100.example", "serverHold"]);
-    assert_shows(&confirm(&harness, "abuse", &preview).await, &["101 of 101 domains completed"]);
-    assert_shows(&bulk("release", 100).await, &["100 of 100 domains completed"]);
-    assert_shows(&bulk("delete", 2).await, &["2 of 2 domains sent for approval"]);
+    assert_has(&preview, &["spam-100.example", "serverHold"]);
+    assert_has(&confirm(&harness, "abuse", &preview).await, &["101 of 101 domains completed"]);
+    assert_has(&bulk("release", 100).await, &["100 of 100 domains completed"]);
+    assert_has(&bulk("delete", 2).await, &["2 of 2 domains sent for approval"]);
     assert!(first().is_some());
-    assert_shows(
+    assert_has(
         &submit_and_confirm(&harness, "administrator", "/approvals/102", &all).await,
         &["2 of 2 domains completed"],
     );
@@ -156,7 +149,7 @@ async fn approver_sees_effects_beyond_object_fields() {
         let request = Command::ApprovalRequest(ApprovalRequest { command: Box::new(command) });
         harness.run_ok(&Actor::operator("test").with_reason("agreed"), request);
         let number = approval::newest(&harness.backend.store().view(), None, 1).unwrap()[0].0;
-        assert_shows(&harness.get("administrator", &format!("/approvals/{number}")).await, &[expected]);
+        assert_has(&harness.get("administrator", &format!("/approvals/{number}")).await, &[expected]);
     }
 }
 
@@ -178,14 +171,14 @@ async fn requester_account_is_opened_and_closed() {
         assert_eq!(weak.status, 422);
         let sent =
             submit_and_confirm(&harness, "desk", path, &[&fields[..], &[("token", &*token)]].concat()).await;
-        assert_shows(&harness.get("administrator", &sent.location).await, &["Authority", "Harbour Police"]);
+        assert_has(&harness.get("administrator", &sent.location).await, &["Authority", "Harbour Police"]);
         assert!(!harness.get("finance", &sent.location).await.text.contains("ida@"));
         submit_and_confirm(&harness, "administrator", &sent.location, &[("say", "grant")]).await;
         assert_eq!(account().token, auth::token(token.as_bytes()));
     }
     submit_and_confirm(&harness, "desk", "/requesters/police/change", &[("act", "close")]).await;
     assert!(account().closed.is_some());
-    assert_shows(&harness.get("auditor", "/requesters").await, &["Harbour Police", "closed"]);
+    assert_has(&harness.get("auditor", "/requesters").await, &["Harbour Police", "closed"]);
 }
 
 #[tokio::test]
@@ -197,16 +190,13 @@ async fn attestations_are_accepted_and_revoked() {
         submit_and_confirm(&harness, "administrator", &format!("/registrars/alpha/{word}"), &[]).await;
         assert_eq!(attests(), expected);
     }
-    assert_shows(
+    assert_has(
         &harness.get("alpha-owner", "/registrars/alpha?tab=access").await,
         &["can verify registrants"],
     );
     let sent =
         submit_and_confirm(&harness, "abuse", "/registrars/alpha/distrust", &[("since", "2025-03-17")]).await;
-    assert_shows(
-        &harness.get("administrator", &sent.location).await,
-        &["Revoke attestations since", "17 Mar"],
-    );
+    assert_has(&harness.get("administrator", &sent.location).await, &["Revoke attestations since", "17 Mar"]);
     submit_and_confirm(&harness, "administrator", &sent.location, &[("say", "grant")]).await;
     assert!(!attests());
 }
@@ -216,14 +206,14 @@ async fn status_tolerance_is_turned_on_and_off() {
     let harness = Harness::new();
     for (word, is_on, text) in [("tolerant", true, "may add a status"), ("strict", false, "gets an error")] {
         let action = format!("/registrars/alpha/{word}");
-        assert_shows(
+        assert_has(
             &harness.get("administrator", "/registrars/alpha").await,
             &[if is_on { "Turn tolerance on" } else { "Turn tolerance off" }],
         );
         submit_and_confirm(&harness, "administrator", &action, &[]).await;
         let (_, alpha) = registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap();
         assert_eq!(alpha.status_tolerance, is_on);
-        assert_shows(&harness.get("alpha-owner", "/registrars/alpha?tab=access").await, &[text]);
+        assert_has(&harness.get("alpha-owner", "/registrars/alpha?tab=access").await, &[text]);
     }
 }
 
@@ -238,6 +228,6 @@ async fn bulk_holds_count_towards_the_daily_limit() {
         submit_and_confirm(&harness, "support", "/bulk", &[("names", &names.join(" ")), ("act", "hold")])
             .await
     };
-    assert_shows(&hold(&names[..60]).await, &["60 of 60 domains completed"]);
-    assert_shows(&hold(&names[60..]).await, &["41 of 41 domains sent for approval"]);
+    assert_has(&hold(&names[..60]).await, &["60 of 60 domains completed"]);
+    assert_has(&hold(&names[60..]).await, &["41 of 41 domains sent for approval"]);
 }

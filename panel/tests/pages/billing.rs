@@ -1,9 +1,12 @@
 //! Accounts, statements and invoices: they add up, and each belongs to one registrar.
 
-use crate::harness::{Harness, hidden_field};
+use crate::{
+    harness::{Harness, hidden_field},
+    two_users::price,
+};
 use registry::{
     Actor, Command,
-    billing::{Currency, Money, Price, PriceRow, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
+    billing::{Currency, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
     engine::tables::SELLER,
     tld::{DataModel, Policy, TldCreate},
 };
@@ -82,23 +85,10 @@ async fn csv_has_the_same_amounts() {
 async fn domain_page_shows_charges_and_refund() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
-    let each = Some(Price::Year(1050));
-    let row = PriceRow {
-        currency,
-        class: "standard".into(),
-        whom: PriceScope::Everybody,
-        phase: None,
-        from: None,
-        until: None,
-        create: each.clone(),
-        renew: each.clone(),
-        transfer: each.clone(),
-        restore: each,
-    };
     let policy = Policy {
         data: DataModel::Minimum,
         currencies: vec![currency],
-        price: vec![row],
+        price: vec![price("standard", 1050)],
         ..Policy::default()
     };
     let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };

@@ -1,6 +1,6 @@
 //! A registrar manages its API tokens and webhooks. No job runs here, so no endpoint is ever called.
 
-use crate::harness::{Harness, TestResponse};
+use crate::harness::{Harness, TestResponse, assert_has};
 use registry::{
     Actor, Command,
     auth::{Permission, STEP_UP_MS, api_token},
@@ -23,17 +23,12 @@ fn secret(page: &TestResponse, prefix: &str) -> String {
     page.text[start..].split('<').next().unwrap().to_owned()
 }
 
-#[track_caller]
-fn assert_shows(page: &TestResponse, text: &str) {
-    assert!(page.text.contains(text), "{text} is not in {}", page.text);
-}
-
 #[tokio::test]
 async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
     let harness = harness();
     let engineer = "alpha-engineer";
     let new = "/developers/tokens";
-    assert_shows(&harness.post(engineer, new, &[("name", "shop")]).await, "at least one permission");
+    assert_has(&harness.post(engineer, new, &[("name", "shop")]).await, &["at least one permission"]);
     assert_eq!(
         harness.post(engineer, new, &[("name", "shop"), ("scopes", "account.read")]).await.status,
         422
@@ -47,15 +42,15 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
     assert!(caller.has_scope(Permission::DomainRead) && !caller.has_scope(Permission::DomainWrite));
 
     let overview = harness.get(OWNER, "/developers").await;
-    assert_shows(&overview, ">Overview</a><a href=\"/api-tokens\">API tokens");
-    assert_shows(&harness.get(OWNER, "/api-tokens").await, engineer);
-    assert_shows(&overview, &format!("nmg_…{}<", &secret[secret.len() - 4..]));
+    assert_has(&overview, &[">Overview</a><a href=\"/api-tokens\">API tokens"]);
+    assert_has(&harness.get(OWNER, "/api-tokens").await, &[engineer]);
+    assert_has(&overview, &[&format!("nmg_…{}<", &secret[secret.len() - 4..])]);
     assert!(!overview.text.contains(&secret) && !overview.text.contains("<b>shop"));
-    assert_shows(&harness.get(OWNER, "/").await, "Replace the API token");
-    assert_shows(&harness.post(OWNER, "/people/alpha-engineer/remove", &[]).await, "shop (alpha)");
+    assert_has(&harness.get(OWNER, "/").await, &["Replace the API token"]);
+    assert_has(&harness.post(OWNER, "/people/alpha-engineer/remove", &[]).await, &["shop (alpha)"]);
 
     harness.advance(STEP_UP_MS);
-    assert_shows(&harness.post(engineer, new, &fields).await, "action=\"/prove\"");
+    assert_has(&harness.post(engineer, new, &fields).await, &["action=\"/prove\""]);
 
     let path = format!("{new}/{}", caller.token.id);
     assert_eq!(harness.post("beta-owner", &path, &[]).await.status, 404);
@@ -67,7 +62,7 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
 async fn a_failed_delivery_is_seen_and_sent_again() {
     let harness = harness();
     let new = "/developers/webhooks";
-    assert_shows(&harness.post(OWNER, new, &[("url", "http://hooks.example/")]).await, "Enter a public URL");
+    assert_has(&harness.post(OWNER, new, &[("url", "http://hooks.example/")]).await, &["Enter a public URL"]);
     let first = secret(&harness.post(OWNER, new, &[("url", "https://hooks.example/")]).await, "whsec_");
     let stored = || webhook::all(&harness.backend.store().view()).unwrap()[0].clone();
     let path = format!("{new}/{}", webhook::id_text(stored().id));
@@ -86,12 +81,12 @@ async fn a_failed_delivery_is_seen_and_sent_again() {
         paused_until: None,
     };
     harness.run_ok(&Actor::System, Command::WebhookRecord(Box::new(record)));
-    assert_shows(&harness.get(OWNER, "/").await, "Fix the webhook");
+    assert_has(&harness.get(OWNER, "/").await, &["Fix the webhook"]);
 
     let delivery = format!("{path}/{}", event::id_text(key));
     for page in ["/developers", "/webhooks", &path, &delivery] {
-        assert_shows(&harness.get(OWNER, page).await, "Timed out");
-        assert_shows(&harness.get(OWNER, page).await, "Send again");
+        assert_has(&harness.get(OWNER, page).await, &["Timed out"]);
+        assert_has(&harness.get(OWNER, page).await, &["Send again"]);
         assert!(!harness.get("beta-owner", page).await.text.contains("hooks.example"), "{page}");
     }
     assert_eq!(harness.post(OWNER, &delivery, &[]).await.status, 303);

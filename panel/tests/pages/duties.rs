@@ -1,6 +1,9 @@
 //! The page of duties.
 
-use crate::{bulk_drafts_and_exports::confirm, harness::Harness, payments::assert_has};
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has},
+};
 use registry::{
     Actor, Command, DomainName,
     billing::LaunchPhase,

@@ -1,6 +1,6 @@
 //! The assets, and the frame of public pages.
 
-use crate::{harness::Harness, payments::assert_has};
+use crate::harness::{Harness, assert_has};
 
 #[tokio::test]
 async fn the_assets_take_less_than_25_kb_as_sent() {

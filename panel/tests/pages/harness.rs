@@ -590,3 +590,10 @@ pub fn hidden_field(page: &TestResponse, name: &str) -> String {
         page.text.find(&begin).unwrap_or_else(|| panic!("no field {name} in {}", page.text)) + begin.len();
     page.text[at..].split('"').next().unwrap_or_default().to_owned()
 }
+
+#[track_caller]
+pub fn assert_has(page: &TestResponse, texts: &[&str]) {
+    for text in texts {
+        assert!(page.text.contains(text), "no {text} in {}", page.text);
+    }
+}

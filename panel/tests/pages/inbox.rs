@@ -3,9 +3,8 @@
 use crate::{
     bulk_drafts_and_exports::confirm,
     cases, disclosure_requests,
-    harness::{Harness, TestResponse, add_user, employers, user_with_role},
-    payments::{self, assert_has},
-    registration_rules,
+    harness::{Harness, TestResponse, add_user, assert_has, employers, user_with_role},
+    payments, registration_rules,
 };
 use registry::{
     Actor, Command, DAY_MS,

@@ -2,7 +2,8 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, hidden_field},
+    harness::{Harness, TestResponse, assert_has, hidden_field},
+    payments,
 };
 use registry::{
     Actor, Command, DomainName,
@@ -51,11 +52,6 @@ fn link(page: &TestResponse, relation: &str) -> Option<String> {
     values_after(page, &format!("rel=\"{relation}\" href=\"")).pop()
 }
 
-#[track_caller]
-fn assert_has(page: &TestResponse, text: &str) {
-    assert!(page.text.contains(text), "{text} is missing in {}", page.text);
-}
-
 #[tokio::test]
 async fn pages_add_up_in_every_order_and_lead_back() {
     let harness = with_domains(60);
@@ -71,13 +67,13 @@ async fn pages_add_up_in_every_order_and_lead_back() {
     ] {
         let user = if url.starts_with("/journal") { "administrator" } else { USER };
         let mut page = harness.get(user, url).await;
-        assert_has(&page, "1–25 of 60");
+        assert_has(&page, &["1–25 of 60"]);
         let mut pages = vec![rows(&page)];
         while let Some(next) = link(&page, "next") {
             page = harness.get(user, &next).await;
             pages.push(rows(&page));
         }
-        assert_has(&page, "51–60 of 60");
+        assert_has(&page, &["51–60 of 60"]);
         let expected: Vec<_> = (0..60).map(|n| name(if is_reversed { 59 - n } else { n })).collect();
         assert_eq!(pages.concat(), expected, "{url}");
 
@@ -93,10 +89,10 @@ async fn pages_add_up_in_every_order_and_lead_back() {
 async fn a_long_list_says_what_it_has_not_counted() {
     let harness = with_domains(10_050);
     let page = harness.get(USER, "/domains").await;
-    assert_has(&page, "1–25 of at least 10,000");
+    assert_has(&page, &["1–25 of at least 10,000"]);
     assert!(!page.text.contains("sort=created"));
-    assert_has(&harness.get(USER, "/domains?status=pendingTransfer").await, "Only part of this long list");
-    assert_has(&harness.get(USER, "/bulk?all=yes&act=renew").await, "up to 5,000 at a time");
+    assert_has(&harness.get(USER, "/domains?status=pendingTransfer").await, &["Only part of this long list"]);
+    assert_has(&harness.get(USER, "/bulk?all=yes&act=renew").await, &["up to 5,000 at a time"]);
 
     renew(&harness, name(100));
     let first = harness.get(USER, "/domains?q=n&sort=expiry").await;
@@ -128,8 +124,8 @@ async fn selections_and_exports_stay_within_the_filter_and_the_registrar() {
     ] {
         assert_eq!(harness.get("administrator", url).await.text.lines().count(), 1 + count, "{url}");
     }
-    assert_has(&harness.get("finance", "/invoices?sort=-total").await, "Total: 2,987.50 EUR");
-    assert_has(&harness.get(USER, "/domains").await, "Not verified <span class=\"n\">1<");
+    assert_has(&harness.get("finance", "/invoices?sort=-total").await, &["Total: 2,987.50 EUR"]);
+    assert_has(&harness.get(USER, "/domains").await, &["Not verified <span class=\"n\">1<"]);
     assert_eq!(rows(&harness.get(USER, "/domains?status=unverified").await), ["alpha-asked.secure"]);
     assert_eq!(harness.get(USER, "/bulk?all=yes&q=expires%3Csoon").await.status, 422);
 }
@@ -143,7 +139,7 @@ async fn marking_all_as_read_keeps_a_message_that_came_later() {
         assert_eq!(harness.post(USER, "/messages", &[("all", "yes"), ("newest", &newest)]).await.status, 303);
     }
     let page = harness.get(USER, "/messages").await;
-    assert_has(&page, "1–1 of 1<");
+    assert_has(&page, &["1–1 of 1<"]);
     assert_eq!(rows(&page), [name(7)]);
 }
 
@@ -156,11 +152,11 @@ async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
     assert!(hidden_field(&review, "ticket").len() > 256 << 10, "an ordinary form has room for it");
 
     harness.lose_responses_after(40);
-    assert_has(&confirm(&harness, USER, &review).await, "40 of 2,500 domains completed");
+    assert_has(&confirm(&harness, USER, &review).await, &["40 of 2,500 domains completed"]);
     assert_eq!([50, 100].map(|n| expiry(&harness, &name(n))), ["2028-01-01", "2027-01-01"]);
     harness.lose_responses_after(i64::MAX);
     for _ in 0..2 {
-        assert_has(&confirm(&harness, USER, &review).await, "2,500 of 2,500 domains completed");
+        assert_has(&confirm(&harness, USER, &review).await, &["2,500 of 2,500 domains completed"]);
     }
     assert!((0..2500).all(|n| expiry(&harness, &name(n)) == "2028-01-01"));
 }
@@ -182,7 +178,20 @@ async fn contacts_are_counted_beyond_their_page() {
         [(USER, "/contacts", 56), ("support", "/contacts", 62), ("support", "/contacts?q=n", 60)]
     {
         let first = harness.get(user, url).await;
-        assert_has(&first, &format!("1–25 of {total}"));
-        assert_has(&harness.get(user, &link(&first, "next").unwrap()).await, &format!("26–50 of {total}"));
+        assert_has(&first, &[&format!("1–25 of {total}")]);
+        assert_has(&harness.get(user, &link(&first, "next").unwrap()).await, &[&format!("26–50 of {total}")]);
     }
+}
+
+#[tokio::test]
+async fn bank_transactions_are_paged() {
+    let harness = Harness::new();
+    let lines: Vec<_> = (1..=60).map(|n| format!("01.01.2026;{n},00;EUR;Bank;interest;B{n}")).collect();
+    let statement = format!("date;amount;currency;payer;description;transaction id\n{}", lines.join("\n"));
+    payments::import(&harness, &statement).await;
+
+    let first = harness.get("finance", "/payments").await;
+    assert_has(&first, &["1–25 of 60"]);
+    assert_has(&harness.get("finance", &link(&first, "next").unwrap()).await, &["26–50 of 60"]);
+    assert_has(&harness.get("finance", "/payments?from=11").await, &["1–10 of 10"]);
 }

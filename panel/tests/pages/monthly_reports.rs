@@ -2,8 +2,8 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::Harness,
-    payments::{advance_days, assert_has},
+    harness::{Harness, assert_has},
+    payments::advance_days,
 };
 use registry::{Actor, Command, reports};
 

@@ -1,6 +1,9 @@
 //! The page of an object leads with what matters, and has no stack of forms.
 
-use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has},
+};
 
 #[tokio::test]
 async fn a_domain_says_what_will_happen_and_what_has_happened() {
@@ -82,14 +85,11 @@ async fn a_new_registrant_is_picked_from_the_own_contacts() {
         };
 
         let found = send(&[("owner", "beta-owner"), ("tech", "as-typed")]).await;
-        crate::payments::assert_has(
-            &found,
-            &["name=\"owner\" value=\"quay-owner\"", "Person of quay", "as-typed"],
-        );
+        assert_has(&found, &["name=\"owner\" value=\"quay-owner\"", "Person of quay", "as-typed"]);
         assert!(!found.text.contains("quayside") && !found.text.contains("Person of beta"), "{path}");
 
         let review = send(&[("found", "person quay"), ("owner", "quay-owner")]).await;
-        crate::payments::assert_has(&review, &["action=\"/apply"]);
+        assert_has(&review, &["action=\"/apply"]);
     }
     let staff = harness.get("administrator", "/domains/alpha-name.test/update").await.text;
     assert!(staff.contains("quay-owner") && !staff.contains("Person of"));

@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, TestResponse, hidden_field},
+    harness::{Harness, TestResponse, assert_has, hidden_field},
 };
 use registry::{
     Actor, Command,
@@ -22,13 +22,6 @@ async fn upload(harness: &Harness, user_name: &str, file: &str) -> TestResponse 
     );
     let headers = [("sec-fetch-site", "same-origin"), ("content-type", "multipart/form-data; boundary=b")];
     harness.request(user_name, "POST", "/payments/import", body, &headers).await
-}
-
-#[track_caller]
-pub fn assert_has(page: &TestResponse, texts: &[&str]) {
-    for text in texts {
-        assert!(page.text.contains(text), "no {text} in {}", page.text);
-    }
 }
 
 /// Moves the clock, which ends the sessions, and signs finance in again.

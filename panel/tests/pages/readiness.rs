@@ -1,6 +1,9 @@
 //! The findings of `doctor` in the inbox and on their own page.
 
-use crate::{bulk_drafts_and_exports::confirm, harness::Harness, payments::assert_has};
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has},
+};
 
 const PATH: &str = "/readiness/finding";
 const MESSAGE: &str = "No backups are configured.";

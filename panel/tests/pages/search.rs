@@ -2,8 +2,8 @@
 
 use crate::{
     cases::confirm,
-    harness::Harness,
-    payments::{self, assert_has},
+    harness::{Harness, assert_has},
+    payments,
 };
 use registry::{
     Actor, DomainName, contact, domain, host,
