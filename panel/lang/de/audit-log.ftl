@@ -1,7 +1,6 @@
 ## History and audit log
 
 history = Verlauf
-history-hint = wer was geändert hat
 all-entries = Alle anzeigen
 time = Zeit
 what = Aktion

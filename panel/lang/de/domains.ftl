@@ -276,7 +276,6 @@ postal-code = Postleitzahl
 country = Land
 email = E-Mail
 phone = Telefon
-phone-hint = Zum Beispiel +49 30 1234567
 address = Anschrift
 used-by = Verwendet von
 used-nowhere = Von keiner Domain verwendet.

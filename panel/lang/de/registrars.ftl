@@ -2,7 +2,6 @@
 
 messages-none = Keine ungelesenen Nachrichten.
 message-read = Als gelesen markieren
-message-read-hint = Sie wird auch aus Ihrer EPP-Poll-Queue entfernt.
 
 ## EPP activity
 

@@ -32,17 +32,13 @@ another = andere Sitzung
 end-sessions = Überall abmelden
 end-sessions-hint = Auch Ihre aktuelle Sitzung wird beendet.
 people-lede = Jeder Benutzer hat einen eigenen Zugang. Die Rolle bestimmt, was er tun darf.
-add-person-hint = Kopieren Sie Passwort und Schlüssel jetzt. Sie werden nicht noch einmal angezeigt.
 person-name-hint = Kleinbuchstaben, Ziffern und Bindestriche. Benutzernamen stehen im Audit-Log und werden nicht neu vergeben.
 works-for = Organisation
-new-password-hint = Mindestens 12 Zeichen.
-code-secret-hint = Wird einmal in der Authenticator-App eingegeben.
 person-role = Rolle ändern
 person-role-title = Rolle von { $name } ändern
 person-remove = Benutzer entfernen
 person-remove-title = { $name } entfernen
 removed = Entfernt
-own-secrets-hint = Sie müssen sich danach neu anmelden.
 
 ## Roles and permissions
 

@@ -1,7 +1,6 @@
 ## History and audit log
 
 history = History
-history-hint = who changed what
 all-entries = View all
 time = Time
 what = Action

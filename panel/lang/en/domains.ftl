@@ -276,7 +276,6 @@ postal-code = Postal code
 country = Country
 email = Email
 phone = Phone
-phone-hint = For example, +31 20 123 4567
 address = Address
 used-by = Used by
 used-nowhere = Not used by any domain.

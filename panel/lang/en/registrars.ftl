@@ -2,7 +2,6 @@
 
 messages-none = No unread messages.
 message-read = Mark as read
-message-read-hint = This also removes it from your EPP poll queue.
 
 ## EPP activity
 

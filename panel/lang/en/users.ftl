@@ -32,17 +32,13 @@ another = other session
 end-sessions = Sign out everywhere
 end-sessions-hint = This includes your current session.
 people-lede = Each user has a personal login. Their role determines what they can do.
-add-person-hint = Copy the password and key now. They won’t be shown again.
 person-name-hint = Lowercase letters, digits and hyphens. Usernames appear in the audit log and can’t be reused.
 works-for = Organisation
-new-password-hint = At least 12 characters.
-code-secret-hint = Entered once in the authenticator app.
 person-role = Change role
 person-role-title = Change the role of { $name }
 person-remove = Remove user
 person-remove-title = Remove { $name }
 removed = Removed
-own-secrets-hint = You’ll need to sign in again.
 
 ## Roles and permissions
 

@@ -1,7 +1,6 @@
 ## History and audit log
 
 history = Historique
-history-hint = qui a modifié quoi
 all-entries = Tout afficher
 time = Date
 what = Action

@@ -282,7 +282,6 @@ postal-code = Code postal
 country = Pays
 email = E-mail
 phone = Téléphone
-phone-hint = Par exemple +33 1 23 45 67 89
 address = Adresse
 used-by = Utilisé par
 used-nowhere = Aucun domaine ne l’utilise.

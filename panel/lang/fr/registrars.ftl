@@ -2,7 +2,6 @@
 
 messages-none = Aucun message non lu.
 message-read = Marquer comme lu
-message-read-hint = Il est aussi retiré de votre file d’attente EPP.
 
 ## EPP activity
 

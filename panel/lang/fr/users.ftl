@@ -32,17 +32,13 @@ another = autre session
 end-sessions = Se déconnecter partout
 end-sessions-hint = Votre session actuelle prend fin aussi.
 people-lede = Chaque utilisateur a son propre accès. Son rôle détermine ce qu’il peut faire.
-add-person-hint = Copiez le mot de passe et la clé maintenant. Ils ne seront plus affichés.
 person-name-hint = Minuscules, chiffres et tirets. Les noms figurent au journal d’audit et ne sont pas réutilisables.
 works-for = Organisation
-new-password-hint = 12 caractères au moins.
-code-secret-hint = À saisir une fois dans l’application d’authentification.
 person-role = Changer de rôle
 person-role-title = Changer le rôle de { $name }
 person-remove = Supprimer l’utilisateur
 person-remove-title = Supprimer { $name }
 removed = Supprimé
-own-secrets-hint = Vous devrez vous reconnecter.
 
 ## Roles and permissions
 

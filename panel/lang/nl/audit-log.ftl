@@ -1,7 +1,6 @@
 ## History and audit log
 
 history = Geschiedenis
-history-hint = wie wat heeft gewijzigd
 all-entries = Alles tonen
 time = Tijd
 what = Actie

@@ -276,7 +276,6 @@ postal-code = Postcode
 country = Land
 email = E-mail
 phone = Telefoon
-phone-hint = Bijvoorbeeld +31 20 123 4567
 address = Adres
 used-by = Gebruikt door
 used-nowhere = Door geen enkel domein gebruikt.

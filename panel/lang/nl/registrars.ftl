@@ -2,7 +2,6 @@
 
 messages-none = Geen ongelezen berichten.
 message-read = Markeren als gelezen
-message-read-hint = Het verdwijnt ook uit uw EPP-wachtrij.
 
 ## EPP activity
 

@@ -32,17 +32,13 @@ another = andere sessie
 end-sessions = Overal uitloggen
 end-sessions-hint = Ook uw huidige sessie wordt beëindigd.
 people-lede = Elke gebruiker heeft een eigen login. De rol bepaalt wat die mag doen.
-add-person-hint = Kopieer het wachtwoord en de sleutel nu. Ze worden niet opnieuw getoond.
 person-name-hint = Kleine letters, cijfers en streepjes. Gebruikersnamen staan in het auditlog en worden niet hergebruikt.
 works-for = Organisatie
-new-password-hint = Minstens 12 tekens.
-code-secret-hint = Eenmalig in te voeren in de authenticator-app.
 person-role = Rol wijzigen
 person-role-title = Rol van { $name } wijzigen
 person-remove = Gebruiker verwijderen
 person-remove-title = { $name } verwijderen
 removed = Verwijderd
-own-secrets-hint = U moet daarna opnieuw inloggen.
 
 ## Roles and permissions
 

@@ -43,7 +43,8 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 fn read(ctx: &RequestContext, page: &Page) -> Result<DomainCaseOpen, PageError> {
     let ReportForm { urls, category, text, name, email } = ReportForm::parse(ctx)?;
     let lines = NameList::parse(&urls, None).unwrap_or_default().names;
-    let invalid = |field: &str| Err(page.error_at(field, ctx.t(&format!("abuse-report-{field}-invalid"))));
+    let invalid =
+        |field: &str| Err(page.error_in_field(field, &ctx.t(&format!("abuse-report-{field}-invalid"))));
 
     if !(1..=LINES_MAX).contains(&lines.len()) {
         return invalid("urls");
@@ -51,7 +52,9 @@ fn read(ctx: &RequestContext, page: &Page) -> Result<DomainCaseOpen, PageError> 
     let found = ReportedDomains::resolve(&ctx.view, &lines)?;
     if let Some(word) = found.unknown.first() {
         let word = defang(&word.chars().take(100).collect::<String>());
-        return Err(page.error_at("urls", ctx.t_args("abuse-report-unknown", &[("name", word.into())])));
+        return Err(
+            page.error_in_field("urls", &ctx.t_args("abuse-report-unknown", &[("name", word.into())]))
+        );
     }
 
     let Some(category) = Category::parse(&category).filter(|it| it.is_abuse()) else {
