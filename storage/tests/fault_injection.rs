@@ -1,7 +1,7 @@
 //! Power failures after every step of every operation, and full disks. Afterwards the files must open, contain the old
 //! or the new state, and have everything that was acknowledged.
 
-use crate::support::{BY_NUMBER, NAMES, TABLES, options, text, write_names};
+use crate::support::{BY_NUMBER, NAMES, TABLES, flush_all, options, text, write_names};
 use std::{
     sync::{
         Arc,
@@ -137,11 +137,6 @@ fn an_interrupted_creation_of_a_log_can_be_repeated() {
 
 fn open_store(disk: &SimDisk) -> Store {
     Store::open(Arc::new(disk.clone()), &TABLES, options()).unwrap()
-}
-
-fn flush_all(store: &Store) {
-    store.freeze();
-    while store.flush(Some(u64::MAX)).unwrap() != FlushOutcome::Nothing {}
 }
 
 /// Checks the store and returns its header.

@@ -6,6 +6,7 @@ use storage::{
     FingerprintLoad, FingerprintOptions, Read, SimDisk, Store, StoreOptions, Table, TableMeta, View,
     codec::LEVEL, verify_digest,
 };
+use test_support::Rng;
 
 type Key = (u16, String);
 type Rows = BTreeMap<Key, Text>;
@@ -18,7 +19,7 @@ struct World {
     disk: SimDisk,
     store: Store,
     rows: Rows,
-    random: u64,
+    rng: Rng,
 }
 
 fn open(disk: &SimDisk) -> Store {
@@ -29,23 +30,17 @@ fn open(disk: &SimDisk) -> Store {
 impl World {
     fn new(seed: u64) -> World {
         let disk = SimDisk::new();
-        World { store: open(&disk), disk, rows: Rows::new(), random: seed + test_support::seed() }
-    }
-
-    fn below(&mut self, limit: u64) -> u64 {
-        self.random =
-            self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.random >> 33) % limit
+        World { store: open(&disk), disk, rows: Rows::new(), rng: Rng::new(seed + test_support::seed()) }
     }
 
     fn key(&mut self) -> Key {
-        let suffix = if self.below(500) == 0 { "other" } else { "test" };
-        (u16::try_from(self.below(40)).unwrap(), format!("{:x}.{suffix}", self.below(600)))
+        let suffix = if self.rng.below(500) == 0 { "other" } else { "test" };
+        (u16::try_from(self.rng.below(40)).unwrap(), format!("{:x}.{suffix}", self.rng.below(600)))
     }
 
     fn value(&mut self) -> Text {
-        let limit = if self.below(1000) == 0 { 80_000 } else { 200 };
-        Text(self.random.to_string() + &"v".repeat(usize::try_from(self.below(limit)).unwrap()))
+        let limit = if self.rng.below(1000) == 0 { 80_000 } else { 200 };
+        Text(self.rng.next_u64().to_string() + &"v".repeat(self.rng.index(limit)))
     }
 
     /// Writes the same rows to each of the tables.
@@ -70,8 +65,8 @@ impl World {
 
     fn write_randomly(&mut self, batches: u64, removals_in_ten: u64, tables: &[&Table<Key, Text>]) {
         for _ in 0..batches {
-            let rows = 1 + self.below(30);
-            let write = |_| (self.key(), (self.below(10) >= removals_in_ten).then(|| self.value()));
+            let rows = 1 + self.rng.below(30);
+            let write = |_| (self.key(), (self.rng.below(10) >= removals_in_ten).then(|| self.value()));
             let writes = (0..rows).map(write).collect();
             self.write(writes, tables);
         }
@@ -95,7 +90,8 @@ impl World {
     }
 
     fn bound(&mut self) -> Bound<Key> {
-        [Bound::Included(self.key()), Bound::Excluded(self.key())][usize::from(self.below(2) == 0)].clone()
+        [Bound::Included(self.key()), Bound::Excluded(self.key())][usize::from(self.rng.below(2) == 0)]
+            .clone()
     }
 
     fn check(&mut self, view: &View, table: &Table<Key, Text>) {

@@ -1,6 +1,6 @@
 //! Export and install: equal content, refusals, readers during an install, and every crash point.
 
-use crate::support::{BY_NUMBER, CACHE, LOCAL, NAMES, TABLES, options, text, write_names};
+use crate::support::{BY_NUMBER, CACHE, LOCAL, NAMES, TABLES, flush_all, options, text, write_names};
 use std::{io, sync::Arc, time::Duration};
 use storage::{
     Disk, FlushOutcome, Read, SimDisk, SnapshotError, StateHeader, Store, StoreOptions, Table, View,
@@ -9,11 +9,6 @@ use storage::{
 
 fn open(disk: &SimDisk) -> Store {
     Store::open(Arc::new(disk.clone()), &TABLES, options()).unwrap()
-}
-
-fn flush_all(store: &Store) {
-    store.freeze();
-    while store.flush(Some(u64::MAX)).unwrap() != FlushOutcome::Nothing {}
 }
 
 /// A store with rows of every kind, flushed at `index`, and some newer rows.

@@ -1,6 +1,6 @@
 //! What the model doesn't cover: pressure, panics, misuse, formats, disk errors.
 
-use crate::support::{BY_NUMBER, CACHE, NAMES, TABLES, Text, options, text, write_names};
+use crate::support::{BY_NUMBER, CACHE, NAMES, TABLES, Text, flush_all, options, text, write_names};
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
     sync::{
@@ -16,11 +16,6 @@ use storage::{
 
 fn open(disk: &SimDisk, options: StoreOptions) -> Result<Store, StorageError> {
     Store::open(Arc::new(disk.clone()), &TABLES, options)
-}
-
-fn flush_all(store: &Store) {
-    store.freeze();
-    while store.flush(Some(u64::MAX)).unwrap() != FlushOutcome::Nothing {}
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! A connection that fell silent or stalled stays open and dead, whatever the mode is later. So a client recovers only
 //! if it has a deadline of its own.
 
+use crate::wait_until;
 use std::{
     io::{Read, Write},
     net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream, UdpSocket},
@@ -11,11 +12,8 @@ use std::{
         atomic::{AtomicBool, AtomicUsize, Ordering},
     },
     thread::{self, sleep},
-    time::{Duration, Instant},
+    time::Duration,
 };
-
-/// How long a test waits for a fault to hit, on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(90);
 
 /// What happens to new connections, and to the next bytes on open ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,11 +83,7 @@ impl FaultProxy {
     /// # Panics
     /// Nothing came.
     pub fn wait_hit(&self) {
-        let until = Instant::now() + TIMEOUT;
-        while self.shared.hits.load(Ordering::Acquire) == 0 {
-            assert!(Instant::now() < until, "{:?} hit nothing", self.shared.mode());
-            sleep(Duration::from_millis(10));
-        }
+        wait_until!(self.shared.hits.load(Ordering::Acquire) != 0, "{:?} hit nothing", self.shared.mode());
     }
 }
 

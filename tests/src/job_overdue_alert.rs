@@ -1,14 +1,11 @@
 //! Evaluates the condition of the shipped alert `JobOverdue` on a node's real metrics.
 
-use crate::test_cluster::{TestCluster, http};
-use std::{
-    thread::sleep,
-    time::{Duration, Instant},
+use crate::{
+    test_cluster::{TestCluster, http},
+    wait_until,
 };
 
 const ALERTS: &str = include_str!("../../packaging/prometheus/alerts.yml");
-/// How long a job may take to become overdue or to recover, on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The metric and the value that the alert compares it with.
 fn condition() -> (&'static str, &'static str) {
@@ -40,10 +37,10 @@ impl TestCluster {
     }
 
     fn wait_for_alert(&self, node: u64, job: &str, holds: bool) {
-        let until = Instant::now() + TIMEOUT;
-        while self.overdue_jobs(node).iter().any(|name| name == job) != holds {
-            assert!(Instant::now() < until, "overdue is not {holds} for the job {job}:\n{}", self.log());
-            sleep(Duration::from_millis(50));
-        }
+        wait_until!(
+            self.overdue_jobs(node).iter().any(|name| name == job) == holds,
+            "overdue is not {holds} for the job {job}:\n{}",
+            self.log()
+        );
     }
 }

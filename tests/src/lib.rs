@@ -1,18 +1,23 @@
 //! Shared by the tests: nodes as processes, an EPP client, scenarios.
 
+pub mod admin_cli;
 pub mod api_client;
 pub mod epp_session;
 pub mod epp_transcript;
 #[allow(clippy::unwrap_used, clippy::missing_panics_doc, reason = "only tests use it")]
 pub mod escrow_agent;
+pub mod example_cluster;
 pub mod fault_proxy;
 pub mod full_disk_tmpfs;
 pub mod icann_api_mock;
 mod job_overdue_alert;
 pub mod mail_server;
 pub mod name_servers;
+pub mod permit;
+pub mod process;
 mod set_tld_policy;
 pub mod test_cluster;
+pub mod wait;
 #[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod write_load;
 

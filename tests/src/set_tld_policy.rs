@@ -1,16 +1,14 @@
 //! Changes a TLD's policy.
 
-use crate::test_cluster::TestCluster;
+use crate::{
+    admin_cli::{admin_args, apply_policy},
+    test_cluster::TestCluster,
+};
 use std::fs;
 
 impl TestCluster {
     /// Changes keys of a TLD's policy like an operator: exports it, edits it, plans and applies.
     pub fn set_policy(&self, tld: &str, keys: &[(&str, &str)]) {
-        let admin = |arguments: &[&str]| {
-            let (done, output) = self.admin(1, arguments);
-            assert!(done, "{arguments:?}: {output}");
-            output
-        };
         let mut is_in_old_list = false;
         let change = |line: &str| {
             if is_in_old_list {
@@ -23,11 +21,8 @@ impl TestCluster {
             key.map_or_else(|| format!("{line}\n"), |(key, value)| format!("{key} = {value}\n"))
         };
         let file = self.data_dir.join(format!("{tld}.toml"));
-        let policy: String = admin(&["tld", "export", tld]).lines().map(change).collect();
+        let policy: String = admin_args(self, &["tld", "export", tld]).lines().map(change).collect();
         fs::write(&file, policy).expect("a policy file");
-        let file = file.to_str().expect("a path in UTF-8");
-        let plan = admin(&["tld", "plan", file]);
-        let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
-        admin(&["tld", "apply", file, "--plan", number.expect("the number of the plan")]);
+        apply_policy(self, &file);
     }
 }

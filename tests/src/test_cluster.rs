@@ -3,7 +3,13 @@
 //!
 //! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
 
-use crate::epp_session;
+use crate::{
+    epp_session,
+    permit::Permit,
+    process::{Process, append_to, printed},
+    wait::TIMEOUT,
+    wait_until, wait_within,
+};
 use rustix::net;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,14 +17,12 @@ use std::{
     io::{BufRead, BufReader, Read, Write},
     net::{Ipv4Addr, SocketAddr, TcpStream},
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
+    sync::Arc,
     thread::sleep,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-
-/// How long a registry may take to become ready on a busy machine.
-const READY_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// The program of a node.
 pub const THIS_RELEASE: &str = "namingo-node";
@@ -34,14 +38,25 @@ pub fn program(name: &str) -> PathBuf {
     })
 }
 
+/// The command line that runs one node, with [`THIS_RELEASE`] or [`NEXT_RELEASE`].
+pub fn run_command(release: &str, config: &Path, node: u64) -> Command {
+    let mut command = Command::new(program(release));
+    command.args(["run", "--config"]).arg(config).args(["--id", &node.to_string()]);
+    command.stdin(Stdio::null()).stdout(Stdio::null());
+    command
+}
+
 /// A range of ports that no other running test uses.
 pub struct PortRange {
     pub offset: u16,
     _lock: fs::File,
+    _permit: Arc<Permit>,
 }
 
 impl PortRange {
+    /// Waits until this test may run nodes.
     pub fn take() -> PortRange {
+        let permit = Permit::take();
         let dir = env::temp_dir().join("namingo-test-ports");
         fs::create_dir_all(&dir).expect("a folder for port locks");
         // Later blocks would reach 32768, from where Linux gives ports to outgoing connections.
@@ -49,10 +64,27 @@ impl PortRange {
             let offset = block * 1000;
             let Ok(lock) = fs::File::create(dir.join(offset.to_string())) else { continue };
             if lock.try_lock().is_ok() {
-                return PortRange { offset, _lock: lock };
+                return PortRange { offset, _lock: lock, _permit: permit };
             }
         }
         panic!("no block of ports is free");
+    }
+
+    /// The local address of a port, moved into this range.
+    pub fn at(&self, port: u16) -> SocketAddr {
+        SocketAddr::from((Ipv4Addr::LOCALHOST, port + self.offset))
+    }
+
+    /// Moves every local address in a text into this range.
+    pub fn shift(&self, text: &str) -> String {
+        let mut parts = text.split("127.0.0.1:");
+        let mut shifted = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let digits = part.find(|c: char| !c.is_ascii_digit()).unwrap_or(part.len());
+            let (port, rest) = part.split_at(digits);
+            shifted += &format!("{}{rest}", self.at(port.parse().expect("a port")));
+        }
+        shifted
     }
 }
 
@@ -62,9 +94,9 @@ pub struct TestCluster {
     pub ports: PortRange,
     /// Shortens the deadlines of jobs at the next start of a node, as in `mail=100`. See `job::Speedup`.
     pub speedup: &'static str,
-    dev: Option<Child>,
+    dev: Option<Process>,
     /// Nodes that were started by hand, by ID.
-    manual_nodes: Vec<(u64, Child)>,
+    manual_nodes: Vec<(u64, Process)>,
     voters: u64,
     nodes: u64,
     /// The programs of nodes that run another release.
@@ -170,12 +202,12 @@ impl TestCluster {
         let path = self.data_dir.with_extension("log");
         drop(fs::File::create(&path).expect("a log file"));
         // Append, because nodes that are started by hand write to this file too.
-        let log = fs::OpenOptions::new().append(true).open(path).expect("the log file");
+        let log = append_to(&path);
         let mut command = Command::new(program("namingo-node"));
         if !self.logging.is_empty() {
             command.env("RUST_LOG", self.logging);
         }
-        let child = command
+        command
             .args(["dev", "--nodes", &voters.to_string(), "--edges", &edges.to_string()])
             .arg("--data-dir")
             .arg(&self.data_dir)
@@ -184,10 +216,8 @@ impl TestCluster {
             .env("NAMINGO_JOB_SPEEDUP", self.speedup)
             .stdin(Stdio::null())
             .stdout(log.try_clone().expect("the log file"))
-            .stderr(log)
-            .spawn()
-            .expect("namingo-node starts");
-        self.dev = Some(child);
+            .stderr(log);
+        self.dev = Some(Process::spawn(&mut command));
     }
 
     /// Returns the log of all nodes.
@@ -195,13 +225,9 @@ impl TestCluster {
         fs::read_to_string(self.data_dir.with_extension("log")).unwrap_or_default()
     }
 
-    /// Waits until a condition holds. Fails with the log after two minutes.
+    /// Waits until a condition holds. Fails with the log after [`TIMEOUT`].
     pub fn wait_until(&self, what: &str, mut condition: impl FnMut() -> bool) {
-        let until = Instant::now() + Duration::from_secs(120);
-        while !condition() {
-            assert!(Instant::now() < until, "waited in vain for this: {what}\n{}", self.log());
-            sleep(Duration::from_millis(50));
-        }
+        wait_until!(condition(), "waited in vain for this: {what}\n{}", self.log());
     }
 
     /// Waits until the log contains a text. Lines can be late, because a separate thread writes them.
@@ -215,7 +241,7 @@ impl TestCluster {
         let position =
             if node <= self.voters { node - 1 } else { node - self.voters - 1 + self.voters.max(3) };
         let step = u16::try_from(position).expect("a small number of nodes") * 100;
-        SocketAddr::from(([127, 0, 0, 1], base + step + self.ports.offset))
+        self.ports.at(base + step)
     }
 
     pub fn nodes(&self) -> impl Iterator<Item = u64> + use<> {
@@ -235,15 +261,11 @@ impl TestCluster {
     }
 
     pub fn wait_node(&self, node: u64) {
-        let until = Instant::now() + READY_TIMEOUT;
-        while !self.is_ready(node) {
-            assert!(Instant::now() < until, "node {node} is not ready; its log:\n{}", self.log());
-            sleep(Duration::from_millis(50));
-        }
+        wait_until!(self.is_ready(node), "node {node} is not ready; its log:\n{}", self.log());
     }
 
     pub fn is_ready(&self, node: u64) -> bool {
-        http(self.at(node, 7090), "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
+        is_ready(self.at(node, 7090))
     }
 
     /// Returns a node's metric without labels.
@@ -271,7 +293,7 @@ impl TestCluster {
 
     /// Waits for a leader and returns its number.
     pub fn leader(&self) -> u64 {
-        let until = Instant::now() + READY_TIMEOUT;
+        let until = Instant::now() + TIMEOUT;
         loop {
             let leads = |node: &u64| {
                 http(self.at(*node, 7090), "GET", "/metrics")
@@ -307,9 +329,7 @@ impl TestCluster {
     pub fn kill(&mut self, node: u64) {
         let pid = rustix::process::Pid::from_raw(self.pid(node)).expect("a process id");
         rustix::process::kill_process(pid, rustix::process::Signal::KILL).expect("the process is ours");
-        if let Some(at) = self.manual_nodes.iter().position(|(id, _)| *id == node) {
-            drop(self.manual_nodes.remove(at).1.wait());
-        }
+        self.forget_manual_node(node);
         wait_gone(pid.as_raw_pid());
     }
 
@@ -319,8 +339,12 @@ impl TestCluster {
         let pid = self.pid(node);
         self.signal(node, rustix::process::Signal::TERM);
         wait_gone(pid);
+        self.forget_manual_node(node);
+    }
+
+    fn forget_manual_node(&mut self, node: u64) {
         if let Some(at) = self.manual_nodes.iter().position(|(id, _)| *id == node) {
-            drop(self.manual_nodes.remove(at).1.wait());
+            self.manual_nodes.remove(at);
         }
     }
 
@@ -328,14 +352,14 @@ impl TestCluster {
     pub fn take_exit_status(&mut self, node: u64) -> Option<std::process::ExitStatus> {
         let at = self.manual_nodes.iter().position(|(id, _)| *id == node)?;
         let status = self.manual_nodes[at].1.try_wait().expect("the process is ours")?;
-        drop(self.manual_nodes.remove(at).1.wait());
+        self.manual_nodes.remove(at);
         Some(status)
     }
 
     /// Starts a node that must end with an error. Returns its message.
     pub fn start_failing_node(&mut self, node: u64) -> String {
         self.spawn_node(node);
-        let until = Instant::now() + READY_TIMEOUT;
+        let until = Instant::now() + TIMEOUT;
         loop {
             if let Some(status) = self.take_exit_status(node) {
                 assert_eq!(status.code(), Some(1), "{}", self.log());
@@ -344,6 +368,14 @@ impl TestCluster {
             assert!(Instant::now() < until, "node {node} goes on; log:\n{}", self.log());
             sleep(Duration::from_millis(20));
         }
+    }
+
+    /// Runs a node that must refuse to start. Returns its message, without log lines.
+    pub fn refusal(&self, node: u64) -> String {
+        let mut command = run_command(THIS_RELEASE, &self.data_dir.join("cluster.toml"), node);
+        let ended = command.env("RUST_LOG", "off").output().expect("namingo-node starts");
+        assert!(!ended.status.success(), "node {node} started");
+        String::from_utf8_lossy(&ended.stderr).into_owned()
     }
 
     /// The log from the last message on that a node has ended with.
@@ -364,8 +396,7 @@ impl TestCluster {
 
     /// Starts a node by hand with additional environment variables, without waiting for it.
     pub fn spawn_with(&mut self, node: u64, environment: &[(&str, &str)]) {
-        let log = fs::OpenOptions::new().append(true).open(self.data_dir.with_extension("log"));
-        self.spawn(node, environment, log.expect("the log file").into());
+        self.spawn(node, environment, append_to(&self.data_dir.with_extension("log")).into());
     }
 
     /// Starts a node by hand that logs everything to a pipe that nobody reads.
@@ -381,19 +412,10 @@ impl TestCluster {
     }
 
     fn spawn(&mut self, node: u64, environment: &[(&str, &str)], log: Stdio) {
-        let child = Command::new(program(self.programs.get(&node).copied().unwrap_or(THIS_RELEASE)))
-            .arg("run")
-            .arg("--config")
-            .arg(self.data_dir.join("cluster.toml"))
-            .args(["--id", &node.to_string()])
-            .env("NAMINGO_JOB_SPEEDUP", self.speedup)
-            .envs(environment.iter().copied())
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .expect("namingo-node starts");
-        self.manual_nodes.push((node, child));
+        let release = self.programs.get(&node).copied().unwrap_or(THIS_RELEASE);
+        let mut command = run_command(release, &self.data_dir.join("cluster.toml"), node);
+        command.env("NAMINGO_JOB_SPEEDUP", self.speedup).envs(environment.iter().copied()).stderr(log);
+        self.manual_nodes.push((node, Process::spawn(&mut command)));
     }
 
     /// Starts several nodes by hand in parallel and waits until all are ready.
@@ -471,8 +493,7 @@ impl TestCluster {
             .args(arguments)
             .output()
             .expect("namingo-admin starts");
-        let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-        (output.status.success(), text.into_owned())
+        (output.status.success(), printed(&output))
     }
 
     /// Lets all members compute their digests again. Returns how many agree with the majority, and the command's
@@ -520,27 +541,20 @@ impl TestCluster {
     pub fn kill_dev(&mut self) {
         let own = |node: &u64| self.manual_nodes.iter().all(|(id, _)| id != node);
         let nodes: Vec<i32> = self.nodes().filter(own).filter_map(|node| self.find_pid(node)).collect();
-        let mut dev = self.dev.take().expect("dev runs");
-        dev.kill().expect("the process is ours");
-        drop(dev.wait());
+        drop(self.dev.take().expect("dev runs"));
         nodes.into_iter().for_each(wait_gone);
     }
 }
 
 impl Drop for TestCluster {
     fn drop(&mut self) {
-        for (_, child) in &mut self.manual_nodes {
-            drop(child.kill());
-            drop(child.wait());
-        }
+        self.manual_nodes.clear();
         if let Some(mut dev) = self.dev.take() {
             terminate(&dev);
             let until = Instant::now() + Duration::from_secs(20);
             while matches!(dev.try_wait(), Ok(None)) && Instant::now() < until {
                 sleep(Duration::from_millis(20));
             }
-            drop(dev.kill());
-            drop(dev.wait());
         }
     }
 }
@@ -556,11 +570,7 @@ pub fn faketime(offset: &str) -> Option<[(&'static str, String); 3]> {
 
 /// Waits until a killed process has ended and released its ports and locks.
 fn wait_gone(pid: i32) {
-    let until = Instant::now() + Duration::from_secs(10);
-    while holds_files(pid) {
-        assert!(Instant::now() < until, "process {pid} goes on");
-        sleep(Duration::from_millis(5));
-    }
+    wait_within!(Duration::from_secs(10), !holds_files(pid), "process {pid} goes on");
 }
 
 /// Whether a process may still have open files. Other threads can outlive its first one.
@@ -570,12 +580,17 @@ fn holds_files(pid: i32) -> bool {
     stat.is_ok_and(|s| threads > 1 || !s.contains(") Z "))
 }
 
-fn terminate(child: &Child) {
+fn terminate(child: &Process) {
     let pid = i32::try_from(child.id()).ok().and_then(rustix::process::Pid::from_raw);
     if let Some(pid) = pid {
         // Ignore errors: the process may already have ended.
         let _ = rustix::process::kill_process(pid, rustix::process::Signal::TERM);
     }
+}
+
+/// Whether the node with this address for metrics answers `/readyz` with 200.
+pub fn is_ready(at: SocketAddr) -> bool {
+    http(at, "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
 }
 
 /// Sends an HTTP request. Returns status and body.

@@ -3,6 +3,7 @@
 use crate::{
     epp_session::Session,
     test_cluster::{TestCluster, das},
+    wait_until,
 };
 use std::{
     collections::BTreeMap,
@@ -12,7 +13,7 @@ use std::{
         atomic::{AtomicBool, AtomicUsize, Ordering},
     },
     thread::{self, JoinHandle},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 /// Threads that create names at all nodes until they are stopped.
@@ -48,11 +49,7 @@ impl WriteLoad {
     /// Waits until `more` names were acknowledged, which shows that the cluster accepts writes.
     pub fn wait_for(&self, more: usize, registry: &TestCluster) {
         let from = self.count();
-        let until = Instant::now() + Duration::from_secs(60);
-        while self.count() < from + more {
-            assert!(Instant::now() < until, "no writes for a minute; log:\n{}", registry.log());
-            thread::sleep(Duration::from_millis(10));
-        }
+        wait_until!(self.count() >= from + more, "no writes; log:\n{}", registry.log());
     }
 
     pub fn stop(self) -> BTreeMap<String, &'static str> {

@@ -2,24 +2,13 @@
 //! `tests/install` installs it. If it is missing, the test prints SKIPPED.
 
 use registry::Timestamp;
-use std::{
-    thread,
-    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
-};
+use std::time::{SystemTime, UNIX_EPOCH};
 use tests::test_cluster::{TestCluster, faketime, http};
 
 /// The current time in EPP's format, which sorts by time.
 fn now() -> String {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
     Timestamp(i64::try_from(since.as_millis()).unwrap()).to_string()
-}
-
-fn wait_for(what: &str, registry: &TestCluster, mut is: impl FnMut() -> bool) {
-    let until = Instant::now() + Duration::from_secs(60);
-    while !is() {
-        assert!(Instant::now() < until, "{what} does not come about; log:\n{}", registry.log());
-        thread::sleep(Duration::from_millis(50));
-    }
 }
 
 #[test]
@@ -34,7 +23,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let right = 6 - leader - wrong;
     registry.kill(wrong);
     registry.spawn_with(wrong, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
-    wait_for("that it says that its clock is wrong", &registry, || {
+    registry.wait_until("that it says that its clock is wrong", || {
         let ready = http(registry.at(wrong, 7090), "GET", "/readyz");
         ready.is_ok_and(|(code, output)| {
             code == 503 && output.contains("the clock: more than 2 s from a majority")
@@ -44,7 +33,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     assert!(!handed && output.contains("can't lead"), "{output}");
     // Only the node with the wrong clock remains as a follower. It votes, but does not lead.
     registry.kill(leader);
-    wait_for("another leader", &registry, || registry.metric(right, "namingo_raft_is_leader") > 0.0);
+    registry.wait_until("another leader", || registry.metric(right, "namingo_raft_is_leader") > 0.0);
     let mut session = registry.session(right, "alpha");
     let before = now();
     let created = session.create("dated.example").unwrap();

@@ -5,7 +5,11 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::{TestCluster, das, http, whois};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, das, http, whois},
+    wait_within,
+};
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
 fn rounds() -> usize {
@@ -100,8 +104,7 @@ fn leadership_moves_on_request_and_writes_go_on() {
     let mut session = registry.session(1, "alpha");
     for round in 0..3 {
         let old = registry.leader();
-        let (done, output) = registry.admin(1, &["cluster", "transfer-leader"]);
-        assert!(done, "{output}");
+        let output = admin_args(&registry, &["cluster", "transfer-leader"]);
         assert_ne!(registry.leader(), old, "{output}");
         assert_eq!(session.create(&format!("moved-{round}.example")).unwrap().code, 1000);
     }
@@ -115,11 +118,12 @@ fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
     registry.kill_all();
     // A single node can't know what the others have acknowledged since.
     registry.spawn_node(1);
-    let until = Instant::now() + Duration::from_secs(30);
-    while !registry.admin(1, &["cluster", "status"]).0 {
-        assert!(Instant::now() < until, "the node does not run; log:\n{}", registry.log());
-        sleep(Duration::from_millis(50));
-    }
+    wait_within!(
+        Duration::from_secs(30),
+        registry.admin(1, &["cluster", "status"]).0,
+        "the node does not run; log:\n{}",
+        registry.log()
+    );
     for _ in 0..20 {
         for service in [7043, 7044, 7080, 7700] {
             let opened = std::net::TcpStream::connect(registry.at(1, service));

@@ -1,22 +1,24 @@
 //! Tests the Debian package: builds it with `packaging/deb`, and installs, starts and removes it in a directory instead of a
 //! system.
 
-use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::{Command, Stdio},
 };
-use tests::test_cluster::{PortRange, http, program};
+use test_support::files_below;
+use tests::{
+    process::{Process, printed},
+    test_cluster::{PortRange, is_ready, program},
+    wait_until,
+};
 
 fn output(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|e| panic!("{command:?}: {e}"));
-    let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    let text = printed(&output);
     assert!(output.status.success(), "{command:?}: {}\n{text}", output.status);
-    text.into_owned()
+    text
 }
 
 fn dpkg(root: &Path) -> Command {
@@ -24,25 +26,6 @@ fn dpkg(root: &Path) -> Command {
     // The directory is empty, so it has no dependencies, and no shell for the package's scripts.
     dpkg.arg("--root").arg(root).args(["--force-depends", "--force-script-chrootless", "--force-not-root"]);
     dpkg
-}
-
-fn files(root: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(root).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() { found.extend(files(&path)) } else { found.push(path) }
-    }
-    found
-}
-
-/// A process that ends with the test.
-struct Service(Child);
-
-impl Drop for Service {
-    fn drop(&mut self) {
-        drop(self.0.kill());
-        drop(self.0.wait());
-    }
 }
 
 /// Bootstraps a cluster with the first node of the installed example, as node 2.
@@ -64,7 +47,7 @@ fn bootstrap(root: &Path, ports: &PortRange) {
 }
 
 /// Runs the unit's command with the unit's environment, with all paths below `root`.
-fn start(root: &Path, unit: &str) -> Service {
+fn start(root: &Path, unit: &str) -> Process {
     let setting = |key: &str| unit.lines().find_map(|line| line.strip_prefix(key)).unwrap();
     let rooted = |word: &str| word.strip_prefix('/').map_or_else(|| word.into(), |path| root.join(path));
     let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap();
@@ -83,7 +66,7 @@ fn start(root: &Path, unit: &str) -> Service {
         .env_clear()
         .env(name, rooted(config))
         .envs(variables.filter_map(|line| line.split_once('=')));
-    Service(command.current_dir(root).stdin(Stdio::null()).spawn().unwrap())
+    Process::spawn(command.current_dir(root).stdin(Stdio::null()))
 }
 
 /// Runs a shell command as `nobody` without supplementary groups, as Postfix does. It sees the package's directories in
@@ -94,10 +77,7 @@ fn as_nobody(root: &Path, script: &str) -> (i32, String) {
     let mut command = Command::new("unshare");
     command.args(["--mount", "sh", "-c", enter, &script.replace("/usr/bin/namingo-", "usr/bin/namingo-")]);
     let ran = command.current_dir(root).env_clear().env("PATH", "/usr/bin:/bin").output().unwrap();
-    (
-        ran.status.code().unwrap(),
-        (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into(),
-    )
+    (ran.status.code().unwrap(), printed(&ran))
 }
 
 /// The documented alias for bounces works, and its user can read nothing.
@@ -127,7 +107,7 @@ fn assert_accepts_bounces(root: &Path) {
     assert_eq!(as_nobody(root, &deliver), (0, "nothing to do: this registry sent no such mail\n".into()));
     let (status, said) = as_nobody(root, "/usr/bin/namingo-admin --node 2 cluster status");
     assert!(status == 0 && said.contains("node 2 leads"), "{said}");
-    let files = files(&root.join("var/lib/namingo"));
+    let files = files_below(&root.join("var/lib/namingo"));
     assert!(files.iter().any(|file| file.ends_with("keys/epoch-1.key")));
     let paths = files.iter().map(|file| format!("/{}", file.strip_prefix(root).unwrap().display()));
     let paths = paths.collect::<Vec<_>>().join(" ");
@@ -140,18 +120,13 @@ fn assert_serves(root: &Path, unit: &str) {
     let ports = PortRange::take();
     bootstrap(root, &ports);
     let mut node = start(root, unit);
-    let metrics = ([127, 0, 0, 1], 7090 + ports.offset).into();
-    let until = Instant::now() + Duration::from_secs(60);
-    while !http(metrics, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
-        assert!(node.0.try_wait().unwrap().is_none() && Instant::now() < until, "the node is not ready");
-        sleep(Duration::from_millis(50));
-    }
+    wait_until!(node.has_ended() || is_ready(ports.at(7090)), "the node is not ready");
+    assert!(!node.has_ended(), "the node has ended");
     let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
     admin.arg("--data-dir").arg(root.join("var/lib/namingo"));
     output(admin.args(["tld", "create", "example", "--minimum-data"]));
     assert_accepts_bounces(root);
-    kill_process(Pid::from_child(&node.0), Signal::TERM).unwrap();
-    assert!(node.0.wait().unwrap().success());
+    assert!(node.stop().success());
 }
 
 /// Other users can't read S3 keys, even if an earlier version had them in the service's environment.
@@ -179,7 +154,7 @@ fn the_package_installs_works_and_is_removed() {
     let programs = program("namingo-node").parent().unwrap().to_owned();
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/deb");
     output(Command::new(script).env("DPKG_DEB_COMPRESSOR_TYPE", "none").arg(&programs).arg(dir.path()));
-    let package = files(dir.path()).pop().unwrap();
+    let package = files_below(dir.path()).pop().unwrap();
 
     let root = dir.path().join("root");
     fs::create_dir_all(root.join("var/lib/dpkg/updates")).unwrap();
@@ -218,6 +193,6 @@ fn the_package_installs_works_and_is_removed() {
     assert!(root.join("var/lib/namingo/node-2/main").exists());
     fs::remove_dir_all(root.join("var/lib/namingo")).unwrap();
     let left: Vec<PathBuf> =
-        files(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();
+        files_below(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();
     assert_eq!(left, Vec::<PathBuf>::new());
 }

@@ -3,30 +3,25 @@
 use std::{
     fs,
     path::{Path, PathBuf},
-    process::{Child, Command},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::Command,
 };
 use tempfile::TempDir;
-use tests::test_cluster::{PortRange, http, program};
+use tests::{
+    process::Process,
+    test_cluster::{PortRange, http, program},
+    wait_until,
+};
 
 const PROGRAMS: [&str; 2] = ["namingo-node", "namingo-admin"];
 
 /// `dev`, run from copies of the programs in a directory that is otherwise empty.
 struct Dev {
-    child: Child,
+    _process: Process,
     /// The working directory, and the value of PATH.
     here: PathBuf,
     path: String,
     output: String,
     _ports: PortRange,
-}
-
-impl Drop for Dev {
-    fn drop(&mut self) {
-        drop(self.child.kill());
-        drop(self.child.wait());
-    }
 }
 
 /// Puts programs into `folder` below a new directory.
@@ -56,15 +51,16 @@ impl Dev {
         command.env("PATH", path).env("NAMINGO_DATA_DIR", data_dir).env_remove("CARGO_MANIFEST_DIR");
         let child =
             command.stdout(log.as_file().try_clone().unwrap()).stderr(log.as_file().try_clone().unwrap());
-        let status = ([127, 0, 0, 1], 7090 + ports.offset).into();
+        let status = ports.at(7090);
         let here = here.to_owned();
         let path = path.to_owned();
-        let mut dev = Dev { child: child.spawn().unwrap(), here, path, output: String::new(), _ports: ports };
-        let until = Instant::now() + Duration::from_secs(60);
-        while !fs::read_to_string(&log).unwrap().contains("Ctrl-C") {
-            assert!(Instant::now() < until, "not ready:\n{}", fs::read_to_string(&log).unwrap());
-            sleep(Duration::from_millis(50));
-        }
+        let mut dev =
+            Dev { _process: Process::spawn(child), here, path, output: String::new(), _ports: ports };
+        wait_until!(
+            fs::read_to_string(&log).unwrap().contains("Ctrl-C"),
+            "not ready:\n{}",
+            fs::read_to_string(&log).unwrap()
+        );
         assert_eq!(
             http(status, "GET", "/readyz").unwrap().0,
             200,

@@ -6,10 +6,12 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
+    admin_cli::admin_args,
     epp_session::Session,
     fault_proxy::{FaultProxy, ProxyMode},
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::TestCluster,
+    wait_until,
 };
 
 const DNS: &str = "{ servers = [\"ns1.nic.example 127.0.0.1\", \"ns.elsewhere.invalid\"] }";
@@ -95,8 +97,7 @@ fn catalog_zone_provisions_new_zones() {
     create(&mut registry.session(1, "alpha"), "first.example");
     servers.iter().for_each(|server| wait_resolves(server, "first.example"));
 
-    let (made, output) = registry.admin(1, &["tld", "create", "later", "--minimum-data"]);
-    assert!(made, "{output}");
+    admin_args(&registry, &["tld", "create", "later", "--minimum-data"]);
     registry.set_policy("later", &[("dns", "{ servers = [\"ns.elsewhere.invalid\"] }")]);
     for server in &servers {
         server.wait_for(&["later", "NS"], "ns.elsewhere.invalid.");
@@ -186,11 +187,11 @@ fn badly_signed_zone_is_not_distributed() {
             .join("\n")
             .replace(&serial.to_string(), &(serial + 1000).to_string());
         let _liar = NameServer::start_fake_signer(&(bad + "\n"), &ports);
-        let until = Instant::now() + Duration::from_secs(90);
-        while !validator.log().contains("no valid signature") {
-            assert!(Instant::now() < until, "the validator says nothing:\n{}", validator.log());
-            sleep(Duration::from_millis(100));
-        }
+        wait_until!(
+            validator.log().contains("no valid signature"),
+            "the validator says nothing:\n{}",
+            validator.log()
+        );
         assert_eq!((validator.serial(), public.serial()), (Some(serial), Some(serial)));
         wait_resolves(&public, &name);
     }

@@ -5,7 +5,7 @@
 use registry::Refusal;
 use std::{
     collections::BTreeSet,
-    env, fs,
+    fs,
     path::{Path, PathBuf},
 };
 use tests::epp_transcript::{Document, FOLDER, run_scenario, schema_validation};
@@ -29,7 +29,6 @@ const FRAMES: &str = "frames";
 fn replay(folder: &str) {
     let files = files(&Path::new(FOLDER).join(folder));
     assert!(!files.is_empty(), "{folder} holds no transcript");
-    let update = env::var_os("UPDATE_GOLDEN").is_some();
     let mut documents: Vec<Document> = Vec::new();
     let mut faults = Vec::new();
     for path in files {
@@ -37,7 +36,7 @@ fn replay(folder: &str) {
             Err(reason) => faults.push(reason),
             Ok(played) => {
                 match played.difference {
-                    Some(_) if update => fs::write(&path, &played.text).expect("the file can be written"),
+                    Some(_) if test_support::update_golden(&path, &played.text) => {}
                     Some(difference) => faults.push(format!("{}:\n{difference}", path.display())),
                     None => {}
                 }
@@ -55,16 +54,8 @@ fn replay(folder: &str) {
 
 /// The transcripts below a folder.
 fn files(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap_or_else(|e| panic!("{}: {e}", folder.display())) {
-        let path = entry.expect("a folder that can be listed").path();
-        if path.is_dir() {
-            found.extend(files(&path));
-        } else if path.extension().is_some_and(|extension| extension == "txt") {
-            found.push(path);
-        }
-    }
-    found.sort();
+    let mut found = test_support::files_below(folder);
+    found.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     found
 }
 

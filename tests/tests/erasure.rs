@@ -13,20 +13,13 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
-use tests::test_cluster::TestCluster;
+use tests::{
+    admin_cli::{admin, admin_json},
+    test_cluster::TestCluster,
+};
 
 /// A sealed record begins with its epoch, its nonce and its length.
 const HEAD: usize = 1 + 12 + 1;
-
-fn admin(registry: &TestCluster, line: &str) -> String {
-    let (is_done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(is_done, "{line}: {output}");
-    output
-}
-
-fn json(registry: &TestCluster, line: &str) -> Value {
-    serde_json::from_str(&admin(registry, &format!("{line} --json"))).unwrap()
-}
 
 fn epp(registry: &TestCluster, command: &str, object: &str, inside: &str) {
     let frame = format!(
@@ -112,9 +105,9 @@ fn after_erasure_no_key_opens_the_former_data() {
             |record: &Value| format!("{} {}", record["kind"], record["retention_reason"]).replace('"', "");
         reply["records"].as_array().unwrap().iter().map(word).collect::<Vec<_>>()
     };
-    let report = json(&registry, "privacy request ADA-new@person.example --reason ticket-1");
+    let report = admin_json(&registry, "privacy request ADA-new@person.example --reason ticket-1");
     assert_eq!(kinds(&report), ["contact null", "former_contact null", "former_domains journal"]);
-    let kept = json(&registry, "privacy request eve@person.example --reason ticket-2 --erase");
+    let kept = admin_json(&registry, "privacy request eve@person.example --reason ticket-2 --erase");
     assert_eq!((kinds(&kept), &kept["erasure"]), (vec!["contact domain".to_owned()], &Value::Null));
     admin(&registry, "privacy request ada-new@person.example --reason ticket-1 --erase");
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "bob", "eve"]);

@@ -50,10 +50,9 @@ fn labels() -> Option<Vec<String>> {
 
 /// Puts the labels in a fixed order that is not alphabetical.
 fn shuffle(labels: &mut [String]) {
-    let mut state = 0x9e37_79b9_7f4a_7c15_u64;
+    let mut rng = test_support::Rng::new(0);
     for i in (1..labels.len()).rev() {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        labels.swap(i, usize::try_from(state >> 33).expect("31 bits") % (i + 1));
+        labels.swap(i, rng.index(i + 1));
     }
 }
 

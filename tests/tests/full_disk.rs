@@ -1,23 +1,11 @@
 //! Tests a full disk. Nothing is acknowledged that is not on disk, queries still work, and another node takes over the
 //! lead. When there is space again, everything recovers by itself.
 
-use std::{
-    thread::sleep,
-    time::{Duration, Instant},
-};
 use tests::{
     epp_session::Session,
     full_disk_tmpfs::SmallDisk,
     test_cluster::{TestCluster, das, http, whois},
 };
-
-fn wait_until(what: &str, registry: &TestCluster, mut done: impl FnMut() -> bool) {
-    let until = Instant::now() + Duration::from_secs(90);
-    while !done() {
-        assert!(Instant::now() < until, "{what} did not come about; log:\n{}", registry.log());
-        sleep(Duration::from_millis(50));
-    }
-}
 
 fn readiness(registry: &TestCluster, node: u64) -> String {
     http(registry.at(node, 7090), "GET", "/readyz").map_or_else(|e| e.to_string(), |(_, page)| page)
@@ -50,7 +38,7 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     assert_eq!(session.create("before.example").unwrap().code, 1000);
     disk.fill();
     let created = until_refused(&mut session, "full");
-    wait_until("a full disk", &registry, || readiness(&registry, 1).contains("the disk is full"));
+    registry.wait_until("a full disk", || readiness(&registry, 1).contains("the disk is full"));
     assert!(registry.metric(1, "namingo_disk_full") > 0.5);
     // Reads and public queries still work.
     let mut reader = registry.session(1, "alpha");
@@ -60,7 +48,7 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     assert!(whois(registry.at(1, 7043), "before.example").unwrap().contains("Domain Name: before.example"));
     assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
     disk.free_space();
-    wait_until("readiness", &registry, || readiness(&registry, 1) == "ready\n");
+    registry.wait_until("readiness", || readiness(&registry, 1) == "ready\n");
     assert_eq!(registry.session(1, "beta").create("after.example").unwrap().code, 1000);
     // Everything that was acknowledged still exists, even after a restart.
     for restarted in [false, true] {
@@ -82,13 +70,13 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     registry.kill(full);
     let Some(disk) = SmallDisk::mount(&registry, full) else { return };
     registry.start_node(full);
-    wait_until("leadership", &registry, || {
+    registry.wait_until("leadership", || {
         registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]).0 && registry.leader() == full
     });
     disk.fill();
     // The leader with the full disk can commit with the disks of the others until it notices.
     let mut created = until_another_leads(&registry, full);
-    wait_until("a full disk", &registry, || readiness(&registry, full).contains("the disk is full"));
+    registry.wait_until("a full disk", || readiness(&registry, full).contains("the disk is full"));
     let (_, output) = registry.admin(1, &["cluster", "status"]);
     assert!(output.contains("node 2: its disk is full"), "{output}");
     let (done, output) = registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]);
@@ -102,7 +90,7 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     }
     assert_eq!(das(registry.at(full, 7044), &["example.test".into()]).unwrap(), ["registered"]);
     disk.free_space();
-    wait_until("readiness", &registry, || readiness(&registry, full) == "ready\n");
+    registry.wait_until("readiness", || readiness(&registry, full) == "ready\n");
     let (equal, output) = registry.equal_members(1);
     assert_eq!(equal, 3, "{output}");
     let lost = das(registry.at(full, 7044), &created).unwrap().iter().filter(|s| *s != "registered").count();
@@ -114,7 +102,7 @@ fn until_another_leads(registry: &TestCluster, full: u64) -> Vec<String> {
     let mut created = Vec::new();
     let mut n = 0;
     let mut session = registry.session(1, "alpha");
-    wait_until("another leader", registry, || {
+    registry.wait_until("another leader", || {
         for _ in 0..100 {
             let name = format!("moving{n}.example");
             n += 1;

@@ -1,6 +1,9 @@
 //! Plants from outside those faults of `docs/explanation/guarantees.md` that no test of a feature plants.
 
-use tests::test_cluster::{TestCluster, faketime, http};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, faketime, http},
+};
 
 #[test]
 fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
@@ -43,8 +46,7 @@ fn a_renewal_that_fell_into_downtime_keeps_its_date() {
         assert_ne!(status, 200, "ready, although it takes no writes");
         text.contains("420 days after the last command")
     });
-    let (accepted, output) = registry.admin(1, &["clock", "accept"]);
-    assert!(accepted, "{output}");
+    admin_args(&registry, &["clock", "accept"]);
     registry.wait_ready();
 
     let info = registry.session(1, "alpha").info("asleep.example").unwrap();

@@ -7,6 +7,7 @@ use rst::{Finding, RstDataModel, RstInputs, RstRegistrar, Verdict};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::{collections::BTreeSet, path::Path};
 use tests::{
+    admin_cli::admin_args,
     epp_transcript::{Document, schema_validation},
     test_cluster::TestCluster,
 };
@@ -36,8 +37,7 @@ fn registrar(
 ) -> RstRegistrar {
     let own = CertificateDer::from_pem_file(certificate).unwrap();
     let fingerprint = data_encoding::HEXLOWER.encode(digest(&SHA256, &own).as_ref());
-    let (done, output) = registry.admin(1, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
-    assert!(done, "{output}");
+    admin_args(registry, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
     let identity = Identity { certificate: certificate.to_owned(), key: certificate.with_extension("key") };
     let trust = Trust::File(registry.data_dir.join("node-1/ca.crt"));
     RstRegistrar {
@@ -109,8 +109,7 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
         assert!(done, "{output}");
         registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }
-    let (done, output) = registry.admin(1, &["registrar", "update", "beta", "--maximum-data", "true"]);
-    assert!(done, "{output}");
+    admin_args(&registry, &["registrar", "update", "beta", "--maximum-data", "true"]);
     let inputs = inputs(&registry, &PROFILES.map(|(zone, ..)| zone));
     let report = rst::run(&inputs, &mut |_| ());
     assert_passed(&report.findings);
@@ -138,9 +137,7 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
         { currency = 'EUR', class = 'long', create = '2.00', renew = '2.00', transfer = '2.00', restore = '2.00' }]";
     let registry = TestCluster::start(1, 0);
     for registrar in ["alpha", "beta"] {
-        let (is_open, output) =
-            registry.admin(1, &["money", "account", registrar, "EUR", "--limit", "9000.00"]);
-        assert!(is_open, "{output}");
+        admin_args(&registry, &["money", "account", registrar, "EUR", "--limit", "9000.00"]);
     }
 
     let mut wrong = Vec::new();

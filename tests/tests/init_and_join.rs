@@ -7,21 +7,15 @@ use std::{
     net::TcpStream,
     os::unix::fs::PermissionsExt,
     path::PathBuf,
-    process::{Child, Command, Stdio},
-    thread,
-    time::{Duration, Instant},
+    process::{Command, Stdio},
 };
 use tempfile::TempDir;
-use tests::test_cluster::{PortRange, http, program};
-
-struct Process(Child);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        drop(self.0.kill());
-        drop(self.0.wait());
-    }
-}
+use tests::{
+    admin_cli::plan_number,
+    process::{Process, append_to, printed},
+    test_cluster::{PortRange, is_ready, program},
+    wait_until,
+};
 
 struct Machines {
     dir: TempDir,
@@ -67,7 +61,7 @@ impl Machines {
     #[track_caller]
     fn run(&self, machine: &str, line: &str, status: i32, expected: &str) -> String {
         let output = self.command(machine, line).output().unwrap();
-        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        let text = printed(&output);
         assert!(
             output.status.code() == Some(status) && text.contains(expected),
             "{line}: {}: {text}",
@@ -77,16 +71,12 @@ impl Machines {
     }
 
     fn spawn(&self, machine: &str, line: &str) -> Process {
-        let log = || fs::File::options().create(true).append(true).open(self.path("log")).unwrap();
-        Process(self.command(machine, line).stdout(log()).stderr(log()).spawn().unwrap())
+        let log = || append_to(&self.path("log"));
+        Process::spawn(self.command(machine, line).stdout(log()).stderr(log()))
     }
 
     fn wait_until(&self, what: &str, mut condition: impl FnMut() -> bool) {
-        let until = Instant::now() + Duration::from_secs(120);
-        while !condition() {
-            assert!(Instant::now() < until, "{what}:\n{}", self.read("log"));
-            thread::sleep(Duration::from_millis(50));
-        }
+        wait_until!(condition(), "{what}:\n{}", self.read("log"));
     }
 
     /// A voter, a standby and an edge. The files are written on machine `a`.
@@ -131,9 +121,7 @@ impl Machines {
 
     fn wait_ready(&self, machine: u8) {
         let at = format!("{}:7090", self.ip(machine)).parse().unwrap();
-        self.wait_until("the node is ready", || {
-            http(at, "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
-        });
+        self.wait_until("the node is ready", || is_ready(at));
     }
 }
 
@@ -153,7 +141,7 @@ fn nodes_of_every_role_and_a_replacement_join() {
     let unused_key = machines.read("a/data/node-2/node.key");
     let [_voter, _standby, edge] =
         [("a", 1), ("b", 2), ("c", 3)].map(|(machine, node)| machines.join_and_start(machine, node));
-    assert!(invitation.0.wait().unwrap().success(), "{}", machines.read("log"));
+    assert!(invitation.wait().unwrap().success(), "{}", machines.read("log"));
     (1..=3).for_each(|machine| machines.wait_ready(machine));
 
     assert_ne!(machines.read("b/data/node-2/node.key"), unused_key);
@@ -180,9 +168,7 @@ fn nodes_of_every_role_and_a_replacement_join() {
     machines.run("a", "admin cluster replace-node 3 --yes", 0, "cluster invite 4");
     let mut invitation = machines.invite("");
     let _successor = machines.join_and_start("c", 4);
-    assert!(
-        invitation.0.wait().unwrap().success() && machines.read("c/cluster.toml.old").contains("[node.3]")
-    );
+    assert!(invitation.wait().unwrap().success() && machines.read("c/cluster.toml.old").contains("[node.3]"));
     machines.wait_ready(3);
 
     the_policies_and_their_examples_apply(&machines);
@@ -216,7 +202,7 @@ fn the_policies_and_their_examples_apply(machines: &Machines) {
         // Only the operator can register a suffix with IANA.
         let mut warnings = plan.lines().filter(|line| line.contains("ICANN's test"));
         assert!(warnings.all(|line| line.contains("roid_suffix")), "{plan}");
-        let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
+        let number = plan_number(&plan);
         machines.run("a", &format!("admin tld apply {file} --plan {number}"), 0, "");
     }
 }
@@ -260,7 +246,7 @@ fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() 
     let join = |machine: &str, token: &JoinToken, status, expected: &str| {
         machines.run(machine, &format!("node join {}", token.encode()), status, expected)
     };
-    assert_eq!(machines.invite("--init --expires-in-s 1").0.wait().unwrap().code(), Some(1));
+    assert_eq!(machines.invite("--init --expires-in-s 1").wait().unwrap().code(), Some(1));
     let expired = machines.token(3);
     join("c", &expired, 1, "has expired");
 

@@ -7,16 +7,13 @@ use std::{
     io::ErrorKind,
     path::{Path, PathBuf},
     process::Command,
-    thread::sleep,
-    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+    time::{Instant, SystemTime, UNIX_EPOCH},
 };
 use tests::{
+    admin_cli::admin_args,
     epp_session::{Session, TestEppResponse},
-    test_cluster::{TestCluster, das, http, program, whois},
+    test_cluster::{TestCluster, das, http, whois},
 };
-
-/// How long background work may take on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Personal data that can't appear anywhere else by accident.
 const PERSONAL: [&str; 8] = [
@@ -78,22 +75,6 @@ fn expect(response: &TestEppResponse, code: u16) {
     assert_eq!(response.code, code, "{}", response.xml);
 }
 
-fn admin_ok(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}\n{}", registry.log());
-    output
-}
-
-/// Waits until something has happened. Returns how long that took.
-fn wait_until(what: &str, registry: &TestCluster, mut happened: impl FnMut() -> bool) -> Duration {
-    let begun = Instant::now();
-    while !happened() {
-        assert!(begun.elapsed() < TIMEOUT, "{what} did not happen; log:\n{}", registry.log());
-        sleep(Duration::from_millis(20));
-    }
-    begun.elapsed()
-}
-
 /// Returns every file below a directory with its content.
 fn files(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     let mut found = Vec::new();
@@ -130,7 +111,7 @@ const POLICY: [(&str, &str); 2] = [
 
 /// Changes a verified address, so that the new one waits, and both get a mail.
 fn change_address(registry: &TestCluster, session: &mut Session, handle: &str) {
-    admin_ok(registry, &["verification", "judge", handle, "--true", "email", "--reason", "called"]);
+    admin_args(registry, &["verification", "judge", handle, "--true", "email", "--reason", "called"]);
     let response = session.command(&format!(
         "<update><contact:update xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
          <contact:chg><contact:email>{}</contact:email></contact:chg></contact:update></update>",
@@ -143,7 +124,7 @@ fn change_address(registry: &TestCluster, session: &mut Session, handle: &str) {
 fn disclose(registry: &TestCluster, name: &str) {
     let [_, user, email, why, reason] = CASE_DATA;
     let json = |arguments: &[&str]| -> serde_json::Value {
-        serde_json::from_str(&admin_ok(registry, &[&["disclosure"], arguments, &["--json"]].concat()))
+        serde_json::from_str(&admin_args(registry, &[&["disclosure"], arguments, &["--json"]].concat()))
             .unwrap()
     };
     let open = ["account", "open", "police", "--kind", "authority", "--organisation", "Police"];
@@ -158,8 +139,8 @@ fn disclose(registry: &TestCluster, name: &str) {
     assert!(output.status.success(), "{output:?}");
     let config = registry.data_dir.join("cluster.toml");
     for name in ["ada", "bob"] {
-        admin_ok(registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
-        admin_ok(registry, &["person", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
+        admin_args(registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
+        admin_args(registry, &["person", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
     }
     let call = |name: &str, arguments: &[&str]| {
         registry.admin_remote(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
@@ -180,13 +161,16 @@ fn disclose(registry: &TestCluster, name: &str) {
 #[test]
 fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
     let mut registry = TestCluster::start(3, 1);
-    admin_ok(&registry, &["registrar", "create", "quimby", "--name", "Quimby Names", "--password", PASSWORD]);
+    admin_args(
+        &registry,
+        &["registrar", "create", "quimby", "--name", "Quimby Names", "--password", PASSWORD],
+    );
     let mut session = Session::open(registry.at(2, 7700));
     session.login("quimby", PASSWORD);
     registry.set_policy("test", &POLICY);
     contact(&mut session, "zq-1");
     domain(&mut session, "sealed-proof.test", "zq-1");
-    admin_ok(&registry, &["registrar", "set-password", "quimby", "--password", NEW_PASSWORD]);
+    admin_args(&registry, &["registrar", "set-password", "quimby", "--password", NEW_PASSWORD]);
     Session::open(registry.at(3, 7700)).login("quimby", NEW_PASSWORD);
     let mut session = Session::open(registry.at(2, 7700));
     session.login("quimby", NEW_PASSWORD);
@@ -196,7 +180,7 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
 
     let edge = 4;
     let answered = |text: &str| text.starts_with("Domain Name: last-proof.test");
-    wait_until("the edge's answer", &registry, || {
+    registry.wait_until("the edge's answer", || {
         answered(&whois(registry.at(edge, 7043), "last-proof.test").unwrap())
     });
     for query in ["registrar Quimby Names", "nameserver ns1.demo-dns.example"] {
@@ -263,11 +247,12 @@ fn rotation_reencrypts_all_and_frees_old_key() {
         contact(&mut session, &format!("rot-{n}"));
     }
     domain(&mut session, "rotated.test", "rot-0");
-    wait_until("the first epoch", &registry, || epoch(&registry, 1).3 == "active");
-    let output = admin_ok(&registry, &["keys", "rotate"]);
+    registry.wait_until("the first epoch", || epoch(&registry, 1).3 == "active");
+    let output = admin_args(&registry, &["keys", "rotate"]);
     assert!(output.contains("epoch 2") && output.contains("nodes 1,2,3 hold its key"), "{output}");
-    let took = wait_until("resealing", &registry, || epoch(&registry, 1).0 + epoch(&registry, 1).1 == 0);
-    println!("resealed after {} ms", took.as_millis());
+    let begun = Instant::now();
+    registry.wait_until("resealing", || epoch(&registry, 1).0 + epoch(&registry, 1).1 == 0);
+    println!("resealed after {} ms", begun.elapsed().as_millis());
     assert_eq!(epoch(&registry, 2).3, "active");
 
     for node in 1..=3 {
@@ -282,10 +267,10 @@ fn rotation_reencrypts_all_and_frees_old_key() {
 
     // An epoch can't be retired early while authInfo needs it. At its announced end, that authInfo is removed.
     let backup = registry.data_dir.join("backup");
-    admin_ok(&registry, &["keys", "export", backup.to_str().unwrap()]);
+    admin_args(&registry, &["keys", "export", backup.to_str().unwrap()]);
     let now = i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap();
-    admin_ok(&registry, &["keys", "retire", "1", "--at", &Timestamp(now + 2000).to_string()]);
-    wait_until("the end of epoch 1", &registry, || epoch(&registry, 1).3 == "retired");
+    admin_args(&registry, &["keys", "retire", "1", "--at", &Timestamp(now + 2000).to_string()]);
+    registry.wait_until("the end of epoch 1", || epoch(&registry, 1).3 == "retired");
     assert_eq!(epoch(&registry, 1).2, 0);
     let mut other = registry.session(3, "beta");
     expect(&info_with_authinfo(&mut other, "rotated.test"), 2202);
@@ -301,7 +286,7 @@ fn rotation_reencrypts_all_and_frees_old_key() {
     assert_eq!(contact_name(&mut registry.session(3, "alpha"), "rot-7").as_deref(), Some(PERSONAL[0]));
     registry.kill(3);
     fs::rename(&new, registry.data_dir.join("node-3/keys/epoch-1.key")).unwrap();
-    let refused = start(&registry, 3);
+    let refused = registry.refusal(3);
     assert_eq!(refused.lines().count(), 1, "one line: {refused}");
     assert!(refused.contains("epoch 2") && refused.contains("keys import"), "{refused}");
     fs::remove_file(registry.data_dir.join("node-3/keys/epoch-1.key")).unwrap();
@@ -314,7 +299,7 @@ fn rotation_reencrypts_all_and_frees_old_key() {
 #[test]
 fn a_rotation_waits_for_every_node_that_seals() {
     let mut registry = TestCluster::start(3, 0);
-    wait_until("the first epoch", &registry, || epoch(&registry, 1).3 == "active");
+    registry.wait_until("the first epoch", || epoch(&registry, 1).3 == "active");
     registry.kill(3);
     let (rotated, output) = registry.admin(1, &["keys", "rotate"]);
     assert!(!rotated && output.contains("node 3") && output.contains("rotate again"), "{output}");
@@ -323,7 +308,7 @@ fn a_rotation_waits_for_every_node_that_seals() {
     contact(&mut session, "still-1");
     assert_eq!((epoch(&registry, 2).0, epoch(&registry, 2).1), (0, 0), "nothing is sealed with a proposal");
     registry.start_node(3);
-    let output = admin_ok(&registry, &["keys", "rotate"]);
+    let output = admin_args(&registry, &["keys", "rotate"]);
     assert!(output.contains("nodes 1,2,3 hold its key"), "{output}");
     contact(&mut registry.session(3, "alpha"), "new-1");
     for node in 1..=3 {
@@ -331,20 +316,6 @@ fn a_rotation_waits_for_every_node_that_seals() {
     }
     let (sound, output) = registry.admin(3, &["keys", "list"]);
     assert!(sound && output.contains("1,2,3") && !output.contains("did not report"), "{output}");
-}
-
-/// Starts a node that must refuse. Returns its message without log lines.
-fn start(registry: &TestCluster, node: u64) -> String {
-    let output = Command::new(program("namingo-node"))
-        .env("RUST_LOG", "off")
-        .arg("run")
-        .arg("--config")
-        .arg(registry.data_dir.join("cluster.toml"))
-        .args(["--id", &node.to_string()])
-        .output()
-        .unwrap();
-    assert!(!output.status.success());
-    String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
 /// Waits until the server has closed the connection.
@@ -360,7 +331,7 @@ fn a_suspension_ends_the_sessions_on_every_node() {
     let mut busy = registry.session(3, "alpha");
     let mut other = registry.session(2, "beta");
     expect(&busy.create("before.example").unwrap(), 1000);
-    let said = admin_ok(&registry, &["registrar", "suspend", "alpha", "--note", "unpaid"]);
+    let said = admin_args(&registry, &["registrar", "suspend", "alpha", "--note", "unpaid"]);
     let begun = Instant::now();
     // A command during the suspension is refused, whichever comes first.
     if let Ok(response) = busy.create("too-late.example") {
@@ -380,7 +351,7 @@ fn a_suspension_ends_the_sessions_on_every_node() {
     assert!(other.is_free("too-late.example").unwrap());
     let text = whois(registry.at(1, 7043), "before.example").unwrap();
     assert!(text.starts_with("Domain Name: before.example"), "the public sees its names as before: {text}");
-    admin_ok(&registry, &["registrar", "resume", "alpha"]);
+    admin_args(&registry, &["registrar", "resume", "alpha"]);
     expect(&registry.session(1, "alpha").create("again.example").unwrap(), 1000);
 }
 
@@ -403,9 +374,8 @@ fn a_new_certificate_is_shown_after_sighup_while_sessions_go_on() {
 
     fs::copy(foreign.join("epp.key"), &key).unwrap();
     send_sighup(&registry, 2);
-    wait_until("the new certificate", &registry, || {
-        Session::open(registry.at(2, 7700)).certificate() != before
-    });
+    registry
+        .wait_until("the new certificate", || Session::open(registry.at(2, 7700)).certificate() != before);
     let new = Session::open(registry.at(2, 7700)).certificate();
     assert_eq!(new, Session::open(registry.at(1, 7700)).certificate());
     expect(&open.create("still-here.example").unwrap(), 1000);
@@ -414,9 +384,8 @@ fn a_new_certificate_is_shown_after_sighup_while_sessions_go_on() {
     fs::write(&certificate, &sound.0).unwrap();
     fs::write(&key, &sound.1).unwrap();
     send_sighup(&registry, 2);
-    wait_until("the old certificate", &registry, || {
-        Session::open(registry.at(2, 7700)).certificate() == before
-    });
+    registry
+        .wait_until("the old certificate", || Session::open(registry.at(2, 7700)).certificate() == before);
     expect(&open.create("even-now.example").unwrap(), 1000);
 }
 
@@ -428,7 +397,7 @@ fn a_certificate_that_is_named_for_the_first_time_is_shown_after_sighup() {
     let named = "[node.2]\nepp_certificate = \"node-1/epp.crt\"\nepp_key = \"node-1/epp.key\"\n";
     registry.configure("[node.2]\n", &format!("{named}rdap_url = \"https://rdap.example/\"\n"));
     send_sighup(&registry, 2);
-    wait_until("the certificate that is named", &registry, || shown(2) == shown(1));
+    registry.wait_until("the certificate that is named", || shown(2) == shown(1));
     // The log lists changes that a signal can't apply.
     registry.wait_logged("keys=\"node.2.rdap_url\"");
 }

@@ -1,7 +1,10 @@
 //! A premium list that is too long for one request of 1 MiB and for one command, on real processes.
 
 use std::fs;
-use tests::test_cluster::TestCluster;
+use tests::{
+    admin_cli::{admin_args, plan_number},
+    test_cluster::TestCluster,
+};
 
 const LABELS: usize = 20_500;
 
@@ -10,14 +13,9 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let mut registry = TestCluster::start(1, 0);
     let dir = registry.data_dir.clone();
     let path = |name: &str| dir.join(name).display().to_string();
-    let done = |registry: &TestCluster, arguments: &[&str]| {
-        let (done, output) = registry.admin(1, arguments);
-        assert!(done, "{arguments:?}: {output}");
-        output
-    };
     for name in ["ada", "bob"] {
-        done(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
-        done(&registry, &["person", "certificate", "issue", name, "--config", &path("cluster.toml")]);
+        admin_args(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
+        admin_args(&registry, &["person", "certificate", "issue", name, "--config", &path("cluster.toml")]);
     }
     let list = String::from_iter((0..LABELS).map(|n| format!("premium-{n:040},gold\n")));
     assert!(list.len() > 1 << 20);
@@ -39,7 +37,7 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     for part in ["+20500 names", "and 20450 more; --json shows the first 20000", "Needed: a second user"] {
         assert!(plan.replace(',', "").contains(part) && plan.lines().count() < 80, "{part}: {plan}");
     }
-    let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
+    let number = plan_number(&plan);
     let (alone, output) = by("ada", &["tld", "apply", &path("long.toml"), "--plan", number]);
     assert!(!alone && output.contains("waits as approval 1"), "{output}");
     assert!(!by("ada", &["approval", "approve", "1"]).0 && !by("ada", &["tld", "show", "shop"]).0);
@@ -51,7 +49,7 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     registry.kill_dev();
     registry.start_node(1);
     registry.wait_ready();
-    done(&registry, &["tld", "export", "shop", "--to", &path("")]);
+    admin_args(&registry, &["tld", "export", "shop", "--to", &path("")]);
     let exported = fs::read_to_string(path("shop-premium.csv")).unwrap();
     let rows = exported.lines().skip(1).map(|row| row.trim_end_matches([',', '\r']));
     assert!(rows.eq(list.lines()), "{}", &exported[..200]);

@@ -1,19 +1,15 @@
 //! Mail to registrants, through a real mail server: each mail arrives once, also while leaders are killed; the link in it does
 //! what the page says; and no address or link is in any log.
 
-use crate::mail_faults::{START, admin, mail_to};
-use std::{
-    collections::BTreeSet,
-    process::Command,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use crate::mail_faults::{START, mail_to};
+use std::{collections::BTreeSet, process::Command};
 use tests::{
+    admin_cli::admin_args,
     mail_server::{LINK_BASE, MailServer, header},
     test_cluster::TestCluster,
+    wait_until,
 };
 
-const TIMEOUT: Duration = Duration::from_secs(60);
 /// Every new registrant has to confirm its e-mail address.
 pub const POLICY: [(&str, &str); 3] = [
     ("contacts", "[]"),
@@ -83,14 +79,14 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
         }
     }
     server.open();
-    let (done, output) = registry.admin(1, &["mail", "retry"]);
-    assert!(done, "{output}");
-    let until = Instant::now() + TIMEOUT;
+    admin_args(&registry, &["mail", "retry"]);
     let arrived = || server.mails().iter().map(|mail| header(mail, "To").to_owned()).collect::<BTreeSet<_>>();
-    while arrived().len() < names.len() {
-        assert!(Instant::now() < until, "{:?} {}", arrived(), registry.admin(1, &["mail", "status"]).1);
-        sleep(Duration::from_millis(100));
-    }
+    wait_until!(
+        arrived().len() >= names.len(),
+        "{:?} {}",
+        arrived(),
+        registry.admin(1, &["mail", "status"]).1
+    );
     let mails = server.mails();
     let ids: BTreeSet<&str> = mails.iter().map(|mail| header(mail, "Message-ID")).collect();
     // a kill between the sending and its record repeats one mail, with the same number
@@ -132,11 +128,11 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 
     // the server says at once that there is no such mailbox
     create(&registry, node, "name-gone", "gone@hidden.example");
-    let until = Instant::now() + TIMEOUT;
-    while !registry.admin(node, &["verification", "show", "h-name-gone", "--json"]).1.contains("\"false\"") {
-        assert!(Instant::now() < until, "{}", registry.admin(node, &["mail", "status"]).1);
-        sleep(Duration::from_millis(100));
-    }
+    wait_until!(
+        registry.admin(node, &["verification", "show", "h-name-gone", "--json"]).1.contains("\"false\""),
+        "{}",
+        registry.admin(node, &["mail", "status"]).1
+    );
 
     let log = registry.log();
     for secret in ["hidden.example", path.rsplit('-').next().unwrap()] {
@@ -160,7 +156,7 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
         (3, "24 hours left to answer a disclosure request", "is"),
         (4, "a disclosure request is overdue", "was"),
     ] {
-        admin(&registry, &["clock", "advance", "24h"]);
+        admin_args(&registry, &["clock", "advance", "24h"]);
         let mail = server.wait_for(sent).pop().unwrap();
         assert_eq!(header(&mail, "Subject"), format!("example.test: {subject}"));
         let text = mail.replace('\n', " ");

@@ -1,19 +1,13 @@
 //! Bounces in the forms and words of Postfix and Exim, and those of a real Exim.
 
-use crate::{
-    mail::{POLICY, create},
-    mail_faults::admin,
-};
+use crate::mail::{POLICY, create};
 use ::mail::bounce_parser::{BounceParseError, BounceReport, parse};
-use std::{
-    fs,
-    process::Command,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{fs, process::Command};
 use tests::{
+    admin_cli::admin_args,
     mail_server::{MailServer, header},
     test_cluster::{TestCluster, program},
+    wait_until,
 };
 
 const ID: &str = "7.0.1.abc@registry.example";
@@ -173,18 +167,14 @@ fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
         assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{output:?} {bounce}");
     }
     let mail = mails.iter().find(|mail| mail.contains("Envelope-to: by-hand@")).unwrap();
-    let printed = admin(
+    let printed = admin_args(
         &registry,
         &["mail", "returned", "--message-id", header(mail, "Message-ID"), "--status", "5.4.4"],
     );
     assert!(printed.contains("h-by-hand no longer counts"), "{printed}");
 
     let is_false =
-        |name: &str| admin(&registry, &["verification", "show", name, "--json"]).contains("\"false\"");
-    let until = Instant::now() + Duration::from_secs(60);
-    while !is_false("h-bare") {
-        assert!(Instant::now() < until, "{}", admin(&registry, &["mail", "status"]));
-        sleep(Duration::from_millis(100));
-    }
+        |name: &str| admin_args(&registry, &["verification", "show", name, "--json"]).contains("\"false\"");
+    wait_until!(is_false("h-bare"), "{}", admin_args(&registry, &["mail", "status"]));
     assert_eq!(["h-unrouted", "h-relayed", "h-spam"].map(is_false), [true, true, false]);
 }

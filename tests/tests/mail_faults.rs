@@ -29,6 +29,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
+    admin_cli::admin_args,
     fault_proxy::{FaultProxy, ProxyMode},
     mail_server::{LINK_BASE, MailServer, header},
     test_cluster::{PortRange, TestCluster},
@@ -37,12 +38,6 @@ use tests::{
 const TIMEOUT: Duration = Duration::from_secs(90);
 pub const START: &str = "2027-03-01T12:00:00Z";
 const SERVICE_LINK: &str = "https://verify.example/start/4711";
-
-pub fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}");
-    output
-}
 
 /// Waits for the first mail to an address. `meanwhile` runs about once a second.
 pub fn mail_to(server: &MailServer, address: &str, meanwhile: impl Fn()) -> String {
@@ -91,7 +86,7 @@ fn mail_recovers_from_each_fault_of_the_mail_server() {
 
         proxy.set(ProxyMode::Pass);
         // A mail that was set aside is due again after some minutes.
-        mail_to(&server, &address, || drop(admin(&registry, &["clock", "advance", "1h"])));
+        mail_to(&server, &address, || drop(admin_args(&registry, &["clock", "advance", "1h"])));
         registry.wait_not_overdue(1, "mail");
     }
     assert_eq!(server.mails().len(), 3);
@@ -147,7 +142,7 @@ fn verification_recovers_from_each_fault_of_the_service() {
         registry.wait_not_overdue(1, "verification");
         let mail = mail_to(&server, &address, || {
             if registry.metric(1, "namingo_mail_refused") > 0.0 {
-                admin(&registry, &["clock", "advance", "5m"]);
+                admin_args(&registry, &["clock", "advance", "5m"]);
             }
         });
         assert!(mail.contains(SERVICE_LINK), "{mail}");

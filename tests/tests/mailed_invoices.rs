@@ -1,9 +1,10 @@
 //! From the end of a month to a paid invoice: it is mailed as PDF and XML, and a bank statement quotes its reference.
 
-use crate::mail_faults::{START, admin, mail_to};
+use crate::mail_faults::{START, mail_to};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use std::fs;
 use tests::{
+    admin_cli::admin_args,
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
 };
@@ -18,7 +19,7 @@ fn attachment(mail: &str, name: &str) -> Vec<u8> {
 fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };
-    let run = |line: &str| admin(&registry, &line.split(' ').collect::<Vec<_>>());
+    let run = |line: &str| admin_args(&registry, &line.split(' ').collect::<Vec<_>>());
     let seat = "--street Quay --city Amsterdam --country NL";
     let bank = "--bank-account EUR=NL91ABNA0417164300 --bic ABNANL2A --invoice-day 0";
     run(&format!(
@@ -26,7 +27,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     ));
     run(&format!("registrar update alpha {seat} --email billing@alpha.example"));
     run("billing account alpha EUR --limit 500.00");
-    admin(&registry, &["billing", "book", "alpha", "-100.00 EUR", "--reason", "fee"]);
+    admin_args(&registry, &["billing", "book", "alpha", "-100.00 EUR", "--reason", "fee"]);
     run("clock advance 32d");
     run("billing close 2027-03");
 
@@ -48,7 +49,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     fs::write(&statement, format!("date,amount,payer,description\n{rows}")).unwrap();
     for outcome in ["1 posted, 1 unassigned, 0 imported before", "0 posted, 0 unassigned, 2 imported before"]
     {
-        let output = admin(&registry, &["billing", "import", statement.to_str().unwrap()]);
+        let output = admin_args(&registry, &["billing", "import", statement.to_str().unwrap()]);
         assert!(output.contains(outcome), "{output}");
     }
     assert!(!run("billing invoices --unpaid").contains("2027-000001"));

@@ -73,10 +73,6 @@ mod user_certificates;
 mod values;
 mod vm_snapshot;
 
-#[allow(dead_code, reason = "the simulation uses the rest")]
-#[path = "../../raft/tests/sim/rng.rs"]
-mod rng;
-
 // Shared with the tests of the rules.
 #[allow(dead_code, reason = "the tests of the rules use the rest")]
 #[path = "../../registry/tests/rules/fixture.rs"]

@@ -1,18 +1,12 @@
 //! ICANN's monthly reports from end to end: what voters and edges have answered reaches our mock of ICANN's API.
 
-use crate::{
-    escrow::set_account,
-    mail_faults::{START, admin},
-};
+use crate::{escrow::set_account, mail_faults::START};
 use std::collections::BTreeMap;
 use tests::{
+    admin_cli::admin,
     icann_api_mock::IcannApiMock,
     test_cluster::{TestCluster, http, whois},
 };
-
-fn run(registry: &TestCluster, line: &str) -> String {
-    admin(registry, &line.split(' ').collect::<Vec<_>>())
-}
 
 /// Some cells of the last row.
 fn cells<const N: usize>(csv: &str, columns: [&str; N]) -> [String; N] {
@@ -46,7 +40,8 @@ fn what_all_nodes_have_answered_is_reported() {
     };
     let wait_for = |registry: &TestCluster, queries: &str| {
         registry.wait_until("the queries are collected", || {
-            cells(&run(registry, "report show example 2027-03 --csv activity"), ["rdap-queries"]) == [queries]
+            cells(&admin(registry, "report show example 2027-03 --csv activity"), ["rdap-queries"])
+                == [queries]
         });
     };
     whois(registry.at(2, 7043), "counted.example").unwrap();
@@ -60,17 +55,17 @@ fn what_all_nodes_have_answered_is_reported() {
 
     let icann = IcannApiMock::start();
     set_account(&registry, &icann, "example", IcannApiMock::PASSWORD);
-    run(&registry, "registrar update alpha --iana-id 9999");
-    run(&registry, "clock advance 32d");
+    admin(&registry, "registrar update alpha --iana-id 9999");
+    admin(&registry, "clock advance 32d");
     registry
-        .wait_until("March is closed", || run(&registry, "report show example 2027-03").contains("ready"));
+        .wait_until("March is closed", || admin(&registry, "report show example 2027-03").contains("ready"));
     let (is_done, output) = registry.admin(1, &["report", "send", "example", "2027-03"]);
     assert!(!is_done && output.contains("DNS providers' figures are missing"), "{output}");
     let counts = "--udp-received 90 --udp-responded 89 --tcp-received 4 --tcp-responded 3";
-    run(&registry, &format!("report dns example 2027-03 quay {counts}"));
-    run(&registry, "report send example 2027-03");
+    admin(&registry, &format!("report dns example 2027-03 quay {counts}"));
+    admin(&registry, "report send example 2027-03");
     registry.wait_until("both are delivered", || {
-        run(&registry, "report show example 2027-03").matches("delivered").count() == 2
+        admin(&registry, "report show example 2027-03").matches("delivered").count() == 2
     });
 
     let [(first, transactions), (second, activity)] = &icann.received()[..] else {

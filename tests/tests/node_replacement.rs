@@ -9,12 +9,15 @@ use raft::{
 };
 use std::{
     fs, io,
-    process::{Command, Stdio},
     sync::Arc,
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::{TestCluster, das, program};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, das},
+    wait_within,
+};
 
 fn names() -> Vec<String> {
     (0..300).map(|n| format!("kept-{n}.example")).collect()
@@ -22,17 +25,7 @@ fn names() -> Vec<String> {
 
 /// Starts a node that must refuse, and returns its message.
 fn refusal(registry: &TestCluster, node: u64) -> String {
-    let ended = Command::new(program("namingo-node"))
-        .arg("run")
-        .arg("--config")
-        .arg(registry.data_dir.join("cluster.toml"))
-        .args(["--id", &node.to_string()])
-        .env("RUST_LOG", "off")
-        .stdin(Stdio::null())
-        .output()
-        .unwrap();
-    assert!(!ended.status.success(), "node {node} started");
-    let output = String::from_utf8_lossy(&ended.stderr).into_owned();
+    let output = registry.refusal(node);
     assert_eq!(output.lines().count(), 1, "one line: {output}");
     output
 }
@@ -128,11 +121,12 @@ impl Thief {
 
     /// Waits until no voter answers any more.
     fn wait_locked_out(&self, registry: &TestCluster) {
-        let until = Instant::now() + Duration::from_secs(30);
-        while (1..=3).any(|node| self.is_accepted(registry, node)) {
-            assert!(Instant::now() < until, "a node still answers:\n{}", registry.log());
-            sleep(Duration::from_millis(50));
-        }
+        wait_within!(
+            Duration::from_secs(30),
+            !(1..=3).any(|node| self.is_accepted(registry, node)),
+            "a node still answers:\n{}",
+            registry.log()
+        );
     }
 }
 
@@ -161,15 +155,14 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
     let mut session = registry.session(1, "alpha");
     assert_eq!(session.create("after-the-theft.example").unwrap().code, 1000);
     let name = ["after-the-theft.example".to_owned()];
-    let until = Instant::now() + Duration::from_secs(30);
-    while das(registry.at(edge, 7044), &name).unwrap() != ["registered"] {
-        assert!(Instant::now() < until, "the edge does not follow with its new certificate");
-        sleep(Duration::from_millis(50));
-    }
+    wait_within!(
+        Duration::from_secs(30),
+        das(registry.at(edge, 7044), &name).unwrap() == ["registered"],
+        "the edge does not follow with its new certificate"
+    );
 
     let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
     assert!(thief.is_accepted(&registry, 1));
-    let (done, output) = registry.admin(1, &["cluster", "remove-node", "4"]);
-    assert!(done, "{output}");
+    admin_args(&registry, &["cluster", "remove-node", "4"]);
     thief.wait_locked_out(&registry);
 }

@@ -8,18 +8,16 @@ use std::{
     io::{BufRead, BufReader, Read, Write},
     net::{SocketAddr, TcpListener, TcpStream},
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     sync::{Arc, Mutex},
-    thread::{self, sleep},
-    time::{Duration, Instant},
+    thread,
 };
 use tests::{
     epp_session::Session,
-    test_cluster::{PortRange, http},
+    process::Process,
+    test_cluster::{PortRange, is_ready},
+    wait_until,
 };
-
-/// How long anything may take on a busy machine.
-const LIMIT: Duration = Duration::from_secs(90);
 
 /// A collector that keeps what it gets.
 struct Collector {
@@ -89,24 +87,6 @@ fn take(stream: &TcpStream, kept: &Mutex<Vec<Value>>) {
     }
 }
 
-/// The registry; it ends with the value.
-struct Dev(Child);
-
-impl Drop for Dev {
-    fn drop(&mut self) {
-        drop(self.0.kill());
-        drop(self.0.wait());
-    }
-}
-
-fn wait(what: &str, mut done: impl FnMut() -> bool) {
-    let until = Instant::now() + LIMIT;
-    while !done() {
-        assert!(Instant::now() < until, "{what} did not come about");
-        sleep(Duration::from_millis(50));
-    }
-}
-
 #[test]
 fn collector_gets_spans_from_all_nodes_without_personal_data() {
     if env::var_os("NAMINGO_OTLP").is_none() {
@@ -123,35 +103,31 @@ fn collector_gets_spans_from_all_nodes_without_personal_data() {
     let collector = Collector::open();
     let ports = PortRange::take();
     let dir = tempfile::tempdir().unwrap();
-    let _dev = Dev(Command::new(target.join("debug/namingo-node"))
-        .args(["dev", "--minimal", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
+    let mut dev = Command::new(target.join("debug/namingo-node"));
+    dev.args(["dev", "--minimal", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
         .arg(dir.path().join("dev"))
         .env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{}", collector.at))
-        .env("OTEL_BSP_SCHEDULE_DELAY", "100")
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .spawn()
-        .unwrap());
-    let at = |port: u16| SocketAddr::from(([127, 0, 0, 1], port + ports.offset));
+        .env("OTEL_BSP_SCHEDULE_DELAY", "100");
+    let _dev = Process::spawn(dev.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()));
     for port in [7090, 7190, 7290] {
-        wait("readiness", || http(at(port), "GET", "/readyz").is_ok_and(|(status, _)| status == 200));
+        wait_until!(is_ready(ports.at(port)), "the node with port {port} is not ready");
     }
-    let mut session = Session::open(at(7700));
+    let mut session = Session::open(ports.at(7700));
     session.login("alpha", "alpha-secret");
     let created = session.create("traced-name.example").unwrap();
     let svtrid = created.text("svTRID").unwrap();
 
     let wanted = ["command", "check", "submit", "lead", "log", "apply"];
     let mut nodes: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    wait("a trace with all steps", || {
+    let mut has_all_steps = || {
         for (node, step) in collector.spans(svtrid) {
             nodes.entry(step["name"].as_str().unwrap().to_owned()).or_default().insert(node);
         }
         wanted.iter().all(|step| nodes.contains_key(*step))
             && nodes["apply"].len() == 3
             && nodes["log"].len() == 3
-    });
+    };
+    wait_until!(has_all_steps(), "no trace has all steps");
     let steps = collector.spans(svtrid);
     let (_, whole) = steps.iter().find(|(_, step)| step["name"] == "command").unwrap();
     assert_eq!(attribute(whole, "verb").as_deref(), Some("domain:create"));

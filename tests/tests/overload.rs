@@ -206,12 +206,8 @@ fn is_timeout(e: &io::Error) -> bool {
 
 /// Random bytes, the same in every run.
 fn garbage(length: usize) -> Vec<u8> {
-    let mut state = 0x9e37_79b9_7f4a_7c15_u64;
-    let next = || {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        state.to_be_bytes()[0]
-    };
-    std::iter::repeat_with(next).take(length).collect()
+    let mut rng = test_support::Rng::new(0);
+    (0..length).map(|_| rng.next_u64().to_be_bytes()[0]).collect()
 }
 
 /// Hostile frames with the result code that the server must answer.

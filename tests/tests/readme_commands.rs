@@ -1,7 +1,10 @@
 //! Checks that the commands of the README's tour and of the first tutorial work as written.
 
 use std::{fs, os::unix::fs::symlink, path::Path, process::Command};
-use tests::test_cluster::{TestCluster, program};
+use tests::{
+    process::printed,
+    test_cluster::{TestCluster, program},
+};
 
 /// The ports of a node without `--port-offset`.
 const PORTS: [u16; 3] = [7043, 7053, 7080];
@@ -43,7 +46,7 @@ fn the_commands_of_the_readme_work() {
             registry.wait_until("the domain is in the zone", || run().status.success());
         }
         let ran = run();
-        let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
+        let output = printed(&ran);
         assert!(ran.status.success() && !output.is_empty(), "$ {shell}\n{output}");
         if let Some((_, rest)) = output.split_once("--plan ") {
             plan = rest.split_whitespace().next().unwrap().to_owned();

@@ -2,7 +2,7 @@
 
 use rcgen::{CertificateParams, KeyPair};
 use std::{fs, net::Ipv4Addr};
-use tests::{epp_session::Session, test_cluster::TestCluster};
+use tests::{admin_cli::admin_args, epp_session::Session, test_cluster::TestCluster};
 
 /// A self-signed certificate with its key (DER), and the file for the operator.
 struct ClientCertificate {
@@ -26,8 +26,7 @@ fn open(registry: &TestCluster, node: u64, certificate: &ClientCertificate) -> S
 }
 
 fn update(registry: &TestCluster, change: &[&str]) {
-    let (done, output) = registry.admin(1, &[&["registrar", "update", "alpha"], change].concat());
-    assert!(done, "{change:?}: {output}");
+    admin_args(registry, &[&["registrar", "update", "alpha"], change].concat());
 }
 
 #[test]

@@ -3,13 +3,7 @@
 
 use crate::interfaces::released_routes;
 use std::fs;
-use tests::test_cluster::TestCluster;
-
-fn admin_ok(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}");
-    output
-}
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 fn refuses_certificates_that_cannot_log_in(registry: &TestCluster) {
     let issued = fs::read_to_string(registry.data_dir.join("admin-bob").join("admin.crt")).unwrap();
@@ -31,9 +25,9 @@ fn user_is_added_and_revoked_at_every_node() {
     let registry = TestCluster::start(3, 0);
     let config = registry.data_dir.join("cluster.toml");
     for name in ["ada", "bob"] {
-        admin_ok(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
+        admin_args(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
         let issue = ["person", "certificate", "issue", name, "--config", config.to_str().unwrap()];
-        admin_ok(&registry, &issue);
+        admin_args(&registry, &issue);
     }
     refuses_certificates_that_cannot_log_in(&registry);
 
@@ -48,7 +42,7 @@ fn user_is_added_and_revoked_at_every_node() {
     assert!(!alone && printed.contains("waits as approval 1"), "{printed}");
     let (approved, printed) = call("bob", 3, &["approval", "approve", "1"]);
     assert!(approved, "{printed}");
-    let journal = admin_ok(&registry, &["journal", "--person", "bob", "--verb", "person_add"]);
+    let journal = admin_args(&registry, &["journal", "--person", "bob", "--verb", "person_add"]);
     assert!(journal.contains("operator (ada), approved by operator (bob)"), "{journal}");
     let (alone, output) = call("ada", 2, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
     assert!(
@@ -59,7 +53,7 @@ fn user_is_added_and_revoked_at_every_node() {
     let (_, shown) = call("ada", 1, &["person", "show", "ada"]);
     let fingerprint = shown.lines().find_map(|line| line.strip_prefix("certificate")).unwrap();
     let fingerprint = fingerprint.split_whitespace().next().unwrap();
-    admin_ok(&registry, &["person", "certificate", "withdraw", "ada", fingerprint]);
+    admin_args(&registry, &["person", "certificate", "withdraw", "ada", fingerprint]);
     for node in 1..=3 {
         let (done, printed) = call("ada", node, &["tld", "list"]);
         assert!(!done && printed.contains("was withdrawn"), "{printed}");

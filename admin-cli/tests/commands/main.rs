@@ -22,6 +22,7 @@ mod zone_publishing;
 
 use admin::TlsSocket;
 use config::{ClusterFile, NodeBundle, TlsCredentials, paths};
+use fake_node::secret_of;
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use registry::{
     Actor, Command, SvTrid,
@@ -34,7 +35,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
-use support::{KEYS, Node, secret_of};
+use support::{KEYS, Node};
 
 #[tokio::test]
 async fn creates_tlds_and_reserves_labels() {

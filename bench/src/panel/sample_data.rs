@@ -1,8 +1,8 @@
 //! A registry with three months of uneven history: registrars with no, one and very many names, long names, names in other
 //! scripts, large amounts, quiet weekends and a busy day.
 
-use async_trait::async_trait;
-use operations::{ClusterStatus, MemberStatus, NodeControl, Services};
+use fake_node::FakeNode;
+use operations::{ClusterStatus, MemberStatus, Services};
 use panel::{PanelContext, PanelMemory};
 use registry::{
     Actor, Command, DAY_MS, Outcome, Request, StampedRequest, SvTridGenerator, Timestamp,
@@ -24,7 +24,7 @@ use registry::{
     },
     engine::{
         apply::{CommittedEntry, apply_batch},
-        feature_level, tables,
+        tables,
     },
     host::HostCreate,
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
@@ -166,8 +166,13 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
         registry.store.clone(),
         Arc::new(move || Timestamp(clock.load(Ordering::Relaxed))),
     );
-    let services =
-        Services::new(standalone, Arc::new(FakeCluster), registry.keys, REPOSITORY.into(), registry.svtrids);
+    let services = Services::new(
+        standalone,
+        Arc::new(three_nodes()),
+        registry.keys,
+        REPOSITORY.into(),
+        registry.svtrids,
+    );
     Ok(PanelContext {
         lookup_url: None,
         node: 1,
@@ -476,30 +481,8 @@ fn sample_contact(keys: &Keys, repository: &Repository, number: u32) -> Result<C
 }
 
 /// A healthy cluster of three nodes that keeps no commands.
-struct FakeCluster;
-
-#[async_trait]
-impl NodeControl for FakeCluster {
-    async fn cluster_status(&self) -> ClusterStatus {
-        let member = |id| MemberStatus {
-            id,
-            role: "voter".into(),
-            reachable: true,
-            applied: Some(1_048_576),
-            ..MemberStatus::default()
-        };
-        ClusterStatus {
-            cluster_id: String::new(),
-            cluster_name: "bench".into(),
-            node: 1,
-            leader: Some(2),
-            term: 4,
-            level: feature_level::NEWEST,
-            members: [1, 2, 3].map(member).into(),
-        }
-    }
-
-    fn allows_drills(&self) -> bool {
-        true
-    }
+fn three_nodes() -> FakeNode {
+    let members = [1, 2, 3].map(|id| MemberStatus { applied: Some(1_048_576), ..fake_node::voter(id) });
+    let status = ClusterStatus { leader: Some(2), ..fake_node::cluster_status("bench", 4, members.into()) };
+    FakeNode { status: Some(status), allows_drills: true, ..FakeNode::default() }
 }

@@ -20,13 +20,10 @@ use registry::{
     engine::tables,
     tld::repository_settings::RepositoryCreate,
 };
-use std::{
-    fs,
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::{fs, path::PathBuf, sync::Arc};
 use storage::{DirDisk, Read, Store, StoreOptions};
 use tempfile::TempDir;
+use test_support::files_below;
 
 const CLUSTER: &str = "00112233445566778899aabbccddeeff";
 const START: i64 = 1_800_000_000_000;
@@ -151,16 +148,6 @@ impl Harness {
     }
 }
 
-fn files(dir: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(dir).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() { found.extend(files(&path)) } else { found.push(path) }
-    }
-    found.sort();
-    found
-}
-
 #[tokio::test]
 async fn restores_any_second_with_its_digest() {
     let harness = Harness::with_history().await;
@@ -191,7 +178,7 @@ async fn restores_any_second_with_its_digest() {
 async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
     let harness = Harness::with_history().await;
     // two log files, and the manifest and one part of each backup
-    let all = files(&harness.path("backup"));
+    let all = files_below(&harness.path("backup"));
     assert_eq!(all.len(), 6, "{all:?}");
     for (n, file) in all.iter().enumerate() {
         let sound = fs::read(file).unwrap();
@@ -231,7 +218,7 @@ async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
 #[tokio::test]
 async fn damaged_manifest_does_not_affect_other_backups() {
     let harness = Harness::with_history().await;
-    let all = files(&harness.path("backup"));
+    let all = files_below(&harness.path("backup"));
     let newest = all.iter().rfind(|file| file.ends_with("backup.json")).unwrap();
     fs::write(newest, flipped(&fs::read(newest).unwrap())).unwrap();
     let there = harness.catalog().await;

@@ -8,6 +8,7 @@ use std::{
     env,
     time::{Duration, Instant},
 };
+use test_support::Rng;
 
 const ROUNDS: u64 = 2000;
 const RULES: &str = r#"<class name="v" property="gc:Ll"/><union name="u"><class by-ref="v"/><class>0030-0039</class></union>
@@ -35,53 +36,41 @@ const WORDS: [&str; 16] = [
     " 0301",
 ];
 
-struct Random(u64);
-
-impl Random {
-    /// SplitMix64.
-    fn below(&mut self, end: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        ((mixed ^ (mixed >> 31)) % end.max(1) as u64) as usize
+/// Changes bytes, or whole tags and values, which more often leaves the XML well-formed.
+fn mutate(text: &str, donor: &str, random: &mut Rng) -> String {
+    let separator = ['>', '"', ' '][random.index(3)];
+    let mut parts: Vec<_> = text.split_inclusive(separator).map(str::to_owned).collect();
+    let spare: Vec<_> = donor.split_inclusive(separator).collect();
+    if parts.is_empty() {
+        return donor.into();
     }
-
-    /// Changes bytes, or whole tags and values, which more often leaves the XML well-formed.
-    fn mutate(&mut self, text: &str, donor: &str) -> String {
-        let separator = ['>', '"', ' '][self.below(3)];
-        let mut parts: Vec<_> = text.split_inclusive(separator).map(str::to_owned).collect();
-        let spare: Vec<_> = donor.split_inclusive(separator).collect();
-        if parts.is_empty() {
-            return donor.into();
+    let at = random.index(parts.len());
+    let other = random.index(parts.len());
+    match random.index(7) {
+        0 => drop(parts.remove(at)),
+        1 => parts.swap(at, other),
+        2 => parts.insert(at, parts[other].repeat(1 + random.index(40))),
+        3 => parts.insert(at, WORDS[random.index(WORDS.len())].into()),
+        4 => parts[at] = spare[random.index(spare.len())].into(),
+        5 => {
+            parts[at] = parts[at].replacen(
+                |c: char| c.is_ascii_digit(),
+                &random.index(10).to_string(),
+                1 + random.index(4),
+            );
         }
-        let at = self.below(parts.len());
-        let other = self.below(parts.len());
-        match self.below(7) {
-            0 => drop(parts.remove(at)),
-            1 => parts.swap(at, other),
-            2 => parts.insert(at, parts[other].repeat(1 + self.below(40))),
-            3 => parts.insert(at, WORDS[self.below(WORDS.len())].into()),
-            4 => parts[at] = spare[self.below(spare.len())].into(),
-            5 => {
-                parts[at] = parts[at].replacen(
-                    |c: char| c.is_ascii_digit(),
-                    &self.below(10).to_string(),
-                    1 + self.below(4),
-                );
-            }
-            _ => {
-                let mut bytes = std::mem::take(&mut parts[at]).into_bytes();
-                let position = self.below(bytes.len());
-                bytes[position] = self.below(256) as u8;
-                parts[at] = String::from_utf8_lossy(&bytes).into_owned();
-            }
+        _ => {
+            let mut bytes = std::mem::take(&mut parts[at]).into_bytes();
+            let position = random.index(bytes.len());
+            bytes[position] = random.index(256) as u8;
+            parts[at] = String::from_utf8_lossy(&bytes).into_owned();
         }
-        parts.concat()
     }
+    parts.concat()
 }
 
 /// Returns whether the table was accepted.
-fn exercise(file: &str, text: &str, random: &mut Random) -> bool {
+fn exercise(file: &str, text: &str, random: &mut Rng) -> bool {
     let table = match lgr::compile(file, text) {
         Ok(table) => table,
         Err(error) => {
@@ -90,7 +79,7 @@ fn exercise(file: &str, text: &str, random: &mut Random) -> bool {
         }
     };
     let entries: Vec<_> = table.repertoire.keys().collect();
-    let label: String = (0..random.below(64)).map(|_| &**entries[random.below(entries.len())]).collect();
+    let label: String = (0..random.index(64)).map(|_| &**entries[random.index(entries.len())]).collect();
     let _ = (table.idna.validate(&label), table.validate(&label));
     if let Ok(variants) = VariantIndex::merge([&table]) {
         table.is_allocatable(&label, &variants.index_label(&label));
@@ -110,15 +99,15 @@ fn mutated_tables_are_accepted_or_refused_with_a_line() {
     ];
     let real = ["de", "th", "und-Hebr", "und-Taml"].into_iter().filter(|_| end.is_some());
     seeds.extend(real.filter_map(reference_data::source).map(|text| ("t.xml", text)));
-    let mut random = Random(test_support::seed());
+    let mut random = Rng::new(test_support::seed());
     assert!(seeds.iter().all(|(file, text)| exercise(file, text, &mut random)));
     let mut rounds = 0;
     let mut accepted = 0;
     while end.map_or(rounds < ROUNDS, |end| Instant::now() < end) {
-        let (file, mut text) = seeds[random.below(seeds.len())].clone();
-        for _ in 0..=random.below(3) {
-            let donor = &seeds[random.below(seeds.len())].1;
-            text = random.mutate(&text, donor);
+        let (file, mut text) = seeds[random.index(seeds.len())].clone();
+        for _ in 0..=random.index(3) {
+            let donor = &seeds[random.index(seeds.len())].1;
+            text = mutate(&text, donor, &mut random);
         }
         accepted += u64::from(exercise(file, &text, &mut random));
         rounds += 1;

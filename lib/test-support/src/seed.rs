@@ -1,4 +1,4 @@
-//! Seeds for tests with their own random generator. They come from the variable that `proptest!` reads, which
+//! Seeds for tests that use [`Rng`](crate::Rng). They come from the variable that `proptest!` reads, which
 //! `.cargo/config.toml` sets.
 
 use std::{env, ops::Range};

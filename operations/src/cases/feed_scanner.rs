@@ -186,17 +186,13 @@ mod tests {
 
     #[test]
     fn changed_input_is_read_alike_in_any_chunks() {
-        let mut seed = test_support::seed() as usize;
-        let mut next = |max: usize| {
-            seed = seed.wrapping_mul(1_103_515_245).wrapping_add(12_345);
-            (seed >> 16) % max
-        };
+        let mut rng = test_support::Rng::new(test_support::seed());
         for _ in 0..300 {
             let mut bytes = SAMPLE.to_vec();
-            for _ in 0..=next(6) {
-                bytes[next(SAMPLE.len())] = b"\0\n\r\",;:./@[]_\xff\xc3 "[next(16)];
+            for _ in 0..=rng.index(6) {
+                bytes[rng.index(SAMPLE.len())] = b"\0\n\r\",;:./@[]_\xff\xc3 "[rng.index(16)];
             }
-            assert_eq!(scan(&bytes, 1 + next(9)), scan(&bytes, SAMPLE.len()));
+            assert_eq!(scan(&bytes, 1 + rng.index(9)), scan(&bytes, SAMPLE.len()));
             let text = String::from_utf8_lossy(&bytes);
             let names = NameList::parse(&text, None).unwrap_or_default().names;
             assert!(names.iter().all(|name| !name.is_empty()));

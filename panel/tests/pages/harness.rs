@@ -1,15 +1,12 @@
 //! The panel over a registry in memory: three TLDs, one of which verifies registrants, the registrars alpha and beta
 //! with a domain, a host and a contact each, and a logged-in user of every role.
 
-use async_trait::async_trait;
 use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use fake_node::FakeNode;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use operations::{
-    BackupStatus, BackupView, ClusterStatus, ControlError, DateTime, DrillKind, DrillReport, ElectionRecord,
-    MemberStatus, Milestone, NodeControl, Services,
-};
+use operations::{BackupStatus, BackupView, DateTime, ElectionRecord, JobView, Services};
 use panel::{PanelContext, PanelMemory};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
@@ -42,7 +39,7 @@ use std::{
     collections::BTreeMap,
     net::IpAddr,
     sync::{
-        Arc, Mutex, OnceLock,
+        Arc, OnceLock,
         atomic::{AtomicI64, Ordering},
     },
 };
@@ -107,84 +104,40 @@ pub struct TestResponse {
 }
 
 /// A cluster of one node that keeps no commands. Its drills are over at once.
-#[derive(Default)]
-struct SingleNode {
-    last: Mutex<Option<DrillReport>>,
-    has_resolver: bool,
-    is_sandbox: bool,
-}
+fn single_node() -> FakeNode {
+    let last =
+        BackupView { index: 7, time: DateTime(START), digest: String::new(), octets: 5 << 20, keys: vec![1] };
+    let job = JobView {
+        node: 1,
+        name: "mail".into(),
+        overdue: true,
+        last_success: Some(DateTime(START.plus_ms(-3_600_000))),
+        last_error: Some("<mx.example> is silent".into()),
+        last_error_at: Some(DateTime(START)),
+        ..Default::default()
+    };
 
-#[async_trait]
-impl NodeControl for SingleNode {
-    async fn cluster_status(&self) -> ClusterStatus {
-        let member = MemberStatus { id: 1, role: "voter".into(), reachable: true, ..MemberStatus::default() };
-        ClusterStatus {
-            cluster_id: String::new(),
-            cluster_name: "test".into(),
-            node: 1,
-            leader: Some(1),
-            term: 2,
-            level: feature_level::NEWEST,
-            members: vec![member],
-        }
-    }
-
-    fn elections(&self) -> Vec<ElectionRecord> {
-        vec![
+    FakeNode {
+        status: Some(fake_node::cluster_status("test", 2, vec![fake_node::voter(1)])),
+        elections: vec![
             ElectionRecord { at: START, leader: 1, term: 2 },
             ElectionRecord { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
-        ]
+        ],
+        backup: Some(BackupStatus { last: Some(last), ..BackupStatus::default() }),
+        jobs: vec![job],
+        silent_nodes: vec![2],
+        allows_drills: true,
+        drill_time: Some(START),
+        ..FakeNode::default()
     }
+}
 
-    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
-        let last = BackupView {
-            index: 7,
-            time: DateTime(START),
-            digest: String::new(),
-            octets: 5 << 20,
-            keys: vec![1],
-        };
-        Ok(BackupStatus { last: Some(last), ..BackupStatus::default() })
-    }
-
-    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
-        let job = operations::JobView {
-            node: 1,
-            name: "mail".into(),
-            overdue: true,
-            last_success: Some(DateTime(START.plus_ms(-3_600_000))),
-            last_error: Some("<mx.example> is silent".into()),
-            last_error_at: Some(DateTime(START)),
-            ..Default::default()
-        };
-        (vec![job], vec![2])
-    }
-
-    fn has_resolver(&self) -> bool {
-        self.has_resolver
-    }
-
-    fn allows_drills(&self) -> bool {
-        true
-    }
-
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
-        let moments = vec![Milestone { what: "the fault begins".into(), at_ms: Some(1012) }];
-        let report = DrillReport {
-            kind,
-            began: Some(DateTime(START)),
-            passed: true,
-            moments,
-            pace: vec![7, 0, 9],
-            ..DrillReport::default()
-        };
-        *self.last.lock().unwrap() = Some(report.clone());
-        Ok(report)
-    }
-
-    fn last_drill(&self) -> Option<DrillReport> {
-        self.last.lock().unwrap().clone()
-    }
+/// What differs between the harnesses.
+#[derive(Clone, Copy, Default)]
+struct Options<'a> {
+    old_domains: &'a [&'a str],
+    has_resolver: bool,
+    is_sandbox: bool,
 }
 
 impl Harness {
@@ -193,28 +146,24 @@ impl Harness {
     }
 
     pub fn with_memory(memory: PanelMemory) -> Harness {
-        Harness::build(memory, &[], SingleNode::default())
+        Harness::build(memory, Options::default())
     }
 
     /// With domains of alpha whose grace periods are over.
     pub fn with_old_domains(names: &[&str]) -> Harness {
-        Harness::build(PanelMemory::default(), names, SingleNode::default())
+        Harness::build(PanelMemory::default(), Options { old_domains: names, ..Options::default() })
     }
 
     pub fn with_resolver() -> Harness {
-        Harness::build(
-            PanelMemory::default(),
-            &[],
-            SingleNode { has_resolver: true, ..SingleNode::default() },
-        )
+        Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
     }
 
     pub fn sandbox() -> Harness {
-        Harness::build(PanelMemory::default(), &[], SingleNode { is_sandbox: true, ..SingleNode::default() })
+        Harness::build(PanelMemory::default(), Options { is_sandbox: true, ..Options::default() })
     }
 
-    fn build(memory: PanelMemory, old_domains: &[&str], node: SingleNode) -> Harness {
-        let is_sandbox = node.is_sandbox;
+    fn build(memory: PanelMemory, options: Options<'_>) -> Harness {
+        let node = FakeNode { has_resolver: options.has_resolver, ..single_node() };
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
         let read = clock.clone();
         let backend = Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
@@ -249,7 +198,7 @@ impl Harness {
             stale,
             responses_left,
         };
-        harness.bootstrap(old_domains, is_sandbox);
+        harness.bootstrap(options.old_domains, options.is_sandbox);
         harness
     }
 

@@ -17,6 +17,7 @@ use registry::{
 };
 use std::collections::BTreeMap;
 use storage::Read;
+use test_support::Rng;
 
 const SEEDS: u64 = 5;
 const STEPS: usize = 70;
@@ -24,24 +25,12 @@ const NAMES: u64 = 12;
 const REGISTRARS: [&str; 2] = ["alpha", "beta"];
 const CODE: &str = "h7Kq2mZp9RtW4xYc8VbN3jLd6FgS";
 
-/// A xorshift generator.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 8) % bound
-    }
-
-    fn name(&mut self) -> String {
-        format!("n{}.shop", self.below(NAMES))
-    }
+fn random_name(random: &mut Rng) -> String {
+    format!("n{}.shop", random.below(NAMES))
 }
 
 /// A TLD with random prices, a premium name, and a promotion that runs out in the middle of a bulk action.
-fn create_tld(harness: &Harness, seed: u64, random: &mut Random) {
+fn create_tld(harness: &Harness, seed: u64, random: &mut Rng) {
     let mut price = || format!("\"{}.{:02}\"", 1 + random.below(20), random.below(100));
     let file = format!(
         "zone = \"shop\"\ncurrencies = [\"EUR\"]\nadd_grace_days = {}\ntransfer_pending_days = {}\nrestore_report_days = 0\n\
@@ -113,7 +102,7 @@ fn find(harness: &Harness, name: &str) -> Option<(Domain, &'static str, &'static
 }
 
 /// An action that suits the state of a name: who does it, its kind, and its path.
-fn choose(harness: &Harness, name: &str, random: &mut Random) -> (&'static str, &'static str, String) {
+fn choose(harness: &Harness, name: &str, random: &mut Rng) -> (&'static str, &'static str, String) {
     let Some((domain, sponsor, other)) = find(harness, name) else {
         let who = ["alpha", "beta", "alpha", "staff"][random.below(4) as usize];
         return (who, if random.below(3) == 0 { "bulk create" } else { "create" }, "/domains/new".into());
@@ -140,7 +129,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
     let mut with_money = BTreeMap::<&str, u32>::new();
     for seed in test_support::seeds(SEEDS) {
         let harness = Harness::new();
-        let mut random = Random(0x9E37_79B9_7F4A_7C15_u64.wrapping_mul(seed + 1));
+        let mut random = Rng::new(seed);
         create_tld(&harness, seed, &mut random);
         for step in 0..STEPS {
             let period = step / (STEPS / 2);
@@ -151,7 +140,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
                 harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
                 sign_in(&harness, period);
             }
-            let name = random.name();
+            let name = random_name(&mut random);
             let years = (1 + random.below(2)).to_string();
             let (who, kind, path) = choose(&harness, &name, &mut random);
             if kind == "transfer" {
@@ -160,7 +149,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
                     harness.post(&sponsor, &format!("/domains/{name}/code"), &[("code", CODE)]).await;
                 confirm(&harness, &sponsor, &review).await;
             }
-            let more = (0..3).filter(|_| kind.starts_with("bulk")).map(|_| random.name());
+            let more = (0..3).filter(|_| kind.starts_with("bulk")).map(|_| random_name(&mut random));
             let names = more.fold(name.clone(), |names, more| format!("{names} {more}"));
             let mut fields =
                 vec![("names", &*names), ("years", &years), ("act", "renew"), ("sponsor", "beta")];
@@ -206,7 +195,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
 #[tokio::test]
 async fn a_bulk_action_requests_no_approval_that_the_others_would_outdate() {
     let harness = Harness::new();
-    create_tld(&harness, 0, &mut Random(1));
+    create_tld(&harness, 0, &mut Rng::new(1));
     sign_in(&harness, 0);
     let fields = [("names", "n1.shop n2.shop n3.shop"), ("sponsor", "beta"), ("reason", "a test")];
     let review = harness.post("staff-0", "/domains/new", &fields).await;
@@ -224,7 +213,7 @@ async fn a_bulk_action_requests_no_approval_that_the_others_would_outdate() {
 #[tokio::test]
 async fn the_review_of_a_registry_lock_names_its_fee() {
     let harness = Harness::new();
-    create_tld(&harness, 0, &mut Random(1));
+    create_tld(&harness, 0, &mut Rng::new(1));
     let review = harness.post("alpha-owner", "/domains/new", &[("names", "n1.shop")]).await;
     confirm(&harness, "alpha-owner", &review).await;
     let fields = [("do", "request"), ("people", "Ada Keyholder <ada@security.example>")];

@@ -1,7 +1,8 @@
 //! Tests the operator's API on a registry without consensus, over a Unix socket and over mutual TLS.
 
-use crate::support::{Certificates, KEYS, Node, secret_of};
+use crate::support::{Certificates, KEYS, Node};
 use admin::{CallError, Client, SocketError, TlsSocket, UnixSocket};
+use fake_node::secret_of;
 use operations::{
     ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret, ShowClusterStatus,
 };

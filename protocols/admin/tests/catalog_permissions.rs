@@ -1,6 +1,7 @@
 //! Compares the permissions in the catalog with those that the registry's rules require for the same commands.
 
-use crate::support::{KEYS, Node, TwoNodes, secret_of};
+use crate::support::{KEYS, Node, two_nodes};
+use fake_node::secret_of;
 use operations::{
     AddUser, BoxFuture, Context, CreateTld, CreateToken, DynBackend, Operation, OperationKind,
     OperationVisitor, PlanPolicy, PolicyPlanned, Services,
@@ -270,7 +271,7 @@ async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
     let submitted = Arc::new(Mutex::new(None));
     let keys = Arc::new(Keys::new(&[(1, [7; 64])].into()));
     let svtrids = Arc::new(SvTridGenerator::new(2, 2));
-    let mut services = Services::new(registry.clone(), Arc::new(TwoNodes), keys, "main".into(), svtrids);
+    let mut services = Services::new(registry.clone(), Arc::new(two_nodes()), keys, "main".into(), svtrids);
     services.backend = Box::new(Recorder { registry: registry.clone(), submitted: submitted.clone() });
     let view = registry.store().view();
     let ada = auth::user_by_name(&view, "ada").unwrap().unwrap();

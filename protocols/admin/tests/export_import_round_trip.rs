@@ -18,6 +18,7 @@ use registry::{
     },
 };
 use serde_json::json;
+use test_support::Rng;
 
 const DAY: i64 = 86_400_000;
 const SECRET: &str = "aB3$aB3$aB3$aB3$aB3$";
@@ -25,21 +26,11 @@ const SECRET: &str = "aB3$aB3$aB3$aB3$aB3$";
 /// A registry with a history that a seed decides.
 struct RandomHistory {
     node: Node,
-    rng: u64,
+    rng: Rng,
     sent: u64,
 }
 
 impl RandomHistory {
-    /// A number below `end`.
-    fn below(&mut self, end: u64) -> u64 {
-        // splitmix64
-        self.rng = self.rng.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut z = self.rng;
-        z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        (z ^ (z >> 31)) % end
-    }
-
     fn run(&mut self, by: Actor, command: Command) {
         self.sent += 1;
         // many commands are refused: that is part of a history
@@ -77,19 +68,19 @@ impl RandomHistory {
     }
 
     fn random_action(&mut self) {
-        let by = Actor::Registrar(RegistrarId([2, 2, 2, 3, 4][usize::try_from(self.below(5)).unwrap()]));
-        let name = format!("n{}.test", self.below(9));
-        let inside = format!("ns1.n{}.test", self.below(9));
+        let by = Actor::Registrar(RegistrarId([2, 2, 2, 3, 4][usize::try_from(self.rng.below(5)).unwrap()]));
+        let name = format!("n{}.test", self.rng.below(9));
+        let inside = format!("ns1.n{}.test", self.rng.below(9));
         let years = |number| Some(Period { number, unit: PeriodUnit::Year });
-        let command = match self.below(20) {
+        let command = match self.rng.below(20) {
             0..=3 => {
-                let contact = format!("c-{}", self.below(3));
+                let contact = format!("c-{}", self.rng.below(3));
                 let hosts = [vec![], vec!["ns.far.example".to_owned()], vec![inside]];
                 Command::DomainCreate(Box::new(DomainCreate {
                     name,
-                    period: years(1 + u16::try_from(self.below(3)).unwrap()),
+                    period: years(1 + u16::try_from(self.rng.below(3)).unwrap()),
                     name_servers: NameServers::Objects(
-                        hosts[usize::try_from(self.below(3)).unwrap()].clone(),
+                        hosts[usize::try_from(self.rng.below(3)).unwrap()].clone(),
                     ),
                     registrant: Some(contact.clone()),
                     contacts: vec![(ContactRole::Admin, contact.clone()), (ContactRole::Tech, contact)],
@@ -123,7 +114,7 @@ impl RandomHistory {
             8..=9 | 13..=16 => {
                 let stored = RandomHistory::authinfo().stored.unwrap();
                 let op = [TransferOp::Request, TransferOp::Approve, TransferOp::Reject, TransferOp::Cancel]
-                    [usize::try_from(self.below(4)).unwrap()];
+                    [usize::try_from(self.rng.below(4)).unwrap()];
                 Command::DomainTransfer(DomainTransfer {
                     name,
                     op,
@@ -134,7 +125,7 @@ impl RandomHistory {
             10..=11 => {
                 let ds = Ds { key_tag: 7, algorithm: 13, digest_type: 2, digest: [0xA5; 32].into() };
                 let servers = NameServers::Objects(vec![inside]);
-                let add = match self.below(3) {
+                let add = match self.rng.below(3) {
                     0 => DomainAddRem { statuses: vec!["clientHold".into()], ..DomainAddRem::default() },
                     1 => DomainAddRem { hosts: servers, ..DomainAddRem::default() },
                     _ => DomainAddRem {
@@ -143,7 +134,7 @@ impl RandomHistory {
                     },
                 };
                 let mut update = DomainUpdate { name, add, ..DomainUpdate::default() };
-                if self.below(2) == 0 {
+                if self.rng.below(2) == 0 {
                     let add = SecDns { ds: vec![ds], ..SecDns::default() };
                     update.secdns = Some(SecDnsUpdate { add, ..SecDnsUpdate::default() });
                 }
@@ -151,12 +142,16 @@ impl RandomHistory {
             }
             12 => Command::ReserveLabel(ReserveLabel {
                 tld: "test".into(),
-                label: format!("m{}", self.below(5)),
-                kind: if self.below(2) == 0 { ReservationType::Reserved } else { ReservationType::Blocked },
+                label: format!("m{}", self.rng.below(5)),
+                kind: if self.rng.below(2) == 0 {
+                    ReservationType::Reserved
+                } else {
+                    ReservationType::Blocked
+                },
                 note: "kept".into(),
             }),
             _ => {
-                let days = i64::try_from(self.below(12)).unwrap();
+                let days = i64::try_from(self.rng.below(12)).unwrap();
                 self.node.advance_ms(DAY * days);
                 return self.run(Actor::System, Command::Tick { limit: 100 });
             }
@@ -247,7 +242,7 @@ async fn export_and_import_preserve_any_registry() {
         let node = empty().await;
         node.create_registrars(&["alpha", "beta", "gamma"]).await;
         (0..3).for_each(|n| node.create_contact(&format!("c-{n}")));
-        let mut history = RandomHistory { node, rng: seed, sent: 0 };
+        let mut history = RandomHistory { node, rng: Rng::new(seed), sent: 0 };
         let far = HostCreate { name: "ns.far.example".into(), addresses: Vec::new(), sponsor: None };
         history.run(Actor::Registrar(RegistrarId(2)), Command::HostCreate(Box::new(far)));
         (0..400).for_each(|_| history.random_action());

@@ -2,7 +2,7 @@
 
 use crate::{basic_operations_and_transport::raw, support::Node};
 use serde_json::Value;
-use std::{collections::BTreeSet, env, fs};
+use std::collections::BTreeSet;
 
 const COPY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/openapi.json");
 
@@ -13,11 +13,7 @@ async fn docs_have_the_served_document() {
     let response = raw(&node.socket, request).await;
     let (head, served) = response.split_once("\r\n\r\n").unwrap();
     assert!(head.starts_with("HTTP/1.1 200 ") && head.contains("content-type: application/json"), "{head}");
-    if env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(COPY, served).unwrap();
-    }
-    let is_current = fs::read_to_string(COPY).is_ok_and(|copy| copy == served);
-    assert!(is_current, "docs/reference/openapi.json is stale: run this test with UPDATE_GOLDEN=1");
+    test_support::assert_golden(COPY.as_ref(), served);
 }
 
 #[test]

@@ -6,26 +6,13 @@
 #[path = "../../whois/tests/seed/mod.rs"]
 mod seed;
 
-use std::{net::SocketAddr, sync::Arc, time::Duration};
-
-use net::{
-    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service, ShutdownTrigger,
-    metrics::exposition, shutdown,
-};
-use prometheus_client::registry::Registry;
+use net::{QueryRates, Service, metrics::exposition};
 use registry::Standalone;
+use seed::server::Server;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
-    task::JoinHandle,
 };
-
-struct Server {
-    address: SocketAddr,
-    registry: Registry,
-    trigger: ShutdownTrigger,
-    task: JoinHandle<()>,
-}
 
 async fn server() -> Server {
     server_with(seed::repository()).await
@@ -36,28 +23,10 @@ async fn server_with(repository: Standalone) -> Server {
 }
 
 async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
-    let mut registry = Registry::default();
-    let metrics = Metrics::register(&mut registry);
-    let limits = ListenerLimits {
-        connections: 64,
-        connections_per_source: 64,
-        handshake: Duration::from_secs(60),
-        drain: Duration::from_secs(60),
-        timeout: ClientTimeouts { idle: Duration::from_secs(60), write: Duration::from_secs(60) },
-    };
-    let any = "127.0.0.1:0".parse().unwrap();
-    let listener = Listener::bind(any, Service::Das, limits, metrics.clone()).await.unwrap();
-    let listener = listener.with_access(Arc::default(), queries);
-    let address = listener.address();
-    let (trigger, shutdown) = shutdown();
-    let task = tokio::spawn(das::serve(
-        listener,
-        net::Partitions::single(repository),
-        das::DasFormat::Lines,
-        metrics,
-        shutdown,
-    ));
-    Server { address, registry, trigger, task }
+    Server::start(Service::Das, queries, |listener, metrics, shutdown| {
+        das::serve(listener, net::Partitions::single(repository), das::DasFormat::Lines, metrics, shutdown)
+    })
+    .await
 }
 
 impl Server {

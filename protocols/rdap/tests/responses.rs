@@ -88,10 +88,7 @@ fn assert_consistent(statuses: &Value) {
 
 fn golden(name: &str, text: &str) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(name).with_extension("json");
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(&file, text).unwrap();
-    }
-    assert_eq!(text, std::fs::read_to_string(&file).unwrap_or_default(), "{}", file.display());
+    test_support::assert_golden(&file, text);
 }
 
 /// Indents JSON and keeps the order of members, which is part of the format. Arrays of plain values stay on one line.

@@ -5,29 +5,18 @@
 
 mod seed;
 
-use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use std::{path::Path, sync::Arc};
 
-use net::{
-    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service, ShutdownTrigger,
-    metrics::exposition, shutdown,
-};
-use prometheus_client::registry::Registry;
+use net::{QueryRates, Service, metrics::exposition};
 use registry::Standalone;
+use seed::server::Server;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
-    task::JoinHandle,
 };
 use whois::WhoisContext;
 
 const TERMS: &str = "Use of this data is subject to the terms of use.\nIt is refused for advertising.";
-
-struct Server {
-    address: SocketAddr,
-    registry: Registry,
-    trigger: ShutdownTrigger,
-    task: JoinHandle<()>,
-}
 
 async fn server() -> Server {
     server_with(seed::repository()).await
@@ -38,23 +27,11 @@ async fn server_with(repository: Standalone) -> Server {
 }
 
 async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
-    let mut registry = Registry::default();
-    let metrics = Metrics::register(&mut registry);
-    let limits = ListenerLimits {
-        connections: 64,
-        connections_per_source: 64,
-        handshake: Duration::from_secs(60),
-        drain: Duration::from_secs(60),
-        timeout: ClientTimeouts { idle: Duration::from_secs(60), write: Duration::from_secs(60) },
-    };
-    let any = "127.0.0.1:0".parse().unwrap();
-    let listener = Listener::bind(any, Service::Whois, limits, metrics.clone()).await.unwrap();
-    let listener = listener.with_access(Arc::default(), queries);
-    let address = listener.address();
-    let (trigger, shutdown) = shutdown();
-    let context = Arc::new(WhoisContext::new([TERMS], metrics));
-    let task = tokio::spawn(whois::serve(listener, net::Partitions::single(repository), context, shutdown));
-    Server { address, registry, trigger, task }
+    Server::start(Service::Whois, queries, |listener, metrics, shutdown| {
+        let context = Arc::new(WhoisContext::new([TERMS], metrics));
+        whois::serve(listener, net::Partitions::single(repository), context, shutdown)
+    })
+    .await
 }
 
 impl Server {
@@ -83,10 +60,7 @@ fn golden(name: &str, response: &str) {
     assert_eq!(response.matches('\n').count(), response.matches("\r\n").count(), "a line end is not CRLF");
     let text = response.replace("\r\n", "\n");
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(name).with_extension("txt");
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(&file, &text).unwrap();
-    }
-    assert_eq!(text, std::fs::read_to_string(&file).unwrap_or_default(), "{}", file.display());
+    test_support::assert_golden(&file, &text);
 }
 
 #[tokio::test]

@@ -3,7 +3,6 @@
 use super::{
     client_workload,
     deterministic_runtime::Sim,
-    rng::Rng,
     shared_run_state::{Inner, NODES, VOTERS, World},
     simulated_connections::links_of,
     simulated_network::NetworkFaults,
@@ -21,6 +20,7 @@ use std::{
     sync::Arc,
     time::Duration,
 };
+use test_support::Rng;
 
 /// How long a confirmation of the clocks may take to arrive.
 const ACCEPT_LIMIT_MS: u64 = 1_500;

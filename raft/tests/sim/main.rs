@@ -21,7 +21,6 @@ mod injected_bugs;
 mod invariants;
 mod ledger_consistency;
 mod linearizability;
-mod rng;
 mod rolling_upgrade;
 mod shared_run_state;
 mod simulated_connections;

@@ -7,7 +7,6 @@ use super::{
     event_trace::Trace,
     injected_bugs::Mutant,
     invariants::Invariants,
-    rng::Rng,
     simulated_connections::Connections,
     simulated_machine::{Machine, Node},
     simulated_network::NetworkFaults,
@@ -23,6 +22,7 @@ use std::{
     },
     time::Duration,
 };
+use test_support::Rng;
 use tokio::time::Instant;
 
 /// 2026-01-01T00:00:00Z, when every run begins.

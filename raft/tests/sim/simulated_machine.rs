@@ -174,7 +174,7 @@ impl World {
         let mut inner = self.lock();
         let how = inner.rng.below(4);
         let after = inner.rng.below(12);
-        let seed = inner.rng.next();
+        let seed = inner.rng.next_u64();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.earlier_fast_failovers = machine.fast_failovers();
         let Some(running) = machine.running.take() else { return };

@@ -59,13 +59,9 @@ fn dropped(reply: Reply) -> Option<MinStrength> {
 #[test]
 fn random_codes_of_the_advised_length_pass() {
     const MIXED: &[u8] = b"abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    let mut state = 1u64;
+    let mut rng = test_support::Rng::new(1);
     let mut random = |length: usize, alphabet: &[u8]| -> String {
-        let pick = |_| {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            char::from(alphabet[usize::try_from(state >> 33).unwrap() % alphabet.len()])
-        };
-        (0..length).map(pick).collect()
+        (0..length).map(|_| char::from(*rng.choose(alphabet))).collect()
     };
     for (min, one_case, both_cases) in [(MinStrength::DEFAULT, 10, 9), (MinStrength::RFC_9154, 25, 22)] {
         let advice = format!(

@@ -14,10 +14,6 @@ use registry::{
 };
 use storage::Read;
 
-fn name(text: &str) -> registry::DomainName {
-    registry::DomainName::parse(text).unwrap()
-}
-
 fn update(new: DomainUpdate) -> Command {
     Command::DomainUpdate(Box::new(DomainUpdate { name: "a.shop".into(), ..new }))
 }

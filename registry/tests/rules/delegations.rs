@@ -7,7 +7,7 @@ use crate::{
 };
 use proptest::prelude::*;
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, RegistrarId,
+    Actor, Command, Outcome, Refusal, RegistrarId,
     domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, SecDns},
     engine::feature_level,
     poll::queue,
@@ -20,10 +20,6 @@ use registry::{
 };
 
 const SERVERS: [&str; 3] = ["ns1.x.invalid", "ns2.x.invalid", "ns3.x.invalid"];
-
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
 
 pub fn apply(domain: &str, row: (u64, u16), tags: &[u16], inception: u32) -> CdsApply {
     let ds = tags.iter().map(|tag| ds(*tag)).collect();

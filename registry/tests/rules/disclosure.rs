@@ -3,7 +3,7 @@
 pub use crate::scenario_runner::disclosure::{account, submit};
 use crate::{
     fixture::*,
-    scenario_runner::disclosure::{decision, decision_on, name, newest, propose, staff_user, submit_as},
+    scenario_runner::disclosure::{decision, decision_on, newest, propose, staff_user, submit_as},
     users_and_sessions::add,
 };
 use registry::{

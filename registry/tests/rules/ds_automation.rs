@@ -1,7 +1,7 @@
 //! The rules of RFC 10026 and RFC 9975: locks, suspension, dead addresses, and who is told what.
 
 use crate::{
-    cases::{act, name, new_case, open_case, people, request_lock, respond, staff_measures::preset},
+    cases::{act, new_case, open_case, people, request_lock, respond, staff_measures::preset},
     delegations::{apply, cds},
     fixture::*,
     refusals::domain_lifecycle::statuses,

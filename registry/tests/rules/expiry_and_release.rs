@@ -7,7 +7,6 @@ use crate::{
         Case,
         domain_lifecycle::{delete, restore, transfer, valid_proof},
     },
-    scenario_runner::disclosure::name,
 };
 use registry::{
     Actor, Command, HOUR_MS, Refusal, RegistrarId, Timestamp,

@@ -17,6 +17,7 @@ use registry::{
 };
 use std::collections::BTreeSet;
 use storage::{Read, Store, View, compute_digest};
+use test_support::Rng;
 
 const YEARS: u8 = 5;
 /// Average number of commands for each name.
@@ -63,7 +64,7 @@ struct Simulation {
     leader: usize,
     now: Timestamp,
     index: u64,
-    rng: u64,
+    rng: Rng,
     /// The last command of a registrar, and its outcome.
     last: Option<(Request, Outcome)>,
 }
@@ -72,8 +73,14 @@ impl Simulation {
     fn bootstrap() -> Simulation {
         let node = |skew| Node { store: Store::memory(ALL), behind: Vec::new(), skew };
         let nodes = [node(0), node(-SECOND), node(SECOND)];
-        let mut years =
-            Simulation { nodes, leader: 0, now: START, index: 0, rng: test_support::seed(), last: None };
+        let mut years = Simulation {
+            nodes,
+            leader: 0,
+            now: START,
+            index: 0,
+            rng: Rng::new(test_support::seed()),
+            last: None,
+        };
         for (by, command) in
             bootstrap_commands().into_iter().chain([(operator(), create_registrar(registrar("delta")))])
         {
@@ -86,11 +93,6 @@ impl Simulation {
             years.run(BETA, create_host(host, &[]));
         }
         years
-    }
-
-    fn below(&mut self, limit: usize) -> usize {
-        self.rng = self.rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        usize::try_from(self.rng >> 33).unwrap() % limit
     }
 
     fn view(&self) -> View {
@@ -148,10 +150,10 @@ impl Simulation {
 
     fn tick(&mut self) {
         loop {
-            if self.below(50) == 0 {
+            if self.rng.index(50) == 0 {
                 self.change_leader();
             }
-            let limit = 1 + u16::try_from(self.below(20)).unwrap();
+            let limit = 1 + u16::try_from(self.rng.index(20)).unwrap();
             let Outcome::Done(Reply::Ticked { more, .. }) = self.run(Actor::System, Command::Tick { limit })
             else {
                 panic!("a tick does not fail")
@@ -167,11 +169,11 @@ impl Simulation {
 
     /// A random command of a registrar for a random name.
     fn random_command(&mut self, names: usize) {
-        let number = self.below(names);
+        let number = self.rng.index(names);
         let name = DomainName::parse(&format!("name-{number}.{}", ["example", "test"][number % 2])).unwrap();
         let registrars = [ALPHA, BETA, GAMMA, DELTA];
-        let other = registrars[self.below(4)].clone();
-        let what = self.below(100);
+        let other = registrars[self.rng.index(4)].clone();
+        let what = self.rng.index(100);
         let (by, command) = match domain::find_effective(&self.view(), &name).unwrap() {
             None => (other, self.create(name.as_str())),
             Some(domain) => {
@@ -188,9 +190,9 @@ impl Simulation {
 
     fn create(&mut self, name: &str) -> Command {
         let hosts = ["ns1.farm.invalid", "ns2.farm.invalid", "ns3.farm.invalid"];
-        let host = hosts[self.below(3)];
+        let host = hosts[self.rng.index(3)];
         let base = if name.ends_with("test") { thick(name) } else { domain(name) };
-        let period = years(1 + u16::try_from(self.below(3)).unwrap());
+        let period = years(1 + u16::try_from(self.rng.index(3)).unwrap());
         create(DomainCreate { authinfo: strong(), period, name_servers: name_servers(&[host]), ..base })
     }
 
@@ -291,7 +293,7 @@ fn five_years_pass_and_everything_was_done_in_time_and_once() {
         let until = START.plus_ms(step * i64::try_from(number).unwrap());
         years.pass_until(until);
         years.random_command(names);
-        if years.below(20) == 0 {
+        if years.rng.index(20) == 0 {
             years.change_leader();
         }
         if number.is_multiple_of(commands / usize::from(YEARS)) {

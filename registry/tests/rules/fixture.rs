@@ -54,6 +54,10 @@ pub const ALPHA: Actor = Actor::Registrar(RegistrarId(3));
 pub const BETA: Actor = Actor::Registrar(RegistrarId(4));
 pub const GAMMA: Actor = Actor::Registrar(RegistrarId(5));
 
+pub fn name(text: &str) -> registry::DomainName {
+    registry::DomainName::parse(text).unwrap()
+}
+
 pub fn operator() -> Actor {
     Actor::operator("test")
 }

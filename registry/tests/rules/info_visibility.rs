@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, CommandField, DomainName, Refusal, contact,
+    Actor, CommandField, Refusal, contact,
     contact::{ContactRole, Disclose, DiscloseItem, PostalInfoType},
     domain,
     domain::{
@@ -15,10 +15,6 @@ use registry::{
     view,
     view::{DasStatus, ViewCache},
 };
-
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
 
 /// `a.test` with everything: contacts, name servers inside and outside the zone, DS records, authInfo.
 fn populated() -> Fixture {

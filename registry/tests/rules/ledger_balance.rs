@@ -28,6 +28,7 @@ use registry::{
 };
 use std::{collections::BTreeMap, env};
 use storage::{Read, SimDisk, Store};
+use test_support::Rng;
 use toml::Table;
 
 const PRICES: &str = r#"
@@ -46,16 +47,6 @@ promotion = [
   { name = "half", from = 2026-02-01T00:00:00Z, until = 2038-02-01T00:00:00Z, on = ["create", "renew", "transfer"], percent = 33, limit = 50 },
 ]
 "#;
-
-/// A small random generator.
-struct Rng(u64);
-
-impl Rng {
-    fn below(&mut self, max: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % max
-    }
-}
 
 fn euro(units: i64) -> Money {
     Money { units, ..Money::parse("0.00 EUR").unwrap() }
@@ -267,7 +258,7 @@ fn ledger_balances_after_every_command() {
     let mut history =
         History { fixture, log: Vec::new(), books: Reconciliation::default(), done: BTreeMap::new() };
     bootstrap_commands().into_iter().chain(first()).for_each(|(by, command)| history.run(&by, command));
-    let mut rng = Rng(7 + test_support::seed());
+    let mut rng = Rng::new(test_support::seed());
     let set = set_policy(&history.fixture, "example", prices(&mut rng));
     history.run(&operator(), set);
     for nth in 0..commands {

@@ -4,7 +4,6 @@ use crate::{
     expiry_and_release::{exempt, request_link},
     fixture::*,
     refusals::Case,
-    scenario_runner::disclosure::name,
 };
 use registry::{
     Actor, Command, HOUR_MS, Refusal, Reply, Timestamp,

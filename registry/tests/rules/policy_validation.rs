@@ -1,16 +1,12 @@
 //! Tests a TLD's policy: invalid values, and requiring contacts when domains have none.
 
-use crate::fixture::{ALPHA, Fixture, create, domain, operator, thick};
+use crate::fixture::{ALPHA, Fixture, create, domain, name, operator, thick};
 use registry::{
-    Command, DomainName, Outcome, Refusal,
+    Command, Outcome, Refusal,
     tld::{self, DataModel, Policy, PolicySet},
 };
 use storage::Read;
 use toml::Table;
-
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
 
 /// The default policy with some keys from a file.
 fn policy(keys: &str) -> Policy {

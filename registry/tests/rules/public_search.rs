@@ -1,6 +1,6 @@
 //! The searches of RDAP, and contacts as entities.
 
-use crate::{fixture::*, scenario_runner::disclosure::name};
+use crate::fixture::*;
 use registry::{
     contact::{ContactData, Disclose, DiscloseItem, PostalInfoType},
     domain::DomainCreate,

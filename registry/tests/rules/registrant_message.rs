@@ -1,6 +1,6 @@
 //! Messages from the public to a registrant.
 
-use crate::{fixture::*, scenario_runner::disclosure::name};
+use crate::fixture::*;
 use registry::{
     Actor, Command, Refusal,
     crypto::seal::NONCE_BYTES,

@@ -317,33 +317,31 @@ fn every_other_end_frees_the_name_and_the_money() {
 fn random_histories_keep_variants_with_one_owner() {
     let names =
         ["maße", "masse", "maßß", "massß", "maßss", "massss"].map(|label| ascii(&format!("{label}.example")));
-    let mut random = 0x2545_F491_4F6C_DD1D + test_support::seed();
     let mut pairs = 0;
-    let mut below = |end: usize| {
-        random ^= random << 13;
-        random ^= random >> 7;
-        random ^= random << 17;
-        (random % end as u64) as usize
-    };
+    let mut rng = test_support::Rng::new(test_support::seed());
     for _ in 0..20 {
         let fixture = with_pending_create();
         set_tables(&fixture, "example", &["de"], |policy| policy.variants = VariantPolicy::Registrant);
         for _ in 0..80 {
-            let name = &names[below(names.len())];
-            let by = [ALPHA, BETA][below(2)].clone();
+            let name = &names[rng.index(names.len())];
+            let by = [ALPHA, BETA][rng.index(2)].clone();
             let sponsor = stored(&fixture, name).map_or(ALPHA, |domain| Actor::Registrar(domain.sponsor));
-            let (by, command) = match below(12) {
+            let (by, command) = match rng.index(12) {
                 0..4 => (by, register(name)),
-                4..7 => (operator().with_reason("test"), decide(name, below(5) > 0)),
+                4..7 => (operator().with_reason("test"), decide(name, rng.index(5) > 0)),
                 7 => (by, transfer(name, TransferOp::Request, valid_proof(), None)),
                 8 => (sponsor, delete(name)),
                 9 => (operator(), Command::DomainMove(DomainMove { name: name.clone(), to: "beta".into() })),
                 10 => (
                     operator(),
-                    change_policy(&fixture, "example", &format!("pending_create_days = {}", below(2) * 9)),
+                    change_policy(
+                        &fixture,
+                        "example",
+                        &format!("pending_create_days = {}", rng.index(2) * 9),
+                    ),
                 ),
                 _ => {
-                    fixture.advance(DAY * below(8) as i64);
+                    fixture.advance(DAY * rng.index(8) as i64);
                     (Actor::System, Command::Tick { limit: 50 })
                 }
             };

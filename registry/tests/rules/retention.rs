@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, Command, DomainName, Refusal, Timestamp,
+    Actor, Command, Refusal, Timestamp,
     contact::{self, ContactData, ContactDelete, ContactUpdate},
     domain::{DomainAddRem, DomainCreate, DomainUpdate},
     engine::{event::Event, tables::*},
@@ -37,10 +37,6 @@ fn sweep_after(fixture: &Fixture, days: i64) {
         }
         cursor = next;
     }
-}
-
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
 }
 
 fn has_contact(fixture: &Fixture, handle: &str) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Timestamp,
+    Actor, Command, Outcome, Refusal, RegistrarId, Reply, Timestamp,
     contact::ContactDelete,
     domain,
     domain::{DomainAddRem, DomainCreate, DomainUpdate},
@@ -19,10 +19,6 @@ use registry::{
     view,
 };
 use storage::{Read, verify_digest};
-
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
 
 fn at(text: &str) -> Timestamp {
     Timestamp::parse(text).unwrap()

@@ -276,7 +276,7 @@ fn yearly_stats_appear_when_the_year_is_over() {
             Command::UsageCount(Box::new(daily_usage_counts::count(&fixture.view()).unwrap().unwrap())),
         );
     }
-    let zone = tld::by_name(&fixture.view(), &disclosure::name("test")).unwrap().unwrap().id;
+    let zone = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().id;
     assert!(yearly_statistics::years(&fixture.view(), zone, fixture.now()).unwrap().is_empty());
     let year = &yearly_statistics::years(&fixture.view(), zone, fixture.now().plus_years(1)).unwrap()[&2026];
     let expected = [

@@ -31,10 +31,6 @@ use storage::{Key, Read, Record, Store, Table, View};
 
 type Content = BTreeMap<DomainName, ZoneRecords>;
 
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
-
 /// Two name servers, one of them inside the zone.
 pub fn dns(zone: &str) -> DnsPolicy {
     let server = |text: String| ZoneNameServer::try_from(text).unwrap();

@@ -1,7 +1,6 @@
 //! A domain returns to the zone when its suspension ends without a verification.
 
 use crate::{
-    cases::name,
     fixture::*,
     refusals::{
         domain_lifecycle::{delete, restore},

@@ -1,6 +1,6 @@
 //! Shared by this crate's tests: a small set of tables of every kind.
 
-use storage::{Index, Store, StoreOptions, Table, TableMeta};
+use storage::{FlushOutcome, Index, Store, StoreOptions, Table, TableMeta};
 
 pub mod record {
     use serde::{Deserialize, Serialize};
@@ -39,4 +39,9 @@ pub fn write_names(store: &Store, index: u64, prefix: &str, n: u8) {
         tx.add(&BY_NUMBER, &(u16::from(i), index)).unwrap();
     }
     tx.commit(index, format!("log {index}").into_bytes().into());
+}
+
+pub fn flush_all(store: &Store) {
+    store.freeze();
+    while store.flush(Some(u64::MAX)).unwrap() != FlushOutcome::Nothing {}
 }

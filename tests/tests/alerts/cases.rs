@@ -1,7 +1,7 @@
 //! Cases that staff leave alone.
 
-use crate::{alerts::prometheus_harness::Prometheus, cases::admin};
-use tests::test_cluster::TestCluster;
+use crate::alerts::prometheus_harness::Prometheus;
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
 fn a_urs_order_that_waits_fires_alerts() {

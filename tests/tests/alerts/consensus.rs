@@ -3,7 +3,10 @@
 use crate::alerts::{corruption::alter, prometheus_harness::Prometheus};
 use registry::engine::tables::REGISTRAR_IANA;
 use std::{thread, time::Duration};
-use tests::test_cluster::{TestCluster, faketime};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, faketime},
+};
 
 /// Long enough for Prometheus to see each leader.
 const SCRAPE_WAIT: Duration = Duration::from_millis(1200);
@@ -14,8 +17,7 @@ fn voter_faults_fire_alerts() {
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     for _ in 0..4 {
         thread::sleep(SCRAPE_WAIT);
-        let (moved, output) = registry.admin(1, &["cluster", "transfer-leader"]);
-        assert!(moved, "{output}");
+        admin_args(&registry, &["cluster", "transfer-leader"]);
     }
     prometheus.wait_firing("LeaderChangesOften");
 

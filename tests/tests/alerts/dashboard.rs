@@ -3,6 +3,7 @@
 use crate::alerts::prometheus_harness::{Prometheus, read};
 use std::{fs, thread::sleep, time::Duration};
 use tests::{
+    admin_cli::admin_args,
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::{TestCluster, das, http, whois},
 };
@@ -54,8 +55,7 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     let knot = NameServer::start(&registry, ("knot-secondary.conf", "192.0.2.23"), &ports, ("mole", &secret));
     registry.set_policy("example", &[("dns", DNS)]);
     knot.wait_for(&["example", "SOA"], "SOA");
-    let (backed_up, output) = registry.admin(1, &["backup", "create"]);
-    assert!(backed_up, "{output}");
+    admin_args(&registry, &["backup", "create"]);
 
     let Some(prometheus) = Prometheus::watch_healthy(&registry) else { return };
     let mut round = 0;

@@ -6,11 +6,15 @@ use std::{
     fs,
     net::{SocketAddr, UdpSocket},
     path::Path,
-    process::Command,
     thread::sleep,
-    time::{Duration, Instant, SystemTime},
+    time::{Duration, SystemTime},
 };
-use tests::test_cluster::{TestCluster, connect_from, program};
+use tests::{
+    admin_cli::admin_args,
+    process::Process,
+    test_cluster::{THIS_RELEASE, TestCluster, connect_from, run_command},
+    wait_until,
+};
 
 const GOOD: &str = "{ servers = [\"ns1.demo-dns.example\", \"ns.elsewhere.invalid\"] }";
 /// Another address than that of the host with this name.
@@ -74,8 +78,7 @@ fn external_faults_fire_alerts() {
     prometheus.wait_firing("NameServerBehind");
     registry.set_policy("example", &[("dns", BAD)]);
     prometheus.wait_firing("ZoneStopped");
-    let (frozen, output) = registry.admin(1, &["zone", "freeze", "example", "--reason", "a test"]);
-    assert!(frozen, "{output}");
+    admin_args(&registry, &["zone", "freeze", "example", "--reason", "a test"]);
     prometheus.wait_firing("ZoneFrozen");
 
     queue_undeliverable_mail(&registry);
@@ -83,15 +86,14 @@ fn external_faults_fire_alerts() {
     prometheus.wait_firing("JobOverdue");
 
     restore(&mut registry, &prometheus);
-    let until = Instant::now() + Duration::from_secs(60);
-    while prometheus.query("namingo_backup_time_seconds{what=\"log\"}").is_empty() {
-        assert!(Instant::now() < until, "the log is not backed up");
-        sleep(Duration::from_millis(200));
-    }
+    wait_until!(
+        !prometheus.query("namingo_backup_time_seconds{what=\"log\"}").is_empty(),
+        "the log is not backed up"
+    );
     fs::remove_dir_all(&location).unwrap();
     fs::write(&location, "no directory").unwrap();
     // an idle node uploads nothing for minutes
-    admin(&registry, &["tld", "create", "unsaved", "--minimum-data"]);
+    admin_args(&registry, &["tld", "create", "unsaved", "--minimum-data"]);
     prometheus.wait_firing("BackupFails");
     prometheus.wait_firing("BackupOld");
     prometheus.wait_firing("FullBackupOld");
@@ -103,17 +105,12 @@ fn overdue_invoice_fires_alert() {
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     // the seller has no tax rate
     let seat = ["--street", "Quay", "--city", "Amsterdam", "--country", "NL"];
-    admin(&registry, &[&["money", "seller", "--name", "Registry"][..], &seat].concat());
-    admin(&registry, &["money", "account", "alpha", "EUR"]);
-    admin(&registry, &["money", "book", "alpha", "-10.00 EUR", "--reason", "fee"]);
-    admin(&registry, &["clock", "advance", "14d"]);
+    admin_args(&registry, &[&["money", "seller", "--name", "Registry"][..], &seat].concat());
+    admin_args(&registry, &["money", "account", "alpha", "EUR"]);
+    admin_args(&registry, &["money", "book", "alpha", "-10.00 EUR", "--reason", "fee"]);
+    admin_args(&registry, &["clock", "advance", "14d"]);
     prometheus.wait_firing("InvoicesWait");
     registry.wait_logged("invoices need attention");
-}
-
-fn admin(registry: &TestCluster, arguments: &[&str]) {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}");
 }
 
 /// Registers a name whose registrant has to confirm an e-mail address.
@@ -137,8 +134,8 @@ fn queue_undeliverable_mail(registry: &TestCluster) {
 /// Restores the registry's backup beside it, and starts the copy instead.
 fn restore(registry: &mut TestCluster, prometheus: &Prometheus) {
     let keys = registry.data_dir.with_extension("keys").display().to_string();
-    admin(registry, &["keys", "export", &keys]);
-    admin(registry, &["backup", "create"]);
+    admin_args(registry, &["keys", "export", &keys]);
+    admin_args(registry, &["backup", "create"]);
     // the log behind the backup follows every second
     sleep(Duration::from_secs(2));
     let place = registry.data_dir.with_extension("backup").display().to_string();
@@ -147,25 +144,10 @@ fn restore(registry: &mut TestCluster, prometheus: &Prometheus) {
     let text = fs::read_to_string(&config).unwrap().replace("data_dir = \".\"", "data_dir = \"restored\"");
     fs::write(&config, text).unwrap();
     registry.kill(1);
-    admin(registry, &["backup", "restore", "--from", &place, "--keys", &keys, "--config", &config]);
-    let restored = Restored(
-        Command::new(program("namingo-node"))
-            .args(["run", "--config", &config, "--id", "2"])
-            .spawn()
-            .unwrap(),
-    );
+    admin_args(registry, &["backup", "restore", "--from", &place, "--keys", &keys, "--config", &config]);
+    let restored = Process::spawn(&mut run_command(THIS_RELEASE, config.as_ref(), 2));
     registry.wait_node(1);
     prometheus.wait_firing("JobsHeld");
     drop(restored);
     registry.start_node(1);
-}
-
-/// The restored node; it ends with the value.
-struct Restored(std::process::Child);
-
-impl Drop for Restored {
-    fn drop(&mut self) {
-        drop(self.0.kill());
-        drop(self.0.wait());
-    }
 }

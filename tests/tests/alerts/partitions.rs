@@ -1,15 +1,14 @@
 //! An edge that follows two clusters.
 
 use crate::alerts::prometheus_harness::Prometheus;
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 #[test]
 fn tlds_that_differ_from_the_list_and_a_lost_partition_fire_alerts() {
     let mut registry = TestCluster::start_with_partitions();
     let Some(prometheus) = Prometheus::watch_also(&registry, registry.at(2, 7099)) else { return };
     prometheus.assert_quiet();
-    let (done, output) = registry.admin(1, &["tld", "create", "extra", "--minimum-data"]);
-    assert!(done, "{output}");
+    admin_args(&registry, &["tld", "create", "extra", "--minimum-data"]);
     prometheus.wait_firing("TldListOutdated");
     let mut second = std::process::Command::new(tests::test_cluster::program("namingo-admin"));
     second.arg("--data-dir").arg(registry.data_dir.join("partition-2"));

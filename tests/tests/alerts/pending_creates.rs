@@ -1,7 +1,7 @@
 //! A registration that staff have not decided about in time.
 
 use crate::alerts::prometheus_harness::Prometheus;
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 #[test]
 fn a_create_near_its_deadline_fires_an_alert() {
@@ -10,7 +10,6 @@ fn a_create_near_its_deadline_fires_an_alert() {
     registry.set_policy("example", &[("pending_create_days", "1")]);
     assert_eq!(registry.session(1, "alpha").create("tax.example").unwrap().code, 1001);
     prometheus.wait_firing("PendingCreatesDue");
-    let (done, output) = registry.admin(1, &["domain", "approve", "tax.example"]);
-    assert!(done, "{output}");
+    admin_args(&registry, &["domain", "approve", "tax.example"]);
     prometheus.wait_resolved("PendingCreatesDue");
 }

@@ -7,12 +7,16 @@ use std::{
     io::{Read, Write},
     net::SocketAddr,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     thread::sleep,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use tests::test_cluster::{TestCluster, connect};
+use tests::{
+    process::Process,
+    test_cluster::{TestCluster, connect},
+    wait_until,
+};
 
 /// How long anything may take on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(90);
@@ -48,7 +52,7 @@ const TRANSIENT_ALERTS: [&str; 7] = [
 
 pub struct Prometheus {
     at: SocketAddr,
-    child: Child,
+    _process: Process,
     dir: TempDir,
 }
 
@@ -134,7 +138,7 @@ impl Prometheus {
             .stderr(log)
             .spawn()
             .unwrap();
-        let prometheus = Prometheus { at, child, dir };
+        let prometheus = Prometheus { at, _process: child.into(), dir };
         prometheus.wait_for_first_evaluation(nodes.len());
         Some(prometheus)
     }
@@ -203,11 +207,7 @@ impl Prometheus {
 
     /// Waits until an alert has ended.
     pub fn wait_resolved(&self, alert: &str) {
-        let until = Instant::now() + TIMEOUT;
-        while self.firing().iter().any(|(name, _)| name == alert) {
-            assert!(Instant::now() < until, "{alert} does not end");
-            sleep(Duration::from_millis(200));
-        }
+        wait_until!(!self.firing().iter().any(|(name, _)| name == alert), "{alert} does not end");
     }
 
     /// HTTP/1.0, so that the answer comes in one piece.
@@ -221,12 +221,5 @@ impl Prometheus {
 
     fn log(&self) -> String {
         fs::read_to_string(self.dir.path().join("log")).unwrap_or_default()
-    }
-}
-
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        drop(self.child.kill());
-        drop(self.child.wait());
     }
 }

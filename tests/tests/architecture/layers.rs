@@ -16,6 +16,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("net", &["tls-provider"]),
     ("job", &[]),
     ("test-support", &["tls-provider"]),
+    ("fake-node", &["operations", "registry", "storage"]),
     ("translations", &[]),
     ("command-log", &[]),
     ("epp", &["command-log", "net", "registry", "storage", "tmch"]),
@@ -90,6 +91,11 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ),
 ];
 
+/// The tests of every crate may use these two.
+fn is_test_kit(dependency: &str, kind: Option<&str>) -> bool {
+    ["test-support", "fake-node"].contains(&dependency) && kind == Some("dev")
+}
+
 #[test]
 fn crates_use_only_what_is_below_them() {
     let manifests = manifests();
@@ -97,7 +103,7 @@ fn crates_use_only_what_is_below_them() {
     for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, kind) in dependencies {
-            if dependency == "test-support" && kind.as_deref() == Some("dev") {
+            if is_test_kit(dependency, kind.as_deref()) {
                 continue;
             }
             let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());
@@ -141,6 +147,8 @@ fn folders_use_only_the_rows_below_them() {
     for package in super::cargo_metadata()["packages"].as_array().unwrap() {
         let user = top_folder(&package["manifest_path"]).unwrap();
         let dependencies = package["dependencies"].as_array().unwrap().iter();
+        let dependencies =
+            dependencies.filter(|used| !is_test_kit(used["name"].as_str().unwrap(), used["kind"].as_str()));
         uses.extend(dependencies.filter_map(|used| Some((user.clone(), top_folder(&used["path"])?))));
     }
     assert!(uses.contains(&("registry".into(), "storage".into())), "{uses:?}");

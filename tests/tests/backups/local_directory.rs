@@ -1,9 +1,9 @@
 //! Backups in a directory, across leaders, versions and restores.
 
-use super::{Shell, admin, change, configure, wait_until};
+use super::{Shell, admin, change, configure};
 use serde_json::Value;
-use std::{fs, path::Path, process::Child};
-use tests::test_cluster::TestCluster;
+use std::{fs, path::Path};
+use tests::{process::Process, test_cluster::TestCluster};
 
 #[test]
 fn restores_every_change_across_leader_changes() {
@@ -18,7 +18,7 @@ fn restores_every_change_across_leader_changes() {
     let leader = registry.leader();
     registry.kill(leader);
     let survivor = leader % 3 + 1;
-    wait_until(&registry, "a write succeeds", || {
+    registry.wait_until("a write succeeds", || {
         registry.admin(survivor, &["tld", "create", "later", "--minimum-data"]).0
     });
     shell.wait_archived(&registry, &changes[1].0);
@@ -74,19 +74,9 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     ] {
         assert_eq!(shell.restore("backup", "--at 2027-01-10T14:30:00Z")["digest"], early["digest"]);
         admin(&registry, 1, &format!("clock advance {days}"));
-        wait_until(&registry, &format!("the backups are {expected:?}"), || backups() == expected);
+        registry.wait_until(&format!("the backups are {expected:?}"), || backups() == expected);
     }
     shell.wait_archived(&registry, "2027-03-02");
-}
-
-/// A node that ends with the test.
-struct Node(Child);
-
-impl Drop for Node {
-    fn drop(&mut self) {
-        drop(self.0.kill());
-        drop(self.0.wait());
-    }
 }
 
 #[test]
@@ -107,13 +97,13 @@ fn restored_copy_writes_no_backup_until_released() {
     assert!(output.contains("Updated it's new/cluster.toml: [node.1] is now [node.2].\n"), "{output}");
     let printed: Vec<&str> = output.lines().filter_map(|line| line.strip_prefix("  ")).collect();
     let [start, status, resume] = printed[..] else { panic!("{output}") };
-    let _node = Node((shell.command)().arg(format!("exec {start}")).spawn().unwrap());
+    let _node = Process::spawn((shell.command)().arg(format!("exec {start}")));
     // It has the addresses of the old node.
     registry.wait_node(1);
     shell.run(status);
     let applied = || registry.metric(1, "namingo_raft_applied_index");
     let index = applied();
-    wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
+    registry.wait_until("heartbeats", || applied() >= index + 3.0);
     assert_eq!(fs::read_dir(&location).unwrap().count(), 1);
 
     shell.run(&status.replace("restore-hold status", "backup create"));
@@ -121,7 +111,7 @@ fn restored_copy_writes_no_backup_until_released() {
 
     shell.run(resume);
     let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
-    wait_until(&registry, "the copy is the registry", || shell.json("namingo-admin backup list") == own());
+    registry.wait_until("the copy is the registry", || shell.json("namingo-admin backup list") == own());
     assert_ne!(own(), original);
     // The configuration is that of the predecessor.
     let refusal = shell.try_run("namingo-admin backup prune --keep-days 0").unwrap_err();
@@ -144,7 +134,7 @@ fn restored_copy_sends_no_deposit_until_released_and_overwrites_none() {
     let shell = Shell::new(&registry, Vec::new());
     agent.stall_when(|_| true);
     crate::escrow::set_destination(&registry, &agent, "escrow example");
-    wait_until(&registry, "the upload waits", || agent.is_stalled());
+    registry.wait_until("the upload waits", || agent.is_stalled());
     let duty = shell.json("namingo-admin --data-dir . duty show deposit example");
     shell.wait_archived(&registry, duty["watermark"].as_str().unwrap());
     assert!(registry.stop());
@@ -159,14 +149,14 @@ fn restored_copy_sends_no_deposit_until_released_and_overwrites_none() {
     );
     let printed: Vec<&str> = output.lines().filter_map(|line| line.strip_prefix("  ")).collect();
     let [start, _, resume] = printed[..] else { panic!("{output}") };
-    let _node = Node((shell.command)().arg(format!("exec {start}")).spawn().unwrap());
+    let _node = Process::spawn((shell.command)().arg(format!("exec {start}")));
     registry.wait_node(1);
     let applied = || registry.metric(1, "namingo_raft_applied_index");
     let index = applied();
-    wait_until(&registry, "heartbeats", || applied() >= index + 4.0);
+    registry.wait_until("heartbeats", || applied() >= index + 4.0);
     assert_eq!(agent.files().len(), 1);
     shell.run(resume);
-    wait_until(&registry, "the deposit arrives", || agent.files().contains(&format!("{name}_R1.sig")));
+    registry.wait_until("the deposit arrives", || agent.files().contains(&format!("{name}_R1.sig")));
     assert!(fs::read_to_string(agent.open(&format!("{name}_R1"))).unwrap().contains("resend=\"1\""));
     assert_eq!(agent.shell("cat 'in box'/*_R0.ryde"), "sent\n");
 }

@@ -8,24 +8,11 @@ mod s3;
 mod start_in_the_future;
 
 use serde_json::Value;
-use std::{
-    fs,
-    process::Command,
-    thread::sleep,
-    time::{Duration, Instant},
+use std::{fs, process::Command};
+use tests::{
+    process::printed,
+    test_cluster::{TestCluster, program},
 };
-use tests::test_cluster::{TestCluster, program};
-
-/// How long any step may take on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(90);
-
-fn wait_until(registry: &TestCluster, what: &str, mut condition: impl FnMut() -> bool) {
-    let until = Instant::now() + TIMEOUT;
-    while !condition() {
-        assert!(Instant::now() < until, "not true: {what}\n{}", registry.log());
-        sleep(Duration::from_millis(100));
-    }
-}
 
 fn admin(registry: &TestCluster, node: u64, words: &str) -> String {
     let (done, output) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
@@ -62,8 +49,7 @@ impl Shell {
 
     fn try_run(&self, line: &str) -> Result<String, String> {
         let ran = (self.command)().arg(line).output().unwrap();
-        let output =
-            (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into_owned();
+        let output = printed(&ran);
         if ran.status.success() { Ok(output) } else { Err(output) }
     }
 
@@ -85,7 +71,7 @@ impl Shell {
 
     /// Waits until the archive is complete, and reaches beyond an instant.
     fn wait_archived(&self, registry: &TestCluster, instant: &str) {
-        wait_until(registry, "the log is archived", || {
+        registry.wait_until("the log is archived", || {
             let verified = self.try_run("namingo-admin backup verify --json");
             let verified = verified.map(|text| serde_json::from_str::<Value>(&text).unwrap());
             verified.is_ok_and(|verified| verified["until"].as_str().unwrap() > instant)

@@ -1,6 +1,6 @@
 //! A node backs up to moto, through a proxy that causes faults.
 
-use super::{Shell, admin, change, configure, wait_until};
+use super::{Shell, admin, change, configure};
 use crate::runbooks::s3_mock::{LOCATION, S3Mock};
 use std::{collections::BTreeSet, fs, os::unix::fs::PermissionsExt};
 use tests::{
@@ -92,10 +92,10 @@ fn recovers_from_each_s3_fault() {
 
     // The last change and one heartbeat may still be on their way. Then the uploads stop.
     let applied = || registry.metric(1, "namingo_raft_applied_index");
-    wait_until(&registry, "an idle node uploads nothing", || {
+    registry.wait_until("an idle node uploads nothing", || {
         let before = uploads(&bucket);
         let index = applied();
-        wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
+        registry.wait_until("heartbeats", || applied() >= index + 3.0);
         uploads(&bucket) == before
     });
     let all = uploads(&bucket);
@@ -107,7 +107,7 @@ fn a_refused_delete_alerts(registry: &TestCluster, bucket: &S3Mock, cluster: &st
     let leftover = format!("main/{cluster}/state/000000000001/part-00001");
     send(bucket, "PUT", &format!("/{leftover}"), "of a backup that was never completed");
     send(bucket, "PUT", "?policy", NO_DELETE);
-    wait_until(registry, "a backup is made", || registry.admin(1, &["backup", "create"]).0);
+    registry.wait_until("a backup is made", || registry.admin(1, &["backup", "create"]).0);
     registry.wait_overdue(1, "backup-prune");
     assert_eq!(registry.metric(1, "namingo_backup_failing{what=\"prune\"}"), 1.0);
     let status = admin(registry, 1, "jobs status");

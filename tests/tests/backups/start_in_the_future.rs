@@ -1,13 +1,11 @@
 //! A single voter that starts with a clock that is ahead.
 
-use super::TIMEOUT;
 use crate::runbooks::cluster_harness::Deployment;
 use std::{
-    fs,
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::faketime;
+use tests::{test_cluster::faketime, wait::TIMEOUT};
 
 const ADMIN: &str = "namingo-admin --data-dir data/cluster";
 
@@ -23,7 +21,7 @@ fn wait_for_output(deployment: &Deployment, command: &str, text: &str) {
         if output.contains(text) {
             return;
         }
-        assert!(Instant::now() < until, "{output}\n{}", fs::read_to_string(deployment.log(1)).unwrap());
+        assert!(Instant::now() < until, "{output}\n{}", deployment.example.log(1));
         sleep(Duration::from_millis(100));
     }
 }

@@ -3,14 +3,7 @@
 mod feeds;
 mod urs_and_lock;
 
-use tests::test_cluster::TestCluster;
-
-/// Runs a command whose arguments have no spaces. It must succeed.
-pub fn admin(registry: &TestCluster, line: &str) -> String {
-    let (done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(done, "{line}: {output}");
-    output
-}
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 /// Publishes the zone of a TLD.
 pub fn serve_zone(registry: &TestCluster, tld: &str) {

@@ -3,6 +3,7 @@
 use super::{admin, serve_zone, wait_in_zone};
 use crate::panel::http_client::Client;
 use tests::{
+    admin_cli::admin_args,
     epp_session::Session,
     epp_transcript::{Document, schema_validation},
     mail_server::{LINK_BASE, MailServer},
@@ -94,9 +95,7 @@ fn urs_and_registry_lock_over_epp() {
     let mut alpha = registry.session(1, "alpha");
     let mut beta = registry.session(1, "beta");
     let with_ds = |arguments: &[&str], tag: u16| {
-        let (done, output) =
-            registry.admin(1, &[arguments, &[format!("{tag} 13 2 {DIGEST}").as_str()]].concat());
-        assert!(done, "{output}");
+        admin_args(&registry, &[arguments, &[format!("{tag} 13 2 {DIGEST}").as_str()]].concat());
     };
     with_ds(&["domain", "update", "example.test", "--reason", "signed", "--add-ds"], 4711);
 

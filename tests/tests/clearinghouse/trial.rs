@@ -2,7 +2,10 @@
 
 use super::word_after;
 use std::{fs, os::unix::fs::symlink, process::Command};
-use tests::test_cluster::{TestCluster, program};
+use tests::{
+    process::printed,
+    test_cluster::{TestCluster, program},
+};
 
 #[test]
 fn a_launch_can_be_tried_as_its_page_says() {
@@ -26,7 +29,7 @@ fn a_launch_can_be_tried_as_its_page_says() {
     for command in commands {
         let shell = format!("{function}; {}", command.replace("NUMBER", &plan).replace("ID", &application));
         let ran = Command::new("sh").args(["-c", &shell]).current_dir(location.path()).output().unwrap();
-        let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
+        let output = printed(&ran);
         println!("$ {command}\n{output}");
 
         let expected = command.split_once("# ").map_or("", |(_, comment)| comment);

@@ -6,33 +6,25 @@ use std::{
     fs,
     net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener},
     path::Path,
-    process::{Child, Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::{Command, Stdio},
 };
-use tests::test_cluster::{self, TestCluster};
+use tests::{
+    process::Process,
+    test_cluster::{self, TestCluster},
+    wait_until,
+};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpSocket,
 };
 
-/// How long HAProxy may take to start, and to notice that a node is gone.
-const READY_LIMIT: Duration = Duration::from_secs(60);
-
 struct Proxy {
-    process: Child,
+    _process: Process,
     whois: SocketAddr,
     das: SocketAddr,
     rdap: SocketAddr,
     epp: SocketAddr,
     panel: SocketAddr,
-}
-
-impl Drop for Proxy {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }
 
 /// Starts HAProxy with the documented file, adapted to the nodes' ports. RDAP goes without TLS.
@@ -69,13 +61,9 @@ fn start(haproxy: &Path, registry: &TestCluster) -> Proxy {
     output(Command::new(haproxy).arg("-c").arg("-f").arg(&config));
     let log = fs::File::create(registry.data_dir.join("haproxy.log")).unwrap();
     let process =
-        Command::new(haproxy).arg("-f").arg(&config).stdout(Stdio::null()).stderr(log).spawn().unwrap();
-    let begun = Instant::now();
-    while std::net::TcpStream::connect(epp).is_err() {
-        assert!(begun.elapsed() < READY_LIMIT, "HAProxy does not listen");
-        sleep(Duration::from_millis(50));
-    }
-    Proxy { process, whois, das, rdap, epp, panel }
+        Process::spawn(Command::new(haproxy).arg("-f").arg(&config).stdout(Stdio::null()).stderr(log));
+    wait_until!(std::net::TcpStream::connect(epp).is_ok(), "HAProxy does not listen");
+    Proxy { _process: process, whois, das, rdap, epp, panel }
 }
 
 fn has_ipv6() -> bool {
@@ -115,11 +103,11 @@ fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
     registry.kill(2);
     registry.kill(3);
     let log = registry.data_dir.join("haproxy.log");
-    let begun = Instant::now();
-    while !fs::read_to_string(&log).unwrap().contains("'epp' has no server available") {
-        assert!(begun.elapsed() < READY_LIMIT, "{}", fs::read_to_string(&log).unwrap());
-        sleep(Duration::from_millis(200));
-    }
+    wait_until!(
+        fs::read_to_string(&log).unwrap().contains("'epp' has no server available"),
+        "{}",
+        fs::read_to_string(&log).unwrap()
+    );
     let mut addresses = vec![proxy.whois.ip()];
     match has_ipv6() {
         true => addresses.push(Ipv6Addr::LOCALHOST.into()),

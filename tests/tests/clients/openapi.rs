@@ -3,7 +3,7 @@
 use super::{beside, output, python};
 use serde_json::Value;
 use std::{collections::BTreeSet, fs, net::UdpSocket, process::Command};
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOCUMENT: &str = "../docs/reference/openapi.json";
 /// At least this many operations must succeed, or hardly any reply would be compared with its schema.
@@ -22,8 +22,7 @@ fn generated_requests_get_documented_responses() {
     let Some(python) = python("schemathesis") else { return };
     let registry = TestCluster::demo(1);
     let json = |arguments: &[&str]| -> Value {
-        let (done, text) = registry.admin(1, arguments);
-        assert!(done, "{text}");
+        let text = admin_args(&registry, arguments);
         serde_json::from_str(&text).unwrap()
     };
     let cases = json(&["verification", "list", "--json"]);

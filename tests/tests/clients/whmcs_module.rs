@@ -2,13 +2,11 @@
 //! job with a fixed list of services, put a random authInfo of 16 characters into everything that they create, send
 //! empty elements for empty fields, always name a period, and edit only the contacts that info names.
 
-use std::{
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::time::Duration;
 use tests::{
     epp_session::{Session, TestEppResponse},
     test_cluster::{TestCluster, http, whois},
+    wait_within,
 };
 
 const NAME: &str = "bakery.test";
@@ -163,11 +161,11 @@ fn a_shop_module_manages_a_domain_before_and_after_its_transfer() {
     assert_public(&registry, "Registrar: Registrar Beta", "Registrar Beta");
 
     // The copies of the contacts come by a command of their own.
-    let deadline = Instant::now() + Duration::from_secs(30);
-    while beta.info().text("registrant") == Some("R7K2M9Q4XA") {
-        assert!(Instant::now() < deadline, "the new sponsor got no copy of the registrant");
-        sleep(Duration::from_millis(10));
-    }
+    wait_within!(
+        Duration::from_secs(30),
+        beta.info().text("registrant") != Some("R7K2M9Q4XA"),
+        "the new sponsor got no copy of the registrant"
+    );
     let registrant = beta.info().text("registrant").unwrap().to_owned();
     assert_eq!(beta.contact("info", &registrant, "").text("street"), Some("Mill Lane 1"));
     beta.contact(

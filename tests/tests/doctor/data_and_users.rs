@@ -8,7 +8,9 @@ use crate::{
 };
 use serde_json::Value;
 use std::fs;
-use tests::{epp_session::Session, escrow_agent::EscrowAgent, test_cluster::TestCluster};
+use tests::{
+    admin_cli::apply_policy, epp_session::Session, escrow_agent::EscrowAgent, test_cluster::TestCluster,
+};
 
 const PRICES: &str = "[{ currency = \"DKK\", create = \"75.00\", renew = \"75.00\", transfer = \"75.00\", restore = \"75.00\" }]";
 
@@ -33,9 +35,7 @@ fn import(registry: &TestCluster) {
         format!("zone = \"xx\"\ndata = \"minimum\"\ncurrencies = [\"DKK\"]\nprice = {PRICES}\n"),
     )
     .unwrap();
-    let plan = admin(registry, 1, &format!("tld plan {}", policy.display()));
-    let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
-    admin(registry, 1, &format!("tld apply {} --plan {number}", policy.display()));
+    apply_policy(registry, &policy);
 
     fs::create_dir(&dir).unwrap();
     fs::write(dir.join("domains.csv"), "name,registrar,created,expiry\nold.xx,omega,2019-01-01,2028-01-01\n")

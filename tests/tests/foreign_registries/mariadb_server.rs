@@ -4,16 +4,17 @@ use std::{
     env,
     fs::{self, File},
     path::Path,
-    process::{Child, Command, Output},
+    process::{Command, Output},
     thread::sleep,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
+use tests::process::Process;
 
 const SERVER: &str = "/usr/sbin/mariadbd";
 
 pub struct MariaDb {
-    server: Child,
+    server: Process,
     folder: TempDir,
 }
 
@@ -44,11 +45,11 @@ impl MariaDb {
         if rustix::process::geteuid().is_root() {
             server.arg("--user=root");
         }
-        let server = server.stderr(File::create(&log).unwrap()).spawn().unwrap();
+        let server = Process::spawn(server.stderr(File::create(&log).unwrap()));
         let mut database = MariaDb { server, folder };
         let until = Instant::now() + Duration::from_secs(120);
         while !database.try_sql("SELECT 1").status.success() {
-            let is_starting = database.server.try_wait().unwrap().is_none() && Instant::now() < until;
+            let is_starting = !database.server.has_ended() && Instant::now() < until;
             assert!(is_starting, "{}", fs::read_to_string(&log).unwrap());
             sleep(Duration::from_millis(50));
         }
@@ -71,12 +72,5 @@ impl MariaDb {
         let mut client = Command::new("mariadb");
         client.args(self.options()).args(["--default-character-set=utf8mb4", "--skip-column-names"]);
         client.arg(format!("--execute={statements}")).output().unwrap()
-    }
-}
-
-impl Drop for MariaDb {
-    fn drop(&mut self) {
-        drop(self.server.kill());
-        drop(self.server.wait());
     }
 }

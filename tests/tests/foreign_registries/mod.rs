@@ -5,16 +5,9 @@ mod mariadb_server;
 mod php;
 
 use std::{fs, path::Path};
-use tests::test_cluster::TestCluster;
+use tests::admin_cli::admin;
 
 const NOW: &str = "2027-03-01T12:00:00Z";
-
-/// Runs `namingo-admin` with arguments that contain no spaces. It must succeed.
-fn admin(registry: &TestCluster, line: &str) -> String {
-    let (done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(done, "{line}\n{output}");
-    output
-}
 
 #[track_caller]
 fn assert_contains(text: &str, parts: &[&str]) {

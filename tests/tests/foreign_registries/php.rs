@@ -4,7 +4,10 @@ use super::{NOW, admin, assert_contains, assert_row, mariadb_server::MariaDb};
 use serde_json::{Value, json};
 use std::{env, fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 use tempfile::TempDir;
-use tests::test_cluster::{TestCluster, das, http, program, whois};
+use tests::{
+    admin_cli::apply_policy,
+    test_cluster::{TestCluster, das, http, program, whois},
+};
 
 const DOMAIN: &str = "xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"";
 const CONTACT: &str = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
@@ -22,13 +25,6 @@ fn read(path: impl AsRef<Path>) -> String {
     fs::read_to_string(path).unwrap()
 }
 
-fn apply_policy(registry: &TestCluster, files: &Path) {
-    let file = files.join("moved.toml");
-    let plan = admin(registry, &format!("tld plan {}", file.display()));
-    let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
-    admin(registry, &format!("tld apply {} --plan {number}", file.display()));
-}
-
 #[test]
 fn imports_from_the_php_version() {
     let Some(database) = MariaDb::start() else { return };
@@ -44,7 +40,7 @@ fn imports_from_the_php_version() {
     assert_report_lists_losses(&report);
 
     let registry = TestCluster::start_with_fixed_clock(1, NOW);
-    apply_policy(&registry, &files);
+    apply_policy(&registry, &files.join("moved.toml"));
     admin(&registry, &format!("import run {} --add-registrars --reason test", files.display()));
     admin(&registry, &format!("import compare {} --reason test", files.display()));
     admin(&registry, "import end 1 --reason test");

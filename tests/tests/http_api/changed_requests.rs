@@ -1,8 +1,9 @@
 //! Changes the requests of the transcripts at random. None may cause a server error.
 
 use super::any_request;
-use crate::{rng::Rng, values::objects::read};
+use crate::values::objects::read;
 use std::collections::BTreeSet;
+use test_support::Rng;
 
 const PIECES: &str = r"0 -1 65535 99999999999999999999 1e400 null [] {} % %00 %ff %C3%A9 . .. * xn-- \u0000 \ud800 é ß 😀 &limit= ?after=";
 

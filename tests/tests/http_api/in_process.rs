@@ -2,7 +2,8 @@
 
 use crate::fixture::{Fixture, operator};
 use axum::{body::Body, http::Request};
-use operations::{ClusterStatus, NodeControl, Services};
+use fake_node::FakeNode;
+use operations::Services;
 use registrar_api::{Connection, PREFIX, RegistrarApi};
 use registry::{
     Backend, Command, Standalone,
@@ -32,15 +33,6 @@ static PASSWORDS: LazyLock<[Command; 3]> = LazyLock::new(|| {
         }))
     })
 });
-
-struct NoCluster;
-
-#[async_trait::async_trait]
-impl NodeControl for NoCluster {
-    async fn cluster_status(&self) -> ClusterStatus {
-        unreachable!("registrars don't see the cluster")
-    }
-}
 
 pub struct Server {
     pub backend: Standalone,
@@ -86,7 +78,7 @@ impl Server {
         let shared = epp.service();
         let services = Services::new(
             api_backend,
-            Arc::new(NoCluster),
+            Arc::new(FakeNode::default()),
             shared.keys.clone(),
             "main".into(),
             shared.svtrids.clone(),

@@ -5,24 +5,13 @@ mod registrants_and_approval;
 mod tables_and_variants;
 
 use epp_client::command_xml::object;
-use std::{
-    fs,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::{fs, path::PathBuf, process::Command};
 use tests::{
+    admin_cli::{admin_args, apply_policy},
     epp_session::{Session, TestEppResponse},
     epp_transcript::{Document, schema_validation},
     test_cluster::TestCluster,
 };
-
-/// The output of a command that must succeed.
-#[track_caller]
-fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (has_succeeded, output) = registry.admin(1, arguments);
-    assert!(has_succeeded, "{arguments:?}\n{output}");
-    output
-}
 
 /// Copies ICANN's tables to where the policy files are; `None` if they are missing.
 fn copy_tables(registry: &TestCluster) -> Option<PathBuf> {
@@ -42,16 +31,7 @@ fn copy_tables(registry: &TestCluster) -> Option<PathBuf> {
 fn apply(registry: &TestCluster, tld: &str, keys: &str) -> String {
     let file = registry.data_dir.join("policy.toml");
     fs::write(&file, format!("zone = \"{tld}\"\nroid_suffix = \"IDN\"\n{keys}\n")).unwrap();
-    apply_file(registry, &file)
-}
-
-#[track_caller]
-fn apply_file(registry: &TestCluster, file: &Path) -> String {
-    let file = file.to_str().unwrap();
-    let plan = admin(registry, &["tld", "plan", file]);
-    let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
-    admin(registry, &["tld", "apply", file, "--plan", number.unwrap()]);
-    plan
+    apply_policy(registry, &file)
 }
 
 fn ascii(name: &str) -> String {

@@ -1,6 +1,6 @@
 //! Identity numbers with identica-1.0, and registration by approval, over EPP.
 
-use super::{admin, apply, assert_valid, create, send};
+use super::{admin_args, apply, assert_valid, create, send};
 use epp_client::command_xml::object;
 use std::fs;
 use tests::{
@@ -58,23 +58,26 @@ fn a_registrant_needs_a_country_and_a_number() {
     let info = send(&mut alpha, &object("info", "contact", "<id>firm</id>"), 1000);
     assert_eq!([info.text("nin"), info.text("email")], [Some(NUMBER), Some("info@bücher.example")]);
     assert_valid(&[&missing, &invalid, &info]);
-    admin(&registry, &["domain", "create", "staff.shop", "--registrar", "alpha", "--registrant", "firm"]);
+    admin_args(
+        &registry,
+        &["domain", "create", "staff.shop", "--registrar", "alpha", "--registrant", "firm"],
+    );
 
     let (status, public) = http(registry.at(1, 7080), "GET", "/domain/firm.shop").unwrap();
     assert!(status == 200 && !public.contains(NUMBER), "{public}");
     assert!(!registry.log().contains(NUMBER));
-    assert!(admin(&registry, &["contact", "show", "firm", "--reason", "test"]).contains(NUMBER));
+    assert!(admin_args(&registry, &["contact", "show", "firm", "--reason", "test"]).contains(NUMBER));
 
     let files = registry.data_dir.join("files");
-    admin(
+    admin_args(
         &registry,
         &["export", files.to_str().unwrap(), "--format", "plain", "--tld", "shop", "--reason", "test"],
     );
     assert!(fs::read_to_string(files.join("contacts.csv")).unwrap().contains(&format!("business,{NUMBER}")));
     let new = TestCluster::start(1, 0);
     apply(&new, "shop", "data = 'maximum'");
-    admin(&new, &["import", "run", files.to_str().unwrap(), "--reason", "test"]);
-    assert!(admin(&new, &["contact", "show", "firm", "--reason", "test"]).contains(NUMBER));
+    admin_args(&new, &["import", "run", files.to_str().unwrap(), "--reason", "test"]);
+    assert!(admin_args(&new, &["contact", "show", "firm", "--reason", "test"]).contains(NUMBER));
 }
 
 #[test]
@@ -87,15 +90,18 @@ fn staff_approve_or_reject_and_the_deadline_ends_the_rest() {
     assert_eq!(created[0].text("exDate"), None);
     assert!(alpha.info("tax.gov").unwrap().xml.contains("s=\"pendingCreate\""));
     assert!(http(registry.at(1, 7080), "GET", "/domain/tax.gov").unwrap().1.contains("pending create"));
-    assert_eq!(admin(&registry, &["domain", "pending", "--tld", "gov"]).matches("2027-03-11").count(), 3);
-    admin(&registry, &["clock", "advance", "2d"]);
-    admin(&registry, &["domain", "approve", "tax.gov"]);
-    admin(&registry, &["domain", "reject", "fake.gov", "--reason", "not a public body"]);
-    admin(&registry, &["clock", "advance", "8d"]);
+    assert_eq!(
+        admin_args(&registry, &["domain", "pending", "--tld", "gov"]).matches("2027-03-11").count(),
+        3
+    );
+    admin_args(&registry, &["clock", "advance", "2d"]);
+    admin_args(&registry, &["domain", "approve", "tax.gov"]);
+    admin_args(&registry, &["domain", "reject", "fake.gov", "--reason", "not a public body"]);
+    admin_args(&registry, &["clock", "advance", "8d"]);
     let mut alpha = registry.session(1, "alpha");
     assert!(alpha.is_free("fake.gov").unwrap() && alpha.is_free("late.gov").unwrap());
     registry.wait_until("the deadline", || {
-        admin(&registry, &["history", "domain", "late.gov"]).contains("create_deadline")
+        admin_args(&registry, &["history", "domain", "late.gov"]).contains("create_deadline")
     });
     for (created, (result, text)) in
         created.iter().zip([(1, "was approved"), (0, "not a public body"), (0, "deadline")])

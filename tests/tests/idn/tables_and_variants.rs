@@ -1,6 +1,6 @@
 //! Tables as policy, variants on three nodes, and a move to another registry.
 
-use super::{admin, apply, apply_file, ascii, assert_valid, copy_tables, create, delete, send};
+use super::{admin_args, apply, apply_policy, ascii, assert_valid, copy_tables, create, delete, send};
 use epp_client::command_xml::object;
 use std::{fs, sync::Barrier, thread};
 use tests::test_cluster::{TestCluster, das, http};
@@ -64,12 +64,17 @@ fn tables_decide_about_labels_and_their_variants() {
     let info = alpha.info(&ascii("пример.рф")).unwrap();
     assert_eq!([info.text("table"), info.text("uname")], [Some("und-Cyrl"), Some("пример.рф")]);
     assert_valid(&[&info, &send(&mut alpha, &create("bär.shop", "", Some("sv")), 2306)]);
-    assert!(admin(&registry, &["domain", "show", "Пример.рф"]).contains("пример.рф (xn--e1afmkfd.xn--p1ai)"));
+    assert!(
+        admin_args(&registry, &["domain", "show", "Пример.рф"]).contains("пример.рф (xn--e1afmkfd.xn--p1ai)")
+    );
     for command in [&["tld", "list"][..], &["tld", "show", "рф"], &["zone", "status"]] {
-        assert!(admin(&registry, command).contains("рф (xn--p1ai)"), "{command:?}");
-        assert!(admin(&registry, &[command, &["--json"]].concat()).contains("\"xn--p1ai\""), "{command:?}");
+        assert!(admin_args(&registry, command).contains("рф (xn--p1ai)"), "{command:?}");
+        assert!(
+            admin_args(&registry, &[command, &["--json"]].concat()).contains("\"xn--p1ai\""),
+            "{command:?}"
+        );
     }
-    admin(
+    admin_args(
         &registry,
         &[
             "host",
@@ -84,14 +89,14 @@ fn tables_decide_about_labels_and_their_variants() {
         ],
     );
     assert!(
-        admin(&registry, &["host", "show", "ns.müller.shop"])
+        admin_args(&registry, &["host", "show", "ns.müller.shop"])
             .contains("ns.müller.shop (ns.xn--mller-kva.shop)")
     );
-    admin(&registry, &["token", "add", "shop", "--label", "bär"]);
-    assert!(admin(&registry, &["token", "list", "shop", "--json"]).contains("xn--br-via"));
-    admin(&registry, &["case", "statistics", "--tld", "рф"]);
-    admin(&registry, &["duty", "list", "--tld", "рф"]);
-    assert!(admin(&registry, &["domain", "search", "üll"]).contains("(müller.shop)"));
+    admin_args(&registry, &["token", "add", "shop", "--label", "bär"]);
+    assert!(admin_args(&registry, &["token", "list", "shop", "--json"]).contains("xn--br-via"));
+    admin_args(&registry, &["case", "statistics", "--tld", "рф"]);
+    admin_args(&registry, &["duty", "list", "--tld", "рф"]);
+    assert!(admin_args(&registry, &["domain", "search", "üll"]).contains("(müller.shop)"));
     let (status, published) = http(registry.at(1, RDAP), "GET", "/idn/shop/de.xml").unwrap();
     assert!(status == 200 && published == fs::read_to_string(data.join("lgr/de.xml")).unwrap(), "{status}");
 
@@ -148,7 +153,7 @@ fn tables_and_blocks_survive_a_move() {
     let Some(_) = copy_tables(&old) else { return };
     for tld in ["before", "after"] {
         apply(&old, tld, "idn = [\"de.xml\", \"fr.xml\"]");
-        admin(&old, &["tld", "reserve", tld, "fuß"]);
+        admin_args(&old, &["tld", "reserve", tld, "fuß"]);
         let mut alpha = old.session(1, "alpha");
         send(&mut alpha, &create(&format!("straße.{tld}"), "", None), 1000);
         send(&mut alpha, &create(&format!("tür.{tld}"), "", Some("fr")), 1000);
@@ -160,18 +165,18 @@ fn tables_and_blocks_survive_a_move() {
         let files = old.data_dir.join(format!("{tld}-files"));
         let folder = policy.to_str().unwrap();
         let files = files.to_str().unwrap();
-        admin(&old, &["tld", "export", tld, "--to", folder]);
-        admin(&old, &["export", files, "--format", format, "--tld", tld, "--reason", "test"]);
+        admin_args(&old, &["tld", "export", tld, "--to", folder]);
+        admin_args(&old, &["export", files, "--format", format, "--tld", tld, "--reason", "test"]);
         let policy = policy.join(format!("{tld}.toml"));
         match tld {
-            "before" => drop(apply_file(&new, &policy)),
+            "before" => drop(apply_policy(&new, &policy)),
             _ => drop(apply(&new, tld, "")),
         }
-        admin(&new, &["import", "run", files, "--reason", "test"]);
-        admin(&new, &["import", "compare", files, "--reason", "test"]);
-        admin(&new, &["import", "end", number, "--reason", "test"]);
+        admin_args(&new, &["import", "run", files, "--reason", "test"]);
+        admin_args(&new, &["import", "compare", files, "--reason", "test"]);
+        admin_args(&new, &["import", "end", number, "--reason", "test"]);
         if tld == "after" {
-            apply_file(&new, &policy);
+            apply_policy(&new, &policy);
         }
         let names = ["strasse", "tur", "fuss", "bär"].map(|label| format!("{label}.{tld}"));
         assert_eq!(das(new.at(1, DAS), &names).unwrap(), ["blocked", "blocked", "reserved", "free"], "{tld}");

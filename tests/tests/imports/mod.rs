@@ -7,7 +7,10 @@ mod references;
 use serde_json::Value;
 use std::{fs, process::Command};
 use tempfile::TempDir;
-use tests::test_cluster::{TestCluster, program};
+use tests::{
+    admin_cli::plan_number,
+    test_cluster::{TestCluster, program},
+};
 
 const CONTACTS: &str = "id,registrar,roid,created,int_name,int_city,int_country,email\n";
 
@@ -62,7 +65,7 @@ impl Fixture {
     fn create_tld(&self, name: &str, policy: &str) {
         self.write("zone.toml", &format!("zone = \"{name}\"\n{policy}\n"));
         let plan = self.text(0, "tld plan zone.toml");
-        let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next()).unwrap();
+        let number = plan_number(&plan);
         self.text(0, &format!("tld apply zone.toml --plan {number} --reason test"));
     }
 

@@ -9,6 +9,7 @@ use std::{
     process::Stdio,
     time::{Duration, Instant},
 };
+use test_support::Rng;
 
 /// The names in a report's list of refusals or errors.
 fn names(lines: &Value) -> BTreeSet<String> {
@@ -128,21 +129,16 @@ fn imports_a_tld_above_linked_hosts() {
 /// Files with random errors, and a model of what must be refused.
 #[derive(Default)]
 struct FaultyFiles {
-    rng: u64,
+    rng: Rng,
     /// Each object's name, and the names that it refers to.
     needs: Vec<(String, Vec<String>)>,
     bad: BTreeSet<String>,
 }
 
 impl FaultyFiles {
-    fn below(&mut self, end: u64) -> u64 {
-        self.rng = self.rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.rng >> 33) % end
-    }
-
     /// Makes the object faulty once in `odds` times.
     fn maybe_corrupt(&mut self, name: &str, odds: u64) -> bool {
-        let is_bad = self.below(odds) == 0;
+        let is_bad = self.rng.below(odds) == 0;
         self.bad.extend(is_bad.then(|| name.to_owned()));
         is_bad
     }
@@ -152,7 +148,7 @@ impl FaultyFiles {
             format!("id,name,email\nreg{seed}-0,Good,a@b.example\nreg{seed}-1,Bad,no address\n");
         self.bad.insert(format!("reg{seed}-1"));
         registrars += "alpha,Here,a@b.example\n";
-        let sponsor = |this: &mut FaultyFiles| match this.below(30) {
+        let sponsor = |this: &mut FaultyFiles| match this.rng.below(30) {
             0 => format!("reg{seed}-1"),
             n => [format!("reg{seed}-0"), "beta".into()][usize::from(n % 2 == 0)].clone(),
         };
@@ -177,7 +173,7 @@ impl FaultyFiles {
         for n in 0..15 {
             let name = format!("ns.{}", domain(n));
             let mut address = if self.maybe_corrupt(&name, 20) { "10.0.0.1" } else { "192.0.2.1" };
-            if !self.bad.contains(&name) && self.below(15) == 0 {
+            if !self.bad.contains(&name) && self.rng.below(15) == 0 {
                 address = "";
                 without_glue.insert(name.clone());
             }
@@ -190,15 +186,15 @@ impl FaultyFiles {
         for n in 0..40 {
             let name = domain(n);
             let registrar = sponsor(self);
-            let mut registrant = handles[usize::try_from(self.below(25)).unwrap()].clone();
-            let mut servers = vec![format!("ns.{}", domain(self.below(15))), external[0].clone()];
-            servers.drain(..usize::from(self.below(3) == 0));
+            let mut registrant = handles[usize::try_from(self.rng.below(25)).unwrap()].clone();
+            let mut servers = vec![format!("ns.{}", domain(self.rng.below(15))), external[0].clone()];
+            servers.drain(..usize::from(self.rng.below(3) == 0));
             if without_glue.contains(&servers[0]) {
                 self.bad.insert(name.clone());
             }
             let mut expiry = "2030-01-01";
             if self.maybe_corrupt(&name, 10) {
-                match self.below(4) {
+                match self.rng.below(4) {
                     0 => expiry = "2019-01-01",
                     1 => registrant = "nobody".into(),
                     2 => servers.push("ns.nowhere.invalid".into()),
@@ -241,7 +237,7 @@ fn dry_run_and_import_refuse_the_same_objects() {
     fixture.import("live");
     let mut domains = 0;
     for seed in 0..8 {
-        let mut faulty = FaultyFiles { rng: seed + test_support::seed(), ..FaultyFiles::default() };
+        let mut faulty = FaultyFiles { rng: Rng::new(seed + test_support::seed()), ..FaultyFiles::default() };
         faulty.write(&fixture, seed);
         let expected = faulty.refused();
         let tried = fixture.json(1, "import try files");

@@ -51,6 +51,7 @@ struct Source {
 }
 
 impl Source {
+    /// Not `test_support::Rng`: the released files hold examples from this very sequence.
     fn choose(&mut self, of: usize) -> usize {
         self.random =
             self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);

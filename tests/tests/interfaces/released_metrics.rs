@@ -7,7 +7,10 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::{TestCluster, das, http, whois};
+use tests::{
+    admin_cli::plan_number,
+    test_cluster::{TestCluster, das, http, whois},
+};
 
 pub const FILE: &str = "metrics.txt";
 /// The labels whose values depend on the installation.
@@ -37,7 +40,7 @@ fn start() -> TestCluster {
     std::fs::write(&file, POLICY).unwrap();
     let file = file.to_str().unwrap();
     let plan = admin(&["tld", "plan", file]);
-    let number = plan.split_once("--plan ").unwrap().1.split_whitespace().next().unwrap();
+    let number = plan_number(&plan);
     admin(&["tld", "apply", file, "--plan", number, "--reason", "test"]);
     admin(&["zone", "provider", "add", "quay", "--server", &format!("127.0.0.1:{port}")]);
     let mut session = registry.session(1, "alpha");

@@ -6,6 +6,7 @@ use crate::{
 };
 use std::fs;
 use tests::{
+    admin_cli::admin,
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
 };
@@ -28,7 +29,7 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     let Some(server) = MailServer::serve(&mut registry) else { return };
     let Some(browser) = Browser::start(&registry, false).await else { return };
     serve_zone(&registry, "test");
-    crate::cases::admin(&registry, "registrar update alpha --abuse-email abuse@alpha.example");
+    admin(&registry, "registrar update alpha --abuse-email abuse@alpha.example");
     wait_in_zone(&registry, "test", "example.test", true);
 
     browser.open("/abuse").await;
@@ -108,7 +109,7 @@ async fn forty_domains_go_on_hold_in_four_steps() {
     browser.wait_for_done().await;
     assert!(browser.steps() <= 4);
     wait_in_zone(&registry, "example", "bad-40.", false);
-    assert_eq!(crate::cases::admin(&registry, "zone export example").matches("bad-").count(), 1);
+    assert_eq!(admin(&registry, "zone export example").matches("bad-").count(), 1);
 
     browser.open("/cases/statistics").await;
     let month = browser.hrefs("main a[href*='.csv']").await[0]

@@ -3,18 +3,18 @@
 use std::{
     fs,
     io::ErrorKind,
-    process::{Child, Command},
+    process::Command,
     thread::sleep,
     time::{Duration, Instant},
 };
 use tempfile::NamedTempFile;
-use tests::test_cluster::PortRange;
+use tests::{process::Process, test_cluster::PortRange};
 
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Chromedriver {
     pub port: u16,
-    process: Child,
+    process: Process,
     output: NamedTempFile,
     _ports: PortRange,
 }
@@ -36,11 +36,11 @@ impl Chromedriver {
             test_support::not_installed("chromium-driver");
             return None;
         }
-        let mut driver = Chromedriver { port, process: spawned.unwrap(), output, _ports: ports };
+        let mut driver = Chromedriver { port, process: spawned.unwrap().into(), output, _ports: ports };
 
         let deadline = Instant::now() + START_TIMEOUT;
         while !driver.output().contains("started successfully") {
-            let is_starting = driver.process.try_wait().unwrap().is_none() && Instant::now() < deadline;
+            let is_starting = !driver.process.has_ended() && Instant::now() < deadline;
             assert!(is_starting, "chromedriver did not start. Its output:\n{}", driver.output());
             sleep(Duration::from_millis(20));
         }
@@ -50,12 +50,5 @@ impl Chromedriver {
     /// All that it has printed.
     pub fn output(&self) -> String {
         String::from_utf8_lossy(&fs::read(self.output.path()).unwrap()).into_owned()
-    }
-}
-
-impl Drop for Chromedriver {
-    fn drop(&mut self) {
-        drop(self.process.kill());
-        drop(self.process.wait());
     }
 }

@@ -1,12 +1,9 @@
 //! The mail to approvers and the daily mail, as Exim receives them.
 
-use crate::{
-    mail::link,
-    mail_faults::{START, admin},
-    panel::http_client::Client,
-};
+use crate::{mail::link, mail_faults::START, panel::http_client::Client};
 use panel::server::percent_encode;
 use tests::{
+    admin_cli::admin_args,
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
 };
@@ -16,7 +13,7 @@ fn an_approver_is_mailed_at_once_and_daily_until_they_turn_it_off() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     registry.speedup = "inbox-mail=10000";
     let Some(server) = MailServer::serve(&mut registry) else { return };
-    let run = |line: &str| admin(&registry, &line.split(' ').collect::<Vec<_>>());
+    let run = |line: &str| admin_args(&registry, &line.split(' ').collect::<Vec<_>>());
     let mails = |user: &str, subject: &str| -> Vec<String> {
         let all = server.mails().into_iter().map(|mail| mail.replace("=\n", ""));
         all.filter(|mail| header(mail, "To").contains(user) && header(mail, "Subject").contains(subject))

@@ -6,7 +6,7 @@ use crate::panel::{
 };
 use serde_json::json;
 use std::{fs, path::Path};
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const LOGO: &str = r##"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="#0b6b4f"/></svg>"##;
 /// A name for the picture, the path, and a text on the page.
@@ -32,8 +32,7 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     let branding =
         ["branding", "set", "--name", "Example NIC", "--color", "0b6b4f", "--logo", logo.to_str().unwrap()];
     for arguments in [&["tld", "reserve", "test", "palace"][..], &branding] {
-        let (done, output) = registry.admin(1, arguments);
-        assert!(done, "{output}");
+        admin_args(&registry, arguments);
     }
     browser.base = format!("https://{}", registry.at(2, 7081));
     browser.reload_until("/", "Example NIC").await;

@@ -1,8 +1,9 @@
 //! Three jobs of staff, each from its first click to its effect. The second user has no scripts.
 
-use crate::{cases::admin, panel::browser_driver::Browser};
+use crate::panel::browser_driver::Browser;
 use std::fs;
 use tests::{
+    admin_cli::admin,
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
 };

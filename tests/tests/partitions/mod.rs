@@ -8,7 +8,10 @@ use std::{
     io::{Read, Write},
     net::SocketAddr,
 };
-use tests::test_cluster::{TestCluster, connect, das, http, whois};
+use tests::{
+    admin_cli::admin_args,
+    test_cluster::{TestCluster, connect, das, http, whois},
+};
 
 /// The public ports and the status port of an edge, which is node 2 of its first cluster.
 struct Edge {
@@ -90,10 +93,4 @@ impl Edge {
             all[0]["state"] == states[0] && all[1]["state"] == states[1]
         });
     }
-}
-
-fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}");
-    output
 }

@@ -1,18 +1,21 @@
 //! From two running clusters to an edge that follows both, as in `docs/how-to/partitions.md`. Then each cluster fails.
 
-use super::{Edge, admin};
+use super::{Edge, admin_args};
 use crate::self_repair::damage_domains;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::json;
 use std::{
     fs,
-    process::{Child, Command, Output},
+    process::{Command, Output},
 };
-use tests::test_cluster::{TestCluster, das, http, program, whois};
+use tests::{
+    process::{Process, append_to, printed},
+    test_cluster::{TestCluster, das, http, program, whois},
+};
 
 /// `north` has xx, and `south` has com.xx and yy. Both have test and example, as every registry of `dev`.
 struct Setup {
-    process: Option<Child>,
+    process: Option<Process>,
     edge: Edge,
     north: TestCluster,
     south: TestCluster,
@@ -24,7 +27,7 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
     assert!(registry.stop());
     registry.start_node(1);
     for tld in tlds {
-        admin(&registry, &["tld", "create", tld, "--minimum-data", "--roid-suffix", "X"]);
+        admin_args(&registry, &["tld", "create", tld, "--minimum-data", "--roid-suffix", "X"]);
         registry.set_policy(tld, &[("rdap_search", "\"everybody\"")]);
         assert_eq!(registry.session(1, "alpha").create(&format!("shop.{tld}")).unwrap().code, 1000);
     }
@@ -33,7 +36,7 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
         ports.iter().map(|(name, port)| format!("--{name}={}", registry.at(2, *port))).collect();
     options.push(format!("--config={}", registry.data_dir.join("cluster.toml").display()));
     let options = Vec::from_iter(options.iter().map(String::as_str));
-    admin(&registry, &[&["cluster", "add-node", "--role", "edge"], &options[..]].concat());
+    admin_args(&registry, &[&["cluster", "add-node", "--role", "edge"], &options[..]].concat());
     registry
 }
 
@@ -64,13 +67,12 @@ impl Setup {
 
     /// Starts the edge as the package does. Its log goes to that of `north`.
     fn start_edge(&mut self) {
-        let log =
-            fs::OpenOptions::new().append(true).open(self.north.data_dir.with_extension("log")).unwrap();
+        let log = append_to(&self.north.data_dir.with_extension("log"));
         let mut command = self.command();
         command
             .env("NAMINGO_PARTITIONS", self.north.data_dir.join("partitions.toml"))
             .env("NAMINGO_NODE", "1");
-        self.process = Some(command.stderr(log).spawn().unwrap());
+        self.process = Some(Process::spawn(command.stderr(log)));
     }
 
     fn run_edge(&self) -> Output {
@@ -78,12 +80,11 @@ impl Setup {
     }
 
     fn signal(&self, signal: Signal) {
-        kill_process(Pid::from_child(self.process.as_ref().unwrap()), signal).unwrap();
+        self.process.as_ref().unwrap().signal(signal);
     }
 
     fn stop_edge(&mut self) {
-        self.signal(Signal::TERM);
-        assert!(self.process.take().unwrap().wait().unwrap().success(), "{}", self.north.log());
+        assert!(self.process.take().unwrap().stop().success(), "{}", self.north.log());
     }
 
     fn wait_for(&self, states: [&str; 2]) {
@@ -211,21 +212,12 @@ impl Setup {
     }
 }
 
-impl Drop for Setup {
-    fn drop(&mut self) {
-        if let Some(mut process) = self.process.take() {
-            drop(process.kill());
-            drop(process.wait());
-        }
-    }
-}
-
 #[test]
 fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     let mut setup = Setup::new();
-    admin(&setup.south, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
+    admin_args(&setup.south, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
     for host in ["ns.host.elsewhere", "ns.host.xx"] {
-        admin(&setup.south, &["host", "create", host, "--registrar", "alpha", "--reason", "test"]);
+        admin_args(&setup.south, &["host", "create", host, "--registrar", "alpha", "--reason", "test"]);
     }
     assert_eq!(setup.south.session(1, "alpha").create("south.example").unwrap().code, 1000);
 
@@ -242,7 +234,7 @@ fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     setup.assert_both_answer();
     assert!(setup.north.data_dir.join("run/south/node-2.sock").exists());
     setup.settle_disputed_tld();
-    admin(&setup.south, &["tld", "create", "zz", "--minimum-data"]);
+    admin_args(&setup.south, &["tld", "create", "zz", "--minimum-data"]);
     setup.north.wait_until("the new TLD is served", || setup.edge.das("new.zz") == "free");
     assert_eq!(setup.edge.partitions()[1]["problems"]["zz"], "unlisted");
 
@@ -257,7 +249,7 @@ fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     setup.repair();
 
     // its node ends
-    admin(&setup.south, &["cluster", "remove-node", "2", "--yes"]);
+    admin_args(&setup.south, &["cluster", "remove-node", "2", "--yes"]);
     setup.wait_for(["ready", "failed"]);
     assert!(setup.edge.partitions()[1]["error"].as_str().unwrap().contains("removed"));
     setup.assert_north_is_unaffected();
@@ -296,7 +288,7 @@ fn the_edge_runs_without_its_first_partition_but_not_with_a_wrong_file() {
             .arg(&path)
             .output()
             .unwrap();
-        let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+        let text = printed(&output);
         assert!(output.status.code() == Some(status) && text.contains(expected), "{output:?}");
     };
     check(1, "its digest differs");

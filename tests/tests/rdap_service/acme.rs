@@ -9,10 +9,13 @@ use std::{
     fs,
     io::{self, Read, Write},
     net::{SocketAddr, TcpStream},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     sync::Arc,
 };
-use tests::test_cluster::{TestCluster, connect};
+use tests::{
+    process::Process,
+    test_cluster::{TestCluster, connect},
+};
 
 /// Ports in the range of a test, as those of `dev`.
 const ACME: u16 = 7010;
@@ -23,7 +26,9 @@ const CHALLENGES: u16 = 7014;
 /// So a certificate is renewed after 15 s.
 const VALIDITY_S: u32 = 30;
 
-struct Pebble([Child; 2]);
+struct Pebble {
+    _processes: [Process; 2],
+}
 
 impl Pebble {
     /// Its resolver answers 127.0.0.1 for every name. It borrows the cluster's test certificate for its own HTTPS.
@@ -51,22 +56,13 @@ impl Pebble {
         server.env_clear().envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
         server.envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_AUTHZREUSE", "0")]);
         server.args(["-dnsserver", &at(DNS), "-config"]).arg(dir.join("pebble.json"));
-        let pebble = Pebble(
-            [resolver, server].map(|mut it| it.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()),
-        );
+        let start =
+            |mut command: Command| Process::spawn(command.stdout(Stdio::null()).stderr(Stdio::null()));
+        let pebble = Pebble { _processes: [resolver, server].map(start) };
         for port in [DNS_MANAGEMENT, ACME, MANAGEMENT] {
             registry.wait_until("pebble listens", || connect(registry.at(1, port)).is_ok());
         }
         Some(pebble)
-    }
-}
-
-impl Drop for Pebble {
-    fn drop(&mut self) {
-        for child in &mut self.0 {
-            drop(child.kill());
-            drop(child.wait());
-        }
     }
 }
 
@@ -156,7 +152,7 @@ fn three_nodes_get_and_renew_certificates_for_one_name() {
     first.borrow_mut()[..3].iter_mut().for_each(Connection::assert_answers);
     assert_eq!(session.create("still-here.example").unwrap().code, 1000);
 
-    super::admin(&registry, &["epp", "--as", "alpha", "check", "still-here.example"]);
+    super::admin_args(&registry, &["epp", "--as", "alpha", "check", "still-here.example"]);
 
     let key = |node: u64| {
         let file =

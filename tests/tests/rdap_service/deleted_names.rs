@@ -1,6 +1,6 @@
 //! A deleted name: the public finds it on an edge's drop list, and its registrant gets mail about it.
 
-use super::{admin, base_url, curl};
+use super::{admin_args, base_url, curl};
 use crate::mail::{create, link, page};
 use tests::{
     mail_server::{MailServer, header},
@@ -17,14 +17,14 @@ fn an_edge_serves_the_drop_list_by_itself() {
     assert_eq!(curl(&registry, &url, &[]).status(), 404);
 
     registry.set_policy("example", &[("drop_list", "true"), ("drop_hour", "14")]);
-    admin(&registry, &["domain", "create", "gone.example", "--registrar", "alpha"]);
-    admin(&registry, &["clock", "advance", "10d"]);
-    admin(&registry, &["domain", "delete", "gone.example", "--reason", "unused"]);
+    admin_args(&registry, &["domain", "create", "gone.example", "--registrar", "alpha"]);
+    admin_args(&registry, &["clock", "advance", "10d"]);
+    admin_args(&registry, &["domain", "delete", "gone.example", "--reason", "unused"]);
     let list = |is_restorable: bool| {
         format!("name,release_time,restorable\r\ngone.example,2027-04-15T14:00:00.000Z,{is_restorable}\r\n")
     };
     for (by, is_restorable) in [("1m", true), ("30d", false)] {
-        admin(&registry, &["clock", "advance", by]);
+        admin_args(&registry, &["clock", "advance", by]);
         registry
             .wait_until("the edge lists the name", || curl(&registry, &url, &[]).body == list(is_restorable));
     }
@@ -55,7 +55,7 @@ fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
 
     for label in ["first", "second", "saved", "last"] {
         create(&registry, 1, label, "ada@holder.example");
-        admin(&registry, &["domain", "delete", &format!("{label}.test"), "--reason", "unpaid"]);
+        admin_args(&registry, &["domain", "delete", &format!("{label}.test"), "--reason", "unpaid"]);
     }
     let warning = mail_about("first.test was deleted: restore it before 31 March 2027");
     assert!(header(&warning, "To").contains("ada@holder.example") && warning.contains("12:00"), "{warning}");
@@ -65,12 +65,12 @@ fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
     let path = link(&mail_about("your link"));
     let (status, text) = page(&registry, 1, &path, None);
     assert!(status == "200" && text.contains("first.test") && !text.contains("second.test"), "{text}");
-    admin(&registry, &["clock", "advance", "61m"]);
+    admin_args(&registry, &["clock", "advance", "61m"]);
     assert_eq!(page(&registry, 1, &path, None).0, "422");
 
     // The third and fourth warning wait for the mailbox's quota, and one of them is no longer true by then.
-    admin(&registry, &["domain", "restore", "saved.test", "--reason", "paid"]);
-    admin(&registry, &["clock", "advance", "1d"]);
+    admin_args(&registry, &["domain", "restore", "saved.test", "--reason", "paid"]);
+    admin_args(&registry, &["clock", "advance", "1d"]);
     assert!(!mail_about("last.test was deleted").contains("saved.test"));
     assert!(!registry.log().contains("ada@") && !registry.log().contains(&path));
 }

@@ -1,6 +1,6 @@
 //! An edge whose cluster is gone passes ICANN's RDAP cases over IPv4 and IPv6.
 
-use super::{HTTPS, admin, base_url, curl, register_with_public_name};
+use super::{HTTPS, admin_args, base_url, curl, register_with_public_name};
 use serde_json::Value;
 use std::{collections::BTreeSet, fs, net::TcpListener};
 use tests::test_cluster::TestCluster;
@@ -30,22 +30,25 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     }
     let mut registry = registry();
     for (tld, option) in [("thin", "--minimum-data"), ("thick", "--require=admin,tech")] {
-        admin(&registry, &["tld", "create", tld, option, "--roid-suffix", "ICANNRST"]);
+        admin_args(&registry, &["tld", "create", tld, option, "--roid-suffix", "ICANNRST"]);
     }
     registry.set_policy("thin", &[("icann", "true")]);
     registry.set_policy("thick", &[("icann", "true"), ("contact_form", "true")]);
     registry.set_policy("test", &[("contact_form", "true")]);
     register_with_public_name(&registry, "open");
-    admin(
+    admin_args(
         &registry,
         &["registrar", "create", "plain", "--name", "Plain", "--rdap-url", "https://rdap.plain.example/"],
     );
-    admin(&registry, &["domain", "create", "no-website.thin", "--registrar", "plain", "--reason", "test"]);
+    admin_args(
+        &registry,
+        &["domain", "create", "no-website.thin", "--registrar", "plain", "--reason", "test"],
+    );
     let create =
         ["epp", "--as", "alpha", "create", "--ns", "ns1.demo-dns.example", "--ns", "ns2.demo-dns.example"];
-    admin(&registry, &[&create[..], &["shop.thin"]].concat());
+    admin_args(&registry, &[&create[..], &["shop.thin"]].concat());
     for (name, registrant) in [("open.thick", "h-open"), ("hidden.thick", "demo-holder")] {
-        admin(
+        admin_args(
             &registry,
             &[
                 &create[..],

@@ -10,16 +10,10 @@ mod tokens_and_messages;
 
 use serde_json::Value;
 use std::process::Command;
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 /// The port of RDAP over HTTPS in `dev`.
 const HTTPS: u16 = 7081;
-
-fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, output) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {output}");
-    output
-}
 
 struct Answer {
     /// In lower case.
@@ -67,7 +61,7 @@ fn open_account(registry: &TestCluster) -> String {
         "--reason",
         "called back",
     ];
-    let output = admin(
+    let output = admin_args(
         registry,
         &[&["disclosure", "account", "open", "police", "--kind", "authority"][..], &owner].concat(),
     );
@@ -89,5 +83,5 @@ fn register_with_public_name(registry: &TestCluster, label: &str) {
     let name = format!("{label}.test");
     let registrant = format!("h-{label}");
     let contacts = ["--registrant", &registrant, "--admin", "demo-admin", "--tech", "demo-tech"];
-    admin(registry, &[&["epp", "--as", "alpha", "create", &name][..], &contacts].concat());
+    admin_args(registry, &[&["epp", "--as", "alpha", "create", &name][..], &contacts].concat());
 }

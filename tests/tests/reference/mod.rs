@@ -16,7 +16,7 @@ mod refusals;
 mod registrar_api;
 
 use std::{
-    env, fs,
+    fs,
     path::{Path, PathBuf},
 };
 
@@ -53,16 +53,7 @@ impl Page {
 
     fn assert_current(&self, generated: &str) {
         let (introduction, _) = self.text.split_once(MARKER).expect("the marker");
-        let expected = format!("{introduction}{MARKER}{generated}");
-        if env::var_os("UPDATE_GOLDEN").is_some() {
-            return fs::write(&self.path, expected).expect("the page can be written");
-        }
-        let difference = self.text.lines().zip(expected.lines()).find(|(is, should)| is != should);
-        assert!(
-            self.text == expected,
-            "{} is out of date: run this test with UPDATE_GOLDEN=1. First difference: {difference:#?}",
-            self.path.display()
-        );
+        test_support::assert_golden(&self.path, &format!("{introduction}{MARKER}{generated}"));
     }
 }
 

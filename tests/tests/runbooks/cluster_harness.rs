@@ -3,46 +3,27 @@
 use crate::runbooks::s3_mock::{LOCATION, S3Mock};
 use config::ClusterFile;
 use std::{
-    fs::{self, File, OpenOptions},
+    fs,
     net::SocketAddr,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::Command,
 };
-use tempfile::TempDir;
-use tests::test_cluster::{PortRange, http, program};
-
-/// How long any step may take on a busy machine.
-pub const TIMEOUT: Duration = Duration::from_secs(120);
+use tests::{
+    admin_cli::plan_number,
+    example_cluster::ExampleCluster,
+    process::{Process, printed},
+    test_cluster::{is_ready, program},
+    wait_until,
+};
 
 /// Returns the commands below a heading of the how-to guides, one per line.
 pub fn commands(heading: &str) -> Vec<String> {
     let guides = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/how-to");
-    let read = |name: &str| {
-        format!(
-            "
-{}",
-            fs::read_to_string(guides.join(name)).unwrap()
-        )
-    };
+    let read = |name: &str| format!("\n{}", fs::read_to_string(guides.join(name)).unwrap());
     let pages = ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md"].map(read).concat();
     let below = |level: &str| {
-        let (_, rest) = pages.split_once(&format!(
-            "
-{level} {heading}
-"
-        ))?;
-        rest.split(
-            "
-# ",
-        )
-        .next()?
-        .split(&format!(
-            "
-{level} "
-        ))
-        .next()
+        let (_, rest) = pages.split_once(&format!("\n{level} {heading}\n"))?;
+        rest.split("\n# ").next()?.split(&format!("\n{level} ")).next()
     };
     let section = below("##").or_else(|| below("#")).unwrap_or_else(|| panic!("no {heading}"));
     let code: Vec<&str> = section.lines().filter_map(|line| line.strip_prefix("    ")).collect();
@@ -64,49 +45,35 @@ fn localize(command: &str) -> String {
     format!("export NAMINGO_DATA_DIR=data/cluster\n{local}")
 }
 
-/// Changes the ports in a text to those of this test.
-fn shift_ports(text: &str, offset: u16) -> String {
-    let mut parts = text.split("127.0.0.1:");
-    let mut out = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let digits = part.find(|c: char| !c.is_ascii_digit()).unwrap_or(part.len());
-        let port: u16 = part[..digits].parse().unwrap();
-        out += &format!("127.0.0.1:{}{}", port + offset, &part[digits..]);
-    }
-    out
-}
-
 /// A machine that runs all nodes.
 pub struct Deployment {
-    pub dir: TempDir,
-    pub ports: PortRange,
     /// The running nodes, with their configuration file.
-    nodes: Vec<(String, u64, Child)>,
+    nodes: Vec<(String, u64, Process)>,
     /// The bucket for the backups. `None` if they go to a directory.
     pub bucket: Option<S3Mock>,
+    pub example: ExampleCluster,
 }
 
 impl Deployment {
     /// Bootstraps the cluster as the documentation says, with a TLD and a registrar.
     pub fn bootstrap() -> Deployment {
-        Deployment::begin(PortRange::take(), None, 3)
+        Deployment::begin(ExampleCluster::bare(), None, 3)
     }
 
     pub fn bootstrap_single_voter() -> Deployment {
-        Deployment::begin(PortRange::take(), None, 1)
+        Deployment::begin(ExampleCluster::bare(), None, 1)
     }
 
     /// The same with a bucket for the backups, if possible.
     pub fn bootstrap_with_bucket() -> Deployment {
-        let ports = PortRange::take();
-        let bucket = S3Mock::open(7999 + ports.offset);
-        Deployment::begin(ports, bucket, 3)
+        let example = ExampleCluster::bare();
+        let bucket = S3Mock::open(7999 + example.ports.offset);
+        Deployment::begin(example, bucket, 3)
     }
 
-    fn begin(ports: PortRange, bucket: Option<S3Mock>, voters: u64) -> Deployment {
-        let mut deployment = Deployment { dir: TempDir::new().unwrap(), ports, nodes: Vec::new(), bucket };
-        let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cluster.toml");
-        let text = shift_ports(&fs::read_to_string(example).unwrap(), deployment.ports.offset);
+    fn begin(example: ExampleCluster, bucket: Option<S3Mock>, voters: u64) -> Deployment {
+        let text = fs::read_to_string(example.config()).unwrap();
+        let mut deployment = Deployment { nodes: Vec::new(), bucket, example };
         let text = text.split(&format!("\n[node.{}]", voters + 1)).next().unwrap();
         // Save the log more often than usual, so that the test need not wait.
         let text =
@@ -128,7 +95,7 @@ impl Deployment {
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
-        self.dir.path().join(name)
+        self.example.dir.path().join(name)
     }
 
     /// Runs the commands below a heading and returns their output. Starts the nodes that they say to start.
@@ -172,14 +139,13 @@ impl Deployment {
         let programs = program("namingo-admin").parent().unwrap().display().to_string();
         let path = format!("{programs}:{}", std::env::var("PATH").unwrap_or_default());
         let ran = Command::new("bash")
-            .args(["-ec", &shift_ports(command, self.ports.offset)])
-            .current_dir(self.dir.path())
+            .args(["-ec", &self.example.ports.shift(command)])
+            .current_dir(self.example.dir.path())
             .env("PATH", path)
             .envs(self.environment())
             .output()
             .unwrap();
-        let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
-        (ran.status.success(), output.into_owned())
+        (ran.status.success(), printed(&ran))
     }
 
     /// Names the zone's own servers in its policy: without any it is not published.
@@ -188,14 +154,12 @@ impl Deployment {
         let servers = r#"dns = { servers = ["ns1.provider.test", "ns2.provider.test"] }"#;
         self.run(&format!("{admin} tld export example | sed 's/^dns = .*/{servers}/' > example.toml"));
         let plan = self.run(&format!("{admin} tld plan example.toml"));
-        let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
-        let number = number.unwrap_or_else(|| panic!("no number in {plan}"));
+        let number = plan_number(&plan);
         self.run(&format!("{admin} tld apply example.toml --plan {number}"));
-        let until = Instant::now() + TIMEOUT;
-        while self.json(&format!("{admin} zone status"))[0]["state"] != "published" {
-            assert!(Instant::now() < until, "the zone is not published");
-            sleep(Duration::from_millis(100));
-        }
+        wait_until!(
+            self.json(&format!("{admin} zone status"))[0]["state"] == "published",
+            "the zone is not published"
+        );
     }
 
     /// Runs `namingo-admin` and returns its JSON output.
@@ -208,27 +172,14 @@ impl Deployment {
         self.bucket.as_ref().map(S3Mock::environment).unwrap_or_default()
     }
 
-    pub fn log(&self, id: u64) -> PathBuf {
-        self.path(&format!("node-{id}.log"))
-    }
-
     pub fn spawn(&mut self, config: &str, id: u64) {
         self.spawn_with(config, id, &[]);
     }
 
     pub fn spawn_with(&mut self, config: &str, id: u64, environment: &[(&str, String)]) {
-        let log: File = OpenOptions::new().create(true).append(true).open(self.log(id)).unwrap();
-        let child = Command::new(program("namingo-node"))
-            .args(["run", "--config", config, "--id", &id.to_string()])
-            .current_dir(self.dir.path())
-            .envs(self.environment())
-            .envs(environment.iter().cloned())
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .unwrap();
-        self.nodes.push((config.to_owned(), id, child));
+        let node =
+            self.example.spawn(Path::new(config), id, &[&self.environment()[..], environment].concat());
+        self.nodes.push((config.to_owned(), id, node));
     }
 
     /// Returns the address of a node's service.
@@ -239,20 +190,13 @@ impl Deployment {
 
     pub fn wait_ready(&self, config: &str, id: u64) {
         let at = self.at(config, id, "metrics");
-        let until = Instant::now() + TIMEOUT;
-        while !http(at, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
-            let log = || fs::read_to_string(self.log(id)).unwrap_or_default();
-            assert!(Instant::now() < until, "node {id} is not ready; its log:\n{}", log());
-            sleep(Duration::from_millis(50));
-        }
+        wait_until!(is_ready(at), "node {id} is not ready; its log:\n{}", self.example.log(id));
     }
 
     /// Kills a node's process, like a loss of power.
     pub fn kill(&mut self, id: u64) {
         let at = self.nodes.iter().position(|(_, node, _)| *node == id).unwrap();
-        let (_, _, mut child) = self.nodes.remove(at);
-        child.kill().unwrap();
-        child.wait().unwrap();
+        self.nodes.remove(at);
     }
 
     /// Kills a node and deletes its disk.
@@ -266,12 +210,7 @@ impl Deployment {
     /// Waits until a node has stopped by itself.
     pub fn wait_stopped(&mut self, id: u64) {
         let at = self.nodes.iter().position(|(_, node, _)| *node == id).unwrap();
-        let until = Instant::now() + TIMEOUT;
-        while self.nodes[at].2.try_wait().unwrap().is_none() {
-            assert!(Instant::now() < until, "node {id} still runs");
-            sleep(Duration::from_millis(50));
-        }
-        self.nodes.remove(at).2.wait().unwrap();
+        self.nodes.remove(at).2.wait_for_exit();
     }
 
     pub fn file(&self, config: &str) -> ClusterFile {
@@ -281,14 +220,5 @@ impl Deployment {
     /// The numbers of the nodes in a file.
     pub fn ids(&self, config: &str) -> Vec<u64> {
         self.file(config).nodes.into_keys().collect()
-    }
-}
-
-impl Drop for Deployment {
-    fn drop(&mut self) {
-        for (_, _, child) in &mut self.nodes {
-            drop(child.kill());
-            drop(child.wait());
-        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{
     ADMIN,
-    cluster_harness::{Deployment, TIMEOUT},
+    cluster_harness::Deployment,
     members, printed,
     write_load::{WriteLoad, now_ms},
 };
@@ -14,7 +14,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::test_cluster::das;
+use tests::{test_cluster::das, wait::TIMEOUT};
 
 fn time(value: &serde_json::Value) -> i64 {
     Timestamp::parse(value.as_str().unwrap()).unwrap().0
@@ -117,7 +117,7 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
     let restore = "namingo-admin backup restore --from data/backup --keys namingo.keys --config earlier.toml";
     assert_eq!(deployment.json(&format!("{restore} --at {moment} --dry-run"))["digest"], digest);
     assert!(!deployment.path("data/earlier").exists());
-    for log in (1..=10).map(|id| fs::read_to_string(deployment.log(id)).unwrap()) {
+    for log in (1..=10).map(|id| fs::read_to_string(deployment.example.log_path(id)).unwrap()) {
         assert!(!log.contains("rejected an answer"), "{log}");
     }
     println!("{} names lived through it", names.len());
@@ -151,7 +151,7 @@ fn replace_a_lost_node(deployment: &mut Deployment) {
 /// Version 0.2.0 left the section of a removed node in the file.
 fn leave_a_stale_section(deployment: &Deployment) {
     let path = deployment.path("cluster.toml");
-    let port = 7301 + deployment.ports.offset;
+    let port = 7301 + deployment.example.ports.offset;
     let section = format!(
         "[node.2]\nrole = \"voter\"\nraft = \"127.0.0.1:{port}\"\nadmin = \"127.0.0.1:{}\"\n\n[node.3]",
         port + 1
@@ -173,7 +173,7 @@ fn lose_the_majority_and_recover(deployment: &mut Deployment) -> Vec<String> {
         "sed '/^\\[node.3\\]/,$d' 'my new.toml' | sed 's/^role = .*/role = \"standby\"/' > no-voter.toml",
     );
     let recover = "namingo-admin cluster recover --from data/cluster/node-1";
-    let before = tree(deployment.dir.path());
+    let before = tree(deployment.example.dir.path());
     for (options, reason) in [
         ("--config cluster.toml", "exists already"),
         ("--config no-voter.toml", "not 0 (without [node.2], which the cluster had removed)"),
@@ -186,7 +186,7 @@ fn lose_the_majority_and_recover(deployment: &mut Deployment) -> Vec<String> {
     let dry_run = format!("{recover} --config 'my new.toml'");
     assert_eq!(printed(&deployment.run(&dry_run)), [format!("{dry_run} --yes")]);
     let loss = deployment.json(&dry_run);
-    assert!(tree(deployment.dir.path()) == before, "a dry run or a refusal changed a file");
+    assert!(tree(deployment.example.dir.path()) == before, "a dry run or a refusal changed a file");
 
     deployment.follow("The majority is gone for good");
     let uncertain =

@@ -4,16 +4,15 @@ use std::{
     io::{Read, Write},
     net::TcpStream,
     path::Path,
-    process::{Child, Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::{Command, Stdio},
 };
+use tests::{process::Process, wait_until};
 
 /// The value in `[backup]` for this server.
 pub const LOCATION: &str = "s3://namingo/main";
 
 pub struct S3Mock {
-    server: Child,
+    _server: Process,
     pub port: u16,
 }
 
@@ -27,14 +26,12 @@ impl S3Mock {
         }
         let mut command = Command::new(program);
         command.args(["-H", "127.0.0.1", "-p", &port.to_string()]);
-        let server =
-            command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-        let bucket = S3Mock { server, port };
-        let until = Instant::now() + crate::runbooks::cluster_harness::TIMEOUT;
-        while !bucket.request("PUT", "", "").is_ok_and(|response| response.starts_with("HTTP/1.1 200")) {
-            assert!(Instant::now() < until, "the store does not answer");
-            sleep(Duration::from_millis(100));
-        }
+        let server = Process::spawn(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()));
+        let bucket = S3Mock { _server: server, port };
+        wait_until!(
+            bucket.request("PUT", "", "").is_ok_and(|response| response.starts_with("HTTP/1.1 200")),
+            "the store does not answer"
+        );
         Some(bucket)
     }
 
@@ -60,12 +57,5 @@ impl S3Mock {
             ("AWS_ENDPOINT_URL", format!("http://127.0.0.1:{}", self.port)),
             ("AWS_ALLOW_HTTP", "true".to_owned()),
         ]
-    }
-}
-
-impl Drop for S3Mock {
-    fn drop(&mut self) {
-        drop(self.server.kill());
-        drop(self.server.wait());
     }
 }

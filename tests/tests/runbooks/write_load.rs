@@ -8,9 +8,9 @@ use std::{
         atomic::{AtomicBool, Ordering},
     },
     thread::{self, JoinHandle, sleep},
-    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+    time::{Duration, SystemTime, UNIX_EPOCH},
 };
-use tests::epp_session::Session;
+use tests::{epp_session::Session, wait_until};
 
 type Acknowledged = Vec<(String, i64)>;
 
@@ -46,11 +46,7 @@ impl WriteLoad {
     /// Waits until `more` names were acknowledged.
     pub fn wait_for(&self, more: usize) {
         let from = self.names.lock().unwrap().len();
-        let until = Instant::now() + crate::runbooks::cluster_harness::TIMEOUT;
-        while self.names.lock().unwrap().len() < from + more {
-            assert!(Instant::now() < until, "nobody can write");
-            sleep(Duration::from_millis(5));
-        }
+        wait_until!(self.names.lock().unwrap().len() >= from + more, "nobody can write");
     }
 
     pub fn stop(self) -> Acknowledged {

@@ -3,6 +3,7 @@
 use super::{admin, assert_has, trigger};
 use std::{fs, process::Command};
 use tests::{
+    admin_cli::apply_policy,
     mail_server::{MailServer, header},
     test_cluster::{TestCluster, http, program, whois},
 };
@@ -23,10 +24,7 @@ dns = { servers = ["ns1.nic.shop 192.0.2.53", "ns2.nic.shop 192.0.2.54"] }
 fn apply(registry: &TestCluster, policy: &str) -> String {
     let file = registry.data_dir.join("shop.toml");
     fs::write(&file, policy).unwrap();
-    let plan = admin(registry, &format!("tld plan {}", file.display()));
-    let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
-    admin(registry, &format!("tld apply {} --plan {number}", file.display()));
-    plan
+    apply_policy(registry, &file)
 }
 
 fn price(sandbox: &TestCluster, name: &str) -> String {

@@ -5,8 +5,8 @@ mod control_panel;
 mod over_epp;
 
 use tests::{
+    admin_cli::admin,
     epp_session::{Session, TestEppResponse},
-    test_cluster::TestCluster,
 };
 
 fn trigger_xml(name: &str, text: &str) -> String {
@@ -18,12 +18,6 @@ fn trigger_xml(name: &str, text: &str) -> String {
 
 fn trigger(session: &mut Session, name: &str, text: &str) -> TestEppResponse {
     session.command(&trigger_xml(name, text)).unwrap()
-}
-
-fn admin(registry: &TestCluster, line: &str) -> String {
-    let (done, output) = registry.admin(1, &Vec::from_iter(line.split(' ')));
-    assert!(done, "{line}: {output}");
-    output
 }
 
 #[track_caller]

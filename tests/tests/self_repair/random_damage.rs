@@ -3,7 +3,6 @@
 //! `NAMINGO_DAMAGE_SEEDS` sets their number. A seed repeats the choices, but what the files hold depends on timing.
 
 use super::{contended_writes::ContendedWrites, data_file, is_sound};
-use crate::rng::Rng;
 use std::{
     collections::BTreeMap,
     env, fs,
@@ -13,6 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 use storage::{PageKind, STATE_FILE};
+use test_support::Rng;
 use tests::test_cluster::TestCluster;
 
 const PAGE_BYTES: usize = 4096;
@@ -64,11 +64,8 @@ struct Damage {
 }
 
 fn files_below(dir: &Path) -> Vec<PathBuf> {
-    let paths = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
-    let mut files: Vec<PathBuf> =
-        paths.flat_map(|path| if path.is_dir() { files_below(&path) } else { vec![path] }).collect();
+    let mut files = test_support::files_below(dir);
     files.retain(|path| path.is_file() && path.metadata().unwrap().len() > 0);
-    files.sort();
     files
 }
 

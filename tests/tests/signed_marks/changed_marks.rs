@@ -1,10 +1,10 @@
 //! Compares the verification of marks with `xmlsec1`.
 
 use super::{ENGLISH, between, decode, expected, mark_xml, smd_file, wrapped};
-use crate::rng::Rng;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::tmch::Authority;
 use std::{env, fs, path::Path, process::Command};
+use test_support::Rng;
 use tests::epp_transcript::FOLDER;
 use tmch::signed_mark::{self, SignedMarkError, VerifiedMark};
 

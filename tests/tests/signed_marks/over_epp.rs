@@ -5,6 +5,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use epp_client::command_xml::{escape, object};
 use std::{collections::BTreeSet, fs, path::PathBuf};
 use tests::{
+    admin_cli::apply_policy,
     epp_session::Session,
     epp_transcript::{Document, schema_validation},
     test_cluster::{TestCluster, http},
@@ -103,9 +104,7 @@ impl Launch {
             "phase = '{phase}', kind = '{kind}', from = 2023-01-01T00:00:00Z, until = 2023-01-03T00:00:00Z"
         );
         fs::write(&file, format!("zone = '{tld}'\nphases = [{{ {row} }}]\n{more}\n")).unwrap();
-        let plan = self.admin(&format!("tld plan {}", file.display()));
-        let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
-        self.admin(&format!("tld apply {} --plan {}", file.display(), number.unwrap()));
+        apply_policy(&self.cluster, &file);
     }
 
     /// Sends a command whose response must have this code and contain this text.

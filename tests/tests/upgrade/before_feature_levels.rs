@@ -12,6 +12,7 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 use tests::{
+    admin_cli::{admin, admin_json},
     epp_session::Session,
     test_cluster::{PortRange, THIS_RELEASE, TestCluster, program, whois},
 };
@@ -40,16 +41,6 @@ pub fn answers(dir: &Path) -> Value {
     serde_json::from_str(&fs::read_to_string(dir.join("answers.json")).unwrap()).unwrap()
 }
 
-fn admin(registry: &TestCluster, line: &str) -> String {
-    let (done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(done, "{line}: {output}");
-    output
-}
-
-fn json(registry: &TestCluster, line: &str) -> Value {
-    serde_json::from_str(&admin(registry, &format!("{line} --json"))).unwrap()
-}
-
 /// An old answer with the expiries of today: the registry goes on renewing its domains.
 fn renewed(answers: &Value, response: &str) -> String {
     let now =
@@ -74,7 +65,7 @@ fn between<'a>(xml: &'a str, from: &str, to: &str) -> Option<&'a str> {
 fn assert_same_objects(registry: &TestCluster, answers: &Value) {
     for (query, old) in answers["admin"].as_object().unwrap() {
         let old = serde_json::from_str(&renewed(answers, &old.to_string())).unwrap();
-        assert_contains(&json(registry, query), &old, query);
+        assert_contains(&admin_json(registry, query), &old, query);
     }
     let mut sessions = ["alpha", "beta"].map(|registrar| registry.session(1, registrar));
     let mut codes = Vec::new();
@@ -94,8 +85,10 @@ fn assert_same_objects(registry: &TestCluster, answers: &Value) {
 
 fn assert_same_journal(registry: &TestCluster, answers: &Value) {
     let old = answers["journal"]["rows"].as_array().unwrap();
-    let new =
-        json(registry, &format!("journal --rows 1000 --before {}", old[0]["index"].as_u64().unwrap() + 1));
+    let new = admin_json(
+        registry,
+        &format!("journal --rows 1000 --before {}", old[0]["index"].as_u64().unwrap() + 1),
+    );
     let new = new["rows"].as_array().unwrap();
     assert_eq!(new.len(), old.len());
     assert!(old.iter().any(|row| row["outcome"] == "exists"), "the journal has refusals");
@@ -185,11 +178,11 @@ fn use_later_features(registry: &TestCluster) {
     };
     assert_eq!(code(&mut alpha, &transfer("request", secret)), 1001);
     assert_eq!(code(&mut beta, &transfer("approve", "")), 1000);
-    assert_eq!(json(registry, "domain show wanted-0.example")["sponsor"], "alpha");
+    assert_eq!(admin_json(registry, "domain show wanted-0.example")["sponsor"], "alpha");
     admin(registry, "keys rotate");
     assert_eq!(beta.create("new.example").unwrap().code, 1000);
     let [old, new] = ["last.example", "new.example"].map(|name| {
-        let shown = json(registry, &format!("domain show {name}"));
+        let shown = admin_json(registry, &format!("domain show {name}"));
         shown["roid"].as_str().unwrap().trim_matches(|c: char| !c.is_ascii_digit()).parse::<u64>().unwrap()
     });
     assert!(new > old, "object numbers go on: {old}, {new}");
@@ -229,5 +222,5 @@ fn a_killed_node_keeps_what_was_only_in_its_log() {
         node.wait().unwrap();
     });
     assert_as_before(&registry);
-    assert_eq!(json(&registry, "domain show last.example")["sponsor"], "beta");
+    assert_eq!(admin_json(&registry, "domain show last.example")["sponsor"], "beta");
 }

@@ -6,13 +6,10 @@ mod data_formats;
 mod released_data;
 
 use registry::engine::feature_level::NEWEST;
-use std::{
-    process::{Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::time::Duration;
 use tests::{
-    test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster, program},
+    test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster},
+    wait_within,
     write_load::{WriteLoad, verify},
 };
 
@@ -28,20 +25,6 @@ fn use_new_feature(registry: &TestCluster, node: u64) -> (bool, String) {
 fn assert_equal(registry: &TestCluster, members: usize) {
     let (equal, output) = registry.equal_members(1);
     assert_eq!(equal, members, "{output}");
-}
-
-/// Starts a node that must refuse, and returns its message.
-fn refusal(registry: &TestCluster, node: u64) -> String {
-    let ended = Command::new(program(THIS_RELEASE))
-        .args(["run", "--config"])
-        .arg(registry.data_dir.join("cluster.toml"))
-        .args(["--id", &node.to_string()])
-        .env("RUST_LOG", "off")
-        .stdin(Stdio::null())
-        .output()
-        .unwrap();
-    assert!(!ended.status.success(), "node {node} started");
-    String::from_utf8_lossy(&ended.stderr).into_owned()
 }
 
 #[test]
@@ -80,7 +63,7 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     assert_equal(&registry, 4);
 
     registry.kill(3);
-    let output = refusal(&registry, 3);
+    let output = registry.refusal(3);
     assert!(
         output.lines().count() == 1 && output.contains(&format!("reads only up to level {NEWEST}")),
         "{output}"
@@ -106,15 +89,12 @@ fn nodes_move_to_other_addresses_and_names() {
         let (old, new) = (format!("127.0.0.1:{old}"), format!("{new}:{}", old + 5));
         registry.configure(&old, &new);
         registry.start_node(node);
-        let until = Instant::now() + Duration::from_secs(30);
-        while !registry.admin(1, &["cluster", "status"]).1.contains(&format!("raft {new}")) {
-            assert!(
-                Instant::now() < until,
-                "the cluster looks for node {node} elsewhere: {}",
-                registry.log()
-            );
-            sleep(Duration::from_millis(50));
-        }
+        wait_within!(
+            Duration::from_secs(30),
+            registry.admin(1, &["cluster", "status"]).1.contains(&format!("raft {new}")),
+            "the cluster looks for node {node} elsewhere: {}",
+            registry.log()
+        );
         assert_equal(&registry, 3);
     }
     // all three at once: nobody is where the others look

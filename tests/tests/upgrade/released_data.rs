@@ -10,7 +10,11 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use tests::{epp_session::Session, test_cluster::TestCluster};
+use tests::{
+    admin_cli::{admin_args, plan_number},
+    epp_session::Session,
+    test_cluster::TestCluster,
+};
 
 /// The registry's clock is frozen, so nothing falls due before the comparison.
 const START: &str = "2027-01-10T12:00:00Z";
@@ -158,8 +162,7 @@ fn data_of_each_release_still_opens() {
         let kept: Value = serde_json::from_str(&kept).unwrap();
         let questions = kept.as_object().unwrap().keys().map(String::as_str);
         assert_contains(&run_queries(&registry, questions), &kept, &archive.display().to_string());
-        let (raised, output) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
-        assert!(raised, "{output}");
+        admin_args(&registry, &["cluster", "upgrade", "--yes"]);
         let (equal, output) = registry.equal_members(1);
         assert_eq!(equal, 4, "{output}");
         let mut session = registry.session(2, "alpha");
@@ -303,11 +306,7 @@ fn keep() {
     let dir = tempfile::tempdir().unwrap();
     FILES.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());
     let dir = dir.path().to_str().unwrap();
-    let plan = |file: &str| {
-        let (_, output) = registry.admin(1, &["tld", "plan", file]);
-        let rest = output.split_once("--plan ").unwrap_or_else(|| panic!("{output}")).1;
-        rest.split_whitespace().next().unwrap().to_owned()
-    };
+    let plan = |file: &str| plan_number(&registry.admin(1, &["tld", "plan", file]).1).to_owned();
     let expand = |word: &str| word.replace('|', " ").replace("DIR", dir);
     for command in lines(COMMANDS) {
         let mut words: Vec<String> = command.split(' ').map(expand).collect();

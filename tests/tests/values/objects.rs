@@ -66,12 +66,9 @@ pub fn read(path: &str) -> String {
 }
 
 /// Every way in gets the same objects, apart from their identifiers.
-pub fn generate(way: &str, mut seed: u64) -> Vec<Object> {
+pub fn generate(way: &str, seed: u64) -> Vec<Object> {
     let mixtures = env::var("NAMINGO_VALUE_MIXTURES").map_or(3, |text| text.parse::<usize>().unwrap());
-    let mut below = move |end: usize| {
-        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (seed >> 33) as usize % end
-    };
+    let mut rng = test_support::Rng::new(seed);
     let manual = read("../docs/reference/values.md");
 
     let mut objects = Vec::new();
@@ -87,7 +84,7 @@ pub fn generate(way: &str, mut seed: u64) -> Vec<Object> {
 
         let mut choices: Vec<Vec<&Sample>> = all.iter().map(|sample| vec![sample]).collect();
         for _ in 0..mixtures {
-            choices.push([&all, &valid, &valid, &valid, &valid].map(|list| &list[below(list.len())]).into());
+            choices.push([&all, &valid, &valid, &valid, &valid].map(|list| rng.choose(list)).into());
         }
         for choice in choices {
             let id = format!("{way}{}", objects.len());

@@ -1,6 +1,6 @@
 //! A backup is sound only if it restores: what the writer, `verify`, a restore and pruning do about one that doesn't.
 
-use crate::{CLUSTER, Harness, files, flipped, owner};
+use crate::{CLUSTER, Harness, flipped, owner};
 use backup::{BackupManifest, BackupSource, LogArchiver, create, prune, verify};
 use data_encoding::HEXLOWER;
 use registry::{
@@ -11,6 +11,7 @@ use registry::{
 use ring::digest::{SHA256, digest};
 use std::{fs, path::PathBuf, sync::Arc};
 use storage::{SimDisk, Store, StoreOptions, codec::LEVEL};
+use test_support::files_below;
 
 impl Harness {
     /// Backs up rows with a wrong bit in the ROID suffix under correct checksums, as version 0.3.0 did.
@@ -53,7 +54,7 @@ async fn damaged_rows_are_not_backed_up() {
 
     let error = create(&harness.location(), source).await.unwrap_err().to_string();
     assert!(error.contains("rows hash to") && error.contains("replace-node"), "{error}");
-    assert!(files(&harness.path("backup")).is_empty());
+    assert!(files_below(&harness.path("backup")).is_empty());
 }
 
 #[tokio::test]

@@ -1,10 +1,11 @@
 //! The archived log: what is uploaded, what overlapping leaders leave, and what pruning keeps.
 
-use crate::{Harness, START, files};
+use crate::{Harness, START};
 use backup::{LogArchiver, prune, verify};
 use raft::LoggedEntry;
 use registry::{Command, Timestamp};
 use std::{collections::BTreeMap, fs, path::PathBuf};
+use test_support::files_below;
 
 impl Harness {
     fn entries(&self, first: u64, last: u64) -> Vec<LoggedEntry> {
@@ -12,8 +13,9 @@ impl Harness {
     }
 
     fn log_files(&self) -> BTreeMap<PathBuf, Vec<u8>> {
-        let all =
-            files(&self.path("backup")).into_iter().filter(|file| file.parent().unwrap().ends_with("log"));
+        let all = files_below(&self.path("backup"))
+            .into_iter()
+            .filter(|file| file.parent().unwrap().ends_with("log"));
         all.map(|file| (file.clone(), fs::read(file).unwrap())).collect()
     }
 

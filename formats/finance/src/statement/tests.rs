@@ -96,20 +96,16 @@ fn errors_say_what_and_where() {
 
 #[test]
 fn damaged_files_are_read_or_refused() {
-    let mut state = test_support::seed();
-    let mut below = |max: usize| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 33) as usize % max
-    };
+    let mut rng = test_support::Rng::new(test_support::seed());
     let mut accepted = 0;
     let mut refused = 0;
     for round in 0..600 {
         let mut bytes = [CAMT, CSV, MT940][round % 3].as_bytes().to_vec();
-        let at = below(bytes.len());
-        match below(3) {
-            0 => bytes[at] = b"<>\",;-9.\n\0\xc3 "[below(12)],
+        let at = rng.index(bytes.len());
+        match rng.index(3) {
+            0 => bytes[at] = b"<>\",;-9.\n\0\xc3 "[rng.index(12)],
             1 => _ = bytes.remove(at),
-            _ => bytes.insert(at, bytes[below(bytes.len())]),
+            _ => bytes.insert(at, bytes[rng.index(bytes.len())]),
         }
         match read(&bytes) {
             Ok(lines) => accepted += usize::from(lines.iter().all(|line| !line.contains(char::is_control))),

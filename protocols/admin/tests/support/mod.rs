@@ -4,29 +4,24 @@
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
 use admin::{Client, Server, TlsSocket, UnixSocket};
-use async_trait::async_trait;
 use config::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, init, paths};
+use fake_node::{FakeNode, secret_of};
 use net::ShutdownTrigger;
 use operations::{
-    BackupStatus, BackupView, ClusterMembership, ClusterStatus, ControlError, CreateDomain, CreateRegistrar,
-    DateTime, DigestReport, DrillKind, DrillReport, MemberDigest, MemberStatus, Milestone, NodeControl,
-    NodeKeys, Operation, SecondaryView, Services,
+    BackupStatus, BackupView, ClusterMembership, ClusterStatus, CreateDomain, CreateRegistrar, DateTime,
+    DrillReport, MemberStatus, Milestone, Operation, SecondaryView, Services,
 };
 use registry::{
-    Actor, Command, DomainName, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    Actor, Command, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp,
     auth::{Role, UserAdd},
     cluster::node::NodeRole,
     contact::{ContactCreate, ContactData, Phone, PostalInfo, PostalInfoType, PreparedContact},
-    crypto::{
-        keys::KeyFingerprint,
-        seal::{Keys, NONCE_BYTES},
-    },
+    crypto::seal::{Keys, NONCE_BYTES},
     engine::feature_level::{self, LevelRaise},
     registrar::AcceptedCertificate,
     tld::repository_settings::{self, RepositoryCreate},
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
     verification::RegistrantKind,
-    zone,
 };
 use serde_json::json;
 use std::{
@@ -38,173 +33,79 @@ use std::{
         atomic::{AtomicI64, Ordering},
     },
 };
-use storage::View;
 use tokio::task::JoinHandle;
 
 pub static KEYS: LazyLock<Keys> = LazyLock::new(|| Keys::new(&BTreeMap::from([(1, [7; 64])])));
 
-pub struct TwoNodes;
+const CLUSTER_ID: &str = "00112233445566778899aabbccddeeff";
 
-/// The fingerprint of an epoch's secret in these tests.
-pub fn secret_of(epoch: u32) -> KeyFingerprint {
-    KeyFingerprint([u8::try_from(epoch).unwrap(); 8])
-}
+/// Node 1 of a cluster whose other voter does not answer.
+pub fn two_nodes() -> FakeNode {
+    let time = DateTime(Timestamp(1_800_000_000_000));
+    let last = BackupView { index: 7, time, digest: "00ff".into(), octets: 3 << 20, keys: vec![1] };
+    let moments = vec![Milestone { what: "another node leads".into(), at_ms: Some(1_731) }];
+    let drill =
+        DrillReport { passed: true, moments, write_gap_ms: 612, writes: 4_000, ..DrillReport::default() };
 
-#[async_trait]
-impl NodeControl for TwoNodes {
-    fn has_resolver(&self) -> bool {
-        true
-    }
-
-    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
-        (Vec::new(), vec![2])
-    }
-
-    async fn cluster_status(&self) -> ClusterStatus {
-        let member = |id, reachable| MemberStatus {
-            id,
-            role: "voter".into(),
-            addresses: BTreeMap::from([("raft".into(), format!("127.0.0.{id}:7001"))]),
-            reachable,
-            applied: reachable.then_some(7),
-            state_time: reachable.then_some(DateTime(Timestamp(0))),
-            ..MemberStatus::default()
-        };
-        ClusterStatus {
-            cluster_id: "00112233445566778899aabbccddeeff".into(),
-            cluster_name: "example".into(),
-            node: 1,
-            leader: Some(1),
-            term: 3,
-            level: 1,
-            members: vec![member(1, true), member(2, false)],
-        }
-    }
-
-    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
-        match to.unwrap_or(2) {
-            id @ 1..=2 => Ok(id),
-            id => Err(format!("node {id} is not a voter").into()),
-        }
-    }
-
-    async fn digest(&self, recompute: bool) -> Result<DigestReport, Unavailable> {
-        let digest = Some("00ff".to_owned());
-        let remark = recompute.then(|| "recomputed: equal".to_owned());
-        let members = vec![MemberDigest { id: 1, digest: digest.clone(), differs: false, remark }];
-        Ok(DigestReport { index: 7, majority: digest, members })
-    }
-
-    async fn accept_clock(&self) -> Result<String, ControlError> {
-        Ok("agrees".to_owned())
-    }
-
-    /// Nodes 1 and 2 vote, node 3 is an edge.
-    async fn membership(&self) -> ClusterMembership {
-        let roles = [(1, NodeRole::Voter), (2, NodeRole::Voter), (3, NodeRole::Edge)];
-        let at = |id: u64| format!("127.0.0.{id}:7001").parse().unwrap();
-        ClusterMembership {
-            cluster_id: "00112233445566778899aabbccddeeff".into(),
-            highest: 3,
-            roles: roles.into(),
-            contacts: (1..=3).map(|id| (id, at(id))).collect(),
-            voters: [1, 2].into(),
-            unreachable: [].into(),
-            leader: Some(1),
-        }
-    }
-
-    async fn remove_node(&self, id: u64) -> Result<(), ControlError> {
-        if id == 3 { Err("a change of the membership is under way".into()) } else { Ok(()) }
-    }
-
-    fn secondaries(&self) -> Vec<SecondaryView> {
-        let secondary = |address: &str, behind_s, error: Option<&str>| SecondaryView {
-            zone: "example".into(),
-            provider: "quay".into(),
-            address: address.into(),
-            behind_signer: false,
-            serial: Some(1_800_000_000),
-            behind_s,
-            signed: false,
-            error: error.map(str::to_owned),
-        };
-        vec![
+    FakeNode {
+        status: Some(cluster_status()),
+        membership: membership(),
+        digest: Some("00ff".into()),
+        silent_nodes: vec![2],
+        keys: BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]),
+        backup: Some(BackupStatus {
+            place: "backup".into(),
+            begun: 1,
+            last: Some(last),
+            ..BackupStatus::default()
+        }),
+        last_drill: Some(drill).into(),
+        mail_server: Some("smtp.example:25".into()),
+        has_resolver: true,
+        secondaries: vec![
             secondary("192.0.2.1:53", None, None),
             secondary("192.0.2.2:53", Some(90), Some("asked for its serial, it gives no answer")),
-        ]
+        ],
+        ..FakeNode::default()
     }
+}
 
-    /// One line for each name.
-    fn zone_file(
-        &self,
-        view: &View,
-        zone: &DomainName,
-        out: &mut dyn FnMut(String) -> bool,
-    ) -> Result<(), ControlError> {
-        let Some(found) = zone::by_name(view, zone)? else { return Ok(()) };
-        for node in zone::nodes(view, zone, &found) {
-            let _ = out(format!("{}\n", node?.0));
-        }
-        Ok(())
+fn cluster_status() -> ClusterStatus {
+    let member = |id, reachable| MemberStatus {
+        addresses: BTreeMap::from([("raft".into(), format!("127.0.0.{id}:7001"))]),
+        reachable,
+        applied: reachable.then_some(7),
+        state_time: reachable.then_some(DateTime(Timestamp(0))),
+        ..fake_node::voter(id)
+    };
+    let status = fake_node::cluster_status("example", 3, vec![member(1, true), member(2, false)]);
+    ClusterStatus { cluster_id: CLUSTER_ID.into(), level: 1, ..status }
+}
+
+/// Nodes 1 and 2 vote, node 3 is an edge.
+fn membership() -> ClusterMembership {
+    let at = |id: u64| format!("127.0.0.{id}:7001").parse().unwrap();
+    ClusterMembership {
+        cluster_id: CLUSTER_ID.into(),
+        highest: 3,
+        roles: [(1, NodeRole::Voter), (2, NodeRole::Voter), (3, NodeRole::Edge)].into(),
+        contacts: (1..=3).map(|id| (id, at(id))).collect(),
+        voters: [1, 2].into(),
+        unreachable: [].into(),
+        leader: Some(1),
     }
+}
 
-    fn catalog_zone(&self, repository: &str) -> String {
-        format!("{repository}.catalog.invalid")
-    }
-
-    /// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
-    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
-        let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
-        BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".into()))])
-    }
-
-    async fn generate_key(
-        &self,
-        epoch: u32,
-        _: Option<KeyFingerprint>,
-    ) -> Result<KeyFingerprint, ControlError> {
-        Ok(secret_of(epoch))
-    }
-
-    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, ControlError> {
-        if epoch == 3 { Err("node 2: not reachable".into()) } else { Ok(vec![2, 1]) }
-    }
-
-    async fn start_backup(&self) -> Result<BackupStatus, ControlError> {
-        self.backup_status().await
-    }
-
-    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
-        let time = DateTime(Timestamp(1_800_000_000_000));
-        let last = BackupView { index: 7, time, digest: "00ff".into(), octets: 3 << 20, keys: vec![1] };
-        Ok(BackupStatus { place: "backup".into(), begun: 1, last: Some(last), ..BackupStatus::default() })
-    }
-
-    fn mail_server(&self) -> Option<String> {
-        Some("smtp.example:25".into())
-    }
-
-    async fn test_mail(&self, to: String) -> Result<(), ControlError> {
-        if to.contains('@') { Ok(()) } else { Err("the recipient's address is malformed".into()) }
-    }
-
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
-        match kind {
-            DrillKind::KillLeader => Ok(DrillReport { running: true, ..DrillReport::default() }),
-            _ => Err("node 2 does not answer".into()),
-        }
-    }
-
-    fn last_drill(&self) -> Option<DrillReport> {
-        let moments = vec![Milestone { what: "another node leads".into(), at_ms: Some(1_731) }];
-        Some(DrillReport {
-            passed: true,
-            moments,
-            write_gap_ms: 612,
-            writes: 4_000,
-            ..DrillReport::default()
-        })
+fn secondary(address: &str, behind_s: Option<u64>, error: Option<&str>) -> SecondaryView {
+    SecondaryView {
+        zone: "example".into(),
+        provider: "quay".into(),
+        address: address.into(),
+        behind_signer: false,
+        serial: Some(1_800_000_000),
+        behind_s,
+        signed: false,
+        error: error.map(str::to_owned),
     }
 }
 
@@ -240,7 +141,7 @@ impl Node {
         .unwrap();
         solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])])));
-        let services = Services::new(solo.clone(), Arc::new(TwoNodes), keys, "main".into(), svtrids);
+        let services = Services::new(solo.clone(), Arc::new(two_nodes()), keys, "main".into(), svtrids);
         let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
         let server = Server::new(Arc::new(services), metrics);
         let dir = tempfile::tempdir().unwrap();

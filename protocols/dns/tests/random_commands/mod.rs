@@ -28,6 +28,7 @@ use std::{
     },
 };
 use storage::{Read, View};
+use test_support::Rng;
 
 pub const PROVIDER: &str = "quay";
 pub const SECRET: [u8; zone::TSIG_SECRET_LEN] = [9; zone::TSIG_SECRET_LEN];
@@ -39,7 +40,7 @@ pub struct Registrar {
     clock: Arc<AtomicI64>,
     trids: SvTridGenerator,
     follower: ZoneFollower,
-    random: u64,
+    rng: Rng,
     by: Actor,
 }
 
@@ -56,14 +57,7 @@ impl Registrar {
         });
         let trids = SvTridGenerator::new(1, 0xb007);
         let follower = ZoneFollower::default();
-        let mut new = Registrar {
-            nodes,
-            clock,
-            trids,
-            follower,
-            random: 88_172_645_463_325_252 + seed,
-            by: Actor::System,
-        };
+        let mut new = Registrar { nodes, clock, trids, follower, rng: Rng::new(seed), by: Actor::System };
         new.bootstrap();
         new.by = Actor::Registrar(RegistrarId(2));
         new
@@ -184,34 +178,26 @@ impl Registrar {
         }
     }
 
-    /// A random number below `end`: xorshift.
-    fn random_below(&mut self, end: u64) -> u64 {
-        self.random ^= self.random << 13;
-        self.random ^= self.random >> 7;
-        self.random ^= self.random << 17;
-        self.random % end
-    }
-
     fn domain(&mut self) -> String {
-        format!("d{}.example", self.random_below(40))
+        format!("d{}.example", self.rng.below(40))
     }
 
     fn host(&mut self) -> String {
-        match self.random_below(4) {
-            0 => format!("ns{}.elsewhere.invalid", self.random_below(5)),
-            _ => format!("ns{}.{}", self.random_below(2), self.domain()),
+        match self.rng.below(4) {
+            0 => format!("ns{}.elsewhere.invalid", self.rng.below(5)),
+            _ => format!("ns{}.{}", self.rng.below(2), self.domain()),
         }
     }
 
     fn addresses(&mut self) -> Vec<IpAddr> {
-        let n = u8::try_from(self.random_below(200)).unwrap();
+        let n = u8::try_from(self.rng.below(200)).unwrap();
         let v6: IpAddr = [0x2001, 0xdb8, 0, 0, 0, 0, 0, u16::from(n)].into();
         if n % 3 == 0 { vec![[192, 0, 2, n].into(), v6] } else { vec![[192, 0, 2, n].into()] }
     }
 
     /// Sends one command. Many are refused.
     pub fn send_random_command(&mut self) {
-        let pause = self.random_below(300).try_into().unwrap();
+        let pause = self.rng.below(300).try_into().unwrap();
         self.clock.fetch_add(pause, Ordering::Relaxed);
         let domain = self.domain();
         let host = self.host();
@@ -223,7 +209,7 @@ impl Registrar {
             Command::DomainUpdate(Box::new(DomainUpdate { name, add, rem, ..DomainUpdate::default() }))
         };
         let addresses = if host.ends_with("example") { self.addresses() } else { Vec::new() };
-        let command = match self.random_below(16) {
+        let command = match self.rng.below(16) {
             0..4 => Command::DomainCreate(Box::new(self.create(domain, &host))),
             4 | 5 => Command::HostCreate(Box::new(HostCreate { name: host, addresses, sponsor: None })),
             6..9 => update(part, DomainAddRem::default()),
@@ -237,7 +223,7 @@ impl Registrar {
                 Command::HostUpdate(Box::new(HostUpdate { name: host, add, ..HostUpdate::default() }))
             }
             _ => {
-                let new_name = Some(format!("ns{}.{domain}", self.random_below(2)));
+                let new_name = Some(format!("ns{}.{domain}", self.rng.below(2)));
                 Command::HostUpdate(Box::new(HostUpdate { name: host, new_name, ..HostUpdate::default() }))
             }
         };
@@ -246,8 +232,8 @@ impl Registrar {
     }
 
     fn create(&mut self, name: String, host: &str) -> DomainCreate {
-        let with_host = self.random_below(2) == 0;
-        let digest = [u8::try_from(self.random_below(250)).unwrap(); 32];
+        let with_host = self.rng.below(2) == 0;
+        let digest = [u8::try_from(self.rng.below(250)).unwrap(); 32];
         let ds = Ds { key_tag: 7, algorithm: 13, digest_type: 2, digest: digest.into() };
         DomainCreate {
             name,

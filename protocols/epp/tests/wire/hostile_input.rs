@@ -15,10 +15,8 @@ use epp::{
 };
 use registry::{Refusal, SvTrid};
 
-use crate::{
-    random_xml_mutator::{SeededRng, seeded_rng},
-    schema_conformance::{env_number, golden},
-};
+use crate::schema_conformance::{env_number, golden};
+use test_support::Rng;
 
 /// Pieces of markup, valid and broken.
 const TOKENS: [&str; 56] = [
@@ -81,16 +79,16 @@ const TOKENS: [&str; 56] = [
 ];
 
 /// Returns a valid frame with a few random changes.
-fn damaged(frame: &[u8], rng: &mut SeededRng) -> Vec<u8> {
+fn damaged(frame: &[u8], rng: &mut Rng) -> Vec<u8> {
     let mut bytes = frame.to_vec();
-    for _ in 0..=rng.below(4) {
-        let at = rng.below(bytes.len() + 1);
-        let end = (at + rng.below(9)).min(bytes.len());
-        match rng.below(5) {
+    for _ in 0..=rng.index(4) {
+        let at = rng.index(bytes.len() + 1);
+        let end = (at + rng.index(9)).min(bytes.len());
+        match rng.index(5) {
             0 => drop(bytes.splice(at..end, rng.choose(&TOKENS).bytes())),
             1 => drop(bytes.splice(at..at, rng.choose(&TOKENS).bytes())),
             2 => bytes.truncate(at.max(1)),
-            3 => drop(bytes.splice(at..end, [u8::try_from(rng.below(256)).unwrap()])),
+            3 => drop(bytes.splice(at..end, [u8::try_from(rng.index(256)).unwrap()])),
             _ => drop(bytes.splice(0..0, rng.choose(&TOKENS).bytes())),
         }
     }
@@ -100,11 +98,11 @@ fn damaged(frame: &[u8], rng: &mut SeededRng) -> Vec<u8> {
 #[test]
 fn no_bytes_make_the_parser_panic() {
     let count = env_number("NAMINGO_MUTATIONS", 20_000);
-    let mut rng = seeded_rng(test_support::seed());
+    let mut rng = Rng::new(test_support::seed());
     let golden = golden();
     for nth in 0..count {
         let bytes = match nth % 2 {
-            0 => (0..rng.below(12)).flat_map(|_| rng.choose(&TOKENS).bytes()).collect(),
+            0 => (0..rng.index(12)).flat_map(|_| rng.choose(&TOKENS).bytes()).collect(),
             _ => damaged(&rng.choose(&golden).1, &mut rng),
         };
         let read = std::panic::catch_unwind(|| parse(&bytes).cltrid);

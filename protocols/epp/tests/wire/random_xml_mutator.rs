@@ -4,32 +4,11 @@
 use std::fmt::Write;
 
 use epp::xml::Element;
-use proptest::{
-    prelude::Rng,
-    test_runner::{RngAlgorithm, TestRng},
-};
-
-pub struct SeededRng(TestRng);
-
-pub fn seeded_rng(seed: u64) -> SeededRng {
-    let mut bytes = [7; 32];
-    bytes[..8].copy_from_slice(&seed.to_le_bytes());
-    SeededRng(TestRng::from_seed(RngAlgorithm::ChaCha, &bytes))
-}
-
-impl SeededRng {
-    pub fn below(&mut self, end: usize) -> usize {
-        (self.0.next_u64() % end as u64) as usize
-    }
-
-    pub fn choose<'a, T>(&mut self, of: &'a [T]) -> &'a T {
-        &of[self.below(of.len())]
-    }
-}
+use test_support::Rng;
 
 /// Changes the text itself: markup characters appear, disappear or move. Leaves out the XML declaration, because
 /// xmllint accepts invalid ones there (`version="1."`).
-pub fn scramble(text: &str, rng: &mut SeededRng) -> String {
+pub fn scramble(text: &str, rng: &mut Rng) -> String {
     const FRAGMENTS: [&str; 27] = [
         "<",
         ">",
@@ -61,9 +40,9 @@ pub fn scramble(text: &str, rng: &mut SeededRng) -> String {
     ];
     let (declaration, document) = text.split_once('\n').unwrap();
     let mut chars: Vec<char> = document.chars().collect();
-    for _ in 0..=rng.below(2) {
-        let at = rng.below(chars.len());
-        match rng.below(3) {
+    for _ in 0..=rng.index(2) {
+        let at = rng.index(chars.len());
+        match rng.index(3) {
             0 => drop(chars.remove(at)),
             1 => {
                 let next = (at + 1) % chars.len();
@@ -162,25 +141,25 @@ impl Node {
     }
 
     /// Makes one change somewhere in the tree.
-    pub fn mutate(&mut self, rng: &mut SeededRng) {
+    pub fn mutate(&mut self, rng: &mut Rng) {
         let size = self.children.len();
-        if size > 0 && rng.below(6) > 0 {
-            let at = rng.below(size);
+        if size > 0 && rng.index(6) > 0 {
+            let at = rng.index(size);
             self.children[at].mutate(rng);
             return;
         }
-        let at = rng.below(size + 1);
-        let other = rng.below(size + 1);
-        match rng.below(12) {
+        let at = rng.index(size + 1);
+        let other = rng.index(size + 1);
+        match rng.index(12) {
             0 if at < size => drop(self.children.remove(at)),
             1 if at < size => self.children.insert(other, self.children[at].clone()),
             2 if at < size && other < size => self.children.swap(at, other),
             3 => self.children.insert(at, Node::leaf(&self.uri, rng)),
             4 => self.local = (*rng.choose(&NAMES)).to_owned(),
             5 => self.attrs.push(((*rng.choose(&ATTRIBUTES)).to_owned(), (*rng.choose(&VALUES)).to_owned())),
-            6 if !self.attrs.is_empty() => drop(self.attrs.remove(rng.below(self.attrs.len()))),
+            6 if !self.attrs.is_empty() => drop(self.attrs.remove(rng.index(self.attrs.len()))),
             7 if !self.attrs.is_empty() => {
-                let at = rng.below(self.attrs.len());
+                let at = rng.index(self.attrs.len());
                 self.attrs[at].1 = (*rng.choose(&VALUES)).to_owned();
             }
             8 => self.text = "x".repeat(*rng.choose(&[1, 2, 3, 16, 17, 64, 65, 255, 256])),
@@ -190,7 +169,7 @@ impl Node {
         }
     }
 
-    fn leaf(uri: &str, rng: &mut SeededRng) -> Node {
+    fn leaf(uri: &str, rng: &mut Rng) -> Node {
         Node {
             uri: uri.to_owned(),
             local: (*rng.choose(&NAMES)).to_owned(),

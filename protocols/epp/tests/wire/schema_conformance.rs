@@ -12,9 +12,10 @@ use epp::{
 };
 
 use crate::{
-    random_xml_mutator::{Node, scramble, seeded_rng},
+    random_xml_mutator::{Node, scramble},
     xmllint,
 };
+use test_support::Rng;
 
 pub fn golden() -> Vec<(String, Vec<u8>)> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/wire/frames");
@@ -111,15 +112,15 @@ fn parser_and_schemas_agree_on_mutations() {
     let count = env_number("NAMINGO_MUTATIONS", 3_000);
     let seed = test_support::seed();
     let golden = golden();
-    let mut rng = seeded_rng(seed);
+    let mut rng = Rng::new(seed);
     let mut frames = Vec::new();
     while frames.len() < usize::try_from(count).unwrap() {
         let (_, frame) = rng.choose(&golden);
         let mut root = Node::from_element(&parse_document(frame, &XmlLimits::default()).unwrap());
-        for _ in 0..=rng.below(2) {
+        for _ in 0..=rng.index(2) {
             root.mutate(&mut rng);
         }
-        let mutant = match rng.below(4) {
+        let mutant = match rng.index(4) {
             0 => scramble(&String::from_utf8_lossy(frame), &mut rng),
             _ => root.xml(),
         };

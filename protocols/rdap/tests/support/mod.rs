@@ -6,30 +6,20 @@
 #[path = "../../../whois/tests/seed/mod.rs"]
 pub mod seed;
 
-use std::{net::SocketAddr, sync::Arc, time::Duration};
+use std::sync::Arc;
 
-use net::{
-    ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, ShutdownTrigger,
-    shutdown,
-};
-use prometheus_client::registry::Registry;
+use net::{PlainTcp, QueryRates, Service};
 use rdap::RdapService;
 use registry::Standalone;
 use serde_json::Value;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
-    task::JoinHandle,
 };
 
-pub const BASE: &str = "https://rdap.nic.example/";
+pub use seed::server::Server;
 
-pub struct Server {
-    pub address: SocketAddr,
-    pub registry: Registry,
-    pub trigger: ShutdownTrigger,
-    pub task: JoinHandle<()>,
-}
+pub const BASE: &str = "https://rdap.nic.example/";
 
 pub async fn server() -> Server {
     server_with(seed::repository()).await
@@ -41,25 +31,13 @@ pub async fn server_with(repository: Standalone) -> Server {
 }
 
 pub async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
-    let mut registry = Registry::default();
-    let metrics = Metrics::register(&mut registry);
-    let limits = ListenerLimits {
-        connections: 64,
-        connections_per_source: 64,
-        handshake: Duration::from_secs(60),
-        drain: Duration::from_secs(60),
-        timeout: ClientTimeouts { idle: Duration::from_secs(60), write: Duration::from_secs(60) },
-    };
-    let any = "127.0.0.1:0".parse().unwrap();
-    let listener = Listener::bind(any, Service::Rdap, limits, metrics.clone()).await.unwrap();
-    let listener = listener.with_access(Arc::default(), queries);
-    let address = listener.address();
-    let (trigger, shutdown) = shutdown();
-    let terms = "Use of this data is subject to the terms of service.";
-    let service = RdapService::new(BASE, "https://nic.example/terms", terms, metrics).unwrap();
-    let partitions = net::Partitions::single(repository);
-    let task = tokio::spawn(rdap::serve(listener, PlainTcp, partitions, vec![Arc::new(service)], shutdown));
-    Server { address, registry, trigger, task }
+    Server::start(Service::Rdap, queries, |listener, metrics, shutdown| {
+        let terms = "Use of this data is subject to the terms of service.";
+        let service = RdapService::new(BASE, "https://nic.example/terms", terms, metrics).unwrap();
+        let partitions = net::Partitions::single(repository);
+        rdap::serve(listener, PlainTcp, partitions, vec![Arc::new(service)], shutdown)
+    })
+    .await
 }
 
 /// A response as received.

@@ -7,6 +7,7 @@
 #![allow(dead_code, reason = "each test file uses its part")]
 
 pub mod lifecycle_domains;
+pub mod server;
 
 use std::{
     collections::BTreeMap,

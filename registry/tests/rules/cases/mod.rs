@@ -68,10 +68,6 @@ pub fn lock_act(name: &str, action: LockAction) -> Command {
     Command::RegistryLockAct(Box::new(RegistryLockAct { name: name.into(), action }))
 }
 
-pub fn name(text: &str) -> registry::DomainName {
-    registry::DomainName::parse(text).unwrap()
-}
-
 fn measure(number: u64, measure: Measure) -> Command {
     act(number, CaseAction::Measure(order(measure)))
 }

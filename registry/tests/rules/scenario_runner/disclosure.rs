@@ -5,7 +5,7 @@ use crate::{
     scenario_parser::{Step, sorted},
 };
 use registry::{
-    Actor, Command, DisclosureId, DomainName, Outcome, Reply, Staff, Timestamp,
+    Actor, Command, DisclosureId, Outcome, Reply, Staff, Timestamp,
     auth::{Role, UserAdd},
     crypto::seal::NONCE_BYTES,
     disclosure,
@@ -21,10 +21,6 @@ use registry::{
 };
 use std::collections::BTreeMap;
 use storage::{Read, View};
-
-pub fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
 
 /// The code that a requester was shown.
 fn code(who: &str, name: &str) -> String {

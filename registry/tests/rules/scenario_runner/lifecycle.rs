@@ -34,10 +34,6 @@ use toml::Table;
 
 const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
 
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
-
 pub fn actor(by: &str) -> Actor {
     match REGISTRARS.iter().position(|handle| *handle == by) {
         Some(n) => Actor::Registrar(RegistrarId(3 + n as u64)),

@@ -235,16 +235,12 @@ mod tests {
 
     #[test]
     fn a_mutated_file_is_refused_or_round_trips() {
-        let mut seed = test_support::seed();
         let mut accepted = 0;
-        let mut below = |limit: usize| {
-            seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-            (seed >> 33) as usize % limit
-        };
+        let mut rng = test_support::Rng::new(test_support::seed());
         for _ in 0..2000 {
             let mut bytes = FILE.as_bytes().to_vec();
-            for _ in 0..=below(3) {
-                bytes[below(FILE.len())] = FILE.as_bytes()[below(FILE.len())];
+            for _ in 0..=rng.index(3) {
+                bytes[rng.index(FILE.len())] = FILE.as_bytes()[rng.index(FILE.len())];
             }
             if let Ok(file) = parse(str::from_utf8(&bytes).unwrap()) {
                 assert_eq!(parse(&file.to_string()), Ok(file));

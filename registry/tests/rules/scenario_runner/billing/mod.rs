@@ -71,10 +71,6 @@ struct Runner<'s> {
     row: Option<Value>,
 }
 
-fn name(text: &str) -> DomainName {
-    DomainName::parse(text).unwrap()
-}
-
 /// The profile with the scenario's changes. Prices and promotions are added to those of the profile.
 fn keys(scenario: &Value, profiles: &Value) -> Table {
     let mut keys = profiles[scenario["profile"].as_str().unwrap()].as_table().unwrap().clone();

@@ -1,8 +1,5 @@
 //! Tests a node from the operator's point of view: one line for each error, graceful stop, the example configuration.
 
-mod example_cluster;
-
-use example_cluster::{ExampleCluster, Node, refusal, shift_ports};
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
@@ -15,12 +12,34 @@ use std::{
 };
 use tests::{
     epp_session::Session,
-    test_cluster::{PortRange, TestCluster, http, program},
+    example_cluster::ExampleCluster,
+    process::Process,
+    test_cluster::{PortRange, THIS_RELEASE, TestCluster, http, is_ready, program, run_command},
+    wait_until,
 };
+
+/// Starts a node and waits for its administration socket. By then its files are open and locked.
+fn start(example: &ExampleCluster, id: u64) -> Process {
+    let node = example.spawn(&example.config(), id, &[]);
+    wait_until!(example.node_dir(id).join("admin.sock").exists(), "no socket:\n{}", example.log(id));
+    node
+}
+
+/// Starts a node that must refuse, and returns its one-line message.
+fn refusal(config: &Path, id: u64) -> String {
+    let log = config.with_extension("refused");
+    let mut command = run_command(THIS_RELEASE, config, id);
+    let status = Process::spawn(command.stderr(fs::File::create(&log).unwrap())).wait_for_exit();
+    let output = fs::read_to_string(log).unwrap();
+    assert!(!status.success(), "a failure has another exit code; {output}");
+    assert_eq!(output.lines().count(), 1, "one line:\n{output}");
+    let message = output.strip_prefix("namingo-node: ").unwrap_or_else(|| panic!("who speaks: {output}"));
+    message.trim_end().to_owned()
+}
 
 #[test]
 fn config_error_names_file_line_and_key() {
-    let example = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
     let lines = fs::read_to_string(example.config()).unwrap();
     let line_of = |text: &str| lines.lines().position(|line| line.starts_with(text)).unwrap() + 1;
     for (from, to, line, says) in [
@@ -74,7 +93,7 @@ fn an_unknown_node_and_a_missing_bundle_are_named() {
 
 #[test]
 fn a_directory_that_may_not_be_entered_is_not_called_missing() {
-    let example = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
     let mode = |path: &Path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     mode(example.dir.path(), 0o755);
     mode(&example.data_dir(), 0o000);
@@ -93,7 +112,7 @@ fn a_directory_that_may_not_be_entered_is_not_called_missing() {
 
 #[test]
 fn a_port_in_use_is_named_with_its_service() {
-    let example = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
     for (service, base) in [
         ("peers", 7001),
         ("admin", 7091),
@@ -115,18 +134,18 @@ fn a_port_in_use_is_named_with_its_service() {
 
 #[test]
 fn a_directory_in_use_is_not_opened_twice() {
-    let example = ExampleCluster::new();
-    let _running = example.start(1);
+    let example = ExampleCluster::initialized();
+    let _running = start(&example, 1);
     // Use the same directory with other ports. Otherwise the ports would cause the error.
     let elsewhere = PortRange::take();
-    let config = example.variant(|text| shift_ports(text, elsewhere.offset));
+    let config = example.variant(|text| elsewhere.shift(text));
     let output = refusal(&config, 1);
     assert!(output.contains("node-1/main is locked by another process"), "{output}");
 }
 
 #[test]
 fn a_foreign_directory_is_refused() {
-    let example = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
     let other = ExampleCluster::bare();
     let text = fs::read_to_string(other.config()).unwrap();
     fs::write(other.config(), text.replacen("\"example\"", "\"other\"", 1)).unwrap();
@@ -147,7 +166,7 @@ fn a_foreign_directory_is_refused() {
     );
 
     // The data of another cluster next to this cluster's certificate.
-    drop(other.start(1));
+    drop(start(&other, 1));
     fs::rename(other.node_dir(1).join("main"), example.node_dir(1).join("main")).unwrap();
     let output = refusal(&example.config(), 1);
     assert!(output.contains("node-1/main: holds the data of cluster "), "{output}");
@@ -155,8 +174,8 @@ fn a_foreign_directory_is_refused() {
 
 #[test]
 fn a_certificate_that_does_not_fit_its_key_is_named() {
-    let example = ExampleCluster::new();
-    let other = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
+    let other = ExampleCluster::initialized();
     for (id, key, certificate) in [(1, "epp.key", "epp.crt"), (2, "node.key", "node.crt")] {
         fs::copy(other.node_dir(id).join(key), example.node_dir(id).join(key)).unwrap();
         let output = refusal(&example.config(), id);
@@ -166,7 +185,7 @@ fn a_certificate_that_does_not_fit_its_key_is_named() {
 
 #[test]
 fn a_socket_path_that_is_too_long_is_named() {
-    let example = ExampleCluster::new();
+    let example = ExampleCluster::initialized();
     let deep = example.dir.path().join("d".repeat(100));
     fs::create_dir(&deep).unwrap();
     fs::rename(example.dir.path().join("data"), deep.join("data")).unwrap();
@@ -178,25 +197,23 @@ fn a_socket_path_that_is_too_long_is_named() {
 
 #[test]
 fn node_stops_on_request_while_bootstrapping() {
-    let example = ExampleCluster::new();
-    let mut alone = example.start(1);
-    alone.until("opens its status page", || http(example.at(1, 7090), "GET", "/healthz").is_ok());
+    let example = ExampleCluster::initialized();
+    let mut alone = start(&example, 1);
+    wait_until!(http(example.at(1, 7090), "GET", "/healthz").is_ok(), "no status page:\n{}", example.log(1));
     let ready = http(example.at(1, 7090), "GET", "/readyz").unwrap();
     assert_eq!(ready, (503, "not serving yet\n".to_owned()));
     assert_eq!(http(example.at(1, 7090), "GET", "/healthz").unwrap().0, 200);
-    alone.until("says whom it waits for", || alone.log().contains("bootstrap is waiting for a voter"));
+    wait_until!(example.log(1).contains("bootstrap is waiting for a voter"), "{}", example.log(1));
     let status = alone.stop();
-    assert!(status.success(), "{status}; {}", alone.log());
+    assert!(status.success(), "{status}; {}", example.log(1));
 }
 
 #[test]
 fn the_example_configuration_works() {
-    let example = ExampleCluster::new();
-    let mut nodes: Vec<Node> = (1..=3).map(|id| example.start(id)).collect();
-    for (id, node) in (1..).zip(&nodes) {
-        node.until("becomes ready", || {
-            http(example.at(id, 7090), "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
-        });
+    let example = ExampleCluster::initialized();
+    let mut nodes: Vec<Process> = (1..=3).map(|id| start(&example, id)).collect();
+    for id in 1..=3 {
+        wait_until!(is_ready(example.at(id, 7090)), "node {id} is not ready:\n{}", example.log(id));
         assert!(
             Session::open(example.at(id, 7700)).greeting.contains(&format!("<svID>example node {id}</svID>"))
         );
@@ -216,15 +233,13 @@ fn the_example_configuration_works() {
         members.len() == 3 && members.iter().all(|m| m["role"] == "voter" && m["reachable"] == true),
         "{output}"
     );
-    for node in &mut nodes {
+    for (id, node) in (1..).zip(&mut nodes) {
         let status = node.stop();
-        assert!(status.success(), "{status}; {}", node.log());
+        assert!(status.success(), "{status}; {}", example.log(id));
     }
     // The nodes start again with the existing cluster.
-    let again: Vec<Node> = (1..=3).map(|id| example.start(id)).collect();
-    again[2].until("becomes ready again", || {
-        http(example.at(3, 7090), "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
-    });
+    let _again: Vec<Process> = (1..=3).map(|id| start(&example, id)).collect();
+    wait_until!(is_ready(example.at(3, 7090)), "node 3 is not ready again:\n{}", example.log(3));
 }
 
 #[test]
