@@ -5,7 +5,7 @@ use crate::{
     zone_metrics::{Labels, encode_family},
 };
 use prometheus_client::{collector::Collector, encoding::DescriptorEncoder, registry::Unit};
-use registry::zone::{self, NextStep, ProblemKind, SigningStage, SigningStatus};
+use registry::zone::{self, KeyRole, NextStep, ProblemKind, SigningStage, SigningStatus};
 use std::{fmt, sync::Arc};
 use storage::Store;
 
@@ -35,15 +35,15 @@ impl Collector for DnssecCollector {
         let [mut problems, mut stages, mut keys, mut expiry, mut actions] = [(); 5].map(|()| Vec::new());
         for status in &self.checks.zones.statuses() {
             for kind in ProblemKind::ALL {
-                let has = status.problems.iter().any(|problem| problem.kind == *kind);
+                let has = status.problems.iter().any(|problem| problem.kind == kind);
                 problems.push(sample(status, Some(("problem", kind.as_str())), flag(has)));
             }
             for stage in SigningStage::ALL {
                 stages.push(sample(status, Some(("stage", stage.as_str())), flag(status.stage == stage)));
             }
-            for role in ["KSK", "ZSK", "CSK"] {
+            for role in KeyRole::ALL {
                 let count = status.keys.iter().filter(|key| key.role() == role).count();
-                keys.push(sample(status, Some(("role", role)), count as f64));
+                keys.push(sample(status, Some(("role", role.as_str())), count as f64));
             }
             expiry.extend(status.expires.map(|at| sample(status, None, (at.0 / 1000) as f64)));
             actions.push(sample(status, None, flag(matches!(status.next, NextStep::SetDs(_)))));

@@ -10,6 +10,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
+use words::words;
 
 /// How often the edge has a partition's leader confirm that it has applied everything.
 const CONFIRM_INTERVAL: Duration = Duration::from_millis(250);
@@ -18,28 +19,15 @@ const CONFIRMATION_AGE_MAX: Duration = Duration::from_secs(5);
 
 const _: () = assert!(config::PARTITIONS_MAX == net::PARTITIONS_MAX);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PartitionState {
-    /// It has not answered since the process started.
-    CatchingUp,
-    Ready,
-    /// It has no leader, or is behind. It shows only what is registered.
-    Stale,
-    /// It answers nothing until the process restarts.
-    Failed,
-}
-
-impl PartitionState {
-    pub const ALL: [PartitionState; 4] =
-        [PartitionState::CatchingUp, PartitionState::Ready, PartitionState::Stale, PartitionState::Failed];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            PartitionState::CatchingUp => "catching_up",
-            PartitionState::Ready => "ready",
-            PartitionState::Stale => "stale",
-            PartitionState::Failed => "failed",
-        }
+words! {
+    pub enum PartitionState {
+        /// It has not answered since the process started.
+        CatchingUp = "catching_up",
+        Ready = "ready",
+        /// It has no leader, or is behind. It shows only what is registered.
+        Stale = "stale",
+        /// It answers nothing until the process restarts.
+        Failed = "failed",
     }
 }
 

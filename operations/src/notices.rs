@@ -185,7 +185,7 @@ impl Query for ListMaintenance {
         let view = context.view().await?;
         let to_view = |Maintenance { id, plan, .. }| MaintenanceView {
             id,
-            status: plan.status(state_time(&view)).into(),
+            status: plan.status(state_time(&view)).to_string(),
             start: DateTime(plan.start),
             end: DateTime(plan.end),
             systems: plan.systems.iter().map(|it| format!("{}={}", it.name, it.impact.as_str())).collect(),

@@ -16,26 +16,16 @@ use registry::{
     registrar,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use words::words;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Movement {
-    Charged,
-    Reserved,
-    Refunded,
-    Released,
-    /// A payment or a manual entry.
-    Posted,
-}
-
-impl Movement {
-    fn as_str(self) -> &'static str {
-        match self {
-            Movement::Charged => "charged",
-            Movement::Reserved => "reserved",
-            Movement::Refunded => "refunded",
-            Movement::Released => "released",
-            Movement::Posted => "posted",
-        }
+words! {
+    enum Movement {
+        Charged = "charged",
+        Reserved = "reserved",
+        Refunded = "refunded",
+        Released = "released",
+        /// A payment or a manual entry.
+        Posted = "posted",
     }
 }
 

@@ -4,6 +4,7 @@ use openraft::{RaftTypeConfig, declare_raft_types};
 use registry::{Outcome, StampedRequest};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use words::words;
 
 declare_raft_types!(
     /// For production: tokio and real time.
@@ -59,24 +60,16 @@ impl fmt::Display for AppliedOutcome {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RaftRole {
-    /// Votes and can lead.
-    #[default]
-    Voter,
-    /// Gets all data and has the keys. Can become a voter.
-    Standby,
-    /// Gets all data but has no keys. Answers public requests.
-    Edge,
-}
-
-impl fmt::Display for RaftRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            RaftRole::Voter => "voter",
-            RaftRole::Standby => "standby",
-            RaftRole::Edge => "edge",
-        })
+words! {
+    #[derive(Default, Serialize, Deserialize)]
+    pub enum RaftRole {
+        /// Votes and can lead.
+        #[default]
+        Voter = "voter",
+        /// Gets all data and has the keys. Can become a voter.
+        Standby = "standby",
+        /// Gets all data but has no keys. Answers public requests.
+        Edge = "edge",
     }
 }
 

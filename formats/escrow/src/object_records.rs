@@ -4,49 +4,21 @@ use crate::RecordTime;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use words::words;
 
-/// The kinds of objects, in the order in which a registry can take them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum RecordKind {
-    Registrar,
-    Reserved,
-    Contact,
-    Host,
-    Domain,
-}
-
-impl RecordKind {
-    pub const ALL: [RecordKind; 5] = [
-        RecordKind::Registrar,
-        RecordKind::Reserved,
-        RecordKind::Contact,
-        RecordKind::Host,
-        RecordKind::Domain,
-    ];
-
+words! {
+    /// The kinds of objects, in the order in which a registry can take them.
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum RecordKind {
+        Registrar = "registrar" => "registrars",
+        Reserved = "reserved name" => "reserved names",
+        Contact = "contact" => "contacts",
+        Host = "host" => "hosts",
+        Domain = "domain" => "domains",
+    }
     /// Several of them.
-    pub fn plural(self) -> &'static str {
-        match self {
-            RecordKind::Registrar => "registrars",
-            RecordKind::Reserved => "reserved names",
-            RecordKind::Contact => "contacts",
-            RecordKind::Host => "hosts",
-            RecordKind::Domain => "domains",
-        }
-    }
-}
-
-impl fmt::Display for RecordKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            RecordKind::Registrar => "registrar",
-            RecordKind::Reserved => "reserved name",
-            RecordKind::Contact => "contact",
-            RecordKind::Host => "host",
-            RecordKind::Domain => "domain",
-        })
-    }
+    pub fn plural;
 }
 
 /// An object of a registry.

@@ -3,27 +3,19 @@
 use crate::{error::FileLocation, read_any_format::SourceSummary};
 use spreadsheet::{NoticeEffect, TableNotice};
 use std::{cell::RefCell, collections::BTreeMap, fmt};
+use words::words;
 
 /// How many locations a notice keeps.
 const LOCATIONS_MAX: usize = 3;
 /// How many different notices are kept. Further ones are counted together.
 const NOTICES_MAX: usize = 200;
 
-/// What a reader did.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum NoticeKind {
-    Ignored,
-    Assumed,
-    Changed,
-}
-
-impl fmt::Display for NoticeKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            NoticeKind::Ignored => "ignored",
-            NoticeKind::Assumed => "assumed",
-            NoticeKind::Changed => "changed",
-        })
+words! {
+    /// What a reader did.
+    pub enum NoticeKind {
+        Ignored = "ignored",
+        Assumed = "assumed",
+        Changed = "changed",
     }
 }
 

@@ -21,9 +21,9 @@ pub(crate) fn failed(service: Service, address: SocketAddr, cause: &io::Error) {
     // Health checks and port scans only close the connection, which is no TLS error.
     let is_tls = cause.get_ref().is_some_and(|inner| inner.is::<rustls::Error>());
     if matches!(service, Service::Epp) && is_tls && may_warn() {
-        warn!(service = service.name(), %address, %cause, "handshake failed");
+        warn!(service = service.as_str(), %address, %cause, "handshake failed");
     } else {
-        debug!(service = service.name(), %address, %cause, "handshake failed");
+        debug!(service = service.as_str(), %address, %cause, "handshake failed");
     }
 }
 

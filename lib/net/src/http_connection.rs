@@ -90,7 +90,7 @@ pub async fn serve_connection<W, S, B>(
             if matches!(interruption, Interrupted::TimedOut) {
                 metrics.metrics.record_close(metrics.service, CloseReason::Stalled);
             }
-            debug!(service = metrics.service.name(), "a connection did not end in time and was closed");
+            debug!(service = metrics.service.as_str(), "a connection did not end in time and was closed");
         }
     }
 }
@@ -152,7 +152,7 @@ pub async fn serve_http2_connection<W, S, B>(
 impl ConnectionMetrics {
     fn record_end(&self, ended: &hyper::Result<()>) {
         let Err(cause) = ended else { return };
-        debug!(service = self.service.name(), %cause, "connection ended");
+        debug!(service = self.service.as_str(), %cause, "connection ended");
         if let Some(reason) = close_reason(cause) {
             self.metrics.record_close(self.service, reason);
         }

@@ -148,7 +148,7 @@ pub struct BindError {
 impl fmt::Display for BindError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let BindError { service, address, cause } = self;
-        let name = service.name();
+        let name = service.as_str();
         match cause.kind() {
             io::ErrorKind::AddrInUse => {
                 write!(f, "{name} cannot listen on {address}: another process already uses that port")
@@ -243,7 +243,7 @@ impl Listener {
         H: Fn(T::Stream, Peer, Shutdown) -> F + Send + Sync + 'static,
         F: Future<Output = ()> + Send + 'static,
     {
-        let name = self.service.name();
+        let name = self.service.as_str();
         let shared = Arc::new((transport, handler));
         let open = self.metrics.connections(self.service);
         let mut sessions = JoinSet::new();
@@ -353,7 +353,7 @@ impl Incoming {
         limit: Duration,
     ) -> Option<(TcpStream, SocketAddr, SourcePermits)> {
         let proxy = self.address;
-        let name = service.name();
+        let name = service.as_str();
         if let Some(permits) = self.admitted {
             return Some((self.tcp, proxy, permits));
         }
@@ -403,7 +403,7 @@ impl Acceptor {
                 let admitted = if is_proxy { None } else { self.admission.admit(address.ip()) };
                 if admitted.is_none() && !is_proxy {
                     metrics.record_refused(service);
-                    debug!(service = service.name(), %address, "connection refused: its network may not connect, or has too many connections");
+                    debug!(service = service.as_str(), %address, "connection refused: its network may not connect, or has too many connections");
                     continue;
                 }
                 self.waiting = Some(Incoming { tcp, address, admitted });

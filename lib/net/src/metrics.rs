@@ -13,79 +13,38 @@ use prometheus_client::{
 };
 
 use crate::histogram::DurationHistogram;
+use words::words;
 
-/// A service of a node: four public ones, then those for the operator and for other nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Service {
-    Epp,
-    Whois,
-    Das,
-    Rdap,
-    Admin,
-    /// Metrics, health and readiness.
-    Status,
-    /// The traffic between nodes.
-    Peers,
-    /// The zones for name servers.
-    Dns,
-    /// The control panel.
-    Panel,
-}
-
-/// Why the server ended a connection that the client wanted to keep.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum CloseReason {
-    /// The TLS handshake failed: another protocol, too slow, or a certificate that is not accepted.
-    Handshake,
-    /// The input can't be parsed into requests.
-    Malformed,
-    /// The client was silent, or did not complete its request in time.
-    Idle,
-    /// The client did not read its response in time.
-    Stalled,
-}
-
-impl CloseReason {
-    const ALL: [CloseReason; 4] =
-        [CloseReason::Handshake, CloseReason::Malformed, CloseReason::Idle, CloseReason::Stalled];
-
-    /// The value of the label `reason`.
-    fn name(self) -> &'static str {
-        match self {
-            CloseReason::Handshake => "handshake",
-            CloseReason::Malformed => "malformed",
-            CloseReason::Idle => "idle",
-            CloseReason::Stalled => "stalled",
-        }
+words! {
+    /// A service of a node: four public ones, then those for the operator and for other nodes.
+    pub enum Service {
+        Epp = "epp",
+        Whois = "whois",
+        Das = "das",
+        Rdap = "rdap",
+        Admin = "admin",
+        /// Metrics, health and readiness.
+        Status = "metrics",
+        /// The traffic between nodes.
+        Peers = "peers",
+        /// The zones for name servers.
+        Dns = "dns",
+        /// The control panel.
+        Panel = "panel",
     }
 }
 
-impl Service {
-    const ALL: [Service; 9] = [
-        Service::Epp,
-        Service::Whois,
-        Service::Das,
-        Service::Rdap,
-        Service::Admin,
-        Service::Status,
-        Service::Peers,
-        Service::Dns,
-        Service::Panel,
-    ];
-
-    /// The value of the label `service`.
-    pub fn name(self) -> &'static str {
-        match self {
-            Service::Epp => "epp",
-            Service::Whois => "whois",
-            Service::Das => "das",
-            Service::Rdap => "rdap",
-            Service::Admin => "admin",
-            Service::Status => "metrics",
-            Service::Peers => "peers",
-            Service::Dns => "dns",
-            Service::Panel => "panel",
-        }
+words! {
+    /// Why the server ended a connection that the client wanted to keep.
+    pub enum CloseReason {
+        /// The TLS handshake failed: another protocol, too slow, or a certificate that is not accepted.
+        Handshake = "handshake",
+        /// The input can't be parsed into requests.
+        Malformed = "malformed",
+        /// The client was silent, or did not complete its request in time.
+        Idle = "idle",
+        /// The client did not read its response in time.
+        Stalled = "stalled",
     }
 }
 
@@ -203,11 +162,11 @@ impl Metrics {
     /// Starts the counters at 0. Otherwise a rate misses the first event.
     fn init_connection_counters(&self) {
         for service in Service::ALL {
-            let label = ServiceLabel { service: service.name() };
+            let label = ServiceLabel { service: service.as_str() };
             drop(self.refused_connections.get_or_create(&label));
             drop(self.waited_connections.get_or_create(&label));
             for close in CloseReason::ALL {
-                let label = CloseLabel { service: service.name(), reason: close.name() };
+                let label = CloseLabel { service: service.as_str(), reason: close.as_str() };
                 drop(self.cut_connections.get_or_create(&label));
             }
         }
@@ -228,10 +187,10 @@ impl Metrics {
     /// Returns the counters for the responses of WHOIS, DAS, RDAP or zone transfers. Counting with them takes no lock.
     pub fn responses(&self, service: Service, labels: &[&'static str]) -> ResponseMetrics {
         let counter = |word: &&'static str| {
-            let label = QueryLabel { service: service.name(), answer: word };
+            let label = QueryLabel { service: service.as_str(), answer: word };
             (*word, self.queries.get_or_create_owned(&label))
         };
-        let timing = self.query_seconds.get_or_create_owned(&ServiceLabel { service: service.name() });
+        let timing = self.query_seconds.get_or_create_owned(&ServiceLabel { service: service.as_str() });
         ResponseMetrics { counters: labels.iter().map(counter).collect(), timing }
     }
 
@@ -253,22 +212,22 @@ impl Metrics {
     /// Counts a connection that was ended because of what its client did or failed to do.
     pub fn record_close(&self, service: Service, close: CloseReason) {
         self.cut_connections
-            .get_or_create(&CloseLabel { service: service.name(), reason: close.name() })
+            .get_or_create(&CloseLabel { service: service.as_str(), reason: close.as_str() })
             .inc();
     }
 
     pub fn connections(&self, service: Service) -> ConnectionGauge {
-        ConnectionGauge(self.connections.get_or_create_owned(&ServiceLabel { service: service.name() }))
+        ConnectionGauge(self.connections.get_or_create_owned(&ServiceLabel { service: service.as_str() }))
     }
 
     /// Counts a connection that was refused.
     pub fn record_refused(&self, service: Service) {
-        self.refused_connections.get_or_create(&ServiceLabel { service: service.name() }).inc();
+        self.refused_connections.get_or_create(&ServiceLabel { service: service.as_str() }).inc();
     }
 
     /// Counts a connection that had to wait because all slots were taken.
     pub(crate) fn record_waited(&self, service: Service) {
-        self.waited_connections.get_or_create(&ServiceLabel { service: service.name() }).inc();
+        self.waited_connections.get_or_create(&ServiceLabel { service: service.as_str() }).inc();
     }
 }
 

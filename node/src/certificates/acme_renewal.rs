@@ -127,7 +127,7 @@ impl Renewal {
             })
             .await?;
         let fingerprint = self.certificate.install(&self.file.path, &self.file.path)?;
-        let service = self.certificate.owner.name();
+        let service = self.certificate.owner.as_str();
         let names = self.file.names.join(" ");
         tracing::info!(service, names, %fingerprint, "new connections get a new certificate from the ACME server");
         Ok(self.update_schedule().await)
@@ -135,7 +135,7 @@ impl Renewal {
 
     /// Asks for renewal information if it is time, and returns the seconds until the renewal.
     async fn update_schedule(&mut self) -> i64 {
-        let service = self.certificate.owner.name();
+        let service = self.certificate.owner.as_str();
         let issued = self.file.issued();
         if issued.as_ref() != self.schedule.as_ref().map(|schedule| &schedule.certificate) {
             self.schedule = issued.map(RenewalSchedule::new);

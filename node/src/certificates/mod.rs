@@ -56,11 +56,11 @@ impl ServerCertificate {
         self.epp.replace(identity.server_config()?);
         self.rdap.replace(tls::with_http2(&web));
         self.panel.replace(web);
-        self.metrics.set_certificate_expiry(self.owner.name(), ends);
+        self.metrics.set_certificate_expiry(self.owner.as_str(), ends);
 
         // For a certificate from the ACME server, its job then sets the time that it has chosen.
         if let Some(due_s) = due_s {
-            self.metrics.set_renewal_due(self.owner.name(), due_s);
+            self.metrics.set_renewal_due(self.owner.as_str(), due_s);
         }
         Ok(fingerprint)
     }
@@ -91,8 +91,8 @@ impl Certificates {
                 if certificate.install(&issued, &issued).is_err() {
                     certificate.install(&dir.join(paths::EPP_CERTIFICATE), &dir.join(paths::EPP_KEY)).ok();
                     // no client trusts it, so the alert must fire
-                    metrics.set_certificate_expiry(owner.name(), Some(acme::unix_time()));
-                    metrics.set_renewal_due(owner.name(), 0);
+                    metrics.set_certificate_expiry(owner.as_str(), Some(acme::unix_time()));
+                    metrics.set_renewal_due(owner.as_str(), 0);
                 }
             }
             all.insert(owner, certificate);
@@ -117,7 +117,7 @@ pub fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> {
 }
 
 fn acme_file(file: &ClusterFile, node: u64, service: TlsService) -> PathBuf {
-    paths::acme_certificate(&file.node_dir(node), service.name())
+    paths::acme_certificate(&file.node_dir(node), service.as_str())
 }
 
 /// The names that a service's own certificate is ordered for.

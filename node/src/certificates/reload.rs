@@ -86,7 +86,7 @@ impl Reloader {
 impl ServerCertificate {
     fn reload(&self) {
         let CertificateSource::Files(chain, key) = &self.source else { return };
-        let service = self.owner.name();
+        let service = self.owner.as_str();
         let file = chain.display();
         match self.install(chain, key) {
             Ok(fingerprint) => {

@@ -133,7 +133,7 @@ impl Jobs {
             );
         }
 
-        let category = Category::parse(&config.category).unwrap_or(Category::Other);
+        let category = Category::parse_any_case(&config.category).unwrap_or(Category::Other);
         self.report_matches(name, category, &matches, progress).await?;
         Ok(matches.has_more)
     }

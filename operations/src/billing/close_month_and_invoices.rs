@@ -265,7 +265,7 @@ fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
         registrar: invoice.buyer.handle.clone(),
         month: invoice.month.to_string(),
         net: money(net),
-        category: invoice.tax.code().into(),
+        category: invoice.tax.as_str().into(),
         tax: money(tax),
         total: money(net + tax),
         status: is_invoice.then(|| invoice.status(open, registry::view::state_time(view)).as_str().into()),

@@ -43,7 +43,7 @@ pub struct TakeMeasure {
     /// The number of the case
     pub number: u64,
     /// The measure. redirect locks the domains and replaces their name servers and DS records
-    #[arg(value_parser = choices(MeasureKind::ALL, MeasureKind::as_str))]
+    #[arg(value_parser = choices(&MeasureKind::ALL, MeasureKind::as_str))]
     pub measure: String,
     /// The domains [default: all of the case]
     #[arg(value_name = "DOMAIN")]
@@ -176,7 +176,7 @@ pub struct CloseDomainCase {
     /// The number of the case
     pub number: u64,
     /// How it ended
-    #[arg(long, value_name = "OUTCOME", value_parser = choices(CaseOutcome::ALL, CaseOutcome::as_str))]
+    #[arg(long, value_name = "OUTCOME", value_parser = choices(&CaseOutcome::ALL, CaseOutcome::as_str))]
     pub outcome: String,
     /// A message, which the registrars of the case see
     #[arg(long, value_name = "TEXT")]
@@ -189,7 +189,7 @@ pub struct CloseDomainCase {
 
 impl Mutation for CloseDomainCase {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let outcome = parse_word("outcome", &self.outcome, CaseOutcome::ALL)?;
+        let outcome = parse_word("outcome", &self.outcome, &CaseOutcome::ALL)?;
         act(context, self.number, CaseAction::Close { outcome }, self.text, Vec::new(), &self.notify)
     }
 }
@@ -202,7 +202,7 @@ pub struct CloseDomainCases {
     #[arg(value_name = "NUMBER", required = true)]
     pub numbers: Vec<u64>,
     /// How they ended
-    #[arg(long, value_name = "OUTCOME", value_parser = choices(CaseOutcome::ALL, CaseOutcome::as_str))]
+    #[arg(long, value_name = "OUTCOME", value_parser = choices(&CaseOutcome::ALL, CaseOutcome::as_str))]
     pub outcome: String,
     /// Also tell these by email: reporter, registrant
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -214,7 +214,7 @@ impl Mutation for CloseDomainCases {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         Ok(Prepared::new(Command::DomainCasesClose(DomainCasesClose {
             numbers: self.numbers.into_iter().collect(),
-            outcome: parse_word("outcome", &self.outcome, CaseOutcome::ALL)?,
+            outcome: parse_word("outcome", &self.outcome, &CaseOutcome::ALL)?,
             notify: audience(&self.notify)?,
         })))
     }

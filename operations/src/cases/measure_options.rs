@@ -48,7 +48,7 @@ pub struct MeasureOptions {
 impl MeasureOptions {
     /// The order for a measure. Options of other measures are refused.
     pub(super) fn order(&self, word: &str, names: Vec<String>) -> Result<MeasureOrder, ApiError> {
-        let kind = parse_word("measure", word, MeasureKind::ALL)?;
+        let kind = parse_word("measure", word, &MeasureKind::ALL)?;
         let given = [
             ("hours", self.hours.is_some(), MeasureKind::Refer),
             ("name_servers", !self.name_servers.is_empty(), MeasureKind::Redirect),

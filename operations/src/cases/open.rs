@@ -101,7 +101,7 @@ pub struct OpenDomainCase {
     #[arg(long)]
     pub skip_unknown: bool,
     /// What the case is about
-    #[arg(long, value_name = "CATEGORY", value_parser = choices(Category::ALL, Category::as_str))]
+    #[arg(long, value_name = "CATEGORY", value_parser = choices(&Category::ALL, Category::as_str))]
     pub category: String,
     /// The number that the court or the provider uses. Registrars see it; urs and udrp need it
     #[arg(long, value_name = "TEXT")]
@@ -122,7 +122,7 @@ pub struct OpenDomainCase {
     #[arg(long, value_name = "ADDRESS")]
     pub reporter: Option<String>,
     /// The first measure, for all domains
-    #[arg(long, value_name = "MEASURE", value_parser = choices(MeasureKind::ALL, MeasureKind::as_str))]
+    #[arg(long, value_name = "MEASURE", value_parser = choices(&MeasureKind::ALL, MeasureKind::as_str))]
     pub measure: Option<String>,
     /// Also tell these of the measure by email: reporter, registrant
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -162,7 +162,7 @@ impl Mutation for OpenDomainCase {
         }
 
         let open = DomainCaseOpen {
-            category: parse_word("category", &self.category, Category::ALL)?,
+            category: parse_word("category", &self.category, &Category::ALL)?,
             names: found.names,
             reference: self.reference.unwrap_or_default().trim().into(),
             received: self.received.map(|at| at.0),

@@ -34,7 +34,7 @@ pub struct ListDomainCases {
     #[arg(long, value_name = "QUEUE", value_parser = CASE_QUEUES)]
     pub queue: Option<String>,
     /// Only this category
-    #[arg(long, value_name = "CATEGORY", value_parser = choices(Category::ALL, Category::as_str))]
+    #[arg(long, value_name = "CATEGORY", value_parser = choices(&Category::ALL, Category::as_str))]
     pub category: Option<String>,
     /// Only cases about this domain
     #[arg(long, value_name = "DOMAIN")]
@@ -82,7 +82,7 @@ impl ListDomainCases {
         max: usize,
     ) -> Result<Vec<DomainCaseView>, ApiError> {
         let category =
-            self.category.as_deref().map(|word| parse_word("category", word, Category::ALL)).transpose()?;
+            self.category.as_deref().map(|word| parse_word("category", word, &Category::ALL)).transpose()?;
         let not_a_name = || ApiError::bad_request("domain", "this is not a domain name");
         let host = self.domain.as_deref().map(|text| host_of(text).ok_or_else(not_a_name)).transpose()?;
         let name = host.map(|host| domain_above(view, &host).map(|name| name.unwrap_or(host))).transpose()?;
@@ -157,7 +157,7 @@ fn summary(number: u64, case: &DomainCase) -> DomainCaseView {
     DomainCaseView {
         number,
         category: case.category.to_string(),
-        source: case.source.as_str().into(),
+        source: case.source.kind().to_string(),
         feed: if let CaseSource::Feed(name) = &case.source { Some(name.to_string()) } else { None },
         reference: case.reference.to_string(),
         state: case.state.to_string(),

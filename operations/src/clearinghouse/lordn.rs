@@ -131,7 +131,7 @@ fn file_view(kind: LordnKind, file: LordnFile) -> LordnFileView {
         phase: kind.as_str().to_owned(),
         created: DateTime(file.created),
         lines: file.lines,
-        status: file.state.as_str().to_owned(),
+        status: file.state.kind().to_string(),
         findings: findings.collect(),
         receipt: file.receipt,
         error: file.error,

@@ -5,20 +5,15 @@ use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
+use words::words;
 
 macro_rules! checks {
     ($($check:ident $name:literal $group:literal $passed:literal,)*) => {
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum DoctorCheck { $(#[doc = $passed] $check,)* }
+        words! {
+            pub enum DoctorCheck { $(#[doc = $passed] $check = $name,)* }
+        }
 
         impl DoctorCheck {
-            pub const ALL: &[DoctorCheck] = &[$(DoctorCheck::$check,)*];
-
-            /// The stable word in the API and in the metric.
-            pub fn as_str(self) -> &'static str {
-                match self { $(DoctorCheck::$check => $name,)* }
-            }
-
             fn group(self) -> &'static str {
                 match self { $(DoctorCheck::$check => $group,)* }
             }
@@ -89,24 +84,15 @@ impl DoctorCheck {
     }
 }
 
-/// Ordered from best to worst.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum FindingStatus {
-    Ok,
-    Unknown,
-    Warning,
-    Failure,
-}
-
-impl FindingStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            FindingStatus::Ok => "ok",
-            FindingStatus::Unknown => "unknown",
-            FindingStatus::Warning => "warning",
-            FindingStatus::Failure => "failure",
-        }
+words! {
+    /// Ordered from best to worst.
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum FindingStatus {
+        Ok = "ok",
+        Unknown = "unknown",
+        Warning = "warning",
+        Failure = "failure",
     }
 }
 

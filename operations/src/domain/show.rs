@@ -93,7 +93,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
     let causes = causes.into_iter().map(|(status, cause)| StatusCause {
         status: status.as_str().into(),
-        cause: cause.as_str().into(),
+        cause: cause.kind().to_string(),
         case: if let restriction::Cause::Case(number) = cause { Some(number) } else { None },
         measure: if let restriction::Cause::Measure(it) = cause { Some(it.as_str().into()) } else { None },
     });

@@ -358,7 +358,7 @@ fn statuses(set: Statuses, all: &[&'static str]) -> RecordMeta {
 
 fn export_transfer(info: TransferInfo) -> TransferRecord {
     TransferRecord {
-        status: info.status.word().to_owned(),
+        status: info.status.as_str().to_owned(),
         acting: info.acting().to_owned(),
         gaining: info.gaining,
         requested: time(info.requested),

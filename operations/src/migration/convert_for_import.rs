@@ -234,13 +234,10 @@ impl Importer {
 
     fn domain(&self, domain: DomainRecord) -> Result<ImportedDomain, ConvertError> {
         let contact = |(role, handle): (String, String)| {
-            let role = match role.as_str() {
-                "admin" => ContactRole::Admin,
-                "tech" => ContactRole::Tech,
-                "billing" => ContactRole::Billing,
-                other => return Err(ConvertError::ContactType(other.into())),
+            let Some(known) = ContactRole::parse(&role) else {
+                return Err(ConvertError::ContactType(role));
             };
-            Ok((role, handle))
+            Ok((known, handle))
         };
 
         let name_servers = if domain.attributes.is_empty() {
@@ -309,15 +306,7 @@ fn provenance(meta: RecordMeta) -> Result<import::Provenance, ConvertError> {
 }
 
 fn transfer(transfer: TransferRecord) -> Result<ImportedTransfer, ConvertError> {
-    let all = [
-        TransferStatus::Pending,
-        TransferStatus::ClientApproved,
-        TransferStatus::ClientRejected,
-        TransferStatus::ClientCancelled,
-        TransferStatus::ServerApproved,
-        TransferStatus::ServerCancelled,
-    ];
-    let status = all.into_iter().find(|status| status.word() == transfer.status);
+    let status = TransferStatus::parse(&transfer.status);
     Ok(ImportedTransfer {
         status: status.ok_or_else(|| ConvertError::TransferStatus(transfer.status.clone()))?,
         gaining: transfer.gaining,

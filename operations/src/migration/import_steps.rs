@@ -32,7 +32,7 @@ pub enum ImportStepResult {
 
 impl Mutation for RecordImportStep {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let Some(step) = ImportStep::ALL.into_iter().find(|step| step.as_str() == self.step) else {
+        let Some(step) = ImportStep::parse(&self.step) else {
             let known = ImportStep::ALL.map(ImportStep::as_str).join(", ");
             return Err(ApiError::bad_request(
                 "step",

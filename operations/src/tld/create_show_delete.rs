@@ -11,17 +11,20 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{fmt, str::FromStr};
+use std::str::FromStr;
 use storage::View;
+use words::words;
 
-/// Whether domains of a TLD have contacts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum ContactModel {
-    Minimum,
-    Maximum,
-    /// Each registrar chooses.
-    Registrar,
+words! {
+    /// Whether domains of a TLD have contacts.
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ContactModel {
+        Minimum = "minimum",
+        Maximum = "maximum",
+        /// Each registrar chooses.
+        Registrar = "registrar",
+    }
 }
 
 impl From<tld::DataModel> for ContactModel {
@@ -44,26 +47,11 @@ impl From<ContactModel> for tld::DataModel {
     }
 }
 
-impl fmt::Display for ContactModel {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ContactModel::Minimum => "minimum",
-            ContactModel::Maximum => "maximum",
-            ContactModel::Registrar => "registrar",
-        })
-    }
-}
-
 impl FromStr for ContactModel {
     type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<ContactModel, Self::Err> {
-        match s {
-            "minimum" => Ok(ContactModel::Minimum),
-            "maximum" => Ok(ContactModel::Maximum),
-            "registrar" => Ok(ContactModel::Registrar),
-            _ => Err(ParseFieldError::ContactModel),
-        }
+        ContactModel::parse(s).ok_or(ParseFieldError::ContactModel)
     }
 }
 

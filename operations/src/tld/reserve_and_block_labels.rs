@@ -9,7 +9,8 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fmt};
+use std::collections::BTreeSet;
+use words::words;
 
 /// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
 /// of registrars.
@@ -17,13 +18,15 @@ const CONCURRENCY: usize = 16;
 /// How many labels a page has.
 const PAGE: usize = 1000;
 
-/// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum ReservationKind {
-    Reserved,
-    Blocked,
-    Token,
+words! {
+    /// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ReservationKind {
+        Reserved = "reserved",
+        Blocked = "blocked",
+        Token = "reserved for a token",
+    }
 }
 
 impl From<tld::ReservationType> for ReservationKind {
@@ -43,16 +46,6 @@ impl From<ReservationKind> for tld::ReservationType {
             ReservationKind::Blocked => tld::ReservationType::Blocked,
             ReservationKind::Token => tld::ReservationType::Token,
         }
-    }
-}
-
-impl fmt::Display for ReservationKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ReservationKind::Reserved => "reserved",
-            ReservationKind::Blocked => "blocked",
-            ReservationKind::Token => "reserved for a token",
-        })
     }
 }
 

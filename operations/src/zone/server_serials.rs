@@ -2,6 +2,7 @@
 
 use crate::SecondaryView;
 use registry::zone::soa_serial::is_later;
+use words::words;
 
 /// Servers are asked at different moments, so one may seem ahead of its signer: by a few changes, or, if the serials
 /// are times, by the 30 days after which any signer has signed again.
@@ -9,19 +10,11 @@ const SIGNER_LEAD_MAX: u32 = 30 * 86_400;
 /// A server that has lacked a change for this long doesn't just seem ahead.
 const STUCK_AFTER_S: u64 = 60;
 
-/// Whose serials a name server follows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ZoneSource {
-    Registry,
-    Signer,
-}
-
-impl ZoneSource {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            ZoneSource::Registry => "registry",
-            ZoneSource::Signer => "signer",
-        }
+words! {
+    /// Whose serials a name server follows.
+    pub enum ZoneSource {
+        Registry = "registry",
+        Signer = "signer",
     }
 }
 

@@ -63,7 +63,7 @@ pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
     let key = |key: &ZoneKey| ZoneKeyView {
         tag: key.ds.key_tag,
         algorithm: key.ds.algorithm,
-        role: key.role().to_owned(),
+        role: key.role().to_string(),
         signs_keys: key.signs_keys,
         signs_zone: key.signs_zone,
         in_cds: key.is_in_cds,
@@ -82,7 +82,7 @@ pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
         parent_ds: status.parent_ds.as_ref().map(texts),
         signatures_expire: status.expires.map(DateTime),
         problems: problems.collect(),
-        next_step: status.next.as_str().to_owned(),
+        next_step: status.next.kind().to_string(),
         wait_until: status.wait_until.filter(|_| status.next == NextStep::Wait).map(DateTime),
         wanted_ds: if let NextStep::SetDs(records) = &status.next { texts(records) } else { Vec::new() },
         retire_after: if let NextStep::RetireAfter(at) = status.next { Some(DateTime(at)) } else { None },

@@ -13,9 +13,10 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{fmt, io};
+use std::io;
 use storage::{StorageError, View};
 use tokio::sync::mpsc;
+use words::words;
 
 /// How many chunks of a zone file can wait for the client.
 const BUFFERED_CHUNKS: usize = 4;
@@ -76,27 +77,18 @@ pub struct ZoneView {
     pub rebuilding: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum ZoneState {
-    /// The zone follows the registry.
-    Published,
-    /// The zone stays as it is until somebody unfreezes it.
-    Frozen,
-    /// A check stopped a change. The last good version stays in service.
-    Held,
-    /// The zone was never in service.
-    Unpublished,
-}
-
-impl fmt::Display for ZoneState {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ZoneState::Published => "published",
-            ZoneState::Frozen => "frozen",
-            ZoneState::Held => "held",
-            ZoneState::Unpublished => "unpublished",
-        })
+words! {
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ZoneState {
+        /// The zone follows the registry.
+        Published = "published",
+        /// The zone stays as it is until somebody unfreezes it.
+        Frozen = "frozen",
+        /// A check stopped a change. The last good version stays in service.
+        Held = "held",
+        /// The zone was never in service.
+        Unpublished = "unpublished",
     }
 }
 

@@ -227,7 +227,7 @@ fn prepare(
 
 fn requested_fields(parameters: &Parameters) -> Result<Option<Claims>, RequestError> {
     let claim = |word: &str| {
-        let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == word);
+        let found = Claim::parse(word);
         found.ok_or(RequestError::Parameter(
             "fields lists some of name, address, email and phone, with commas.",
         ))

@@ -145,13 +145,12 @@ impl RoleChange {
     fn parse_permissions(&self, role: Role, words: &[String]) -> Result<Vec<Permission>, Refusal> {
         let mut found = Vec::new();
         for word in words {
-            let permission = Permission::ALL.iter().find(|permission| permission.as_str() == word);
-            let permission = permission
+            let permission = Permission::parse(word)
                 .ok_or_else(|| self.invalid(format!("can't have {word}: there is no such permission")))?;
             if !role.is_staff() && !permission.is_for_registrars() {
                 return Err(self.invalid(format!("can't have {word}: that is for the registry's people")));
             }
-            found.push(*permission);
+            found.push(permission);
         }
         found.sort_unstable();
         found.dedup();

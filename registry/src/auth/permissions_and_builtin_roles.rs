@@ -6,86 +6,66 @@ use crate::RegistrarId;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use storage::{Read, StorageError};
+use words::words;
 
-macro_rules! permissions {
-    ($($(#[$doc:meta])* $permission:ident $word:literal,)*) => {
-        /// What a user may do, or may not.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Permission {
-            $($(#[$doc])* $permission,)*
-        }
-
-        impl Permission {
-            pub const ALL: &[Permission] = &[$(Permission::$permission),*];
-
-            pub fn as_str(self) -> &'static str {
-                match self { $(Permission::$permission => $word,)* }
-            }
-        }
-    };
-}
-
-permissions! {
-    /// Domains, hosts and transfers, with their histories.
-    DomainRead "domain.read",
-    /// Registers, renews, changes, transfers, deletes and restores domains; the same for hosts.
-    DomainWrite "domain.write",
-    /// Takes a domain out of its zone, and puts it back.
-    DomainHold "domain.hold",
-    /// What everybody may see of a contact, and where it is used.
-    ContactRead "contact.read",
-    ContactWrite "contact.write",
-    /// Personal data, for a reason that the journal keeps.
-    ContactReveal "contact.reveal",
-    RegistrarRead "registrar.read",
-    /// Accredits, changes, suspends.
-    RegistrarManage "registrar.manage",
-    /// A registrar's certificates, networks and password.
-    RegistrarAccess "registrar.access",
-    /// Balances, entries, invoices.
-    AccountRead "account.read",
-    /// Posts manual ledger entries.
-    AccountCredit "account.credit",
-    /// TLDs: their policies, prices, reserved and blocked names.
-    RulesRead "rules.read",
-    RulesDraft "rules.draft",
-    ClusterRead "cluster.read",
-    /// Nodes, leadership, clocks, sealing keys.
-    ClusterOperate "cluster.operate",
-    /// Backups, and failures on purpose.
-    ClusterDrill "cluster.drill",
-    /// Commands that registrars sent, and their responses.
-    EppRead "epp.read",
-    /// The journal: who did what.
-    AuditRead "audit.read",
-    /// Verification cases.
-    VerificationRead "verification.read",
-    /// Reviews evidence, opens cases, extends deadlines.
-    VerificationJudge "verification.judge",
-    /// Suspends a registrant's domains now, or withdraws a case.
-    VerificationHold "verification.hold",
-    UserRead "person.read",
-    UserManage "person.manage",
-    /// Imports domains from another registry, and exports whole TLDs.
-    RegistryMove "registry.move",
-    /// Disclosure requests, without the data.
-    DisclosureRead "disclosure.read",
-    /// Reads what was asked for, for a reason that the journal keeps, and decides alone or as the first of two.
-    DisclosurePropose "disclosure.propose",
-    /// Decides as the second user, and opens accounts for requesters.
-    DisclosureApprove "disclosure.approve",
+words! {
+    /// What a user may do, or may not.
+    pub enum Permission {
+        /// Domains, hosts and transfers, with their histories.
+        DomainRead = "domain.read",
+        /// Registers, renews, changes, transfers, deletes and restores domains; the same for hosts.
+        DomainWrite = "domain.write",
+        /// Takes a domain out of its zone, and puts it back.
+        DomainHold = "domain.hold",
+        /// What everybody may see of a contact, and where it is used.
+        ContactRead = "contact.read",
+        ContactWrite = "contact.write",
+        /// Personal data, for a reason that the journal keeps.
+        ContactReveal = "contact.reveal",
+        RegistrarRead = "registrar.read",
+        /// Accredits, changes, suspends.
+        RegistrarManage = "registrar.manage",
+        /// A registrar's certificates, networks and password.
+        RegistrarAccess = "registrar.access",
+        /// Balances, entries, invoices.
+        AccountRead = "account.read",
+        /// Posts manual ledger entries.
+        AccountCredit = "account.credit",
+        /// TLDs: their policies, prices, reserved and blocked names.
+        RulesRead = "rules.read",
+        RulesDraft = "rules.draft",
+        ClusterRead = "cluster.read",
+        /// Nodes, leadership, clocks, sealing keys.
+        ClusterOperate = "cluster.operate",
+        /// Backups, and failures on purpose.
+        ClusterDrill = "cluster.drill",
+        /// Commands that registrars sent, and their responses.
+        EppRead = "epp.read",
+        /// The journal: who did what.
+        AuditRead = "audit.read",
+        /// Verification cases.
+        VerificationRead = "verification.read",
+        /// Reviews evidence, opens cases, extends deadlines.
+        VerificationJudge = "verification.judge",
+        /// Suspends a registrant's domains now, or withdraws a case.
+        VerificationHold = "verification.hold",
+        UserRead = "person.read",
+        UserManage = "person.manage",
+        /// Imports domains from another registry, and exports whole TLDs.
+        RegistryMove = "registry.move",
+        /// Disclosure requests, without the data.
+        DisclosureRead = "disclosure.read",
+        /// Reads what was asked for, for a reason that the journal keeps, and decides alone or as the first of two.
+        DisclosurePropose = "disclosure.propose",
+        /// Decides as the second user, and opens accounts for requesters.
+        DisclosureApprove = "disclosure.approve",
+    }
 }
 
 impl Permission {
     /// Whether users of registrars can have it. The others are about the registry itself.
     pub fn is_for_registrars(self) -> bool {
         Role::Owner.permissions().contains(&self)
-    }
-}
-
-impl fmt::Display for Permission {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
     }
 }
 
@@ -196,7 +176,7 @@ impl Role {
                 AuditRead,
                 UserRead,
             ],
-            Role::Administrator => Permission::ALL,
+            Role::Administrator => &Permission::ALL,
             Role::Finance => &[RegistrarRead, AccountRead, AccountCredit, RulesRead, RulesDraft],
             Role::Support => &[
                 DomainRead,

@@ -1,6 +1,6 @@
 //! The measures of a case, and how they are undone.
 
-use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, invalid, notices, words};
+use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, invalid, notices};
 use crate::{
     DomainName, HOUR_MS, RegistrarId, auth,
     auth::Permission,
@@ -18,6 +18,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use words::words;
 
 /// The longest time that a registrar can get for its answer: 30 days.
 const REFERRAL_HOURS_MAX: u16 = 720;
@@ -26,13 +27,15 @@ const RESTRICTIONS_MAX: usize = 50;
 
 words! {
     /// The order is replicated: append only.
-    MeasureKind {
-        Refer "refer",
-        Hold "hold",
-        Lock "lock",
-        Redirect "redirect",
-        Transfer "transfer",
-        Delete "delete",
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum MeasureKind {
+        Refer = "refer",
+        Hold = "hold",
+        Lock = "lock",
+        Redirect = "redirect",
+        Transfer = "transfer",
+        Delete = "delete",
     }
 }
 

@@ -41,6 +41,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many domains a case can have. A measure on all of them is one command.
 pub const DOMAINS_MAX: usize = 1000;
@@ -49,51 +50,23 @@ pub const HISTORY_MAX: usize = 500;
 /// The time that staff have for a new case, unless they set another deadline. URS orders have the same.
 pub const ACTION_HOURS: u16 = 24;
 
-/// Declares an enum whose variants have stable words.
-macro_rules! words {
-    ($(#[$meta:meta])* $kind:ident { $($(#[$doc:meta])* $variant:ident $word:literal,)* }) => {
-        $(#[$meta])*
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
-        pub enum $kind {
-            $($(#[$doc])* #[serde(rename = $word)] $variant,)*
-        }
-
-        impl $kind {
-            pub const ALL: &[$kind] = &[$($kind::$variant),*];
-
-            pub fn as_str(self) -> &'static str {
-                match self { $($kind::$variant => $word,)* }
-            }
-
-            pub fn parse(word: &str) -> Option<$kind> {
-                $kind::ALL.iter().copied().find(|known| known.as_str().eq_ignore_ascii_case(word))
-            }
-        }
-
-        impl std::fmt::Display for $kind {
-            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str(self.as_str())
-            }
-        }
-    };
-}
-pub(crate) use words;
-
 words! {
     /// What a case is about. The order is replicated: append only.
-    Category {
-        Phishing "phishing",
-        Malware "malware",
-        Botnet "botnet",
-        Pharming "pharming",
-        Spam "spam",
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum Category {
+        Phishing = "phishing",
+        Malware = "malware",
+        Botnet = "botnet",
+        Pharming = "pharming",
+        Spam = "spam",
         /// Any other abuse.
-        Other "other",
-        CourtOrder "court-order",
-        Udrp "udrp",
-        Urs "urs",
+        Other = "other",
+        CourtOrder = "court-order",
+        Udrp = "udrp",
+        Urs = "urs",
         /// Any other dispute procedure.
-        Dispute "dispute",
+        Dispute = "dispute",
     }
 }
 
@@ -106,27 +79,31 @@ impl Category {
 
 words! {
     /// Who has to act. The order is replicated: append only.
-    CaseState {
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum CaseState {
         /// Staff have taken no measure yet.
-        New "new",
+        New = "new",
         /// It waits for registrars.
-        Referred "referred",
+        Referred = "referred",
         /// All registrars have answered; it is back with staff.
-        Answered "answered",
+        Answered = "answered",
         /// A registrar did not answer in time; it is back with staff.
-        Unanswered "unanswered",
+        Unanswered = "unanswered",
         /// Measures were taken, and nobody has to act.
-        Actioned "actioned",
-        Closed "closed",
+        Actioned = "actioned",
+        Closed = "closed",
     }
 }
 
 words! {
     /// Why a case was closed. The order is replicated: append only.
-    CaseOutcome {
-        Resolved "resolved",
-        Unfounded "unfounded",
-        Duplicate "duplicate",
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum CaseOutcome {
+        Resolved = "resolved",
+        Unfounded = "unfounded",
+        Duplicate = "duplicate",
     }
 }
 
@@ -140,12 +117,21 @@ pub enum CaseSource {
     Feed(Box<str>),
 }
 
+words! {
+    /// A [`CaseSource`] without the name of its feed.
+    pub enum CaseSourceKind {
+        Staff = "staff",
+        Public = "public",
+        Feed = "feed",
+    }
+}
+
 impl CaseSource {
-    pub fn as_str(&self) -> &'static str {
+    pub fn kind(&self) -> CaseSourceKind {
         match self {
-            CaseSource::Staff => "staff",
-            CaseSource::Public => "public",
-            CaseSource::Feed(_) => "feed",
+            CaseSource::Staff => CaseSourceKind::Staff,
+            CaseSource::Public => CaseSourceKind::Public,
+            CaseSource::Feed(_) => CaseSourceKind::Feed,
         }
     }
 }

@@ -14,39 +14,21 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt};
+use std::collections::BTreeMap;
 use storage::{Read, StorageError, codec};
+use words::words;
 
 /// The longest number, in characters.
 pub const IDENTITY_NUMBER_MAX: usize = 64;
 /// How many domains of a contact an update reads to find its TLDs.
 const SCANNED_MAX: usize = 10_000;
 
-/// Whose number it is. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum IdentityKind {
-    Personal,
-    Business,
-}
-
-impl IdentityKind {
-    pub const ALL: [IdentityKind; 2] = [IdentityKind::Personal, IdentityKind::Business];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            IdentityKind::Personal => "personal",
-            IdentityKind::Business => "business",
-        }
-    }
-
-    pub fn parse(word: &str) -> Option<IdentityKind> {
-        IdentityKind::ALL.into_iter().find(|kind| kind.as_str() == word)
-    }
-}
-
-impl fmt::Display for IdentityKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+words! {
+    /// Whose number it is. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum IdentityKind {
+        Personal = "personal",
+        Business = "business",
     }
 }
 

@@ -8,6 +8,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::codec;
+use words::words;
 
 /// Everything that a registrar submits about a contact. It is personal data and never enters the log unsealed.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,13 +31,15 @@ impl fmt::Debug for ContactData {
     }
 }
 
-/// The form of a postal address. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PostalInfoType {
-    /// Internationalized: ASCII.
-    Int,
-    /// Localized: any script.
-    Loc,
+words! {
+    /// The form of a postal address. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum PostalInfoType {
+        /// Internationalized: ASCII.
+        Int = "int",
+        /// Localized: any script.
+        Loc = "loc",
+    }
 }
 
 /// A postal address.

@@ -15,35 +15,25 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::{fmt, net::IpAddr};
 use storage::{Key, Read, Record, StorageError};
+use words::words;
 
 /// The most host keys of one server.
 const HOST_KEYS_MAX: usize = 8;
 /// The largest public key, in bytes.
 const KEY_BYTES_MAX: usize = 64 << 10;
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Channel {
-    /// The escrow agent's SFTP server.
-    Escrow,
-    /// The SFTP server from which ICANN fetches thin deposits.
-    Brda,
-    /// ICANN's reporting interface.
-    IcannApi,
-    /// The Trademark Clearinghouse's database.
-    Tmdb,
-}
-
-impl Channel {
-    pub const ALL: [Channel; 4] = [Channel::Escrow, Channel::Brda, Channel::IcannApi, Channel::Tmdb];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Channel::Escrow => "escrow",
-            Channel::Brda => "brda",
-            Channel::IcannApi => "icann-api",
-            Channel::Tmdb => "tmdb",
-        }
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum Channel {
+        /// The escrow agent's SFTP server.
+        Escrow = "escrow",
+        /// The SFTP server from which ICANN fetches thin deposits.
+        Brda = "brda",
+        /// ICANN's reporting interface.
+        IcannApi = "icann-api",
+        /// The Trademark Clearinghouse's database.
+        Tmdb = "tmdb",
     }
 }
 

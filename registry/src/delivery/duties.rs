@@ -6,33 +6,22 @@ use super::{
 };
 use crate::{DAY_MS, DomainName, HOUR_MS, Timestamp, tld};
 use storage::{Read, StorageError};
+use words::words;
 
 /// How far back a list of duties goes, in days.
 const HISTORY_DAYS_MAX: i64 = 731;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DutyStatus {
-    /// Its day has not begun, or its month has not ended.
-    Upcoming,
-    Due,
-    /// The last try failed, and the leader tries again.
-    Failing,
-    Rejected,
-    /// The deadline has passed.
-    Missed,
-    Delivered,
-}
-
-impl DutyStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            DutyStatus::Upcoming => "upcoming",
-            DutyStatus::Due => "due",
-            DutyStatus::Failing => "failing",
-            DutyStatus::Rejected => "rejected",
-            DutyStatus::Missed => "missed",
-            DutyStatus::Delivered => "delivered",
-        }
+words! {
+    pub enum DutyStatus {
+        /// Its day has not begun, or its month has not ended.
+        Upcoming = "upcoming",
+        Due = "due",
+        /// The last try failed, and the leader tries again.
+        Failing = "failing",
+        Rejected = "rejected",
+        /// The deadline has passed.
+        Missed = "missed",
+        Delivered = "delivered",
     }
 }
 

@@ -30,42 +30,27 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Key, Read, Record, StorageError};
+use words::words;
 
 /// The largest report, in bytes.
 pub const REPORT_BYTES_MAX: usize = 1 << 20;
 /// The most parts of one deposit.
 pub const PARTS_MAX: usize = 100;
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum DeliveryKind {
-    Deposit,
-    /// The weekly thin deposit: Bulk Registration Data Access.
-    Brda,
-    DepositReport,
-    TransactionsReport,
-    ActivityReport,
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum DeliveryKind {
+        Deposit = "deposit",
+        /// The weekly thin deposit: Bulk Registration Data Access.
+        Brda = "brda",
+        DepositReport = "deposit-report",
+        TransactionsReport = "transactions-report",
+        ActivityReport = "activity-report",
+    }
 }
 
 impl DeliveryKind {
-    pub const ALL: [DeliveryKind; 5] = [
-        DeliveryKind::Deposit,
-        DeliveryKind::Brda,
-        DeliveryKind::DepositReport,
-        DeliveryKind::TransactionsReport,
-        DeliveryKind::ActivityReport,
-    ];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            DeliveryKind::Deposit => "deposit",
-            DeliveryKind::Brda => "brda",
-            DeliveryKind::DepositReport => "deposit-report",
-            DeliveryKind::TransactionsReport => "transactions-report",
-            DeliveryKind::ActivityReport => "activity-report",
-        }
-    }
-
     pub fn channel(self) -> Channel {
         match self {
             DeliveryKind::Deposit => Channel::Escrow,

@@ -53,6 +53,7 @@ use crate::{
 use data_encoding::HEXUPPER;
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How long an answer may take.
 const RESPONSE_MS: i64 = 72 * HOUR_MS;
@@ -90,43 +91,21 @@ impl Requester {
     }
 }
 
-/// The state of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum DisclosureState {
-    /// Its e-mail address is not confirmed yet.
-    Unconfirmed,
-    Open,
-    /// One user has decided; a second one must agree.
-    Proposed,
-    Granted,
-    Refused,
-    /// Everybody can see the data.
-    Public,
-    /// The name is free, or only its registrar has the data.
-    NotHeld,
-}
-
-impl DisclosureState {
-    pub const ALL: [DisclosureState; 7] = [
-        DisclosureState::Unconfirmed,
-        DisclosureState::Open,
-        DisclosureState::Proposed,
-        DisclosureState::Granted,
-        DisclosureState::Refused,
-        DisclosureState::Public,
-        DisclosureState::NotHeld,
-    ];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            DisclosureState::Unconfirmed => "unconfirmed",
-            DisclosureState::Open => "open",
-            DisclosureState::Proposed => "proposed",
-            DisclosureState::Granted => "granted",
-            DisclosureState::Refused => "refused",
-            DisclosureState::Public => "public",
-            DisclosureState::NotHeld => "not_held",
-        }
+words! {
+    /// The state of a request.
+    #[derive(Serialize, Deserialize)]
+    pub enum DisclosureState {
+        /// Its e-mail address is not confirmed yet.
+        Unconfirmed = "unconfirmed",
+        Open = "open",
+        /// One user has decided; a second one must agree.
+        Proposed = "proposed",
+        Granted = "granted",
+        Refused = "refused",
+        /// Everybody can see the data.
+        Public = "public",
+        /// The name is free, or only its registrar has the data.
+        NotHeld = "not_held",
     }
 }
 

@@ -12,49 +12,20 @@ use crate::{
     zone,
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use words::words;
 
-/// A step of a move. A plain import has only the first three. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum ImportStep {
-    DryRun,
-    /// The last batch has arrived.
-    Import,
-    Compare,
-    CompareZone,
-    Serial,
-    Keys,
-    CheckServers,
-}
-
-impl ImportStep {
-    pub const ALL: [ImportStep; 7] = [
-        ImportStep::DryRun,
-        ImportStep::Import,
-        ImportStep::Compare,
-        ImportStep::CompareZone,
-        ImportStep::Serial,
-        ImportStep::Keys,
-        ImportStep::CheckServers,
-    ];
-
-    /// Its word in the API, which is also its subcommand.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            ImportStep::DryRun => "dry-run",
-            ImportStep::Import => "import",
-            ImportStep::Compare => "compare",
-            ImportStep::CompareZone => "compare-zone",
-            ImportStep::Serial => "serial",
-            ImportStep::Keys => "keys",
-            ImportStep::CheckServers => "check-servers",
-        }
-    }
-}
-
-impl fmt::Display for ImportStep {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+words! {
+    /// A step of a move. A plain import has only the first three. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum ImportStep {
+        DryRun = "dry-run",
+        /// The last batch has arrived.
+        Import = "import",
+        Compare = "compare",
+        CompareZone = "compare-zone",
+        Serial = "serial",
+        Keys = "keys",
+        CheckServers = "check-servers",
     }
 }
 

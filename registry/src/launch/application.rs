@@ -17,6 +17,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many applications one registrar can have for a name and its variants. A limit for all registrars together would
 /// let one of them shut out the others.
@@ -43,27 +44,20 @@ pub struct Application {
 
 impl Record for Application {}
 
-/// The statuses of RFC 8334 section 2.4 that occur here. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ApplicationStatus {
-    /// It waits for the end of its phase.
-    Validated,
-    /// It waits for staff.
-    PendingAllocation,
-    Allocated,
-    Rejected,
+words! {
+    /// The statuses of RFC 8334 section 2.4 that occur here. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum ApplicationStatus {
+        /// It waits for the end of its phase.
+        Validated = "validated",
+        /// It waits for staff.
+        PendingAllocation = "pendingAllocation",
+        Allocated = "allocated",
+        Rejected = "rejected",
+    }
 }
 
 impl ApplicationStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            ApplicationStatus::Validated => "validated",
-            ApplicationStatus::PendingAllocation => "pendingAllocation",
-            ApplicationStatus::Allocated => "allocated",
-            ApplicationStatus::Rejected => "rejected",
-        }
-    }
-
     pub fn is_final(self) -> bool {
         matches!(self, ApplicationStatus::Allocated | ApplicationStatus::Rejected)
     }

@@ -10,58 +10,34 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Read, View};
+use words::words;
 
 /// The name of the trademark claims period.
 pub const CLAIMS: &str = "claims";
 const LANDRUSH: &str = "landrush";
 const CUSTOM: &str = "custom";
 
-/// The rules of a phase. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PhaseKind {
-    /// The first create with a signed mark gets the name.
-    StartDateSunrise,
-    /// Applications with a signed mark.
-    EndDateSunrise,
-    /// Applications without a mark.
-    Landrush,
-    /// The first create gets the name.
-    FirstCome,
-    /// A create needs an allocation token.
-    Token,
-    Closed,
-    /// Labels on the DNL need a claims notice. It may overlap other phases.
-    Claims,
+words! {
+    /// The rules of a phase. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum PhaseKind {
+        /// The first create with a signed mark gets the name.
+        StartDateSunrise = "start-date-sunrise",
+        /// Applications with a signed mark.
+        EndDateSunrise = "end-date-sunrise",
+        /// Applications without a mark.
+        Landrush = LANDRUSH,
+        /// The first create gets the name.
+        FirstCome = "first-come",
+        /// A create needs an allocation token.
+        Token = "token",
+        Closed = "closed",
+        /// Labels on the DNL need a claims notice. It may overlap other phases.
+        Claims = CLAIMS,
+    }
 }
 
 impl PhaseKind {
-    pub const ALL: [PhaseKind; 7] = [
-        PhaseKind::StartDateSunrise,
-        PhaseKind::EndDateSunrise,
-        PhaseKind::Landrush,
-        PhaseKind::FirstCome,
-        PhaseKind::Token,
-        PhaseKind::Closed,
-        PhaseKind::Claims,
-    ];
-
-    /// The word in policy files.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            PhaseKind::StartDateSunrise => "start-date-sunrise",
-            PhaseKind::EndDateSunrise => "end-date-sunrise",
-            PhaseKind::Landrush => LANDRUSH,
-            PhaseKind::FirstCome => "first-come",
-            PhaseKind::Token => "token",
-            PhaseKind::Closed => "closed",
-            PhaseKind::Claims => CLAIMS,
-        }
-    }
-
-    pub fn parse(word: &str) -> Option<PhaseKind> {
-        PhaseKind::ALL.into_iter().find(|kind| kind.as_str() == word)
-    }
-
     pub fn needs_mark(self) -> bool {
         matches!(self, PhaseKind::StartDateSunrise | PhaseKind::EndDateSunrise)
     }

@@ -16,6 +16,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many are listed at a time, with those that have ended.
 pub const MAINTENANCE_MAX: usize = 100;
@@ -43,37 +44,18 @@ impl Maintenance {
     }
 }
 
-/// The RFC's `pollType`. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum MaintenanceEvent {
-    Create,
-    Update,
-    Delete,
-    Courtesy,
-    End,
-}
-
-impl MaintenanceEvent {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            MaintenanceEvent::Create => "create",
-            MaintenanceEvent::Update => "update",
-            MaintenanceEvent::Delete => "delete",
-            MaintenanceEvent::Courtesy => "courtesy",
-            MaintenanceEvent::End => "end",
-        }
+words! {
+    /// The RFC's `pollType`. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum MaintenanceEvent {
+        Create = "create" => "scheduled",
+        Update = "update" => "updated",
+        Delete = "delete" => "cancelled",
+        Courtesy = "courtesy" => "upcoming",
+        End = "end" => "ended",
     }
-
     /// The first word of the message, and the last of a webhook's event type.
-    pub(crate) fn label(self) -> &'static str {
-        match self {
-            MaintenanceEvent::Create => "scheduled",
-            MaintenanceEvent::Update => "updated",
-            MaintenanceEvent::Delete => "cancelled",
-            MaintenanceEvent::Courtesy => "upcoming",
-            MaintenanceEvent::End => "ended",
-        }
-    }
+    pub(crate) fn label;
 }
 
 /// A maintenance with its next task.

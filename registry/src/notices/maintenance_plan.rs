@@ -4,6 +4,7 @@ use super::{NoticeError, TEXT_MAX, is_valid_text};
 use crate::{DomainName, HttpUrl, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
+use words::words;
 
 /// How many systems one maintenance can affect.
 pub const SYSTEMS_MAX: usize = 20;
@@ -30,23 +31,22 @@ pub struct AffectedSystem {
     pub impact: Impact,
 }
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Impact {
-    Full,
-    Partial,
-    None,
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum Impact {
+        Full = "full",
+        Partial = "partial",
+        None = "none",
+    }
 }
 
-impl Impact {
-    pub const ALL: [Impact; 3] = [Impact::Full, Impact::Partial, Impact::None];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Impact::Full => "full",
-            Impact::Partial => "partial",
-            Impact::None => "none",
-        }
+words! {
+    /// Whether a maintenance has begun, and whether it has ended.
+    pub enum MaintenanceStatus {
+        Scheduled = "scheduled",
+        Ongoing = "ongoing",
+        Ended = "ended",
     }
 }
 
@@ -71,11 +71,11 @@ impl MaintenancePlan {
     }
 
     /// `scheduled`, `ongoing` or `ended`.
-    pub fn status(&self, at: Timestamp) -> &'static str {
+    pub fn status(&self, at: Timestamp) -> MaintenanceStatus {
         match at {
-            _ if at < self.start => "scheduled",
-            _ if at < self.end => "ongoing",
-            _ => "ended",
+            _ if at < self.start => MaintenanceStatus::Scheduled,
+            _ if at < self.end => MaintenanceStatus::Ongoing,
+            _ => MaintenanceStatus::Ended,
         }
     }
 

@@ -10,7 +10,7 @@ pub use maintenance::{
     MaintenanceSet, maintenance_for,
 };
 pub(crate) use maintenance::{next_task, run_task};
-pub use maintenance_plan::{AffectedSystem, Impact, MaintenancePlan, SYSTEMS_MAX};
+pub use maintenance_plan::{AffectedSystem, Impact, MaintenancePlan, MaintenanceStatus, SYSTEMS_MAX};
 
 use crate::{
     Refusal, RuleError,

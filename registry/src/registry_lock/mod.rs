@@ -11,7 +11,6 @@ pub use fee::yearly_fee;
 
 use crate::{
     Actor, DomainName, Timestamp,
-    cases::words,
     crypto::document,
     domain,
     domain::Domain,
@@ -30,6 +29,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many contacts a lock can have.
 pub const CONTACTS_MAX: usize = 5;
@@ -91,13 +91,20 @@ impl LockChange {
 
 words! {
     /// What a poll message says about a lock. The order is replicated: append only.
-    LockEvent {
-        Locked "is in force",
-        Unlocked "is lifted for a while",
-        Removed "is removed",
-        ContactsChanged "has new contacts",
-        Declined "is unchanged: the request was declined",
-        Lapsed "is unchanged: the request was not confirmed in time",
+    #[derive(Serialize, Deserialize)]
+    pub enum LockEvent {
+        #[serde(rename = "is in force")]
+        Locked = "is in force",
+        #[serde(rename = "is lifted for a while")]
+        Unlocked = "is lifted for a while",
+        #[serde(rename = "is removed")]
+        Removed = "is removed",
+        #[serde(rename = "has new contacts")]
+        ContactsChanged = "has new contacts",
+        #[serde(rename = "is unchanged: the request was declined")]
+        Declined = "is unchanged: the request was declined",
+        #[serde(rename = "is unchanged: the request was not confirmed in time")]
+        Lapsed = "is unchanged: the request was not confirmed in time",
     }
 }
 

@@ -12,6 +12,7 @@ use crate::{
 };
 use std::fmt;
 use storage::{Read, StorageError};
+use words::words;
 
 /// Why a domain has a server status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,16 +30,27 @@ pub enum Cause {
     RegistryLock,
 }
 
+words! {
+    /// A [`Cause`] without its data.
+    pub enum CauseKind {
+        Staff = "staff",
+        Verification = "verification",
+        Expiry = "expiry",
+        TransferPolicy = "transfer_policy",
+        Case = "case",
+        RegistryLock = "registry_lock",
+    }
+}
+
 impl Cause {
-    /// A stable word.
-    pub fn as_str(self) -> &'static str {
+    pub fn kind(self) -> CauseKind {
         match self {
-            Cause::Staff | Cause::Measure(_) => "staff",
-            Cause::Verification => "verification",
-            Cause::Expiry => "expiry",
-            Cause::TransferPolicy => "transfer_policy",
-            Cause::Case(_) => "case",
-            Cause::RegistryLock => "registry_lock",
+            Cause::Staff | Cause::Measure(_) => CauseKind::Staff,
+            Cause::Verification => CauseKind::Verification,
+            Cause::Expiry => CauseKind::Expiry,
+            Cause::TransferPolicy => CauseKind::TransferPolicy,
+            Cause::Case(_) => CauseKind::Case,
+            Cause::RegistryLock => CauseKind::RegistryLock,
         }
     }
 }
@@ -58,7 +70,7 @@ impl fmt::Display for Cause {
         match self {
             Cause::Case(number) => write!(f, "case {number}"),
             Cause::Measure(measure) => write!(f, "staff {}", measure.as_str()),
-            other => f.write_str(&other.as_str().replace('_', " ")),
+            other => f.write_str(&other.kind().as_str().replace('_', " ")),
         }
     }
 }

@@ -9,7 +9,7 @@ mod covered_objects;
 mod staff_measures;
 
 pub(crate) use causes::update_staff_statuses;
-pub use causes::{Cause, causes};
+pub use causes::{Cause, CauseKind, causes};
 pub(crate) use covered_objects::{ensure_not_covered, with_cover};
 pub use staff_measures::{StaffMeasure, StaffStatuses};
 pub(crate) use staff_measures::{StatusUpdate, follow_statuses};

@@ -15,29 +15,22 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
+use words::words;
 
-/// How staff set a server status. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum StaffMeasure {
-    /// By naming the status.
-    #[default]
-    Update,
-    Lock,
-    Hold,
+words! {
+    /// How staff set a server status. The order is replicated: append only.
+    /// The words are stored in the journal.
+    #[derive(Default, Serialize, Deserialize)]
+    pub enum StaffMeasure {
+        /// By naming the status.
+        #[default]
+        Update = "update",
+        Lock = "lock",
+        Hold = "hold",
+    }
 }
 
 impl StaffMeasure {
-    const ALL: [StaffMeasure; 3] = [StaffMeasure::Update, StaffMeasure::Lock, StaffMeasure::Hold];
-
-    /// A stable word. It is stored in the journal.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            StaffMeasure::Update => "update",
-            StaffMeasure::Lock => "lock",
-            StaffMeasure::Hold => "hold",
-        }
-    }
-
     /// The statuses that it always sets.
     pub fn statuses(self) -> &'static [Status] {
         match self {

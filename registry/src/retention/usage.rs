@@ -15,29 +15,19 @@ use crate::{
     verification,
 };
 use storage::{Read, StorageError, codec};
+use words::words;
 
-/// Why a contact can't be deleted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum InUse {
-    Domain,
-    /// A status prohibits it.
-    Locked,
-    /// A transfer or a new e-mail address is pending.
-    Pending,
-    VerificationCase,
-    /// A disclosure request is open, or its data can still be collected.
-    DisclosureRequest,
-}
-
-impl InUse {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            InUse::Domain => "domain",
-            InUse::Locked => "locked",
-            InUse::Pending => "pending",
-            InUse::VerificationCase => "verification",
-            InUse::DisclosureRequest => "disclosure",
-        }
+words! {
+    /// Why a contact can't be deleted.
+    pub enum InUse {
+        Domain = "domain",
+        /// A status prohibits it.
+        Locked = "locked",
+        /// A transfer or a new e-mail address is pending.
+        Pending = "pending",
+        VerificationCase = "verification",
+        /// A disclosure request is open, or its data can still be collected.
+        DisclosureRequest = "disclosure",
     }
 }
 

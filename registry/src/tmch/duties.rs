@@ -11,6 +11,7 @@ use crate::{
     tld::{self, Policy},
 };
 use storage::{Read, StorageError};
+use words::words;
 
 /// So many days before a phase, its lists and the account must be in place.
 const LEAD_DAYS: u16 = 7;
@@ -33,33 +34,19 @@ impl TmchDutyKind {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TmchDutyStatus {
-    /// The list is fresh, or no allocation waits.
-    Current,
-    Due,
-    /// The list was never loaded, or the TLD has no account.
-    Missing,
-    Outdated,
-    Failing,
-    Rejected,
-    /// A line waits for a correction.
-    Held,
-    Missed,
-}
-
-impl TmchDutyStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            TmchDutyStatus::Current => "current",
-            TmchDutyStatus::Due => "due",
-            TmchDutyStatus::Missing => "missing",
-            TmchDutyStatus::Outdated => "outdated",
-            TmchDutyStatus::Failing => "failing",
-            TmchDutyStatus::Rejected => "rejected",
-            TmchDutyStatus::Held => "held",
-            TmchDutyStatus::Missed => "missed",
-        }
+words! {
+    pub enum TmchDutyStatus {
+        /// The list is fresh, or no allocation waits.
+        Current = "current",
+        Due = "due",
+        /// The list was never loaded, or the TLD has no account.
+        Missing = "missing",
+        Outdated = "outdated",
+        Failing = "failing",
+        Rejected = "rejected",
+        /// A line waits for a correction.
+        Held = "held",
+        Missed = "missed",
     }
 }
 

@@ -9,40 +9,21 @@ use crate::{
 };
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use storage::{Read, Record, StorageError};
+use words::words;
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum TmchList {
-    /// The labels that match a trademark.
-    Dnl,
-    /// The revoked signed marks.
-    Smdrl,
-    /// The revoked certificates of trademark validators.
-    Crl,
-}
-
-impl TmchList {
-    pub const ALL: [TmchList; 3] = [TmchList::Dnl, TmchList::Smdrl, TmchList::Crl];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            TmchList::Dnl => "dnl",
-            TmchList::Smdrl => "smdrl",
-            TmchList::Crl => "crl",
-        }
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum TmchList {
+        /// The labels that match a trademark.
+        Dnl = "dnl" => "DNL",
+        /// The revoked signed marks.
+        Smdrl = "smdrl" => "SMD revocation list",
+        /// The revoked certificates of trademark validators.
+        Crl = "crl" => "CRL",
     }
-}
-
-impl fmt::Display for TmchList {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            TmchList::Dnl => "DNL",
-            TmchList::Smdrl => "SMD revocation list",
-            TmchList::Crl => "CRL",
-        })
-    }
+    impl Display;
 }
 
 /// What a list says about a label, an SMD or a certificate.

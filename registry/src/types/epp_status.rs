@@ -13,35 +13,25 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::StorageError;
+use words::words;
 
-/// A stored status. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[repr(u8)]
-pub enum Status {
-    ClientDeleteProhibited,
-    ClientHold,
-    ClientRenewProhibited,
-    ClientTransferProhibited,
-    ClientUpdateProhibited,
-    ServerDeleteProhibited,
-    ServerHold,
-    ServerRenewProhibited,
-    ServerTransferProhibited,
-    ServerUpdateProhibited,
+words! {
+    /// A stored status. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[repr(u8)]
+    pub enum Status {
+        ClientDeleteProhibited = "clientDeleteProhibited",
+        ClientHold = "clientHold",
+        ClientRenewProhibited = "clientRenewProhibited",
+        ClientTransferProhibited = "clientTransferProhibited",
+        ClientUpdateProhibited = "clientUpdateProhibited",
+        ServerDeleteProhibited = "serverDeleteProhibited",
+        ServerHold = "serverHold",
+        ServerRenewProhibited = "serverRenewProhibited",
+        ServerTransferProhibited = "serverTransferProhibited",
+        ServerUpdateProhibited = "serverUpdateProhibited",
+    }
 }
-
-const ALL: [Status; 10] = [
-    Status::ClientDeleteProhibited,
-    Status::ClientHold,
-    Status::ClientRenewProhibited,
-    Status::ClientTransferProhibited,
-    Status::ClientUpdateProhibited,
-    Status::ServerDeleteProhibited,
-    Status::ServerHold,
-    Status::ServerRenewProhibited,
-    Status::ServerTransferProhibited,
-    Status::ServerUpdateProhibited,
-];
 
 impl Status {
     /// Whether only clients can set it.
@@ -52,27 +42,6 @@ impl Status {
     /// Whether it prohibits deletes. Such a status is never shown together with `pendingDelete`.
     pub fn prohibits_delete(self) -> bool {
         matches!(self, Status::ClientDeleteProhibited | Status::ServerDeleteProhibited)
-    }
-
-    /// The status with this EPP word; `None` for statuses that are only computed.
-    pub fn parse(word: &str) -> Option<Status> {
-        ALL.into_iter().find(|status| status.as_str() == word)
-    }
-
-    /// The EPP word.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Status::ClientDeleteProhibited => "clientDeleteProhibited",
-            Status::ClientHold => "clientHold",
-            Status::ClientRenewProhibited => "clientRenewProhibited",
-            Status::ClientTransferProhibited => "clientTransferProhibited",
-            Status::ClientUpdateProhibited => "clientUpdateProhibited",
-            Status::ServerDeleteProhibited => "serverDeleteProhibited",
-            Status::ServerHold => "serverHold",
-            Status::ServerRenewProhibited => "serverRenewProhibited",
-            Status::ServerTransferProhibited => "serverTransferProhibited",
-            Status::ServerUpdateProhibited => "serverUpdateProhibited",
-        }
     }
 }
 
@@ -100,7 +69,7 @@ impl Statuses {
     }
 
     pub fn iter(self) -> impl Iterator<Item = Status> {
-        ALL.into_iter().filter(move |s| self.has(*s))
+        Status::ALL.into_iter().filter(move |s| self.has(*s))
     }
 
     /// Applies an update. Both lists are checked against the old statuses, so a status in both is refused.
@@ -232,7 +201,7 @@ mod tests {
 
     #[test]
     fn the_order_is_pinned() {
-        for (i, s) in ALL.into_iter().enumerate() {
+        for (i, s) in Status::ALL.into_iter().enumerate() {
             assert_eq!(s as usize, i);
         }
     }

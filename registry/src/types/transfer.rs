@@ -14,6 +14,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
+use words::words;
 
 /// The most recent transfer of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,32 +33,22 @@ pub struct Transfer {
     pub expiry: Option<Timestamp>,
 }
 
-/// `trStatus` (RFC 5730 section 2.8). The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum TransferStatus {
-    Pending,
-    ClientApproved,
-    ClientRejected,
-    ClientCancelled,
-    ServerApproved,
-    ServerCancelled,
+words! {
+    /// `trStatus` (RFC 5730 section 2.8). The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum TransferStatus {
+        Pending = "pending",
+        ClientApproved = "clientApproved",
+        ClientRejected = "clientRejected",
+        ClientCancelled = "clientCancelled",
+        ServerApproved = "serverApproved",
+        ServerCancelled = "serverCancelled",
+    }
 }
 
 impl TransferStatus {
     pub fn is_approval(self) -> bool {
         matches!(self, TransferStatus::ClientApproved | TransferStatus::ServerApproved)
-    }
-
-    /// The EPP word.
-    pub fn word(self) -> &'static str {
-        match self {
-            TransferStatus::Pending => "pending",
-            TransferStatus::ClientApproved => "clientApproved",
-            TransferStatus::ClientRejected => "clientRejected",
-            TransferStatus::ClientCancelled => "clientCancelled",
-            TransferStatus::ServerApproved => "serverApproved",
-            TransferStatus::ServerCancelled => "serverCancelled",
-        }
     }
 }
 

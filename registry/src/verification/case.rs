@@ -22,38 +22,26 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
+use words::words;
 
-/// Why a case was opened. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum CaseReason {
-    /// A new name, or a restored one.
-    Create,
-    /// A name got this registrant.
-    Registrant,
-    Transfer,
-    Renew,
-    /// A verified value changed.
-    Change,
-    /// An email bounced.
-    Bounce,
-    /// A claim was found false.
-    False,
-    /// Staff opened the case.
-    Report,
-}
-
-impl CaseReason {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            CaseReason::Create => "create",
-            CaseReason::Registrant => "registrant",
-            CaseReason::Transfer => "transfer",
-            CaseReason::Renew => "renew",
-            CaseReason::Change => "change",
-            CaseReason::Bounce => "bounce",
-            CaseReason::False => "false",
-            CaseReason::Report => "report",
-        }
+words! {
+    /// Why a case was opened. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum CaseReason {
+        /// A new name, or a restored one.
+        Create = "create",
+        /// A name got this registrant.
+        Registrant = "registrant",
+        Transfer = "transfer",
+        Renew = "renew",
+        /// A verified value changed.
+        Change = "change",
+        /// An email bounced.
+        Bounce = "bounce",
+        /// A claim was found false.
+        False = "false",
+        /// Staff opened the case.
+        Report = "report",
     }
 }
 

@@ -2,38 +2,24 @@
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, str::FromStr};
+use words::words;
 
-/// A detail that a registrant states about itself. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Claim {
-    /// Of a legal person, its organization.
-    Name,
-    Address,
-    Email,
-    Phone,
+words! {
+    /// A detail that a registrant states about itself. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum Claim {
+        /// Of a legal person, its organization.
+        Name = "name",
+        Address = "address",
+        Email = "email",
+        Phone = "phone",
+    }
 }
 
 impl Claim {
-    pub const ALL: [Claim; 4] = [Claim::Name, Claim::Address, Claim::Email, Claim::Phone];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Claim::Name => "name",
-            Claim::Address => "address",
-            Claim::Email => "email",
-            Claim::Phone => "phone",
-        }
-    }
-
     const fn bit(self) -> u8 {
         1 << self as u8
-    }
-}
-
-impl fmt::Display for Claim {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
     }
 }
 
@@ -45,8 +31,7 @@ impl FromStr for Claim {
     type Err = ParseClaimError;
 
     fn from_str(text: &str) -> Result<Claim, ParseClaimError> {
-        let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == text);
-        found.ok_or_else(|| ParseClaimError(text.to_owned()))
+        Claim::parse(text).ok_or_else(|| ParseClaimError(text.to_owned()))
     }
 }
 
@@ -111,34 +96,16 @@ impl fmt::Display for Claims {
     }
 }
 
-/// What kind of registrant a contact is, as its registrar says. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum RegistrantKind {
-    #[default]
-    Unstated,
-    Natural,
-    Legal,
-    /// A sole proprietorship.
-    Sole,
-}
-
-impl RegistrantKind {
-    pub const ALL: [RegistrantKind; 4] =
-        [RegistrantKind::Unstated, RegistrantKind::Natural, RegistrantKind::Legal, RegistrantKind::Sole];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            RegistrantKind::Unstated => "unstated",
-            RegistrantKind::Natural => "natural",
-            RegistrantKind::Legal => "legal",
-            RegistrantKind::Sole => "sole",
-        }
-    }
-}
-
-impl fmt::Display for RegistrantKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+words! {
+    /// What kind of registrant a contact is, as its registrar says. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    pub enum RegistrantKind {
+        #[default]
+        Unstated = "unstated",
+        Natural = "natural",
+        Legal = "legal",
+        /// A sole proprietorship.
+        Sole = "sole",
     }
 }
 
@@ -150,7 +117,6 @@ impl FromStr for RegistrantKind {
     type Err = ParseRegistrantKindError;
 
     fn from_str(text: &str) -> Result<RegistrantKind, ParseRegistrantKindError> {
-        let found = RegistrantKind::ALL.into_iter().find(|kind| kind.as_str() == text);
-        found.ok_or_else(|| ParseRegistrantKindError(text.to_owned()))
+        RegistrantKind::parse(text).ok_or_else(|| ParseRegistrantKindError(text.to_owned()))
     }
 }

@@ -3,49 +3,28 @@
 use super::{Claim, Claims, RegistrantKind};
 use crate::{RegistrarId, crypto::seal::Sealed, types::time::Timestamp};
 use serde::{Deserialize, Serialize};
+use words::words;
 
-/// How somebody verified claims. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum VerificationMethod {
-    /// A message arrived: a link, a code or a letter.
-    Reach,
-    /// A document was seen.
-    Document,
-    /// An official register was asked.
-    Register,
-    /// An electronic identity. The means is the name of the scheme.
-    Eid,
-    /// A payment came from an account in this name.
-    Payment,
-    /// A database of addresses was asked.
-    Data,
+words! {
+    /// How somebody verified claims. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum VerificationMethod {
+        /// A message arrived: a link, a code or a letter.
+        Reach = "reach",
+        /// A document was seen.
+        Document = "document",
+        /// An official register was asked.
+        Register = "register",
+        /// An electronic identity. The means is the name of the scheme.
+        Eid = "eid",
+        /// A payment came from an account in this name.
+        Payment = "payment",
+        /// A database of addresses was asked.
+        Data = "data",
+    }
 }
 
 impl VerificationMethod {
-    pub const ALL: [VerificationMethod; 6] = [
-        VerificationMethod::Reach,
-        VerificationMethod::Document,
-        VerificationMethod::Register,
-        VerificationMethod::Eid,
-        VerificationMethod::Payment,
-        VerificationMethod::Data,
-    ];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            VerificationMethod::Reach => "reach",
-            VerificationMethod::Document => "document",
-            VerificationMethod::Register => "register",
-            VerificationMethod::Eid => "eid",
-            VerificationMethod::Payment => "payment",
-            VerificationMethod::Data => "data",
-        }
-    }
-
-    pub fn parse(text: &str) -> Option<VerificationMethod> {
-        VerificationMethod::ALL.into_iter().find(|method| method.as_str() == text)
-    }
-
     /// What the method can prove with these means; nothing if it does not know them.
     fn proves(self, means: &str, kind: RegistrantKind) -> Claims {
         let both = Claims::only(Claim::Name).union(Claims::only(Claim::Address));

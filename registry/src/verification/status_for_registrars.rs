@@ -10,6 +10,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
+use words::words;
 
 /// The verification state of a registrant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,28 +57,17 @@ pub struct CaseState {
     pub delete: Option<Timestamp>,
 }
 
-/// What a message to registrars is about. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RegistrantEvent {
-    Wanted,
-    Reminder,
-    Held,
-    Failed,
-    Verified,
-    Withdrawn,
-}
-
-impl RegistrantEvent {
-    /// The `event` of `verify:state`.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            RegistrantEvent::Wanted => "wanted",
-            RegistrantEvent::Reminder => "reminder",
-            RegistrantEvent::Held => "held",
-            RegistrantEvent::Failed => "failed",
-            RegistrantEvent::Verified => "verified",
-            RegistrantEvent::Withdrawn => "withdrawn",
-        }
+words! {
+    /// What a message to registrars is about. The order is replicated: append only.
+    /// The word is the `event` of `verify:state`.
+    #[derive(Serialize, Deserialize)]
+    pub enum RegistrantEvent {
+        Wanted = "wanted",
+        Reminder = "reminder",
+        Held = "held",
+        Failed = "failed",
+        Verified = "verified",
+        Withdrawn = "withdrawn",
     }
 }
 

@@ -10,44 +10,21 @@ use crate::{
 };
 use std::sync::Arc;
 use storage::{KeyFilter, StorageError, View};
+use words::words;
 
-/// The answers of the domain availability service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DasStatus {
-    Free,
-    Registered,
-    Reserved,
-    Blocked,
-    /// Not a name that can be registered here. This includes names in TLDs that are not served here.
-    Invalid,
-    /// Not looked up: the client's network sends too many queries.
-    Limited,
-    /// Not known at the moment: its partition is down or behind.
-    Unavailable,
-}
-
-impl DasStatus {
-    /// All of them, in the order of their numeric values.
-    pub const ALL: [DasStatus; 7] = [
-        DasStatus::Free,
-        DasStatus::Registered,
-        DasStatus::Reserved,
-        DasStatus::Blocked,
-        DasStatus::Invalid,
-        DasStatus::Limited,
-        DasStatus::Unavailable,
-    ];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            DasStatus::Free => "free",
-            DasStatus::Registered => "registered",
-            DasStatus::Reserved => "reserved",
-            DasStatus::Blocked => "blocked",
-            DasStatus::Invalid => "invalid",
-            DasStatus::Limited => "limited",
-            DasStatus::Unavailable => "unavailable",
-        }
+words! {
+    /// The answers of the domain availability service.
+    pub enum DasStatus {
+        Free = "free",
+        Registered = "registered",
+        Reserved = "reserved",
+        Blocked = "blocked",
+        /// Not a name that can be registered here. This includes names in TLDs that are not served here.
+        Invalid = "invalid",
+        /// Not looked up: the client's network sends too many queries.
+        Limited = "limited",
+        /// Not known at the moment: its partition is down or behind.
+        Unavailable = "unavailable",
     }
 }
 

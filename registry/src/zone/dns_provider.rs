@@ -13,6 +13,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many providers there can be, and how many servers each can have.
 pub const PROVIDERS_MAX: usize = 16;
@@ -56,23 +57,13 @@ pub struct OwnKey {
     pub algorithm: TsigAlgorithm,
 }
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum TsigAlgorithm {
-    Sha256,
-    Sha384,
-    Sha512,
-}
-
-impl TsigAlgorithm {
-    pub const ALL: [TsigAlgorithm; 3] = [TsigAlgorithm::Sha256, TsigAlgorithm::Sha384, TsigAlgorithm::Sha512];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            TsigAlgorithm::Sha256 => "hmac-sha256",
-            TsigAlgorithm::Sha384 => "hmac-sha384",
-            TsigAlgorithm::Sha512 => "hmac-sha512",
-        }
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum TsigAlgorithm {
+        Sha256 = "hmac-sha256",
+        Sha384 = "hmac-sha384",
+        Sha512 = "hmac-sha512",
     }
 }
 

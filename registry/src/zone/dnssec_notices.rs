@@ -10,30 +10,22 @@ use crate::{
     poll::message::PollMessage,
 };
 use serde::{Deserialize, Serialize};
+use words::words;
 
 /// For how many days a problem must last before the registrant is told.
 const REGISTRANT_AFTER_DAYS: u16 = 3;
 
-/// What a mail says. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum DnssecNotice {
-    /// CDS records set the DS records for the first time, or for the first time since a manual change.
-    Automated,
-    /// The registrar or staff changed them.
-    Changed,
-    Removed,
-    /// A request can't be applied, or the domain doesn't validate.
-    Problem,
-}
-
-impl DnssecNotice {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            DnssecNotice::Automated => "dnssec-automated",
-            DnssecNotice::Changed => "dnssec-changed",
-            DnssecNotice::Removed => "dnssec-removed",
-            DnssecNotice::Problem => "dnssec-problem",
-        }
+words! {
+    /// What a mail says. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum DnssecNotice {
+        /// CDS records set the DS records for the first time, or for the first time since a manual change.
+        Automated = "dnssec-automated",
+        /// The registrar or staff changed them.
+        Changed = "dnssec-changed",
+        Removed = "dnssec-removed",
+        /// A request can't be applied, or the domain doesn't validate.
+        Problem = "dnssec-problem",
     }
 }
 

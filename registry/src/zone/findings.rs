@@ -19,56 +19,41 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::{fmt, ops::Bound};
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// How many domains one report can have.
 pub const REPORT_MAX: usize = 200;
 /// How many findings of a domain are kept.
 pub const FINDINGS_MAX: usize = 16;
 
-macro_rules! kinds {
-    ($($kind:ident $word:literal $sentence:literal,)*) => {
-        /// The order is replicated: append only.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        pub enum FindingKind { $(#[doc = $sentence] $kind,)* }
-
-        impl FindingKind {
-            pub const ALL: &[FindingKind] = &[$(FindingKind::$kind,)*];
-
-            /// The stable word in the API.
-            pub fn as_str(self) -> &'static str {
-                match self { $(FindingKind::$kind => $word,)* }
-            }
-
-            fn sentence(self) -> &'static str {
-                match self { $(FindingKind::$kind => $sentence,)* }
-            }
-        }
-    };
-}
-
-kinds! {
-    NoAddress "no_address" "{} has no public address",
-    NoResponse "no_response" "{} does not respond",
-    Lame "lame" "{} is not authoritative for the domain",
-    TooFewServers "too_few_servers" "the TLD requires at least {} name servers",
-    DsMatchesNoKey "ds_matches_no_key" "no DS record matches a key at {}, so validating resolvers fail",
-    SignatureInvalid "signature_invalid" "signatures at {} are missing, expired or wrong, so validating resolvers fail",
-    CdsLocked "cds_locked" "CDS records are not applied while the domain is locked ({}) or under a measure of a case",
-    CdsReplayed "cds_replayed" "the CDS records are older than those applied before",
-    CdsInconsistent "cds_inconsistent" "not all name servers return the same CDS and CDNSKEY records",
-    CdsMismatch "cds_mismatch" "the CDS and CDNSKEY records name different keys",
-    CdsUnsigned "cds_unsigned" "the CDS records at {} are not signed by a key that has a DS record",
-    CdsBreaksChain "cds_breaks_chain" "the zone at {} would not validate with the requested DS records",
-    CdsUnacceptable "cds_unacceptable" "the CDS records ask for too many keys, or for an unsupported algorithm or digest",
-    CdsNoExternalServer "cds_no_external_server" "a first DS record needs a name server outside the domain (RFC 9615)",
-    CdsSignalMissing "cds_signal_missing" "{} does not have the domain's CDS records (RFC 9615)",
-    CdsSignalInsecure "cds_signal_insecure" "{} is not validated by DNSSEC (RFC 9615)",
-    CdsOverridden "cds_overridden" "the DS records were changed after these CDS records were applied, so only new ones count",
-    CdsSuspended "cds_suspended" "the DS records were removed manually, so CDS records count again only after the registrar adds one",
-    CdsSerialUnchanged "cds_serial_unchanged" "the CDS records have changed, but the zone's serial has not; it must rise",
-    CdsUnknownAlgorithm "cds_unknown_algorithm" "the registry can't verify algorithm {}, so the registrar must change the DS records",
-    CdsUnknownDigest "cds_unknown_digest" "the registry can't compute digest type {}, so automation needs a SHA-256 digest too",
-    CdsNoIpv6 "cds_no_ipv6" "the registry has no IPv6 to ask {}, so the registrar must change the DS records",
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum FindingKind {
+        NoAddress = "no_address" => "{} has no public address",
+        NoResponse = "no_response" => "{} does not respond",
+        Lame = "lame" => "{} is not authoritative for the domain",
+        TooFewServers = "too_few_servers" => "the TLD requires at least {} name servers",
+        DsMatchesNoKey = "ds_matches_no_key" => "no DS record matches a key at {}, so validating resolvers fail",
+        SignatureInvalid = "signature_invalid" => "signatures at {} are missing, expired or wrong, so validating resolvers fail",
+        CdsLocked = "cds_locked" => "CDS records are not applied while the domain is locked ({}) or under a measure of a case",
+        CdsReplayed = "cds_replayed" => "the CDS records are older than those applied before",
+        CdsInconsistent = "cds_inconsistent" => "not all name servers return the same CDS and CDNSKEY records",
+        CdsMismatch = "cds_mismatch" => "the CDS and CDNSKEY records name different keys",
+        CdsUnsigned = "cds_unsigned" => "the CDS records at {} are not signed by a key that has a DS record",
+        CdsBreaksChain = "cds_breaks_chain" => "the zone at {} would not validate with the requested DS records",
+        CdsUnacceptable = "cds_unacceptable" => "the CDS records ask for too many keys, or for an unsupported algorithm or digest",
+        CdsNoExternalServer = "cds_no_external_server" => "a first DS record needs a name server outside the domain (RFC 9615)",
+        CdsSignalMissing = "cds_signal_missing" => "{} does not have the domain's CDS records (RFC 9615)",
+        CdsSignalInsecure = "cds_signal_insecure" => "{} is not validated by DNSSEC (RFC 9615)",
+        CdsOverridden = "cds_overridden" => "the DS records were changed after these CDS records were applied, so only new ones count",
+        CdsSuspended = "cds_suspended" => "the DS records were removed manually, so CDS records count again only after the registrar adds one",
+        CdsSerialUnchanged = "cds_serial_unchanged" => "the CDS records have changed, but the zone's serial has not; it must rise",
+        CdsUnknownAlgorithm = "cds_unknown_algorithm" => "the registry can't verify algorithm {}, so the registrar must change the DS records",
+        CdsUnknownDigest = "cds_unknown_digest" => "the registry can't compute digest type {}, so automation needs a SHA-256 digest too",
+        CdsNoIpv6 = "cds_no_ipv6" => "the registry has no IPv6 to ask {}, so the registrar must change the DS records",
+    }
+    fn sentence;
 }
 
 /// One thing that is wrong.

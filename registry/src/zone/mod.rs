@@ -56,7 +56,9 @@ pub(crate) use remove::remove;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 pub(crate) use shrink_approval::approve_shrink;
 pub use shrink_approval::removals_left;
-pub use signing_status::{NextStep, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey};
+pub use signing_status::{
+    KeyRole, NextStep, NextStepKind, ProblemKind, SigningProblem, SigningStage, SigningStatus, ZoneKey,
+};
 
 use crate::{
     TldId,

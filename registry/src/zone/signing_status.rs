@@ -4,6 +4,7 @@
 
 use crate::types::{domain_name::DomainName, ds_and_dnskey::Ds, time::Timestamp};
 use std::{collections::BTreeSet, fmt, net::SocketAddr};
+use words::words;
 
 /// A zone, as one node saw it last.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,31 +39,36 @@ pub struct ZoneKey {
 }
 
 impl ZoneKey {
-    pub fn role(&self) -> &'static str {
+    pub fn role(&self) -> KeyRole {
         match (self.is_ksk, self.signs_zone) {
-            (true, true) => "CSK",
-            (true, false) => "KSK",
-            (false, _) => "ZSK",
+            (true, true) => KeyRole::Csk,
+            (true, false) => KeyRole::Ksk,
+            (false, _) => KeyRole::Zsk,
         }
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SigningStage {
-    /// No server returned keys.
-    Unsigned,
-    Stable,
-    ZskRollover,
-    KskRollover,
-    AlgorithmRollover,
+words! {
+    /// What a key signs: the keys, the rest of the zone, or both.
+    pub enum KeyRole {
+        Ksk = "KSK",
+        Zsk = "ZSK",
+        Csk = "CSK",
+    }
+}
+
+words! {
+    pub enum SigningStage {
+        /// No server returned keys.
+        Unsigned = "unsigned",
+        Stable = "stable",
+        ZskRollover = "zsk_rollover",
+        KskRollover = "ksk_rollover",
+        AlgorithmRollover = "algorithm_rollover",
+    }
 }
 
 impl SigningStage {
-    pub const ALL: [SigningStage; 5] = {
-        use SigningStage::*;
-        [Unsigned, Stable, ZskRollover, KskRollover, AlgorithmRollover]
-    };
-
     /// `signature_algorithms`: those on the SOA record. An algorithm rollover begins and ends with signatures that have
     /// no key.
     pub fn of(keys: &[ZoneKey], signature_algorithms: impl Iterator<Item = u8>) -> SigningStage {
@@ -75,16 +81,6 @@ impl SigningStage {
             _ if ksks > 1 => SigningStage::KskRollover,
             all if all - ksks > 1 => SigningStage::ZskRollover,
             _ => SigningStage::Stable,
-        }
-    }
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            SigningStage::Unsigned => "unsigned",
-            SigningStage::Stable => "stable",
-            SigningStage::ZskRollover => "zsk_rollover",
-            SigningStage::KskRollover => "ksk_rollover",
-            SigningStage::AlgorithmRollover => "algorithm_rollover",
         }
     }
 }
@@ -101,49 +97,42 @@ pub enum NextStep {
     RetireAfter(Timestamp),
 }
 
+words! {
+    /// A [`NextStep`] without its data.
+    pub enum NextStepKind {
+        Nothing = "nothing",
+        Wait = "wait",
+        SetDs = "set_ds",
+        RetireAfter = "retire_after",
+    }
+}
+
 impl NextStep {
-    pub fn as_str(&self) -> &'static str {
+    pub fn kind(&self) -> NextStepKind {
         match self {
-            NextStep::Nothing => "nothing",
-            NextStep::Wait => "wait",
-            NextStep::SetDs(_) => "set_ds",
-            NextStep::RetireAfter(_) => "retire_after",
+            NextStep::Nothing => NextStepKind::Nothing,
+            NextStep::Wait => NextStepKind::Wait,
+            NextStep::SetDs(_) => NextStepKind::SetDs,
+            NextStep::RetireAfter(_) => NextStepKind::RetireAfter,
         }
     }
 }
 
-macro_rules! problems {
-    ($($kind:ident $word:literal $sentence:literal,)*) => {
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum ProblemKind { $(#[doc = $sentence] $kind,)* }
-
-        impl ProblemKind {
-            pub const ALL: &[ProblemKind] = &[$(ProblemKind::$kind,)*];
-
-            /// The stable word in the API and in metrics.
-            pub fn as_str(self) -> &'static str {
-                match self { $(ProblemKind::$kind => $word,)* }
-            }
-
-            fn sentence(self) -> &'static str {
-                match self { $(ProblemKind::$kind => $sentence,)* }
-            }
-        }
-    };
-}
-
-problems! {
-    DsMismatch "ds_mismatch" "no DS record in the parent matches a key that signs at {}, so validating resolvers fail",
-    SignatureInvalid "signature_invalid" "a signature at {} is missing, expired or wrong",
-    SignatureExpiring "signature_expiring" "signatures at {} expire soon and have not been renewed",
-    SignerDown "signer_down" "the signer {} does not answer for the zone",
-    ServerDown "server_down" "{} does not answer for the zone",
-    ServerUnsigned "server_unsigned" "{} serves the zone without signatures",
-    ServerBehind "server_behind" "{} has an older version of the zone than the signer",
-    DsStray "ds_stray" "the parent's DS record with the key tag {} matches no key",
-    DsMissing "ds_missing" "the parent has no DS record, so resolvers don't validate the zone",
-    ParentUnknown "parent_unknown" "the parent's DS records can't be checked: {}",
-    AlgorithmUnsupported "algorithm_unsupported" "signatures of algorithm {} can't be checked",
+words! {
+    pub enum ProblemKind {
+        DsMismatch = "ds_mismatch" => "no DS record in the parent matches a key that signs at {}, so validating resolvers fail",
+        SignatureInvalid = "signature_invalid" => "a signature at {} is missing, expired or wrong",
+        SignatureExpiring = "signature_expiring" => "signatures at {} expire soon and have not been renewed",
+        SignerDown = "signer_down" => "the signer {} does not answer for the zone",
+        ServerDown = "server_down" => "{} does not answer for the zone",
+        ServerUnsigned = "server_unsigned" => "{} serves the zone without signatures",
+        ServerBehind = "server_behind" => "{} has an older version of the zone than the signer",
+        DsStray = "ds_stray" => "the parent's DS record with the key tag {} matches no key",
+        DsMissing = "ds_missing" => "the parent has no DS record, so resolvers don't validate the zone",
+        ParentUnknown = "parent_unknown" => "the parent's DS records can't be checked: {}",
+        AlgorithmUnsupported = "algorithm_unsupported" => "signatures of algorithm {} can't be checked",
+    }
+    fn sentence;
 }
 
 /// One thing that is wrong with a signed zone.

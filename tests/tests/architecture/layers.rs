@@ -4,6 +4,7 @@ use super::{assert_none, manifests, source_scanner::root};
 use std::{collections::BTreeSet, fs};
 
 /// Which crates of this workspace each crate may use. `tests`, `fuzz`, `bench` and `node` may use all.
+/// All may use `words`.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
@@ -19,6 +20,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("fake-node", &["operations", "registry", "storage"]),
     ("translations", &[]),
     ("command-log", &[]),
+    ("words", &[]),
     ("epp", &["command-log", "net", "registry", "storage", "tmch"]),
     ("registrar-api", &["command-log", "epp", "finance", "net", "operations", "registry", "storage"]),
     ("whois", &["net", "registry", "storage"]),
@@ -103,7 +105,7 @@ fn crates_use_only_what_is_below_them() {
     for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, kind) in dependencies {
-            if is_test_kit(dependency, kind.as_deref()) {
+            if dependency == "words" || is_test_kit(dependency, kind.as_deref()) {
                 continue;
             }
             let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());

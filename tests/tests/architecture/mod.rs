@@ -176,8 +176,10 @@ fn registry_has_no_clock_randomness_hash_map_or_runtime() {
     }
     assert_none(&found, "registry is deterministic and synchronous");
     let manifests = manifests();
-    let foreign =
-        manifests["registry"].iter().filter(|(name, kind)| kind.is_none() && name != "storage").cloned();
+    let foreign = manifests["registry"]
+        .iter()
+        .filter(|(name, kind)| kind.is_none() && name != "storage" && name != "words")
+        .cloned();
     assert_eq!(
         foreign.map(|(name, _)| name).collect::<Vec<_>>(),
         REGISTRY_USES,

@@ -66,7 +66,7 @@ impl EppServerArgs {
 /// The name in a node's certificate of EPP, and who may have signed it.
 fn configured_certificate(file: &ClusterFile, id: u64, node_dir: &Path) -> (Option<String>, Trust) {
     let authority = node_dir.join(paths::CA_CERTIFICATE);
-    let issued = paths::acme_certificate(node_dir, TlsService::Epp.name());
+    let issued = paths::acme_certificate(node_dir, TlsService::Epp.as_str());
     // A node uses its test certificate until the ACME server has issued one.
     let is_waiting = authority.exists() && !issued.exists();
 

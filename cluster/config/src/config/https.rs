@@ -1,31 +1,15 @@
 //! Where a node serves HTTPS, and where its public certificates come from.
 
-use std::{fmt, net::SocketAddr, path::PathBuf};
+use std::{net::SocketAddr, path::PathBuf};
+use words::words;
 
-/// A public service with TLS.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum TlsService {
-    Epp,
-    Panel,
-    Rdap,
-}
-
-impl TlsService {
-    pub const ALL: [TlsService; 3] = [TlsService::Epp, TlsService::Panel, TlsService::Rdap];
-
-    /// What its keys begin with, and its label in metrics.
-    pub fn name(self) -> &'static str {
-        match self {
-            TlsService::Epp => "epp",
-            TlsService::Panel => "panel",
-            TlsService::Rdap => "rdap",
-        }
-    }
-}
-
-impl fmt::Display for TlsService {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+words! {
+    /// A public service with TLS.
+    /// Its word begins its keys, and is its label in metrics.
+    pub enum TlsService {
+        Epp = "epp",
+        Panel = "panel",
+        Rdap = "rdap",
     }
 }
 

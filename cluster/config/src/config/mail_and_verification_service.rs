@@ -2,17 +2,20 @@
 //! and `[service]` of `cluster.toml`. The leader uses them, so every voter needs the same ones.
 
 use super::ParseChoiceError;
-use std::{fmt, path::PathBuf, str::FromStr};
+use std::{path::PathBuf, str::FromStr};
+use words::words;
 
-/// How the connection to the mail server is encrypted.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum MailTls {
-    /// From the beginning.
-    Tls,
-    /// After STARTTLS.
-    #[default]
-    StartTls,
-    None,
+words! {
+    /// How the connection to the mail server is encrypted.
+    #[derive(Default)]
+    pub enum MailTls {
+        /// From the beginning.
+        Tls = "tls",
+        /// After STARTTLS.
+        #[default]
+        StartTls = "starttls",
+        None = "none",
+    }
 }
 
 impl MailTls {
@@ -23,16 +26,6 @@ impl MailTls {
             MailTls::StartTls => 587,
             MailTls::None => 25,
         }
-    }
-}
-
-impl fmt::Display for MailTls {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            MailTls::Tls => "tls",
-            MailTls::StartTls => "starttls",
-            MailTls::None => "none",
-        })
     }
 }
 

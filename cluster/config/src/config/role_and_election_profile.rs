@@ -2,17 +2,20 @@
 
 use super::ParseChoiceError;
 use serde::{Deserialize, Serialize};
-use std::{fmt, str::FromStr};
+use std::str::FromStr;
+use words::words;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum ConfiguredRole {
-    /// Votes, can lead, accepts writes, and runs every service.
-    Voter,
-    /// Has all data and runs every service, but does not vote. Can be promoted to voter.
-    Standby,
-    /// Answers public queries from its own disk. Has no sealing keys and no EPP.
-    Edge,
+words! {
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ConfiguredRole {
+        /// Votes, can lead, accepts writes, and runs every service.
+        Voter = "voter",
+        /// Has all data and runs every service, but does not vote. Can be promoted to voter.
+        Standby = "standby",
+        /// Answers public queries from its own disk. Has no sealing keys and no EPP.
+        Edge = "edge",
+    }
 }
 
 impl ConfiguredRole {
@@ -21,45 +24,23 @@ impl ConfiguredRole {
     }
 }
 
-impl fmt::Display for ConfiguredRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ConfiguredRole::Voter => "voter",
-            ConfiguredRole::Standby => "standby",
-            ConfiguredRole::Edge => "edge",
-        })
-    }
-}
-
 impl FromStr for ConfiguredRole {
     type Err = ParseChoiceError;
 
     fn from_str(s: &str) -> Result<ConfiguredRole, Self::Err> {
-        match s {
-            "voter" => Ok(ConfiguredRole::Voter),
-            "standby" => Ok(ConfiguredRole::Standby),
-            "edge" => Ok(ConfiguredRole::Edge),
-            _ => Err(ParseChoiceError::Role),
-        }
+        ConfiguredRole::parse(s).ok_or(ParseChoiceError::Role)
     }
 }
 
-/// Election and heartbeat times that suit the distance between voters.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum ElectionProfile {
-    /// All voters in one region, with round trips of a few milliseconds.
-    #[default]
-    Region,
-    /// Voters in several regions of a continent, with round trips up to about 100 ms. Elections take longer.
-    Continent,
-}
-
-impl fmt::Display for ElectionProfile {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ElectionProfile::Region => "region",
-            ElectionProfile::Continent => "continent",
-        })
+words! {
+    /// Election and heartbeat times that suit the distance between voters.
+    #[derive(Default)]
+    pub enum ElectionProfile {
+        /// All voters in one region, with round trips of a few milliseconds.
+        #[default]
+        Region = "region",
+        /// Voters in several regions of a continent, with round trips up to about 100 ms. Elections take longer.
+        Continent = "continent",
     }
 }
 
@@ -67,11 +48,7 @@ impl FromStr for ElectionProfile {
     type Err = ParseChoiceError;
 
     fn from_str(s: &str) -> Result<ElectionProfile, Self::Err> {
-        match s {
-            "region" => Ok(ElectionProfile::Region),
-            "continent" => Ok(ElectionProfile::Continent),
-            _ => Err(ParseChoiceError::Profile),
-        }
+        ElectionProfile::parse(s).ok_or(ParseChoiceError::Profile)
     }
 }
 

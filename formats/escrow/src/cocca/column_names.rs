@@ -1,6 +1,7 @@
 //! The columns of CoCCA's exports.
 
 use spreadsheet::{ColumnSpec, TableLayout};
+use words::words;
 
 /// The columns of one of a domain's contacts.
 pub(super) struct ContactColumns {
@@ -60,26 +61,18 @@ pub(super) const IGNORED_COLUMNS: [&str; 7] = [
     "Technical E-mail",
 ];
 
-/// The files of an export.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum CoccaTable {
-    Clients,
-    Domains,
-    /// CoCCA exports no addresses of hosts, so the operator writes this one.
-    Hosts,
+words! {
+    /// The files of an export.
+    /// Its word is the name of its file.
+    pub(super) enum CoccaTable {
+        Clients = "Clients.csv",
+        Domains = "Domains.csv",
+        /// CoCCA exports no addresses of hosts, so the operator writes this one.
+        Hosts = "Hosts.csv",
+    }
 }
 
 impl CoccaTable {
-    pub const ALL: [CoccaTable; 3] = [CoccaTable::Clients, CoccaTable::Domains, CoccaTable::Hosts];
-
-    pub fn file_name(self) -> &'static str {
-        match self {
-            CoccaTable::Clients => "Clients.csv",
-            CoccaTable::Domains => "Domains.csv",
-            CoccaTable::Hosts => "Hosts.csv",
-        }
-    }
-
     pub fn layout(self) -> TableLayout {
         let (required, optional): (&[&str], Vec<&str>) = match self {
             CoccaTable::Clients => {

@@ -33,7 +33,7 @@ impl CoccaExport {
     pub fn find(entries: &[PathBuf]) -> Option<CoccaExport> {
         let file = |table: CoccaTable| {
             let has_table_name =
-                |path: &&PathBuf| list_input_files::file_name(path).eq_ignore_ascii_case(table.file_name());
+                |path: &&PathBuf| list_input_files::file_name(path).eq_ignore_ascii_case(table.as_str());
             Some((table, entries.iter().filter(|path| path.is_file()).find(has_table_name)?.clone()))
         };
         let export = CoccaExport { files: CoccaTable::ALL.into_iter().filter_map(file).collect() };

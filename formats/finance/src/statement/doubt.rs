@@ -1,38 +1,22 @@
 //! Why a transaction waits for staff.
 
-macro_rules! doubts {
-    ($($name:ident $word:literal $sentence:literal,)*) => {
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum DoubtKind {
-            $(#[doc = $sentence] $name,)*
-        }
+use words::words;
 
-        impl DoubtKind {
-            pub const ALL: &[DoubtKind] = &[$(DoubtKind::$name,)*];
-
-            /// The word in the API. It is stored, so never change it.
-            pub fn as_str(self) -> &'static str {
-                match self { $(DoubtKind::$name => $word,)* }
-            }
-
-            pub fn sentence(self) -> &'static str {
-                match self { $(DoubtKind::$name => $sentence,)* }
-            }
-        }
-    };
-}
-
-doubts! {
-    UnknownValue "unknown_value" "a column has an unknown value",
-    NotBooked "not_booked" "it may not be booked",
-    Debit "debit" "it is marked as a debit",
-    Returned "returned" "it may be a returned payment",
-    OtherCurrency "other_currency" "it may be in another currency",
-    OtherAccount "other_account" "the account is not the one on your invoices",
-    Batch "batch" "it is the sum of several payments",
-    Incomplete "incomplete" "the row or the statement is incomplete",
-    Duplicate "duplicate" "it looks like a payment that is known already",
-    Unmatched "unmatched" "it names no invoice or account of one registrar in this currency",
+words! {
+    /// The words are stored, so never change them.
+    pub enum DoubtKind {
+        UnknownValue = "unknown_value" => "a column has an unknown value",
+        NotBooked = "not_booked" => "it may not be booked",
+        Debit = "debit" => "it is marked as a debit",
+        Returned = "returned" => "it may be a returned payment",
+        OtherCurrency = "other_currency" => "it may be in another currency",
+        OtherAccount = "other_account" => "the account is not the one on your invoices",
+        Batch = "batch" => "it is the sum of several payments",
+        Incomplete = "incomplete" => "the row or the statement is incomplete",
+        Duplicate = "duplicate" => "it looks like a payment that is known already",
+        Unmatched = "unmatched" => "it names no invoice or account of one registrar in this currency",
+    }
+    pub fn sentence;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,10 +27,6 @@ pub struct Doubt {
 }
 
 impl DoubtKind {
-    pub fn parse(word: &str) -> Option<DoubtKind> {
-        DoubtKind::ALL.iter().copied().find(|kind| kind.as_str() == word)
-    }
-
     pub fn because(self, detail: &str) -> Doubt {
         Doubt { kind: self, detail: super::one_line(detail, 100) }
     }

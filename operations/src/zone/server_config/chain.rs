@@ -2,6 +2,7 @@
 
 use registry::DomainName;
 use std::net::SocketAddr;
+use words::words;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SigningAlgorithm {
@@ -66,22 +67,12 @@ pub(super) struct Chain {
     pub has_public_consumers: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Role {
-    Signer,
-    Standby,
-    Validator,
-    Public,
-}
-
-impl Role {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Role::Signer => "signer",
-            Role::Standby => "standby",
-            Role::Validator => "validator",
-            Role::Public => "public",
-        }
+words! {
+    pub(super) enum Role {
+        Signer = "signer",
+        Standby = "standby",
+        Validator = "validator",
+        Public = "public",
     }
 }
 

@@ -25,7 +25,7 @@ pub fn choices(ctx: &RequestContext, is_resent: bool) -> Result<CsvChoices, Form
         ..CsvChoices::default()
     };
     for role in ColumnRole::ALL {
-        let numbers = forms::read::<Choices>(ctx, field_name(*role), "", None)?;
+        let numbers = forms::read::<Choices>(ctx, field_name(role), "", None)?;
         let numbers = numbers.iter().filter(|number| !number.is_empty());
         choices.columns.extend(numbers.map(|number| format!("{}={number}", role.as_str())));
     }
@@ -60,7 +60,7 @@ pub fn card(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) ->
 
     let mut fields = vec![Field::hidden(file_upload::RESENT, ctx.form.get(upload))];
     fields.extend(["currency", "encoding"].map(|name| Field::hidden(name, ctx.form.get(name))));
-    for &role in ColumnRole::ALL {
+    for role in ColumnRole::ALL {
         let numbers = Vec::from_iter(table.positions(role).map(|at| (at + 1).to_string()));
         let kind =
             if role.allows_several() { FieldKind::Choices(columns.clone()) } else { select(columns.clone()) };

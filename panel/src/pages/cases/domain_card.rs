@@ -34,7 +34,7 @@ pub async fn card(
         }
         Cause::Case(number) => Inline::Text(title(ctx, number)),
         Cause::Measure(measure) => Inline::Text(label(ctx, "cause", &format!("staff-{}", measure.as_str()))),
-        other => Inline::Text(label(ctx, "cause", &other.as_str().replace('_', "-"))),
+        other => Inline::Text(label(ctx, "cause", &other.kind().as_str().replace('_', "-"))),
     };
 
     let mut properties = Vec::new();

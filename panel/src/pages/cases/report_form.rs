@@ -57,7 +57,7 @@ fn read(ctx: &RequestContext, page: &Page) -> Result<DomainCaseOpen, PageError> 
         );
     }
 
-    let Some(category) = Category::parse(&category).filter(|it| it.is_abuse()) else {
+    let Some(category) = Category::parse_any_case(&category).filter(|it| it.is_abuse()) else {
         return invalid("category");
     };
     if text.is_empty() || text.chars().count() > CASE_TEXT_MAX {

@@ -17,30 +17,22 @@ use crate::{
 };
 use registry::contact::ContactRole::{self, Admin, Billing, Tech};
 use std::collections::BTreeSet;
+use words::words;
 
 const PATH: &str = "/domains/new";
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum FormStep {
-    Domains,
-    Registrant,
-    Servers,
+words! {
+    pub(super) enum FormStep {
+        Domains = "domains",
+        Registrant = "registrant",
+        Servers = "servers",
+    }
 }
 
 impl FormStep {
-    const ALL: [FormStep; 3] = [FormStep::Domains, FormStep::Registrant, FormStep::Servers];
-
-    fn as_str(self) -> &'static str {
-        match self {
-            FormStep::Domains => "domains",
-            FormStep::Registrant => "registrant",
-            FormStep::Servers => "servers",
-        }
-    }
-
     /// The step that a form or a query names.
     pub(super) fn of(sent: &Params) -> Option<FormStep> {
-        FormStep::ALL.into_iter().find(|step| step.as_str() == sent.get("step"))
+        FormStep::parse(sent.get("step"))
     }
 }
 

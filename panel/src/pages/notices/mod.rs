@@ -16,7 +16,7 @@ use operations::{ListNotices, Query};
 use registry::{
     Command,
     auth::Permission,
-    notices::{self, Impact, Maintenance, MaintenancePlan, NoticeError},
+    notices::{self, Impact, Maintenance, MaintenancePlan, MaintenanceStatus, NoticeError},
 };
 
 const PATH: &str = "/notices";
@@ -52,12 +52,12 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 fn maintenance_card(ctx: &RequestContext, item: &Maintenance) -> Block {
     let status = item.plan.status(ctx.state_time());
     let (severity, shape) = match status {
-        "scheduled" => (Severity::Info, Shape::Ring),
-        "ongoing" => (Severity::Warn, Shape::Half),
-        _ => (Severity::Idle, Shape::Dot),
+        MaintenanceStatus::Scheduled => (Severity::Info, Shape::Ring),
+        MaintenanceStatus::Ongoing => (Severity::Warn, Shape::Half),
+        MaintenanceStatus::Ended => (Severity::Idle, Shape::Dot),
     };
     let mut end = Line::from(Inline::Status(severity, shape, ctx.t(&format!("maintenance-is-{status}"))));
-    if status != "ended" && can_open(ctx, "/maintenance/new") {
+    if status != MaintenanceStatus::Ended && can_open(ctx, "/maintenance/new") {
         end = end
             .and(Inline::button(format!("/maintenance/{}/edit", item.id), ctx.t("maintenance-edit")))
             .and(Inline::button(format!("/maintenance/{}/cancel", item.id), ctx.t("maintenance-cancel")));
@@ -136,7 +136,7 @@ fn find(ctx: &RequestContext, id: u64) -> Option<Maintenance> {
 pub fn banners(ctx: &RequestContext) -> Vec<Alert> {
     let now = ctx.state_time();
     let all = notices::maintenance_for(&ctx.view, ctx.registrar()).unwrap_or_default();
-    let banner = |status: &str, severity: Severity| {
+    let banner = |status: MaintenanceStatus, severity: Severity| {
         let mut plans = all.iter().map(|item| &item.plan);
         let plan =
             plans.find(|plan| plan.status(now) == status && plan.start <= now.plus_days(BANNER_DAYS))?;
@@ -148,7 +148,10 @@ pub fn banners(ctx: &RequestContext) -> Vec<Alert> {
         let line = Line::from(ctx.t_args(&format!("maintenance-banner-{status}"), &args));
         Some(Alert::new(severity, line.and(Inline::link(PATH, ctx.t("maintenance-details")))))
     };
-    banner("ongoing", Severity::Warn).into_iter().chain(banner("scheduled", Severity::Info)).collect()
+    banner(MaintenanceStatus::Ongoing, Severity::Warn)
+        .into_iter()
+        .chain(banner(MaintenanceStatus::Scheduled, Severity::Info))
+        .collect()
 }
 
 /// The id of an error's text, and the names that its field has in the forms.

@@ -3,7 +3,7 @@
 use registry::{
     RuleError,
     contact::{
-        self, ContactData, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType,
+        self, ContactData, Disclose, DiscloseItem, Phone, PostalInfo,
         info::{self, ContactInfo},
     },
     domain::info::Visibility,
@@ -75,7 +75,7 @@ fn write_postal(w: &mut XmlWriter, postal: &PostalInfo) {
             w.leaf(name, text);
         }
     };
-    w.element("contact:postalInfo", &[("type", postal_type(postal.kind))], |w| {
+    w.element("contact:postalInfo", &[("type", postal.kind.as_str())], |w| {
         w.leaf("contact:name", &postal.name);
         optional(w, "contact:org", &postal.org);
         w.element("contact:addr", &[], |w| {
@@ -116,20 +116,13 @@ fn write_disclose(w: &mut XmlWriter, disclose: &Disclose) {
     w.element("contact:disclose", &[("flag", if disclose.show { "1" } else { "0" })], |w| {
         for item in &disclose.items {
             match item {
-                DiscloseItem::Name(kind) => w.empty("contact:name", &[("type", postal_type(*kind))]),
-                DiscloseItem::Org(kind) => w.empty("contact:org", &[("type", postal_type(*kind))]),
-                DiscloseItem::Address(kind) => w.empty("contact:addr", &[("type", postal_type(*kind))]),
+                DiscloseItem::Name(kind) => w.empty("contact:name", &[("type", kind.as_str())]),
+                DiscloseItem::Org(kind) => w.empty("contact:org", &[("type", kind.as_str())]),
+                DiscloseItem::Address(kind) => w.empty("contact:addr", &[("type", kind.as_str())]),
                 DiscloseItem::Voice => w.empty("contact:voice", &[]),
                 DiscloseItem::Fax => w.empty("contact:fax", &[]),
                 DiscloseItem::Email => w.empty("contact:email", &[]),
             }
         }
     });
-}
-
-fn postal_type(kind: PostalInfoType) -> &'static str {
-    match kind {
-        PostalInfoType::Int => "int",
-        PostalInfoType::Loc => "loc",
-    }
 }

@@ -78,7 +78,7 @@ fn response(reply: Reply) -> ResponseBody {
 pub(crate) fn render(w: &mut XmlWriter, transfer: &TransferInfo) {
     w.element("contact:trnData", &[("xmlns:contact", Ns::Contact.uri())], |w| {
         w.leaf("contact:id", &transfer.object);
-        w.leaf("contact:trStatus", transfer.status.word());
+        w.leaf("contact:trStatus", transfer.status.as_str());
         w.leaf("contact:reID", &transfer.gaining);
         w.plain("contact:reDate", transfer.requested);
         w.leaf("contact:acID", transfer.acting());

@@ -97,7 +97,7 @@ fn response(reply: Reply) -> ResponseBody {
 pub(crate) fn render(w: &mut XmlWriter, transfer: &TransferInfo) {
     w.element("domain:trnData", &[("xmlns:domain", Ns::Domain.uri())], |w| {
         w.leaf("domain:name", &transfer.object);
-        w.leaf("domain:trStatus", transfer.status.word());
+        w.leaf("domain:trStatus", transfer.status.as_str());
         w.leaf("domain:reID", &transfer.gaining);
         w.plain("domain:reDate", transfer.requested);
         w.leaf("domain:acID", transfer.acting());

@@ -86,7 +86,7 @@ impl Transfer {
     pub fn new(info: TransferInfo, cost: Cost) -> Transfer {
         Transfer {
             name: info.object,
-            status: info.status.word(),
+            status: info.status.as_str(),
             gaining_registrar: info.gaining,
             losing_registrar: info.losing,
             requested_at: Time(info.requested),

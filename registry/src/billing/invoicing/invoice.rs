@@ -11,6 +11,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// `2027-000123`, or `C2027-000004` for a credit note. The numbers of a year have no gaps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -58,25 +59,17 @@ pub struct InvoiceItem {
 /// Items with the number of names in each.
 pub type InvoiceItems = BTreeMap<InvoiceItem, u32>;
 
-/// How a sale is taxed. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum TaxTreatment {
-    /// In the registry's country.
-    Standard,
-    /// Elsewhere in the European Union: the buyer owes the tax (VAT directive, articles 44 and 196).
-    ReverseCharge,
-    /// Not taxable here: the buyer is outside the European Union, or the seller charges no VAT.
-    Outside,
-}
-
-impl TaxTreatment {
-    /// The tax category code of EN 16931.
-    pub fn code(self) -> &'static str {
-        match self {
-            TaxTreatment::Standard => "S",
-            TaxTreatment::ReverseCharge => "AE",
-            TaxTreatment::Outside => "O",
-        }
+words! {
+    /// How a sale is taxed. The order is replicated: append only.
+    /// The words are the tax category codes of EN 16931.
+    #[derive(Serialize, Deserialize)]
+    pub enum TaxTreatment {
+        /// In the registry's country.
+        Standard = "S",
+        /// Elsewhere in the European Union: the buyer owes the tax (VAT directive, articles 44 and 196).
+        ReverseCharge = "AE",
+        /// Not taxable here: the buyer is outside the European Union, or the seller charges no VAT.
+        Outside = "O",
     }
 }
 
@@ -170,7 +163,7 @@ impl Invoice {
     pub fn category(&self, rate: u16) -> &'static str {
         let rates = || self.seller.rates.iter().map(|(_, rate)| *rate);
         let has_changed = rates().any(|rate| rate == 0) && rates().any(|rate| rate > 0);
-        if self.tax == TaxTreatment::Standard && rate == 0 && has_changed { "Z" } else { self.tax.code() }
+        if self.tax == TaxTreatment::Standard && rate == 0 && has_changed { "Z" } else { self.tax.as_str() }
     }
 
     /// The advance invoices that it deducts.

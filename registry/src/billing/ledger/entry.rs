@@ -12,72 +12,37 @@ use crate::{
     types::time::{Month, Timestamp},
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use storage::{Read, StorageError};
+use words::words;
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum LedgerEntryKind {
-    Create,
-    Renew,
-    AutoRenew,
-    Transfer,
-    Restore,
-    /// The early access fee, on top of a create.
-    EarlyAccess,
-    /// Names deleted in their add grace period beyond the monthly limit: charged again.
-    AddGrace,
-    Payment,
-    /// A manual entry.
-    Manual,
-    Vat,
-    /// A year of a registry lock.
-    RegistryLock,
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum LedgerEntryKind {
+        Create = "create" => "registration",
+        Renew = "renew" => "renewal",
+        AutoRenew = "auto_renew" => "automatic renewal",
+        Transfer = "transfer" => "transfer",
+        Restore = "restore" => "restore",
+        /// The early access fee, on top of a create.
+        EarlyAccess = "early_access" => "early access",
+        /// Names deleted in their add grace period beyond the monthly limit: charged again.
+        AddGrace = "agp" => "deleted in the add grace period, beyond the free ones",
+        Payment = "payment" => "payment",
+        /// A manual entry.
+        Manual = "manual" => "correction",
+        Vat = "vat" => "tax",
+        /// A year of a registry lock.
+        RegistryLock = "registry_lock" => "registry lock",
+    }
+    /// The description in replies and on invoices.
+    pub fn description;
 }
 
 impl LedgerEntryKind {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            LedgerEntryKind::Create => "create",
-            LedgerEntryKind::Renew => "renew",
-            LedgerEntryKind::AutoRenew => "auto_renew",
-            LedgerEntryKind::Transfer => "transfer",
-            LedgerEntryKind::Restore => "restore",
-            LedgerEntryKind::EarlyAccess => "early_access",
-            LedgerEntryKind::AddGrace => "agp",
-            LedgerEntryKind::Payment => "payment",
-            LedgerEntryKind::Manual => "manual",
-            LedgerEntryKind::Vat => "vat",
-            LedgerEntryKind::RegistryLock => "registry_lock",
-        }
-    }
-
-    /// The description in replies and on invoices.
-    pub fn description(self) -> &'static str {
-        match self {
-            LedgerEntryKind::Create => "registration",
-            LedgerEntryKind::Renew => "renewal",
-            LedgerEntryKind::AutoRenew => "automatic renewal",
-            LedgerEntryKind::Transfer => "transfer",
-            LedgerEntryKind::Restore => "restore",
-            LedgerEntryKind::EarlyAccess => "early access",
-            LedgerEntryKind::AddGrace => "deleted in the add grace period, beyond the free ones",
-            LedgerEntryKind::Payment => "payment",
-            LedgerEntryKind::Manual => "correction",
-            LedgerEntryKind::Vat => "tax",
-            LedgerEntryKind::RegistryLock => "registry lock",
-        }
-    }
-
     /// Whether it belongs on an invoice.
     pub fn is_invoiced(self) -> bool {
         !matches!(self, LedgerEntryKind::Payment | LedgerEntryKind::Vat)
-    }
-}
-
-impl fmt::Display for LedgerEntryKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
     }
 }
 

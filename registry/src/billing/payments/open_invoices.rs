@@ -16,21 +16,13 @@ use crate::{
 };
 use std::collections::BTreeMap;
 use storage::{Read, StorageError};
+use words::words;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum InvoiceStatus {
-    Paid,
-    Open,
-    Overdue,
-}
-
-impl InvoiceStatus {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            InvoiceStatus::Paid => "paid",
-            InvoiceStatus::Open => "open",
-            InvoiceStatus::Overdue => "overdue",
-        }
+words! {
+    pub enum InvoiceStatus {
+        Paid = "paid",
+        Open = "open",
+        Overdue = "overdue",
     }
 }
 

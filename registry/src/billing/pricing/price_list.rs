@@ -6,6 +6,7 @@ use crate::{
     types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
+use words::words;
 
 /// The class of every name that has no other class.
 pub const STANDARD: &str = "standard";
@@ -59,26 +60,14 @@ impl Price {
     }
 }
 
-/// The service that a price is for. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum PricedCommand {
-    Create,
-    Renew,
-    Transfer,
-    Restore,
-}
-
-impl PricedCommand {
-    pub const ALL: [PricedCommand; 4] =
-        [PricedCommand::Create, PricedCommand::Renew, PricedCommand::Transfer, PricedCommand::Restore];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            PricedCommand::Create => "create",
-            PricedCommand::Renew => "renew",
-            PricedCommand::Transfer => "transfer",
-            PricedCommand::Restore => "restore",
-        }
+words! {
+    /// The service that a price is for. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum PricedCommand {
+        Create = "create",
+        Renew = "renew",
+        Transfer = "transfer",
+        Restore = "restore",
     }
 }
 

@@ -22,28 +22,20 @@ use crate::engine::{
     tables::NODE,
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// The highest node number. svTRIDs and certificates have room for far more, but a registry with this many nodes has a
 /// problem.
 pub const ID_MAX: u64 = 1_000_000;
 
-/// The role that a node was allocated for. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum NodeRole {
-    Voter,
-    Standby,
-    Edge,
-}
-
-impl fmt::Display for NodeRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            NodeRole::Voter => "voter",
-            NodeRole::Standby => "standby",
-            NodeRole::Edge => "edge",
-        })
+words! {
+    /// The role that a node was allocated for. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum NodeRole {
+        Voter = "voter",
+        Standby = "standby",
+        Edge = "edge",
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{
     domain::Domain,
     engine::refusal::Refusal,
     registrar,
-    tld::{DataModel, DnssecInterface, HostModel, Policy},
+    tld::{DataModel, DnssecInterface, Policy},
     types::{domain_name::DomainName, time::Timestamp},
 };
 use std::collections::BTreeSet;
@@ -102,7 +102,7 @@ impl Policy {
         }
         if self.hosts != old.hosts && domain.has_name_servers() {
             let reason =
-                format!("must stay {}: {name} has name servers in that form", quoted_model(old.hosts));
+                format!("must stay {}: {name} has name servers in that form", super::quoted(old.hosts));
             return refuse("hosts", reason);
         }
         if self.starts_requiring_keys(old) && domain.ds.len() > domain.keys.len() {
@@ -132,14 +132,10 @@ impl Policy {
     pub(super) fn host_obstacle(&self, old: &Policy, host: &DomainName) -> Option<Refusal> {
         (self.hosts != old.hosts).then(|| Refusal::TldInvalid {
             field: "hosts".into(),
-            reason: format!("must stay {}: the host object {host} lies in the zone", quoted_model(old.hosts)),
+            reason: format!(
+                "must stay {}: the host object {host} lies in the zone",
+                super::quoted(old.hosts)
+            ),
         })
-    }
-}
-
-fn quoted_model(hosts: HostModel) -> &'static str {
-    match hosts {
-        HostModel::Objects => "\"objects\"",
-        HostModel::Attributes => "\"attributes\"",
     }
 }

@@ -3,27 +3,32 @@
 use super::{PolicyValue, quoted};
 use crate::tld::HOSTS_MAX;
 use serde::{Deserialize, Serialize};
+use words::words;
 
-/// What the CDS and CDNSKEY records of domains may do. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum CdsPolicy {
-    #[default]
-    Off,
-    /// Change or remove DS records (RFC 7344, RFC 8078).
-    Update,
-    /// Also add the first ones (RFC 9615).
-    Bootstrap,
+words! {
+    /// What the CDS and CDNSKEY records of domains may do. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum CdsPolicy {
+        #[default]
+        Off = "off",
+        /// Change or remove DS records (RFC 7344, RFC 8078).
+        Update = "update",
+        /// Also add the first ones (RFC 9615).
+        Bootstrap = "bootstrap",
+    }
 }
 
-/// Where the DS records of a TLD inside another one come from. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum ParentDs {
-    /// From `dns.records` of the outer TLD.
-    #[default]
-    Manual,
-    Cds,
+words! {
+    /// Where the DS records of a TLD inside another one come from. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ParentDs {
+        /// From `dns.records` of the outer TLD.
+        #[default]
+        Manual = "manual",
+        Cds = "cds",
+    }
 }
 
 /// A number of name servers.
@@ -35,11 +40,7 @@ impl PolicyValue for CdsPolicy {
     const FORM: &'static str = "be \"off\", \"update\" or \"bootstrap\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            CdsPolicy::Off => "off",
-            CdsPolicy::Update => "update",
-            CdsPolicy::Bootstrap => "bootstrap",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -47,10 +48,7 @@ impl PolicyValue for ParentDs {
     const FORM: &'static str = "be \"manual\" or \"cds\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            ParentDs::Manual => "manual",
-            ParentDs::Cds => "cds",
-        })
+        quoted(self.as_str())
     }
 }
 

@@ -6,37 +6,42 @@ use crate::{
     verification::{Claim, Claims},
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fmt};
+use std::collections::BTreeSet;
+use words::words;
 
 /// How many rows a policy can have.
 const ROWS_MAX: usize = 50;
 /// The longest name of a legal basis.
 const LEGAL_BASIS_MAX: usize = 32;
 
-/// Who requests data. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum RequesterKind {
-    /// Police, courts, supervisors.
-    Authority,
-    /// A computer security incident response team.
-    Csirt,
-    /// A provider of dispute resolution.
-    Dispute,
-    /// Everybody without an account.
-    Anyone,
+words! {
+    /// Who requests data. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum RequesterKind {
+        /// Police, courts, supervisors.
+        Authority = "authority",
+        /// A computer security incident response team.
+        Csirt = "csirt",
+        /// A provider of dispute resolution.
+        Dispute = "dispute",
+        /// Everybody without an account.
+        Anyone = "anyone",
+    }
 }
 
-/// When the registrant is notified of a request. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum NotifyWhen {
-    /// Before the decision: the registrant can answer first.
-    Before,
-    /// When the data was disclosed.
-    After,
-    /// The same, or months later if the requester asked for secrecy.
-    Later,
+words! {
+    /// When the registrant is notified of a request. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum NotifyWhen {
+        /// Before the decision: the registrant can answer first.
+        Before = "before",
+        /// When the data was disclosed.
+        After = "after",
+        /// The same, or months later if the requester asked for secrecy.
+        Later = "later",
+    }
 }
 
 /// A legal basis on which a kind of requester may get data.
@@ -53,43 +58,9 @@ pub struct LegalBasis {
     pub tell: NotifyWhen,
 }
 
-impl RequesterKind {
-    pub const ALL: [RequesterKind; 4] =
-        [RequesterKind::Authority, RequesterKind::Csirt, RequesterKind::Dispute, RequesterKind::Anyone];
-
-    pub fn as_str(self) -> &'static str {
-        match self {
-            RequesterKind::Authority => "authority",
-            RequesterKind::Csirt => "csirt",
-            RequesterKind::Dispute => "dispute",
-            RequesterKind::Anyone => "anyone",
-        }
-    }
-
-    pub fn parse(word: &str) -> Option<RequesterKind> {
-        RequesterKind::ALL.into_iter().find(|who| who.as_str() == word)
-    }
-}
-
-impl fmt::Display for RequesterKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
-    }
-}
-
 impl LegalBasis {
     pub fn claims(&self) -> Claims {
         Claims::from(&self.fields)
-    }
-}
-
-impl NotifyWhen {
-    pub fn as_str(self) -> &'static str {
-        match self {
-            NotifyWhen::Before => "before",
-            NotifyWhen::After => "after",
-            NotifyWhen::Later => "later",
-        }
     }
 }
 

@@ -11,20 +11,23 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use words::words;
 
 const TABLES_MAX: usize = 64;
 const PATTERNS_MAX: usize = 100;
 const TAG_MAX: usize = 35;
 
-/// Who may register the variants of a registered name. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum VariantPolicy {
-    #[default]
-    Blocked,
-    /// Its registrant, if the variant is allocatable. Without registrants, its registrar.
-    #[serde(alias = "holder")]
-    Registrant,
+words! {
+    /// Who may register the variants of a registered name. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum VariantPolicy {
+        #[default]
+        Blocked = "blocked",
+        /// Its registrant, if the variant is allocatable. Without registrants, its registrar.
+        #[serde(alias = "holder")]
+        Registrant = "registrant",
+    }
 }
 
 /// The least and the greatest number of characters in a label. An A-label counts as its U-label.
@@ -153,10 +156,7 @@ impl PolicyValue for VariantPolicy {
     const FORM: &'static str = "be \"blocked\" or \"registrant\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            VariantPolicy::Blocked => "blocked",
-            VariantPolicy::Registrant => "registrant",
-        })
+        quoted(self.as_str())
     }
 }
 

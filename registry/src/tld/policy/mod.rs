@@ -44,6 +44,7 @@ use search_access::SearchAccess;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::{collections::BTreeSet, fmt::Display};
 use verification_settings::{Countries, Hour, RiskRule, VerificationLevel, VerifyBy, VerifyOn, Weekdays};
+use words::words;
 
 /// The longest period, in days. With a whole year, one expiry could fall into the period of the previous one.
 const DAYS_MAX: u16 = 364;
@@ -318,58 +319,70 @@ impl ChangeScope {
     }
 }
 
-/// Whether domains of a TLD have contacts. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum DataModel {
-    /// No registrant, no contacts: personal data stays with the registrar.
-    Minimum,
-    /// A registrant and the required contacts ("thick").
-    Maximum,
-    /// Each registrar chooses one of the two for all of its names.
-    Registrar,
+words! {
+    /// Whether domains of a TLD have contacts. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum DataModel {
+        /// No registrant, no contacts: personal data stays with the registrar.
+        Minimum = "minimum",
+        /// A registrant and the required contacts ("thick").
+        Maximum = "maximum",
+        /// Each registrar chooses one of the two for all of its names.
+        Registrar = "registrar",
+    }
 }
 
-/// How name servers are registered (RFC 5731 section 1.1). The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum HostModel {
-    Objects,
-    Attributes,
+words! {
+    /// How name servers are registered (RFC 5731 section 1.1). The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum HostModel {
+        Objects = "objects",
+        Attributes = "attributes",
+    }
 }
 
-/// What registrars send for a signed delegation (RFC 5910 section 4). The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum DnssecInterface {
-    Ds,
-    Key,
+words! {
+    /// What registrars send for a signed delegation (RFC 5910 section 4). The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum DnssecInterface {
+        Ds = "ds",
+        Key = "key",
+    }
 }
 
-/// What happens at a name's expiry. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum AtExpiry {
-    Renew,
-    Hold,
+words! {
+    /// What happens at a name's expiry. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum AtExpiry {
+        Renew = "renew",
+        Hold = "hold",
+    }
 }
 
-/// How a transfer ends if nobody answers. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum UnansweredTransfer {
-    Approve,
-    Reject,
+words! {
+    /// How a transfer ends if nobody answers. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum UnansweredTransfer {
+        Approve = "approve",
+        Reject = "reject",
+    }
 }
 
-/// What happens to a domain's contacts at a transfer. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum TransferContacts {
-    /// The domain keeps the losing registrar's contacts.
-    #[default]
-    Keep,
-    Copy,
+words! {
+    /// What happens to a domain's contacts at a transfer. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum TransferContacts {
+        /// The domain keeps the losing registrar's contacts.
+        #[default]
+        Keep = "keep",
+        Copy = "copy",
+    }
 }
 
 /// A value in a policy file.
@@ -471,11 +484,7 @@ impl PolicyValue for DataModel {
     const FORM: &'static str = "be \"minimum\", \"maximum\" or \"registrar\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            DataModel::Minimum => "minimum",
-            DataModel::Maximum => "maximum",
-            DataModel::Registrar => "registrar",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -483,10 +492,7 @@ impl PolicyValue for HostModel {
     const FORM: &'static str = "be \"objects\" or \"attributes\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            HostModel::Objects => "objects",
-            HostModel::Attributes => "attributes",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -494,10 +500,7 @@ impl PolicyValue for DnssecInterface {
     const FORM: &'static str = "be \"ds\" or \"key\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            DnssecInterface::Ds => "ds",
-            DnssecInterface::Key => "key",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -505,10 +508,7 @@ impl PolicyValue for AtExpiry {
     const FORM: &'static str = "be \"renew\" or \"hold\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            AtExpiry::Renew => "renew",
-            AtExpiry::Hold => "hold",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -516,10 +516,7 @@ impl PolicyValue for TransferContacts {
     const FORM: &'static str = "be \"copy\" or \"keep\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            TransferContacts::Keep => "keep",
-            TransferContacts::Copy => "copy",
-        })
+        quoted(self.as_str())
     }
 }
 
@@ -527,9 +524,6 @@ impl PolicyValue for UnansweredTransfer {
     const FORM: &'static str = "be \"approve\" or \"reject\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            UnansweredTransfer::Approve => "approve",
-            UnansweredTransfer::Reject => "reject",
-        })
+        quoted(self.as_str())
     }
 }

@@ -2,16 +2,19 @@
 
 use super::{PolicyValue, quoted};
 use serde::{Deserialize, Serialize};
+use words::words;
 
-/// Searches can list a whole TLD. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum SearchAccess {
-    #[default]
-    Nobody,
-    Everybody,
-    /// Holders of a requester account's token.
-    Token,
+words! {
+    /// Searches can list a whole TLD. The order is replicated: append only.
+    #[derive(Default, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum SearchAccess {
+        #[default]
+        Nobody = "nobody",
+        Everybody = "everybody",
+        /// Holders of a requester account's token.
+        Token = "token",
+    }
 }
 
 impl SearchAccess {
@@ -24,10 +27,6 @@ impl PolicyValue for SearchAccess {
     const FORM: &'static str = "be \"nobody\", \"everybody\" or \"token\"";
 
     fn text(&self) -> String {
-        quoted(match self {
-            SearchAccess::Nobody => "nobody",
-            SearchAccess::Everybody => "everybody",
-            SearchAccess::Token => "token",
-        })
+        quoted(self.as_str())
     }
 }

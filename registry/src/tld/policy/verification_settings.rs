@@ -4,6 +4,7 @@ use super::{DataModel, Policy, PolicyValue};
 use crate::{tld::PolicyError, types::country_codes, verification::Claim};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use words::words;
 
 /// What registrants must prove from a number of points on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,25 +18,17 @@ pub struct VerificationLevel {
     pub names: PendingState,
 }
 
-/// The state of a new domain until its registrant is verified. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum PendingState {
-    /// In the zone.
-    In,
-    /// Registered, but not in the zone.
-    Out,
-    /// No domain can be registered before the verification.
-    None,
-}
-
-impl PendingState {
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            PendingState::In => "in",
-            PendingState::Out => "out",
-            PendingState::None => "none",
-        }
+words! {
+    /// The state of a new domain until its registrant is verified. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum PendingState {
+        /// In the zone.
+        In = "in",
+        /// Registered, but not in the zone.
+        Out = "out",
+        /// No domain can be registered before the verification.
+        None = "none",
     }
 }
 
@@ -53,70 +46,49 @@ pub struct RiskRule {
     pub add: u32,
 }
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RiskFactor {
-    /// The registrant's country is not in `home`.
-    Abroad,
-    PhoneElsewhere,
-    MailThrowaway,
-    Implausible,
-    /// The name contains one of these texts.
-    Label,
-    /// One of these registrars sponsors it.
-    Registrar,
-    /// The registrant has more names than this.
-    Names,
-    /// The registrant lost a name within the last year because it did not answer.
-    Lapsed,
-}
-
-impl RiskFactor {
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            RiskFactor::Abroad => "abroad",
-            RiskFactor::PhoneElsewhere => "phone_elsewhere",
-            RiskFactor::MailThrowaway => "mail_throwaway",
-            RiskFactor::Implausible => "implausible",
-            RiskFactor::Label => "label",
-            RiskFactor::Registrar => "registrar",
-            RiskFactor::Names => "names",
-            RiskFactor::Lapsed => "lapsed",
-        }
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "snake_case")]
+    pub enum RiskFactor {
+        /// The registrant's country is not in `home`.
+        Abroad = "abroad",
+        PhoneElsewhere = "phone_elsewhere",
+        MailThrowaway = "mail_throwaway",
+        Implausible = "implausible",
+        /// The name contains one of these texts.
+        Label = "label",
+        /// One of these registrars sponsors it.
+        Registrar = "registrar",
+        /// The registrant has more names than this.
+        Names = "names",
+        /// The registrant lost a name within the last year because it did not answer.
+        Lapsed = "lapsed",
     }
 }
 
-/// A trigger of verification that the policy can switch on. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum VerifyOn {
-    Create,
-    Registrant,
-    Transfer,
-    Renew,
-    Change,
-}
-
-impl VerifyOn {
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            VerifyOn::Create => "create",
-            VerifyOn::Registrant => "registrant",
-            VerifyOn::Transfer => "transfer",
-            VerifyOn::Renew => "renew",
-            VerifyOn::Change => "change",
-        }
+words! {
+    /// A trigger of verification that the policy can switch on. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum VerifyOn {
+        Create = "create",
+        Registrant = "registrant",
+        Transfer = "transfer",
+        Renew = "renew",
+        Change = "change",
     }
 }
 
-/// Who writes to registrants from the start. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum VerifyBy {
-    Registry,
-    /// The registry writes only at the last reminder, and when the names leave the zone.
-    Registrar,
+words! {
+    /// Who writes to registrants from the start. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum VerifyBy {
+        Registry = "registry",
+        /// The registry writes only at the last reminder, and when the names leave the zone.
+        Registrar = "registrar",
+    }
 }
 
 /// The days of the week on which names leave the zone, from Monday = 1 to Sunday = 7. Empty: any day, at any hour.
@@ -286,10 +258,7 @@ impl PolicyValue for VerifyBy {
     const FORM: &'static str = "be \"registry\" or \"registrar\"";
 
     fn text(&self) -> String {
-        match self {
-            VerifyBy::Registry => "\"registry\"".into(),
-            VerifyBy::Registrar => "\"registrar\"".into(),
-        }
+        super::quoted(self)
     }
 }
 

@@ -21,32 +21,18 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use storage::{Read, Record, StorageError};
+use words::words;
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReservationType {
-    Reserved,
-    Blocked,
-    /// Can only be registered with an allocation token.
-    Token,
-}
-
-impl ReservationType {
-    /// The name in replies and in the journal.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            ReservationType::Reserved => "reserved",
-            ReservationType::Blocked => "blocked",
-            ReservationType::Token => "reserved for a token",
-        }
-    }
-}
-
-impl fmt::Display for ReservationType {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+words! {
+    /// The order is replicated: append only.
+    /// The words are stored in the journal.
+    #[derive(Serialize, Deserialize)]
+    pub enum ReservationType {
+        Reserved = "reserved",
+        Blocked = "blocked",
+        /// Can only be registered with an allocation token.
+        Token = "reserved for a token",
     }
 }
 

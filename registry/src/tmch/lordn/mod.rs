@@ -23,28 +23,19 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Read, Record, StorageError};
+use words::words;
 
 /// TLD, kind and ROID.
 pub type LineKey = (DomainName, u8, String);
 /// TLD, kind and creation time in ms.
 pub type FileKey = (DomainName, u8, i64);
 
-/// The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LordnKind {
-    Sunrise,
-    Claims,
-}
-
-impl LordnKind {
-    pub const ALL: [LordnKind; 2] = [LordnKind::Sunrise, LordnKind::Claims];
-
-    /// As in the URL.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            LordnKind::Sunrise => "sunrise",
-            LordnKind::Claims => "claims",
-        }
+words! {
+    /// The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum LordnKind {
+        Sunrise = "sunrise",
+        Claims = "claims",
     }
 }
 
@@ -135,14 +126,25 @@ pub enum LordnState {
     Replaced,
 }
 
+words! {
+    /// A [`LordnState`] without its transaction.
+    pub enum LordnStateKind {
+        Created = "created",
+        Uploaded = "uploaded",
+        Accepted = "accepted",
+        Rejected = "rejected",
+        Replaced = "replaced",
+    }
+}
+
 impl LordnState {
-    pub fn as_str(&self) -> &'static str {
+    pub fn kind(&self) -> LordnStateKind {
         match self {
-            LordnState::Created => "created",
-            LordnState::Uploaded { .. } => "uploaded",
-            LordnState::Accepted => "accepted",
-            LordnState::Rejected => "rejected",
-            LordnState::Replaced => "replaced",
+            LordnState::Created => LordnStateKind::Created,
+            LordnState::Uploaded { .. } => LordnStateKind::Uploaded,
+            LordnState::Accepted => LordnStateKind::Accepted,
+            LordnState::Rejected => LordnStateKind::Rejected,
+            LordnState::Replaced => LordnStateKind::Replaced,
         }
     }
 

@@ -349,7 +349,7 @@ fn element(poll_message: &PollMessage) -> String {
     let operation = match poll_message {
         PollMessage::DomainAutoRenewed { .. } => return "renData".into(),
         PollMessage::TransferRequested { transfer, .. } | PollMessage::TransferEnded { transfer, .. } => {
-            return format!("trnData:{}", transfer.status.word());
+            return format!("trnData:{}", transfer.status.as_str());
         }
         PollMessage::DomainDeleted { .. } => {
             return "panData:1".into();

@@ -71,7 +71,7 @@ impl StatementTable {
         let column = |(at, title): (usize, &String)| StatementColumn {
             title: if title.is_empty() { format!("column {}", at + 1) } else { one_line(title, 60) },
             example: one_line(values(at).next().unwrap_or_default(), 30),
-            role: format.columns.get(&(at as u16)).and_then(|word| ColumnRole::parse(word)),
+            role: format.columns.get(&(at as u16)).and_then(|word| ColumnRole::parse_any_case(word)),
         };
         let mut columns: Vec<_> = header.cells.iter().enumerate().map(column).collect();
         let suggest = |(at, title): (usize, &String)| {
@@ -165,7 +165,7 @@ fn by_values(title: &str, values: &[&str]) -> Option<ColumnRole> {
 /// Gives each role that staff didn't choose to the column with the best title.
 fn assign(columns: &mut [StatementColumn], suggested: &[Option<(ColumnRole, usize)>]) {
     let chosen: Vec<_> = columns.iter().filter_map(|column| column.role).collect();
-    for &role in ColumnRole::ALL {
+    for role in ColumnRole::ALL {
         if chosen.contains(&role) || role == ColumnRole::Amount && chosen.contains(&ColumnRole::Credit) {
             continue;
         }
@@ -196,7 +196,7 @@ fn with_choices(
     let mut chosen: Vec<(u16, ColumnRole)> = Vec::new();
     for choice in &options.columns {
         let Some((role, column)) =
-            choice.split_once('=').and_then(|(role, it)| Some((ColumnRole::parse(role)?, it)))
+            choice.split_once('=').and_then(|(role, it)| Some((ColumnRole::parse_any_case(role)?, it)))
         else {
             let roles = Vec::from_iter(ColumnRole::ALL.iter().map(|role| role.as_str())).join(", ");
             return Err(invalid(choice, format!("write ROLE=COLUMN, with one of the roles {roles}")));

@@ -2,57 +2,38 @@
 
 use super::amounts::currency_in;
 use crate::statement::words::{Words, fold};
+use words::words;
 
-macro_rules! roles {
-    ($($name:ident $word:literal $titles:literal,)*) => {
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum ColumnRole { $($name,)* }
-
-        impl ColumnRole {
-            pub const ALL: &[ColumnRole] = &[$(ColumnRole::$name,)*];
-
-            /// The word with which users choose it. It is stored, so never change it.
-            pub fn as_str(self) -> &'static str {
-                match self { $(ColumnRole::$name => $word,)* }
-            }
-
-            /// The best first.
-            fn titles(self) -> Words {
-                match self { $(ColumnRole::$name => Words($titles),)* }
-            }
-        }
-    };
-}
-
-roles! {
-    Date "date" "date bookingdate postingdate posteddate postdate completeddate datecompleted buchungstag \
-        buchungsdatum buchung boekdatum boekingsdatum datecomptable datedecomptabilisation datum transactiondate \
-        transactiedatum dateoperation datedoperation fecha data valuedate",
-    Amount "amount" "amount transactionamount betrag umsatz bedrag transactiebedrag montant importe importo",
-    Credit "credit" "credit credits creditamount paidin moneyin deposit deposits haben gutschrift",
-    Debit "debit" "debit debits debitamount paidout moneyout withdrawal withdrawals soll belastung lastschrift",
-    Direction "direction" "direction debitcredit creditdebit creditdebitindicator debitcreditindicator cdtdbtind dc \
-        cd drcr crdr afbij sh sollhaben sens",
-    Currency "currency" "currency currencycode ccy wahrung waehrung munt muntsoort valutacode devise",
-    Description "description" "description transactiondescription desc text details narrative message memo \
-        purpose reason remittanceinformation verwendungszweck vwz beschreibung omschrijving mededeling mededelingen \
-        libelle communication concepto",
-    Reference "reference" "reference paymentreference betalingskenmerk referenz zahlungsreferenz",
-    Payer "payer" "payer payername name counterparty counterpartyname partnername auftraggeber \
-        auftraggeberempfanger zahlungspflichtiger beguenstigterzahlungspflichtiger namezahlungsbeteiligter \
-        naamtegenpartij naamomschrijving contrepartie",
-    Id "id" "transactionid bankreference transactiereferentie id",
-    Status "status" "status state transactionstatus statut",
-    Account "account" "ouraccount ownaccount accountiban auftragskonto ibanauftragskonto rekening ibanbban account \
-        accountnumber",
-    Ignore "ignore" "escaped",
+words! {
+    /// Users choose a role by its word, which is stored, so never change it.
+    pub enum ColumnRole {
+        Date = "date" => "date bookingdate postingdate posteddate postdate completeddate datecompleted buchungstag \
+            buchungsdatum buchung boekdatum boekingsdatum datecomptable datedecomptabilisation datum transactiondate \
+            transactiedatum dateoperation datedoperation fecha data valuedate",
+        Amount = "amount" => "amount transactionamount betrag umsatz bedrag transactiebedrag montant importe importo",
+        Credit = "credit" => "credit credits creditamount paidin moneyin deposit deposits haben gutschrift",
+        Debit = "debit" => "debit debits debitamount paidout moneyout withdrawal withdrawals soll belastung lastschrift",
+        Direction = "direction" => "direction debitcredit creditdebit creditdebitindicator debitcreditindicator cdtdbtind dc \
+            cd drcr crdr afbij sh sollhaben sens",
+        Currency = "currency" => "currency currencycode ccy wahrung waehrung munt muntsoort valutacode devise",
+        Description = "description" => "description transactiondescription desc text details narrative message memo \
+            purpose reason remittanceinformation verwendungszweck vwz beschreibung omschrijving mededeling mededelingen \
+            libelle communication concepto",
+        Reference = "reference" => "reference paymentreference betalingskenmerk referenz zahlungsreferenz",
+        Payer = "payer" => "payer payername name counterparty counterpartyname partnername auftraggeber \
+            auftraggeberempfanger zahlungspflichtiger beguenstigterzahlungspflichtiger namezahlungsbeteiligter \
+            naamtegenpartij naamomschrijving contrepartie",
+        Id = "id" => "transactionid bankreference transactiereferentie id",
+        Status = "status" => "status state transactionstatus statut",
+        Account = "account" => "ouraccount ownaccount accountiban auftragskonto ibanauftragskonto rekening ibanbban account \
+            accountnumber",
+        Ignore = "ignore" => "escaped",
+    }
+    /// The best first.
+    fn titles;
 }
 
 impl ColumnRole {
-    pub fn parse(word: &str) -> Option<ColumnRole> {
-        ColumnRole::ALL.iter().copied().find(|role| role.as_str().eq_ignore_ascii_case(word))
-    }
-
     pub fn allows_several(self) -> bool {
         matches!(self, ColumnRole::Description | ColumnRole::Ignore)
     }
@@ -66,7 +47,7 @@ impl ColumnRole {
         let title = without_currency(title);
         ColumnRole::ALL.iter().find_map(|role| {
             let unnumbered = title.trim_end_matches(|c: char| c.is_ascii_digit() && role.allows_several());
-            Some((*role, role.titles().position(unnumbered)?))
+            Some((*role, Words(role.titles()).position(unnumbered)?))
         })
     }
 }

@@ -15,7 +15,7 @@ pub fn issued_as(invoice: &Invoice) -> String {
     let [net, tax, total] = [net, tax, net + tax].map(|units| invoice.currency.format_amount(units));
     let of = invoice.corrects.map(|of| format!(" of {of}")).unwrap_or_default();
     let who = handle(invoice.registrar);
-    format!("{} {who} {net} {} {tax} {total} {}{of}", invoice.number, invoice.tax.code(), invoice.currency)
+    format!("{} {who} {net} {} {tax} {total} {}{of}", invoice.number, invoice.tax.as_str(), invoice.currency)
 }
 
 pub fn terms(step: &Step) -> PurchaseTerms {
