@@ -12,6 +12,7 @@ mod no_orphaned_test_files;
 mod repeatable_tests;
 mod source_scanner;
 mod typed_errors;
+mod words_of_enums;
 
 use source_scanner::{code_lines, files, functions, lines_with, root, rust};
 
