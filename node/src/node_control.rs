@@ -13,8 +13,11 @@ use operations::{
     UnusableClock,
 };
 use raft::{DigestReply, NodeInfo, RaftStatus};
-use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
+use registry::{
+    cluster::node::NodeRole,
+    zone::{Finding, ScanTarget, SigningStatus},
+};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
 
@@ -61,7 +64,7 @@ impl NodeController {
         let stat = |of: fn(&RaftStatus) -> u64| reported.as_ref().map(of);
         MemberStatus {
             id,
-            role: node.role.to_string(),
+            role: NodeRole::from(node.role).into(),
             addresses: addresses(node, reported.as_ref()),
             reachable: reported.is_some(),
             matched: leader
@@ -325,7 +328,7 @@ fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String,
 
 /// Whether the supposed leader answers, and a majority of the voters too.
 fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
-    let voters = members.iter().filter(|m| m.role == raft::RaftRole::Voter.to_string());
+    let voters = members.iter().filter(|m| m.role == NodeRole::Voter);
     let (all, reachable) =
         voters.fold((0, 0), |(all, reachable), m| (all + 1, reachable + usize::from(m.reachable)));
     members.iter().any(|m| m.id == leader && m.reachable) && reachable > all / 2

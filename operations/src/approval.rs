@@ -1,8 +1,8 @@
 //! Commands that wait for four-eyes approval.
 
 use crate::{
-    ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, PolicyChange, Prepared, Query,
-    context::scan,
+    ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, Open, PolicyChange, Prepared,
+    Query, context::scan,
 };
 use clap::Args;
 use registry::{
@@ -13,6 +13,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
+use words::words;
 
 /// How many approvals a list with `all` has at most. Without it, the list has every pending one.
 const LIST_MAX: usize = 200;
@@ -119,6 +120,16 @@ impl Mutation for RejectApproval {
     }
 }
 
+words! {
+    /// What has become of a request for approval.
+    pub enum ApprovalState {
+        Waiting = "waiting",
+        Approved = "approved",
+        Refused = "refused",
+        Over = "over",
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApprovalView {
     pub number: u64,
@@ -132,7 +143,7 @@ pub struct ApprovalView {
     pub requested: DateTime,
     pub until: DateTime,
     /// `waiting`, `approved`, `refused` or `over`.
-    pub state: String,
+    pub state: Open<ApprovalState>,
     /// Who decided, and when.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decided_by: Option<String>,
@@ -170,10 +181,10 @@ pub struct ObjectChange {
 fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result<ApprovalView, StorageError> {
     let (by, reason) = field_text::actor(view, &pending.author)?;
     let state = match &pending.decision {
-        Some(decision) if decision.is_approved => "approved",
-        Some(_) => "refused",
-        None if pending.is_pending(at) => "waiting",
-        None => "over",
+        Some(decision) if decision.is_approved => ApprovalState::Approved,
+        Some(_) => ApprovalState::Refused,
+        None if pending.is_pending(at) => ApprovalState::Waiting,
+        None => ApprovalState::Over,
     };
     let decided_by =
         pending.decision.as_ref().map(|decision| field_text::actor(view, &decision.by)).transpose()?;
@@ -185,7 +196,7 @@ fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result
         reason,
         requested: DateTime(pending.requested),
         until: DateTime(pending.until),
-        state: state.to_owned(),
+        state: state.into(),
         decided_by: decided_by.map(|(name, _)| name),
         decided: pending.decision.map(|decision| DateTime(decision.at)),
     })

@@ -1,7 +1,7 @@
 //! Contacts: reading and changing them as the operator.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Workflow,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Workflow,
     password_hasher::{no_keys, random},
 };
 use clap::Args;
@@ -209,7 +209,7 @@ impl fmt::Debug for ContactView {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PostalInfoView {
     /// `int` (ASCII) or `loc`.
-    pub kind: String,
+    pub kind: Open<PostalInfoType>,
     pub name: String,
     pub org: Option<String>,
     pub street: Vec<String>,
@@ -242,12 +242,8 @@ fn to_view(info: info::ContactInfo, data: ContactData) -> ContactView {
 }
 
 fn postal_view(postal: contact::PostalInfo) -> PostalInfoView {
-    let kind = match postal.kind {
-        PostalInfoType::Int => "int",
-        PostalInfoType::Loc => "loc",
-    };
     PostalInfoView {
-        kind: kind.to_owned(),
+        kind: postal.kind.into(),
         name: postal.name,
         org: postal.org,
         street: postal.street,

@@ -1,7 +1,7 @@
 //! Monthly figures, and ICANN's two monthly reports: preview, the figures that staff enter, exemptions, sending.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, Workflow,
     billing::{parse_month, registrar_id},
     context::scan,
 };
@@ -19,6 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::View;
+use words::words;
 
 fn load_tld(view: &View, text: &str) -> Result<(DomainName, Tld), ApiError> {
     let name = text.trim_start_matches('.');
@@ -99,6 +100,18 @@ pub struct MonthlyReportsView {
     pub exemptions: Vec<ExemptionView>,
 }
 
+words! {
+    /// How far a monthly report is on its way to ICANN.
+    pub enum MonthlyReportStatus {
+        Waiting = "waiting",
+        Ready = "ready",
+        Queued = "queued",
+        Delivered = "delivered",
+        Rejected = "rejected",
+        Changed = "changed",
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MonthlyReportView {
     /// ICANN's name for the file.
@@ -107,7 +120,7 @@ pub struct MonthlyReportView {
     /// What it needs before it can be sent.
     pub missing: Vec<String>,
     /// `waiting`, `ready`, `queued`, `delivered`, `rejected`, or `changed` if it differs from what was sent.
-    pub status: String,
+    pub status: Open<MonthlyReportStatus>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -131,12 +144,12 @@ fn report_view(
 ) -> Result<MonthlyReportView, ApiError> {
     let csv = report.csv();
     let status = match delivery::get(view, tld, kind, month.start())? {
-        _ if !report.missing.is_empty() => "waiting",
-        None => "ready",
-        Some(sent) if sent.body != csv => "changed",
-        Some(sent) if sent.state == delivery::DeliveryState::Delivered => "delivered",
-        Some(sent) if sent.state == delivery::DeliveryState::Rejected => "rejected",
-        Some(_) => "queued",
+        _ if !report.missing.is_empty() => MonthlyReportStatus::Waiting,
+        None => MonthlyReportStatus::Ready,
+        Some(sent) if sent.body != csv => MonthlyReportStatus::Changed,
+        Some(sent) if sent.state == delivery::DeliveryState::Delivered => MonthlyReportStatus::Delivered,
+        Some(sent) if sent.state == delivery::DeliveryState::Rejected => MonthlyReportStatus::Rejected,
+        Some(_) => MonthlyReportStatus::Queued,
     };
     let file = format!("{tld}-{word}-{}.csv", month.to_string().replace('-', ""));
     let missing = report.missing.iter().map(ToString::to_string).collect();
@@ -207,7 +220,8 @@ pub struct SendMonthlyReports {
 
 impl MonthlyReportView {
     pub fn can_be_sent(&self) -> bool {
-        matches!(self.status.as_str(), "ready" | "changed" | "rejected")
+        use MonthlyReportStatus::{Changed, Ready, Rejected};
+        matches!(self.status.known(), Some(Ready | Changed | Rejected))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Announces maintenance, and sends notices to registrars.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand,
     operation_traits::MutationReply, tld::create_show_delete::find_tld,
 };
 use clap::Args;
@@ -9,7 +9,7 @@ use registry::{
     Command, CommandField, DomainName, Refusal, Reply,
     notices::{
         self, AffectedSystem, Impact, Maintenance, MaintenanceCancel, MaintenancePlan, MaintenanceSet,
-        NoticeSend,
+        MaintenanceStatus, NoticeSend,
     },
     registrar,
     types::url,
@@ -168,7 +168,7 @@ pub struct ListMaintenance {}
 pub struct MaintenanceView {
     pub id: u64,
     /// `scheduled`, `ongoing` or `ended`.
-    pub status: String,
+    pub status: Open<MaintenanceStatus>,
     pub start: DateTime,
     pub end: DateTime,
     /// Each as `NAME=IMPACT`.
@@ -185,7 +185,7 @@ impl Query for ListMaintenance {
         let view = context.view().await?;
         let to_view = |Maintenance { id, plan, .. }| MaintenanceView {
             id,
-            status: plan.status(state_time(&view)).to_string(),
+            status: plan.status(state_time(&view)).into(),
             start: DateTime(plan.start),
             end: DateTime(plan.end),
             systems: plan.systems.iter().map(|it| format!("{}={}", it.name, it.impact.as_str())).collect(),

@@ -1,7 +1,7 @@
 //! Registry locks. A request changes nothing until lock contacts confirm it by the links in their mails.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query,
     cases::{author, open_document},
 };
 use clap::Args;
@@ -15,6 +15,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
+use words::words;
 
 /// How many locks a list has at most.
 pub const LOCKS_LISTED_MAX: usize = 1000;
@@ -189,12 +190,21 @@ pub struct ListRegistryLocks {
     pub after: Option<String>,
 }
 
+words! {
+    /// Whether a registry lock is in force.
+    pub enum LockState {
+        Requested = "requested",
+        Locked = "locked",
+        Unlocked = "unlocked",
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RegistryLockView {
     pub name: String,
     pub registrar: String,
     /// `requested`, `locked` or `unlocked`.
-    pub state: String,
+    pub state: Open<LockState>,
     pub since: Option<DateTime>,
     /// When it locks again.
     pub unlocked_until: Option<DateTime>,
@@ -284,9 +294,9 @@ fn lock_view(
     let sponsor =
         domain::by_name(view, name)?.map(|found| registrar::handle_of(view, found.sponsor)).transpose()?;
     let state = match (lock.since, lock.unlocked_until) {
-        (None, _) => "requested",
-        (Some(_), None) => "locked",
-        (Some(_), Some(_)) => "unlocked",
+        (None, _) => LockState::Requested,
+        (Some(_), None) => LockState::Locked,
+        (Some(_), Some(_)) => LockState::Unlocked,
     };
 
     Ok(RegistryLockView {

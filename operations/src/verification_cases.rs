@@ -1,17 +1,18 @@
 //! Verification of registrants: open cases, and the decisions of staff.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, contact, registrar,
     verification::{
-        self, CaseDecide, CaseDecision, CaseItem, CaseOpen, Claim, Claims, RevokeAttestations,
-        VerificationReview, VerifiedClaim, Verifier, list,
+        self, CaseDecide, CaseDecision, CaseItem, CaseOpen, Claim, Claims, RegistrantKind,
+        RevokeAttestations, VerificationReview, VerifiedClaim, Verifier, list,
     },
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
+use words::words;
 
 /// How many cases one response has at most.
 const CASES_MAX: usize = 200;
@@ -41,6 +42,16 @@ pub struct CaseList {
     pub cases: Vec<CaseView>,
 }
 
+words! {
+    /// What a verification case waits for.
+    pub enum VerificationCaseStatus {
+        Open = "open",
+        Held = "held",
+        Review = "review",
+        Brake = "brake",
+    }
+}
+
 /// What a registrant still has to prove in a TLD.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CaseView {
@@ -54,7 +65,7 @@ pub struct CaseView {
     pub opened: DateTime,
     /// `open`, `held` (its domains are out of the zone), `review` (staff must review it) or `brake` (the limit of
     /// suspensions is reached).
-    pub stands: String,
+    pub stands: Open<VerificationCaseStatus>,
     /// When its names leave the zone, or left it.
     pub hold: DateTime,
     /// When they are deleted; set while they are out of the zone.
@@ -95,7 +106,7 @@ impl Query for ShowVerification {
 
         Ok(RegistrantView {
             registrar: registrar::handle_of(&view, found.sponsor)?,
-            kind: found.verification.kind.to_string(),
+            kind: found.verification.kind.into(),
             claims,
             cases: cases.collect(),
             lapsed: found.verification.lapsed.map(DateTime),
@@ -109,7 +120,7 @@ pub struct RegistrantView {
     pub holder: String,
     pub registrar: String,
     /// `natural`, `legal`, `sole` or `unstated`.
-    pub kind: String,
+    pub kind: Open<RegistrantKind>,
     pub claims: Vec<ClaimView>,
     pub cases: Vec<CaseView>,
     /// When a name was last deleted because this registrant did not answer.
@@ -285,10 +296,10 @@ impl Mutation for RevokeRegistrarAttestations {
 
 fn case_view(item: CaseItem) -> CaseView {
     let status = match &item.case {
-        case if case.review.is_some() => "review",
-        case if case.is_throttled => "brake",
-        case if case.is_suspended() => "held",
-        _ => "open",
+        case if case.review.is_some() => VerificationCaseStatus::Review,
+        case if case.is_throttled => VerificationCaseStatus::Brake,
+        case if case.is_suspended() => VerificationCaseStatus::Held,
+        _ => VerificationCaseStatus::Open,
     };
     CaseView {
         holder: item.registrant,

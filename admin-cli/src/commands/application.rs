@@ -108,7 +108,7 @@ async fn list(
             both_forms(&it.name).into_owned(),
             it.registrar.clone(),
             it.phase.clone(),
-            it.status.clone(),
+            it.status.to_string(),
             price,
         ]
     };

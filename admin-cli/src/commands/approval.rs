@@ -65,7 +65,7 @@ fn row(pending: &ApprovalView) -> [String; 5] {
         format!("{} {}", pending.verb, pending.object),
         author(pending),
         pending.until.to_string(),
-        pending.state.clone(),
+        pending.state.to_string(),
     ]
 }
 

@@ -247,11 +247,11 @@ impl CaseCommand {
 }
 
 fn state(case: &DomainCaseView) -> String {
-    case.outcome.as_ref().map_or_else(|| case.state.clone(), |outcome| format!("closed: {outcome}"))
+    case.outcome.as_ref().map_or_else(|| case.state.to_string(), |outcome| format!("closed: {outcome}"))
 }
 
 fn source(case: &DomainCaseView) -> String {
-    case.feed.as_ref().map_or_else(|| case.source.clone(), |feed| format!("feed {feed}"))
+    case.feed.as_ref().map_or_else(|| case.source.to_string(), |feed| format!("feed {feed}"))
 }
 
 fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
@@ -264,7 +264,7 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
         let due = case.due.map_or_else(|| "-".into(), |at| at.to_string());
         [
             case.number.to_string(),
-            case.category.clone(),
+            case.category.to_string(),
             format!("{}{more}", both_forms(&case.domain)),
             source(case),
             state(case),

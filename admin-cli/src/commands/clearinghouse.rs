@@ -194,7 +194,7 @@ pub fn render_duties(duties: &[TmchDutyView]) -> String {
         return String::new();
     }
     let row = |duty: &TmchDutyView| {
-        let status = if duty.at_risk { format!("{}, AT RISK", duty.status) } else { duty.status.clone() };
+        let status = if duty.at_risk { format!("{}, AT RISK", duty.status) } else { duty.status.to_string() };
         [
             both_forms(&duty.tld).into_owned(),
             duty.kind.clone(),
@@ -210,12 +210,12 @@ pub fn render_duties(duties: &[TmchDutyView]) -> String {
 fn render_lordn(view: &LordnView) -> String {
     let line_row = |line: &LordnLineView| {
         [
-            line.phase.clone(),
+            line.phase.to_string(),
             line.roid.clone(),
             both_forms(&line.domain).into_owned(),
             line.registrar.clone(),
             line.deadline.to_string(),
-            line.status.clone(),
+            line.status.to_string(),
             or_dash(line.problem.as_ref()),
         ]
     };
@@ -228,7 +228,13 @@ fn render_lordn(view: &LordnView) -> String {
 
     let file_row = |file: &LordnFileView| {
         let response = or_dash(file.error.as_ref().or(file.receipt.as_ref()));
-        [file.phase.clone(), file.created.to_string(), file.lines.to_string(), file.status.clone(), response]
+        [
+            file.phase.to_string(),
+            file.created.to_string(),
+            file.lines.to_string(),
+            file.status.to_string(),
+            response,
+        ]
     };
     if !view.files.is_empty() {
         let rows: Vec<_> = view.files.iter().map(file_row).collect();

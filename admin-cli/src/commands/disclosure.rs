@@ -17,6 +17,7 @@ use operations::{
     DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount,
     ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken, ShowDisclosure,
 };
+use registry::disclosure::DisclosureState;
 
 #[derive(Debug, Subcommand)]
 pub enum DisclosureCommand {
@@ -132,7 +133,7 @@ impl AccountCommand {
                 let row = |account: &RequesterView| {
                     [
                         account.name.clone(),
-                        account.kind.clone(),
+                        account.kind.to_string(),
                         account.organisation.clone(),
                         account.opened.to_string(),
                         or_dash(account.closed),
@@ -159,11 +160,11 @@ fn render_token(
 }
 
 fn render_decision(number: u64, decided: &DisclosureDecided) -> Result<CommandOutput, CliError> {
-    let what = match decided.state.as_str() {
-        "proposed" => command_hint::complete(&format!(
+    let what = match decided.state.known() {
+        Some(DisclosureState::Proposed) => command_hint::complete(&format!(
             "waits for another user to read and approve it: `namingo-admin disclosure show {number}`"
         )),
-        "granted" => "the data is disclosed; the requester gets a mail".to_owned(),
+        Some(DisclosureState::Granted) => "the data is disclosed; the requester gets a mail".to_owned(),
         _ => "refused; the requester gets a mail".to_owned(),
     };
     CommandOutput::new(decided, format!("request {number}: {what} (svTRID {})", decided.svtrid))
@@ -177,7 +178,7 @@ fn row(request: &DisclosureView) -> [String; 7] {
         who,
         request.ground.clone(),
         request.fields.join(","),
-        request.state.clone(),
+        request.state.to_string(),
         request.due.to_string(),
     ]
 }

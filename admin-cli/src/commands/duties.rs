@@ -19,7 +19,7 @@ use operations::{
     DepositWeekday, DestinationView, DutiesView, DutyKind, DutyView, ListDuties, RemoveDestination,
     ResendDelivery, Secret, SetIcannAccount, SetSftpDestination, SetTmdbAccount, SignatureFormat,
 };
-use registry::view::both_forms;
+use registry::{delivery::DutyStatus, view::both_forms};
 use std::{
     fmt::Write,
     path::{Path, PathBuf},
@@ -289,7 +289,7 @@ impl ShowArgs {
             client.call(&ListDuties { tld: Some(self.tld.clone()), days: Some(u16::MAX) }).await?.duties;
         let is_wanted = |duty: &&DutyView| {
             duty.kind == self.kind
-                && self.period.as_ref().map_or(duty.status != "upcoming", |it| *it == duty.period)
+                && self.period.as_ref().map_or(duty.status != DutyStatus::Upcoming, |it| *it == duty.period)
         };
         let Some(duty) = all.iter().find(is_wanted) else {
             let tld = &self.tld;
@@ -315,7 +315,7 @@ impl ShowArgs {
 }
 
 fn status(duty: &DutyView) -> String {
-    if duty.at_risk { format!("{}, AT RISK", duty.status) } else { duty.status.clone() }
+    if duty.at_risk { format!("{}, AT RISK", duty.status) } else { duty.status.to_string() }
 }
 
 fn receipt(duty: &DutyView) -> Option<String> {

@@ -10,7 +10,7 @@ use crate::{
 use clap::Subcommand;
 use config::{command_hint, export_keys, import_keys};
 use data_encoding::HEXLOWER;
-use operations::{EpochView, KeysView, ListKeys, RetireKey, RotateKey};
+use operations::{EpochStageKind, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
@@ -167,13 +167,13 @@ fn row(view: &KeysView, e: &EpochView) -> [String; 10] {
     if !e.differs_on.is_empty() {
         remarks.push(format!("ANOTHER KEY on {}", comma_separated(&e.differs_on)));
     }
-    if e.stage == "retired" {
+    if e.stage == EpochStageKind::Retired {
         remarks.push("its key may be removed".to_owned());
     }
 
     [
         format!("{}{current}", e.epoch),
-        e.stage.clone(),
+        e.stage.to_string(),
         or_dash(e.fingerprint.as_ref()),
         or_dash(e.since),
         or_dash(e.ends),

@@ -120,8 +120,9 @@ fn figures_csv(rows: &[FiguresView]) -> String {
 }
 
 fn render(shown: &MonthlyReportsView) -> String {
-    let report =
-        |report: &MonthlyReportView| [report.file.clone(), report.status.clone(), report.missing.join(", ")];
+    let report = |report: &MonthlyReportView| {
+        [report.file.clone(), report.status.to_string(), report.missing.join(", ")]
+    };
     let mut text =
         columns(["REPORT", "STATUS", "MISSING"], &[&shown.transactions, &shown.activity].map(report));
 

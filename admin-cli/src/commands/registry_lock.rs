@@ -77,7 +77,7 @@ impl RegistryLockCommand {
 }
 
 fn state(lock: &RegistryLockView) -> String {
-    lock.unlocked_until.map_or_else(|| lock.state.clone(), |until| format!("unlocked until {until}"))
+    lock.unlocked_until.map_or_else(|| lock.state.to_string(), |until| format!("unlocked until {until}"))
 }
 
 fn render_request(request: &LockRequestView) -> String {
@@ -114,4 +114,21 @@ fn render_lock(lock: &RegistryLockView) -> String {
         .with_optional("requested by", lock.request.as_ref().and_then(|request| request.by.as_ref()))
         .with_each("new contact", lock.request.iter().flat_map(|request| &request.contacts))
         .text()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_state_that_only_a_newer_node_knows_is_printed_as_it_came() {
+        let reply =
+            json!({ "name": "bank.example", "registrar": "alpha", "state": "Sealed_2", "contacts": [] });
+        let lock: RegistryLockView = serde_json::from_value(reply).unwrap();
+
+        assert!(render_lock(&lock).contains(" Sealed_2"));
+        assert_eq!(json!(lock)["state"], "Sealed_2");
+        assert!(render_list(&[lock]).contains(" Sealed_2 "));
+    }
 }

@@ -10,7 +10,8 @@ use crate::{
 use clap::Subcommand;
 use operations::{
     CaseList, CaseView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
-    RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings, WithdrawCase,
+    RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings,
+    VerificationCaseStatus, WithdrawCase,
 };
 
 #[derive(Debug, Subcommand)]
@@ -103,10 +104,12 @@ impl VerificationCommand {
 }
 
 fn render_status(case: &CaseView) -> String {
-    match case.stands.as_str() {
-        "review" => "waits for review".into(),
-        "brake" => "stopped by the suspension limit".into(),
-        "held" => case.delete.map_or_else(String::new, |at| format!("out of the zone, deleted {at}")),
+    match case.stands.known() {
+        Some(VerificationCaseStatus::Review) => "waits for review".into(),
+        Some(VerificationCaseStatus::Brake) => "stopped by the suspension limit".into(),
+        Some(VerificationCaseStatus::Held) => {
+            case.delete.map_or_else(String::new, |at| format!("out of the zone, deleted {at}"))
+        }
         _ => format!("leaves the zone {}", case.hold),
     }
 }

@@ -7,7 +7,10 @@ use crate::output::{
 use admin::Client;
 use clap::Args;
 use operations::{GenerateServerConfig, NameServerSoftware, ServerConfigFile, SigningView, ZoneKeyView};
-use registry::view::both_forms;
+use registry::{
+    view::both_forms,
+    zone::{KeyRole, NextStepKind, SigningStage},
+};
 use serde::Serialize;
 use std::{
     fmt::Write as _,
@@ -72,7 +75,7 @@ impl ConfigArgs {
             ]);
             files.push(WrittenFile {
                 path,
-                role: &file.role,
+                role: file.role.as_str(),
                 address: &file.address,
                 software: file.software,
                 follows_catalog: file.follows_catalog,
@@ -138,11 +141,11 @@ impl ConfigArgs {
 
 /// The keys of a signed zone, its problems, and the next step.
 pub fn describe(zone: &str, signing: &SigningView, has_open_import: bool) -> String {
-    let stage = match signing.stage.as_str() {
-        "unsigned" => "not signed",
-        "zsk_rollover" => "in a ZSK rollover",
-        "ksk_rollover" => "in a KSK rollover",
-        "algorithm_rollover" => "in an algorithm rollover",
+    let stage = match signing.stage.known() {
+        Some(SigningStage::Unsigned) => "not signed",
+        Some(SigningStage::ZskRollover) => "in a ZSK rollover",
+        Some(SigningStage::KskRollover) => "in a KSK rollover",
+        Some(SigningStage::AlgorithmRollover) => "in an algorithm rollover",
         _ => "signed",
     };
     let mut text = format!("\n{} is {stage} (checked {}).", both_forms(zone), signing.checked);
@@ -160,10 +163,17 @@ pub fn describe(zone: &str, signing: &SigningView, has_open_import: bool) -> Str
         };
         let in_parent =
             signing.parent_ds.as_ref().map_or("unknown", |_| if key.in_parent { "yes" } else { "no" });
-        let is_ksk = key.role != "ZSK";
+        let is_ksk = key.role != KeyRole::Zsk;
         let in_parent = or_dash(is_ksk.then_some(in_parent));
         let ds = or_dash(is_ksk.then_some(&key.ds));
-        [key.tag.to_string(), key.role.clone(), key.algorithm.to_string(), signs.to_owned(), in_parent, ds]
+        [
+            key.tag.to_string(),
+            key.role.to_string(),
+            key.algorithm.to_string(),
+            signs.to_owned(),
+            in_parent,
+            ds,
+        ]
     };
     if !signing.keys.is_empty() {
         let rows: Vec<_> = signing.keys.iter().map(row).collect();
@@ -174,8 +184,8 @@ pub fn describe(zone: &str, signing: &SigningView, has_open_import: bool) -> Str
         let _ = writeln!(text, "Problem: {}.", problem.message);
     }
 
-    match (signing.next_step.as_str(), signing.retire_after) {
-        ("set_ds", _) => {
+    match (signing.next_step.known(), signing.retire_after) {
+        (Some(NextStepKind::SetDs), _) => {
             text.push_str(
                 if has_open_import {
  "Next: have the parent add these DS records. It must keep the old ones while the old name servers are in use:\n"
@@ -192,7 +202,7 @@ pub fn describe(zone: &str, signing: &SigningView, has_open_import: bool) -> Str
                  knotc zone-ksk-submitted {zone}"
             );
         }
-        ("wait", _) => text.push_str(&describe_wait(zone, signing)),
+        (Some(NextStepKind::Wait), _) => text.push_str(&describe_wait(zone, signing)),
         _ => {}
     }
 
@@ -203,7 +213,7 @@ fn describe_wait(zone: &str, signing: &SigningView) -> String {
     let is_everywhere = signing.problems.iter().all(|problem| problem.kind.starts_with("ds_"));
     match signing.wait_until {
         Some(at) => format!("Next: wait until {at}. Resolvers may have unsigned records until then.\n"),
-        None if signing.stage != "stable" => format!(
+        None if signing.stage != SigningStage::Stable => format!(
             "Next: wait for the signer, usually about two hours. It shows the time with one of:\n  \
              knotc zone-status {zone}\n  rndc dnssec -status {zone}\n"
         ),

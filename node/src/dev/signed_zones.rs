@@ -6,7 +6,7 @@ use admin::Client;
 use config::{command_hint::quote, paths};
 use operations::{
     AddProvider, GenerateServerConfig, ListProviders, ListZones, ProviderServer, ServerConfigFile,
-    UpdateProvider, ZoneView,
+    ServerRole, UpdateProvider, ZoneView,
 };
 use std::{
     env,
@@ -76,7 +76,7 @@ async fn sign(options: &DevOptions, knot: &Path) -> Result<String, FatalError> {
     let directory = Some(dir.display().to_string());
     let request = GenerateServerConfig { provider, directory, ..GenerateServerConfig::default() };
     let configs = client.call(&request).await.map_err(failed)?;
-    for file in configs.files.iter().filter(|file| file.role != "public") {
+    for file in configs.files.iter().filter(|file| file.role != ServerRole::Public) {
         spawn(knot, &dir, file).map_err(failed)?;
     }
 

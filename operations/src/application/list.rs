@@ -1,6 +1,6 @@
 //! Lists applications.
 
-use crate::{ApiError, Context, DateTime, Query, context::scan, tld::create_show_delete::find_tld};
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan, tld::create_show_delete::find_tld};
 use clap::{Args, ValueEnum};
 use registry::{
     contact,
@@ -75,7 +75,7 @@ pub struct ApplicationView {
     pub registrant: Option<String>,
     pub phase: String,
     /// `validated`, `pendingAllocation`, `allocated` or `rejected`.
-    pub status: String,
+    pub status: Open<ApplicationStatus>,
     pub years: u8,
     /// The price that is reserved until the decision, such as `12.00 EUR`.
     pub reserved: Option<String>,
@@ -109,7 +109,7 @@ impl ApplicationView {
             registrar: registrar::handle_of(view, domain.sponsor)?,
             registrant: domain.registrant.map(|id| contact::handle_of(view, id)).transpose()?,
             phase: application.phase().into(),
-            status: status.as_str().into(),
+            status: application.status.into(),
             years: application.years,
             reserved: price.clone().filter(|_| !status.is_final()),
             charged: price.filter(|_| *status == ApplicationStatus::Allocated),
@@ -126,7 +126,7 @@ impl ApplicationView {
             self.registrar,
             self.registrant.unwrap_or_default(),
             self.phase,
-            self.status,
+            self.status.to_string(),
             self.years.to_string(),
             self.reserved.unwrap_or_default(),
             self.submitted.to_string(),

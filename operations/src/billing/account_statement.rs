@@ -3,11 +3,11 @@
 use super::{
     parse_amount::parse_currency, post_manual_entry::parse_entry_key, registrar_accounts::registrar_id,
 };
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use clap::Args;
 use registry::{
     audit::history::field_text,
-    billing::{self, InvoiceFinder, entries},
+    billing::{self, InvoiceFinder, LedgerEntryKind, entries},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -62,7 +62,7 @@ pub struct StatementPage {
 pub struct EntryView {
     pub entry: String,
     pub at: DateTime,
-    pub kind: String,
+    pub kind: Open<LedgerEntryKind>,
     /// The domain, or the command's other object.
     pub object: String,
     pub years: u8,
@@ -102,7 +102,7 @@ fn entry_view(
         currency: currency.as_str().to_owned(),
         entry: key.to_string(),
         at,
-        kind: entry.kind.as_str().into(),
+        kind: entry.kind.into(),
         object: row.object.into(),
         years: entry.years,
         from: entry.period.map(|(from, _)| DateTime(from)),

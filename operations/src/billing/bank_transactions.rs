@@ -1,7 +1,7 @@
 //! Lists the transactions from bank statements, and assigns those that wait for staff.
 
 use super::close_month_and_invoices::parse_number;
-use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
+use crate::{ApiError, Context, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use finance::DoubtKind;
 use registry::{
@@ -14,9 +14,20 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
+use words::words;
 
 /// How many transactions a page has.
 const PAGE: usize = 100;
+
+words! {
+    /// What has become of a bank transaction.
+    pub enum BankTransactionStatus {
+        Posted = "posted",
+        Unassigned = "unassigned",
+        PossibleDuplicate = "possible_duplicate",
+        Ignored = "ignored",
+    }
+}
 
 /// A transaction from a bank statement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -28,7 +39,7 @@ pub struct BankTransactionView {
     /// The bank's reference, or a digest if the statement has none.
     pub reference: String,
     /// `posted`, `unassigned`, `possible_duplicate` or `ignored`.
-    pub status: String,
+    pub status: Open<BankTransactionStatus>,
     /// The clID of the registrar that it was posted to, or that a possible duplicate names.
     pub registrar: Option<String>,
     pub invoices: Vec<String>,
@@ -69,10 +80,10 @@ pub(super) fn to_view(
     found: &BankTransaction,
 ) -> Result<BankTransactionView, ApiError> {
     let status = match found.state {
-        BankState::Unassigned => "unassigned",
-        BankState::PossibleDuplicate(_) => "possible_duplicate",
-        BankState::Posted(_) => "posted",
-        BankState::Ignored => "ignored",
+        BankState::Unassigned => BankTransactionStatus::Unassigned,
+        BankState::PossibleDuplicate(_) => BankTransactionStatus::PossibleDuplicate,
+        BankState::Posted(_) => BankTransactionStatus::Posted,
+        BankState::Ignored => BankTransactionStatus::Ignored,
     };
     let payer = found.state.payer();
     Ok(BankTransactionView {

@@ -1,11 +1,14 @@
 //! Runs the monthly invoicing, and returns invoices as documents.
 
-use crate::{ApiError, ApiErrorKind, Context, Query, Workflow, context::scan, invoice_xml};
+use crate::{ApiError, ApiErrorKind, Context, Open, Query, Workflow, context::scan, invoice_xml};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
-    billing::{self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, Money, PaymentReference},
+    billing::{
+        self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, InvoiceStatus, Money,
+        PaymentReference, TaxTreatment,
+    },
     registrar,
     types::time::Month,
 };
@@ -136,12 +139,12 @@ pub struct InvoiceView {
     pub month: String,
     pub net: String,
     /// The tax category of EN 16931: `S`, `AE` or `O`.
-    pub category: String,
+    pub category: Open<TaxTreatment>,
     pub tax: String,
     pub total: String,
     /// `open`, `overdue` or `paid`. A credit note has none.
     #[serde(default)]
-    pub status: Option<String>,
+    pub status: Option<Open<InvoiceStatus>>,
     /// What is still to pay.
     #[serde(default)]
     pub open: Option<String>,
@@ -265,10 +268,10 @@ fn with_open(view: &View, invoice: &Invoice, open: i64) -> InvoiceView {
         registrar: invoice.buyer.handle.clone(),
         month: invoice.month.to_string(),
         net: money(net),
-        category: invoice.tax.as_str().into(),
+        category: invoice.tax.into(),
         tax: money(tax),
         total: money(net + tax),
-        status: is_invoice.then(|| invoice.status(open, registry::view::state_time(view)).as_str().into()),
+        status: is_invoice.then(|| invoice.status(open, registry::view::state_time(view)).into()),
         open: is_invoice.then(|| money(open)),
         due: is_payable.then(|| invoice.due().date()),
         reference: is_payable.then(|| PaymentReference::Invoice(invoice.number).electronic()),

@@ -4,14 +4,15 @@ use super::{
     AttachmentView, attachments::attachment_views, choices, defang, defang_text, domain_above, host_of,
     parse_word,
 };
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use clap::Args;
 use registry::{
     Actor, RegistrarId,
     auth::Permission,
     cases,
     cases::{
-        CaseDomain, CaseEntry, CaseQueue, CaseSource, CaseState, CaseStep, Category, DomainCase, Evidence,
+        CaseDomain, CaseEntry, CaseOutcome, CaseQueue, CaseSource, CaseSourceKind, CaseState, CaseStep,
+        Category, DomainCase, Evidence,
     },
     crypto::document::{self, Person},
     domain, registrar,
@@ -19,6 +20,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use storage::{StorageError, View};
+use words::words;
 
 /// How many cases a list has at most, and how many are examined for it.
 pub const CASES_LISTED_MAX: usize = 200;
@@ -48,16 +50,16 @@ pub struct ListDomainCases {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainCaseView {
     pub number: u64,
-    pub category: String,
+    pub category: Open<Category>,
     /// `staff`, `public` or `feed`.
-    pub source: String,
+    pub source: Open<CaseSourceKind>,
     /// The name of the feed that opened it.
     pub feed: Option<String>,
     pub reference: String,
     /// `new`, `referred`, `answered`, `unanswered`, `actioned` or `closed`.
-    pub state: String,
+    pub state: Open<CaseState>,
     /// `resolved`, `unfounded` or `duplicate`, once it is closed.
-    pub outcome: Option<String>,
+    pub outcome: Option<Open<CaseOutcome>>,
     pub received: DateTime,
     /// The deadline: of the registrars if it is referred, otherwise of staff.
     pub due: Option<DateTime>,
@@ -156,12 +158,12 @@ pub fn visible_case(mut case: DomainCase, own: Option<RegistrarId>) -> Option<Do
 fn summary(number: u64, case: &DomainCase) -> DomainCaseView {
     DomainCaseView {
         number,
-        category: case.category.to_string(),
-        source: case.source.kind().to_string(),
+        category: case.category.into(),
+        source: case.source.kind().into(),
         feed: if let CaseSource::Feed(name) = &case.source { Some(name.to_string()) } else { None },
         reference: case.reference.to_string(),
-        state: case.state.to_string(),
-        outcome: case.closed().map(|(_, outcome)| outcome.to_string()),
+        state: case.state.into(),
+        outcome: case.closed().map(|(_, outcome)| outcome.into()),
         received: DateTime(case.received),
         due: case.due.map(DateTime),
         domain: case.domains.first().map(|it| it.name.to_string()).unwrap_or_default(),
@@ -205,6 +207,25 @@ pub struct CaseDomainView {
     pub measures: Vec<String>,
 }
 
+words! {
+    /// What an entry in the history of a case records.
+    pub enum CaseStepKind {
+        Opened = "opened",
+        Note = "note",
+        Added = "added",
+        Measure = "measure",
+        Lifted = "lifted",
+        Deadline = "deadline",
+        Answer = "answer",
+        Unanswered = "unanswered",
+        Closed = "closed",
+        Merged = "merged",
+        MergedInto = "merged-into",
+        Attached = "attached",
+        Erased = "erased",
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CaseEntryView {
     pub at: DateTime,
@@ -212,7 +233,7 @@ pub struct CaseEntryView {
     pub by: Option<String>,
     /// `opened`, `note`, `added`, `measure`, `lifted`, `deadline`, `answer`, `unanswered`, `closed`, `merged`,
     /// `merged-into`, `attached` or `erased`.
-    pub step: String,
+    pub step: Open<CaseStepKind>,
     /// The measure, the outcome, the deadline, or the other case of a merge.
     pub detail: Option<String>,
     /// How many domains it was about.
@@ -311,19 +332,19 @@ fn entry_view(
     is_staff: bool,
 ) -> Result<CaseEntryView, StorageError> {
     let (step, detail, domains) = match entry.step {
-        CaseStep::Opened => ("opened", None, None),
-        CaseStep::Note => ("note", None, None),
-        CaseStep::DomainsAdded { domains } => ("added", None, Some(domains)),
-        CaseStep::Measure { kind, domains } => ("measure", Some(kind.to_string()), Some(domains)),
-        CaseStep::Lifted { kind, domains } => ("lifted", Some(kind.to_string()), Some(domains)),
-        CaseStep::Deadline { due } => ("deadline", Some(due.to_string()), None),
-        CaseStep::Answer => ("answer", None, None),
-        CaseStep::Unanswered => ("unanswered", None, None),
-        CaseStep::Closed { outcome } => ("closed", Some(outcome.to_string()), None),
-        CaseStep::Merged { case } => ("merged", Some(case.to_string()), None),
-        CaseStep::MergedInto { case } => ("merged-into", Some(case.to_string()), None),
-        CaseStep::Attached => ("attached", None, None),
-        CaseStep::AttachmentErased => ("erased", None, None),
+        CaseStep::Opened => (CaseStepKind::Opened, None, None),
+        CaseStep::Note => (CaseStepKind::Note, None, None),
+        CaseStep::DomainsAdded { domains } => (CaseStepKind::Added, None, Some(domains)),
+        CaseStep::Measure { kind, domains } => (CaseStepKind::Measure, Some(kind.to_string()), Some(domains)),
+        CaseStep::Lifted { kind, domains } => (CaseStepKind::Lifted, Some(kind.to_string()), Some(domains)),
+        CaseStep::Deadline { due } => (CaseStepKind::Deadline, Some(due.to_string()), None),
+        CaseStep::Answer => (CaseStepKind::Answer, None, None),
+        CaseStep::Unanswered => (CaseStepKind::Unanswered, None, None),
+        CaseStep::Closed { outcome } => (CaseStepKind::Closed, Some(outcome.to_string()), None),
+        CaseStep::Merged { case } => (CaseStepKind::Merged, Some(case.to_string()), None),
+        CaseStep::MergedInto { case } => (CaseStepKind::MergedInto, Some(case.to_string()), None),
+        CaseStep::Attached => (CaseStepKind::Attached, None, None),
+        CaseStep::AttachmentErased => (CaseStepKind::Erased, None, None),
     };
     Ok(CaseEntryView {
         at: DateTime(entry.at),

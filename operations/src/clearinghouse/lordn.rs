@@ -1,16 +1,20 @@
 //! Lists, sends and corrects the reports of registered names.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, tld::create_show_delete::find_tld};
+use crate::{
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, tld::create_show_delete::find_tld,
+};
 use clap::{Args, ValueEnum};
 use registry::{
     Command, CommandField, Refusal, registrar,
     tmch::lordn::{
-        LineCorrection, LordnCorrect, LordnCreate, LordnFile, LordnKind, LordnProof, LordnQueue, QueuedLine,
+        LineCorrection, LordnCorrect, LordnCreate, LordnFile, LordnKind, LordnProof, LordnQueue,
+        LordnStateKind, QueuedLine,
     },
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
+use words::words;
 
 /// The most lines that are listed, and the most result codes of a file.
 const LISTED_MAX: usize = 200;
@@ -50,9 +54,18 @@ pub struct LordnView {
     pub files: Vec<LordnFileView>,
 }
 
+words! {
+    /// Whether a line is on its way to the Clearinghouse.
+    pub enum LordnLineStatus {
+        Waiting = "waiting",
+        Sending = "sending",
+        Held = "held",
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LordnLineView {
-    pub phase: String,
+    pub phase: Open<LordnKind>,
     pub roid: String,
     pub domain: String,
     pub registrar: String,
@@ -60,17 +73,17 @@ pub struct LordnLineView {
     pub proof: String,
     pub deadline: DateTime,
     /// `waiting`, `sending` or `held`.
-    pub status: String,
+    pub status: Open<LordnLineStatus>,
     pub problem: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LordnFileView {
-    pub phase: String,
+    pub phase: Open<LordnKind>,
     pub created: DateTime,
     pub lines: u64,
     /// `created`, `uploaded`, `accepted`, `rejected` or `replaced`.
-    pub status: String,
+    pub status: Open<LordnStateKind>,
     /// The log's identifier, or why the upload was refused.
     pub receipt: Option<String>,
     /// The log's first 200 warnings and errors.
@@ -107,19 +120,19 @@ fn describe(code: u16) -> String {
 fn line_view(view: &View, queued: &QueuedLine) -> Result<LordnLineView, StorageError> {
     let line = &queued.line;
     let status = match queued.is_in_file {
-        true => "sending",
-        false if queued.is_held(view)? => "held",
-        false => "waiting",
+        true => LordnLineStatus::Sending,
+        false if queued.is_held(view)? => LordnLineStatus::Held,
+        false => LordnLineStatus::Waiting,
     };
     let lacks_id = queued.iana_id(view)?.is_none().then(|| "the registrar has no IANA ID".to_owned());
     Ok(LordnLineView {
-        phase: line.proof.kind().as_str().to_owned(),
+        phase: line.proof.kind().into(),
         roid: line.roid.clone(),
         domain: line.domain.to_string(),
         registrar: registrar::handle_of(view, line.registrar)?,
         proof: line.proof.id().to_owned(),
         deadline: DateTime(line.deadline()),
-        status: status.to_owned(),
+        status: status.into(),
         problem: lacks_id.or(queued.code.map(describe)),
     })
 }
@@ -128,10 +141,10 @@ fn file_view(kind: LordnKind, file: LordnFile) -> LordnFileView {
     let findings =
         file.codes.iter().take(LISTED_MAX).map(|(domain, code)| format!("{domain}: {}", describe(*code)));
     LordnFileView {
-        phase: kind.as_str().to_owned(),
+        phase: kind.into(),
         created: DateTime(file.created),
         lines: file.lines,
-        status: file.state.kind().to_string(),
+        status: file.state.kind().into(),
         findings: findings.collect(),
         receipt: file.receipt,
         error: file.error,

@@ -1,9 +1,9 @@
 //! The trust anchors, the age of the lists, and what is due.
 
-use crate::{ApiError, Context, DateTime, Query};
+use crate::{ApiError, Context, DateTime, Open, Query};
 use data_encoding::HEXLOWER;
 use registry::{
-    tmch::{TmchDuty, TmchList, duties, list_state, trust},
+    tmch::{TmchDuty, TmchDutyStatus, TmchList, duties, list_state, trust},
     view::state_time,
 };
 use schemars::JsonSchema;
@@ -61,7 +61,7 @@ pub struct TmchDutyView {
     /// `dnl`, `smdrl`, `crl`, `sunrise-lordn` or `claims-lordn`.
     pub kind: String,
     /// `current`, `due`, `missing`, `outdated`, `failing`, `rejected`, `held` or `missed`.
-    pub status: String,
+    pub status: Open<TmchDutyStatus>,
     pub deadline: Option<DateTime>,
     /// Whether somebody must act.
     pub at_risk: bool,
@@ -74,7 +74,7 @@ impl From<TmchDuty> for TmchDutyView {
         TmchDutyView {
             tld: duty.tld.to_string(),
             kind: duty.kind.as_str().to_owned(),
-            status: duty.status.as_str().to_owned(),
+            status: duty.status.into(),
             deadline: duty.deadline.map(DateTime),
             at_risk: duty.is_at_risk,
             error: duty.error,

@@ -1,7 +1,8 @@
 //! The epochs of the sealing keys. Secrets are never sent here: exporting and importing work on files.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, NodeKeys, Prepared, Query, Workflow, context::scan,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, NodeKeys, Open, Prepared, Query, Workflow,
+    context::scan,
 };
 use clap::Args;
 use registry::{
@@ -14,6 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 use storage::{Read, StorageError, View};
+use words::words;
 
 /// Lists the epochs of the sealing keys, which encrypt personal data: how much each seals, and which nodes have it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -38,13 +40,24 @@ pub struct KeysView {
     pub silent: Vec<UnreachableNode>,
 }
 
+words! {
+    /// The stage of a key epoch. An unregistered one is known only from the data that it has sealed.
+    pub enum EpochStageKind {
+        Proposed = "proposed",
+        Active = "active",
+        Retiring = "retiring",
+        Retired = "retired",
+        Unregistered = "unregistered",
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EpochView {
     pub epoch: u32,
     /// The first 8 bytes of the secret's SHA-256, in hexadecimal digits; absent if no node has registered it.
     pub fingerprint: Option<String>,
     /// `proposed`, `active`, `retiring`, `retired`, or `unregistered`.
-    pub stage: String,
+    pub stage: Open<EpochStageKind>,
     /// When it became active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<DateTime>,
@@ -159,15 +172,15 @@ fn to_view(number: u32, known: &KeyEpoch, by_node: &BTreeMap<u64, NodeKeys>) -> 
         replies().filter(|(_, found)| wanted(*found, known.fingerprint)).map(|(id, _)| id).collect()
     };
     let (stage, since, ends) = match known.stage {
-        EpochStage::Proposed => ("proposed", None, None),
-        EpochStage::Active { since } => ("active", Some(since), None),
-        EpochStage::Retiring { since, at } => ("retiring", Some(since), Some(at)),
-        EpochStage::Retired { at } => ("retired", None, Some(at)),
+        EpochStage::Proposed => (EpochStageKind::Proposed, None, None),
+        EpochStage::Active { since } => (EpochStageKind::Active, Some(since), None),
+        EpochStage::Retiring { since, at } => (EpochStageKind::Retiring, Some(since), Some(at)),
+        EpochStage::Retired { at } => (EpochStageKind::Retired, None, Some(at)),
     };
     EpochView {
         epoch: number,
         fingerprint: Some(known.fingerprint.to_string()),
-        stage: stage.to_owned(),
+        stage: stage.into(),
         since: since.map(DateTime),
         ends: ends.map(DateTime),
         held_by: nodes(|found, known| found == Some(known)),
@@ -180,7 +193,8 @@ fn to_view(number: u32, known: &KeyEpoch, by_node: &BTreeMap<u64, NodeKeys>) -> 
 /// Reads every contact, registrar, user and domain, which takes seconds for each million.
 fn count_sealed(view: &View, epochs: &mut BTreeMap<u32, EpochView>) -> Result<(), StorageError> {
     let mut at = |epoch: u32, add: fn(&mut EpochView)| {
-        let unregistered = || EpochView { epoch, stage: "unregistered".to_owned(), ..EpochView::default() };
+        let unregistered =
+            || EpochView { epoch, stage: EpochStageKind::Unregistered.into(), ..EpochView::default() };
         add(epochs.entry(epoch).or_insert_with(unregistered));
     };
     let made_with = |authinfo: Option<AuthInfo>| authinfo.map(|a| a.epoch);

@@ -1,6 +1,7 @@
 //! The cluster's state: its leader, and each member's progress.
 
-use crate::{ApiError, Context, DateTime, Query};
+use crate::{ApiError, Context, DateTime, Open, Query};
+use registry::cluster::node::NodeRole;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -37,7 +38,7 @@ pub struct ClusterStatus {
 pub struct MemberStatus {
     pub id: u64,
     /// `voter`, `standby` or `edge`.
-    pub role: String,
+    pub role: Open<NodeRole>,
     /// Service → address.
     #[serde(default)]
     pub addresses: BTreeMap<String, String>,

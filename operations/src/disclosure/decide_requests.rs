@@ -1,7 +1,7 @@
 //! The disclosure queue: requests for data that is not public, and the decisions of staff.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, Workflow,
     operation_traits::MutationReply,
     password_hasher::{no_keys, random},
 };
@@ -196,7 +196,7 @@ pub struct DisclosureView {
     /// The registrant should not learn of it yet.
     pub quiet: bool,
     /// `open`, `proposed`, `granted`, `refused`, `public` or `not_held`.
-    pub state: String,
+    pub state: Open<DisclosureState>,
     pub received: DateTime,
     pub due: DateTime,
     /// What can be given, and how many users decide.
@@ -255,14 +255,14 @@ pub struct DisclosureDetails {
 pub struct DisclosureDecided {
     pub svtrid: String,
     /// `proposed`: a second user must approve it.
-    pub state: String,
+    pub state: Open<DisclosureState>,
 }
 
 impl MutationReply for DisclosureDecided {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DisclosureDecided, ApiError> {
         let state =
             if let Reply::Disclosure { state, .. } = submitted.reply { state } else { DisclosureState::Open };
-        Ok(DisclosureDecided { svtrid: submitted.svtrid.to_string(), state: state.as_str().into() })
+        Ok(DisclosureDecided { svtrid: submitted.svtrid.to_string(), state: state.into() })
     }
 }
 
@@ -307,7 +307,7 @@ fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Tim
         fields: claim_names(request.fields),
         urgent: request.is_urgent,
         quiet: request.wants_secrecy,
-        state: request.state().as_str().into(),
+        state: request.state().into(),
         received: DateTime(received),
         due: DateTime(request.due().unwrap_or(received)),
         allowed: claim_names(request.allowed_fields()),

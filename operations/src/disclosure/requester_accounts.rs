@@ -1,7 +1,7 @@
 //! The accounts of authorities and others who request data often.
 
 use super::decide_requests::seal_error;
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, password_hasher::random};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret, password_hasher::random};
 use clap::Args;
 use registry::{
     Command, auth,
@@ -120,7 +120,7 @@ impl Query for ListRequesterAccounts {
         let all = disclosure::list_accounts(&context.view().await?)?;
         let account_view = |(name, account): (String, disclosure::RequesterAccount)| RequesterView {
             name,
-            kind: account.kind.to_string(),
+            kind: account.kind.into(),
             organisation: account.organisation,
             opened: DateTime(account.opened),
             closed: account.closed.map(DateTime),
@@ -132,7 +132,7 @@ impl Query for ListRequesterAccounts {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RequesterView {
     pub name: String,
-    pub kind: String,
+    pub kind: Open<RequesterKind>,
     pub organisation: String,
     pub opened: DateTime,
     #[serde(default, skip_serializing_if = "Option::is_none")]

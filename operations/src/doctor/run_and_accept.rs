@@ -12,7 +12,10 @@ use clap::Args;
 use registry::{
     Actor, Command, Freshness,
     audit::history::field_text,
-    cluster::accepted_findings::{self, AcceptedFinding, FindingAccept, SeenFinding},
+    cluster::{
+        accepted_findings::{self, AcceptedFinding, FindingAccept, SeenFinding},
+        node::NodeRole,
+    },
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -41,7 +44,7 @@ impl Query for RunDoctor {
 pub async fn run_doctor(services: &Services, is_requested: bool) -> Result<DoctorReport, ApiError> {
     let _only_run = services.doctor_run.lock().await;
     let cluster = services.control.cluster_status().await;
-    if cluster.members.iter().any(|member| member.id == cluster.node && member.role == "edge") {
+    if cluster.members.iter().any(|member| member.id == cluster.node && member.role == NodeRole::Edge) {
         return Err(no_keys());
     }
 

@@ -17,14 +17,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use storage::View;
+use words::words;
 
-/// The role of a contact other than the registrant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum ContactType {
-    Admin,
-    Billing,
-    Tech,
+words! {
+    /// The role of a contact other than the registrant.
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    #[serde(rename_all = "lowercase")]
+    pub enum ContactType {
+        Admin = "admin",
+        Billing = "billing",
+        Tech = "tech",
+    }
 }
 
 impl From<contact::ContactRole> for ContactType {
@@ -47,22 +50,11 @@ impl From<ContactType> for contact::ContactRole {
     }
 }
 
-impl fmt::Display for ContactType {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        contact::ContactRole::from(*self).fmt(f)
-    }
-}
-
 impl FromStr for ContactType {
     type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<ContactType, Self::Err> {
-        match s {
-            "admin" => Ok(ContactType::Admin),
-            "billing" => Ok(ContactType::Billing),
-            "tech" => Ok(ContactType::Tech),
-            _ => Err(ParseFieldError::ContactType),
-        }
+        ContactType::parse(s).ok_or(ParseFieldError::ContactType)
     }
 }
 

@@ -1,13 +1,17 @@
 //! Shows a domain to staff.
 
 use super::lifecycle_view::lifecycle_view;
-use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
+use crate::{
+    ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Open, Query, ReservationKind,
+};
 use clap::Args;
 use registry::{
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
-    idn, restriction, tld,
-    types::ds_and_dnskey,
+    idn,
+    restriction::{self, CauseKind, StaffMeasure},
+    tld,
+    types::{ds_and_dnskey, epp_status::Status},
     view::ViewCache,
 };
 use schemars::JsonSchema;
@@ -68,15 +72,15 @@ pub struct DomainView {
 /// One cause of a server status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StatusCause {
-    pub status: String,
+    pub status: Open<Status>,
     /// `staff`, `verification`, `expiry`, `transfer_policy`, `case` or `registry_lock`.
-    pub cause: String,
+    pub cause: Open<CauseKind>,
     /// The number of the case.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub case: Option<u64>,
     /// How staff set it: `lock`, `hold` or `update`. Absent if it was imported, or set before feature level 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub measure: Option<String>,
+    pub measure: Option<Open<StaffMeasure>>,
 }
 
 /// A domain in its present state.
@@ -92,10 +96,10 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     let causes =
         restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
     let causes = causes.into_iter().map(|(status, cause)| StatusCause {
-        status: status.as_str().into(),
-        cause: cause.kind().to_string(),
+        status: status.into(),
+        cause: cause.kind().into(),
         case: if let restriction::Cause::Case(number) = cause { Some(number) } else { None },
-        measure: if let restriction::Cause::Measure(it) = cause { Some(it.as_str().into()) } else { None },
+        measure: if let restriction::Cause::Measure(it) = cause { Some(it.into()) } else { None },
     });
 
     let domain = info.domain;

@@ -2,7 +2,7 @@
 
 use super::{key_expiry::KeyExpiry, ssh_keys};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Secret,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Secret,
     password_hasher::{no_keys, random},
     tld::create_show_delete::find_tld,
 };
@@ -362,7 +362,7 @@ impl Mutation for RemoveDestination {
 pub struct DestinationView {
     pub tld: String,
     /// `escrow`, `brda`, `icann-api` or `tmdb`.
-    pub kind: String,
+    pub kind: Open<Channel>,
     /// Absent if the TLD has `icann = true`, and this destination is not set.
     pub address: Option<String>,
     pub since: Option<DateTime>,
@@ -390,7 +390,7 @@ impl DestinationView {
     ) -> DestinationView {
         let view = DestinationView {
             tld: tld.to_string(),
-            kind: channel.as_str().to_owned(),
+            kind: channel.into(),
             address: destination.as_ref().map(|it| it.endpoint.to_string()),
             since: destination.as_ref().map(|it| DateTime(it.since)),
             ..DestinationView::default()

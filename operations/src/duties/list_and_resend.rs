@@ -2,13 +2,14 @@
 
 use super::DestinationView;
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, TmchDutyView, tld::create_show_delete::find_tld,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, TmchDutyView,
+    tld::create_show_delete::find_tld,
 };
 use clap::{Args, ValueEnum};
 use data_encoding::HEXLOWER;
 use registry::{
     Command, DomainName, Timestamp,
-    delivery::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty},
+    delivery::{self, DeliveryId, DeliveryKind, DeliveryResend, Duty, DutyStatus},
     types::time::Month,
 };
 use schemars::JsonSchema;
@@ -76,7 +77,7 @@ pub struct DutyView {
     pub period: String,
     pub deadline: DateTime,
     /// `upcoming`, `due`, `failing`, `rejected`, `missed` or `delivered`.
-    pub status: String,
+    pub status: Open<DutyStatus>,
     /// Whether somebody must act.
     pub at_risk: bool,
     pub revision: Option<u16>,
@@ -173,7 +174,7 @@ fn to_view(is_current: bool, duty: Duty) -> DutyView {
         kind: DutyKind::value_variants()[kind as usize],
         period: kind.period_name(duty.id.period),
         deadline: DateTime(duty.deadline),
-        status: duty.status.as_str().to_owned(),
+        status: duty.status.into(),
         at_risk: duty.is_at_risk,
         revision,
         watermark: record.watermark.map(DateTime),

@@ -1,6 +1,6 @@
 //! The record of an import's steps.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared};
 use registry::{
     Command,
     import::{ImportMark, ImportStep, StepRecord, StepResult},
@@ -52,7 +52,7 @@ impl Mutation for RecordImportStep {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportStepView {
-    pub step: String,
+    pub step: Open<ImportStep>,
     pub at: DateTime,
     /// Why it was skipped; `None`: it has passed.
     pub skipped: Option<String>,
@@ -60,10 +60,6 @@ pub struct ImportStepView {
 
 impl From<&StepRecord> for ImportStepView {
     fn from(record: &StepRecord) -> ImportStepView {
-        ImportStepView {
-            step: record.step.to_string(),
-            at: DateTime(record.at),
-            skipped: record.skipped.clone(),
-        }
+        ImportStepView { step: record.step.into(), at: DateTime(record.at), skipped: record.skipped.clone() }
     }
 }

@@ -1,9 +1,9 @@
 //! The state of a signed zone in `zone status`.
 
-use crate::DateTime;
+use crate::{DateTime, Open};
 use registry::{
     types::ds_and_dnskey::Ds,
-    zone::{NextStep, SigningStage, SigningStatus, ZoneKey},
+    zone::{KeyRole, NextStep, NextStepKind, SigningStage, SigningStatus, ZoneKey},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub struct SigningView {
     pub checked: DateTime,
     /// `unsigned`, `stable`, `zsk_rollover`, `ksk_rollover` or `algorithm_rollover`.
-    pub stage: String,
+    pub stage: Open<SigningStage>,
     pub keys: Vec<ZoneKeyView>,
     /// The DS records in the parent zone; `None`: they can't be checked.
     pub parent_ds: Option<Vec<String>>,
@@ -21,7 +21,7 @@ pub struct SigningView {
     pub signatures_expire: Option<DateTime>,
     pub problems: Vec<DnsProblem>,
     /// What the operator must do: `nothing`, `wait`, `set_ds` or `retire_after`.
-    pub next_step: String,
+    pub next_step: Open<NextStepKind>,
     /// With `set_ds`: the DS records that the parent must have, and no others.
     pub wanted_ds: Vec<String>,
     /// With `retire_after`: from when the old key is no longer needed.
@@ -36,7 +36,7 @@ pub struct ZoneKeyView {
     pub tag: u16,
     pub algorithm: u8,
     /// `KSK`, `ZSK` or `CSK`.
-    pub role: String,
+    pub role: Open<KeyRole>,
     /// Whether it signs the DNSKEY records.
     pub signs_keys: bool,
     /// Whether it signs the zone's other records.
@@ -63,7 +63,7 @@ pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
     let key = |key: &ZoneKey| ZoneKeyView {
         tag: key.ds.key_tag,
         algorithm: key.ds.algorithm,
-        role: key.role().to_string(),
+        role: key.role().into(),
         signs_keys: key.signs_keys,
         signs_zone: key.signs_zone,
         in_cds: key.is_in_cds,
@@ -77,12 +77,12 @@ pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
     });
     (status.stage != SigningStage::Unsigned || !status.problems.is_empty()).then(|| SigningView {
         checked: DateTime(status.checked),
-        stage: status.stage.as_str().to_owned(),
+        stage: status.stage.into(),
         keys: status.keys.iter().map(key).collect(),
         parent_ds: status.parent_ds.as_ref().map(texts),
         signatures_expire: status.expires.map(DateTime),
         problems: problems.collect(),
-        next_step: status.next.kind().to_string(),
+        next_step: status.next.kind().into(),
         wait_until: status.wait_until.filter(|_| status.next == NextStep::Wait).map(DateTime),
         wanted_ds: if let NextStep::SetDs(records) = &status.next { texts(records) } else { Vec::new() },
         retire_after: if let NextStep::RetireAfter(at) = status.next { Some(DateTime(at)) } else { None },

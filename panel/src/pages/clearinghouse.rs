@@ -8,7 +8,10 @@ use crate::{
     routes,
 };
 use operations::TmchDutyView;
-use registry::{auth::Permission, tmch};
+use registry::{
+    auth::Permission,
+    tmch::{self, TmchDutyStatus},
+};
 
 pub fn card(ctx: &RequestContext, duties: &[TmchDutyView]) -> Card {
     let columns = vec![
@@ -20,10 +23,10 @@ pub fn card(ctx: &RequestContext, duties: &[TmchDutyView]) -> Card {
     ];
     let row = |duty: &TmchDutyView| -> Vec<Cell> {
         let text = ctx.t(&format!("duty-status-{}", duty.status));
-        let status = match duty.status.as_str() {
+        let status = match duty.status.known() {
             _ if duty.at_risk => Inline::Status(Severity::Error, Shape::Square, text),
-            "current" => Inline::ok(text),
-            "due" => Inline::Status(Severity::Info, Shape::Half, text),
+            Some(TmchDutyStatus::Current) => Inline::ok(text),
+            Some(TmchDutyStatus::Due) => Inline::Status(Severity::Info, Shape::Half, text),
             _ => Inline::warning(text),
         };
         vec![

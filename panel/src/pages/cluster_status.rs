@@ -14,7 +14,13 @@ use crate::{
 };
 use operations::{ClusterStatus, ElectionRecord, MemberStatus};
 use registry::{
-    DAY_MS, auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld,
+    DAY_MS,
+    auth::Permission,
+    billing,
+    cluster::{node::NodeRole, restore_hold},
+    engine::scheduler,
+    mail::outbox,
+    tld,
 };
 
 /// A node that is this far behind is shown as lagging.
@@ -23,7 +29,7 @@ const LAG_WARNING_MS: i64 = 3000;
 const BACKUP_WARNING_MS: i64 = 2 * DAY_MS;
 
 fn voters(health: &ClusterStatus) -> impl Iterator<Item = &MemberStatus> {
-    health.members.iter().filter(|member| member.role == "voter")
+    health.members.iter().filter(|member| member.role == NodeRole::Voter)
 }
 
 /// How many voters can fail before the cluster stops writing.
@@ -82,7 +88,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
         let role = match () {
             () if !member.reachable => Inline::Status(Severity::Error, Shape::Square, ctx.t("no-answer")),
             () if is_leader => Inline::Status(Severity::Ok, Shape::Diamond, ctx.t(id)),
-            () if member.role == "edge" => Inline::Status(Severity::Ok, Shape::Ring, ctx.t(id)),
+            () if member.role == NodeRole::Edge => Inline::Status(Severity::Ok, Shape::Ring, ctx.t(id)),
             () => Inline::ok(ctx.t(id)),
         };
 

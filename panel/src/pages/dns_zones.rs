@@ -7,6 +7,7 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{ListZones, Query, SecondaryView, SigningView, ZoneKeyView, ZoneState, ZoneView};
+use registry::zone::{KeyRole, NextStepKind};
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let mut zones = ListZones {}.run(&ctx.operation_context()?).await?;
@@ -62,7 +63,7 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
 }
 
 fn signing_properties(ctx: &RequestContext, zone: &str, signing: &SigningView) -> Vec<Property> {
-    let stage = ctx.t(&format!("dns-stage-{}", signing.stage.replace('_', "-")));
+    let stage = ctx.t(&format!("dns-stage-{}", signing.stage.as_str().replace('_', "-")));
     let checked = ctx.t_args("dns-checked", &[("time", ctx.texts.date_time(signing.checked.0).into())]);
     let stage = if signing.problems.is_empty() { Inline::ok(stage) } else { Inline::warning(stage) };
     let mut properties =
@@ -84,13 +85,13 @@ fn signing_properties(ctx: &RequestContext, zone: &str, signing: &SigningView) -
         properties.push(Property::new(ctx.t("dns-problem"), line));
     }
 
-    let next = match (signing.next_step.as_str(), signing.retire_after) {
+    let next = match (signing.next_step.known(), signing.retire_after) {
         (_, Some(at)) => {
             Line::from(ctx.t_args("dns-next-retire", &[("time", ctx.texts.date_time(at.0).into())]))
                 .and(Inline::Code(format!("knotc zone-ksk-submitted {zone}")))
         }
-        ("set_ds", _) => Inline::Strong(ctx.t("dns-next-set-ds")).into(),
-        ("wait", _) => ctx.t("dns-next-wait").into(),
+        (Some(NextStepKind::SetDs), _) => Inline::Strong(ctx.t("dns-next-set-ds")).into(),
+        (Some(NextStepKind::Wait), _) => ctx.t("dns-next-wait").into(),
         _ if signing.problems.is_empty() => ctx.t("dns-next-nothing").into(),
         _ => ctx.t("dns-next-repair").into(),
     };
@@ -112,14 +113,14 @@ fn signing_sections(ctx: &RequestContext, zone: &str, signing: &SigningView) -> 
             (false, false) => "dns-signs-nothing",
         };
         let in_parent = match (&signing.parent_ds, key.in_parent) {
-            _ if key.role == "ZSK" => String::new(),
+            _ if key.role == KeyRole::Zsk => String::new(),
             (None, _) => ctx.t("dns-in-parent-unknown"),
             (Some(_), true) => ctx.t("dns-in-parent-yes"),
             (Some(_), false) => ctx.t("dns-in-parent-no"),
         };
         let tag = Inline::Code(key.tag.to_string());
         let algorithm = key.algorithm.to_string();
-        vec![tag.into(), key.role.clone().into(), algorithm.into(), ctx.t(signs).into(), in_parent.into()]
+        vec![tag.into(), key.role.to_string().into(), algorithm.into(), ctx.t(signs).into(), in_parent.into()]
     };
 
     if !signing.keys.is_empty() {

@@ -15,7 +15,10 @@ use crate::{
     routes,
 };
 use operations::{DestinationView, DutyView, ListDuties, Query, ResendDelivery};
-use registry::{auth::Permission, delivery};
+use registry::{
+    auth::Permission,
+    delivery::{self, DutyStatus},
+};
 
 const PATH: &str = "/duties";
 const DAYS: [u16; 3] = [7, 90, 731];
@@ -44,10 +47,9 @@ fn title(ctx: &RequestContext, kind: &str, tld: &str, period: &str) -> String {
 pub async fn list(ctx: RequestContext) -> PageResult {
     let days = DAYS.into_iter().find(|days| days.to_string() == ctx.query.get("days")).unwrap_or(DAYS[0]);
     let view = ListDuties { tld: None, days: Some(days) }.run(&ctx.operation_context()?).await?;
-    let (mut sent, mut open): (Vec<_>, Vec<_>) = view
-        .duties
-        .iter()
-        .partition(|duty| !duty.at_risk && !["upcoming", "due"].contains(&duty.status.as_str()));
+    let (mut sent, mut open): (Vec<_>, Vec<_>) = view.duties.iter().partition(|duty| {
+        !duty.at_risk && !matches!(duty.status.known(), Some(DutyStatus::Upcoming | DutyStatus::Due))
+    });
     open.sort_by_key(|duty| (!duty.at_risk, duty.deadline));
     sent.sort_by_key(|duty| {
         std::cmp::Reverse(duty.receipt.as_ref().map_or(duty.deadline, |receipt| receipt.at))
@@ -109,14 +111,14 @@ fn card(ctx: &RequestContext, id: &'static str, duties: &[&DutyView]) -> Card {
 
 fn status(ctx: &RequestContext, duty: &DutyView) -> Inline {
     let text = ctx.t(&format!("duty-status-{}", duty.status));
-    match duty.status.as_str() {
-        "delivered" if duty.late_watermark || !duty.warnings.is_empty() => {
+    match duty.status.known() {
+        Some(DutyStatus::Delivered) if duty.late_watermark || !duty.warnings.is_empty() => {
             Inline::warning(ctx.t("duty-with-warnings"))
         }
-        "delivered" => Inline::ok(text),
-        "upcoming" => Inline::Status(Severity::Neutral, Shape::Ring, text),
-        "due" if duty.at_risk => Inline::warning(text),
-        "due" => Inline::Status(Severity::Info, Shape::Half, text),
+        Some(DutyStatus::Delivered) => Inline::ok(text),
+        Some(DutyStatus::Upcoming) => Inline::Status(Severity::Neutral, Shape::Ring, text),
+        Some(DutyStatus::Due) if duty.at_risk => Inline::warning(text),
+        Some(DutyStatus::Due) => Inline::Status(Severity::Info, Shape::Half, text),
         _ => Inline::Status(Severity::Error, Shape::Square, text),
     }
 }
@@ -266,7 +268,7 @@ pub fn report_tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), P
         let id = &duty.id;
         if id.kind.is_monthly()
             && duty.delivery.is_none()
-            && (duty.is_at_risk || duty.status.as_str() == "due")
+            && (duty.is_at_risk || duty.status == DutyStatus::Due)
         {
             months.insert((Due::At(duty.deadline), (id.tld.to_string(), id.kind.period_name(id.period))));
         }

@@ -47,7 +47,7 @@ pub fn secret_of(epoch: u32) -> KeyFingerprint {
 
 /// A voter that answers.
 pub fn voter(id: u64) -> MemberStatus {
-    MemberStatus { id, role: "voter".into(), reachable: true, ..MemberStatus::default() }
+    MemberStatus { id, role: NodeRole::Voter.into(), reachable: true, ..MemberStatus::default() }
 }
 
 /// What node 1 sees of a cluster that it leads, at the newest feature level.

@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use operations::{BankTransactionView, CsvChoices, ImportStatement};
+use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -55,7 +55,8 @@ impl ImportStatementArgs {
         result.notices.extend(read.notices);
         result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
 
-        let posted = result.transactions.iter().filter(|one| one.status == "posted").count();
+        let posted =
+            result.transactions.iter().filter(|one| one.status == BankTransactionStatus::Posted).count();
         let waiting = result.transactions.len() - posted;
         let known = result.known;
         let debits = result.debits;
@@ -88,7 +89,7 @@ pub fn render(all: &[BankTransactionView]) -> String {
             or_dash(one.number),
             one.day.clone(),
             one.amount.clone(),
-            one.status.replace('_', " "),
+            one.status.as_str().replace('_', " "),
             or_dash(Some(named).filter(|named| !named.is_empty())),
             one.reference.clone(),
             or_dash(one.payer.as_ref()),

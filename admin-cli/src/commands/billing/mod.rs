@@ -16,9 +16,10 @@ use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
     AssignTransaction, DateTime, EntryView, IgnoreTransaction, InvoiceView, ListAccounts,
-    ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice, SetAccount, SetBillingProfile,
-    ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
+    ListBankTransactions, ListInvoices, Open, PostEntry, PostPayment, RemindInvoice, SetAccount,
+    SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
 };
+use registry::billing::TaxTreatment;
 use seller_details::SellerArgs;
 use std::path::PathBuf;
 
@@ -279,12 +280,12 @@ async fn list_accounts(client: &Client, request: &ListAccounts) -> Result<Comman
 }
 
 /// A tax category of EN 16931 in words.
-fn tax_category_name(category: &str) -> &str {
-    match category {
-        "S" => "standard rate",
-        "AE" => "reverse charge",
-        "O" => "not taxable",
-        other => other,
+fn tax_category_name(category: &Open<TaxTreatment>) -> &str {
+    match category.known() {
+        Some(TaxTreatment::Standard) => "standard rate",
+        Some(TaxTreatment::ReverseCharge) => "reverse charge",
+        Some(TaxTreatment::Outside) => "not taxable",
+        None => category.as_str(),
     }
 }
 
@@ -378,7 +379,7 @@ fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
         &e.at.to_string(),
         registrar,
         currency,
-        &e.kind,
+        e.kind.as_str(),
         &registry::view::unicode_name(&e.object),
         &years,
         &instant(e.from),

@@ -272,7 +272,7 @@ fn member_row(status: &ClusterStatus, member: &MemberStatus) -> [String; 9] {
     let leads = if status.leader == Some(member.id) { "*" } else { "" };
     [
         format!("{}{leads}", member.id),
-        member.role.clone(),
+        member.role.to_string(),
         or_dash(member.version.as_deref()),
         if member.reachable { "yes" } else { "no" }.to_owned(),
         or_dash(member.state_time),

@@ -15,10 +15,10 @@ use config::{
     command_hint::{self, quote},
 };
 use operations::{
-    AllocateNode, ApiError, ApiErrorKind, ClusterStatus, ListKeys, RemoveNode, ShowClusterStatus,
-    TransferLeader,
+    AllocateNode, ApiError, ApiErrorKind, ClusterStatus, EpochStageKind, ListKeys, RemoveNode,
+    ShowClusterStatus, TransferLeader,
 };
-use registry::crypto::keys::KeyFingerprint;
+use registry::{cluster::node::NodeRole, crypto::keys::KeyFingerprint};
 use serde::Serialize;
 use std::{
     path::{Path, PathBuf},
@@ -150,7 +150,8 @@ impl ReplaceNodeArgs {
     /// Removes the old node, or only checks that this is possible.
     async fn remove(&self, client: &Client, status: &ClusterStatus, dry_run: bool) -> Result<(), CliError> {
         let remove = RemoveNode { id: self.id, accept: true, dry_run };
-        let others = status.members.iter().filter(|m| m.id != self.id && m.role == "voter" && m.reachable);
+        let others =
+            status.members.iter().filter(|m| m.id != self.id && m.role == NodeRole::Voter && m.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
 
         let until = Instant::now() + ELECTION_TIMEOUT;
@@ -254,14 +255,16 @@ impl ReplaceNodeArgs {
 
 /// Whether an edge responded. It can't execute commands.
 fn is_edge(status: &ClusterStatus) -> bool {
-    status.members.iter().any(|member| member.id == status.node && member.role == "edge")
+    status.members.iter().any(|member| member.id == status.node && member.role == NodeRole::Edge)
 }
 
 /// Checks that the new node gets every key in use. The copies here may be older than the last rotation.
 async fn check_keys(client: &Client, replacement: &NodeReplacement) -> Result<(), CliError> {
     let here = replacement.keys().fingerprints();
     let epochs = client.call(&ListKeys {}).await?.epochs;
-    for epoch in epochs.iter().filter(|epoch| ["active", "retiring"].contains(&epoch.stage.as_str())) {
+    for epoch in epochs.iter().filter(|epoch| {
+        matches!(epoch.stage.known(), Some(EpochStageKind::Active | EpochStageKind::Retiring))
+    }) {
         if here.get(&epoch.epoch).map(|bytes| KeyFingerprint(*bytes).to_string()) != epoch.fingerprint {
             return Err(CliError::Failed(format!(
                 "the keys here lack the cluster's key of epoch {}; run `keys export` on a running voter, and pass the \

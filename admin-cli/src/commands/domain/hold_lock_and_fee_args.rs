@@ -8,6 +8,7 @@ use crate::output::{
 use admin::{CallError, Client};
 use clap::Args;
 use operations::{DomainChanged, StatusPreset, UpdateDomain};
+use registry::restriction::CauseKind;
 
 /// Whether the node is of a release without measures. It has changed nothing, and takes the plain list of statuses.
 pub fn is_measure_unknown(error: &CallError) -> bool {
@@ -72,8 +73,9 @@ pub async fn update(client: &Client, request: UpdateDomain, what: &str) -> Resul
     };
 
     let remaining = changed.domain.iter().flat_map(|domain| &domain.causes);
-    let remaining =
-        remaining.filter(|it| request.remove.contains(&it.status) && it.cause != "transfer_policy");
+    let remaining = remaining.filter(|it| {
+        request.remove.contains(&it.status.to_string()) && it.cause != CauseKind::TransferPolicy
+    });
     let remaining: std::collections::BTreeSet<String> = remaining.map(super::render_cause).collect();
     if remaining.is_empty() {
         return render_change(&request.name, what, &changed);

@@ -311,7 +311,7 @@ fn render_cause(cause: &operations::StatusCause) -> String {
     if let Some(measure) = &cause.measure {
         return format!("{} {measure}", cause.cause);
     }
-    cause.case.map_or_else(|| cause.cause.replace('_', " "), |number| format!("case {number}"))
+    cause.case.map_or_else(|| cause.cause.as_str().replace('_', " "), |number| format!("case {number}"))
 }
 
 fn render_delete_preview(delete: &DeletePreview) -> String {

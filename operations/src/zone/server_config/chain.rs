@@ -68,7 +68,7 @@ pub(super) struct Chain {
 }
 
 words! {
-    pub(super) enum Role {
+    pub enum ServerRole {
         Signer = "signer",
         Standby = "standby",
         Validator = "validator",
@@ -78,7 +78,7 @@ words! {
 
 /// What one configuration file says.
 pub(super) struct Server<'c> {
-    pub role: Role,
+    pub role: ServerRole,
     pub at: SocketAddr,
     /// For its transfers, and for the NOTIFY messages that it accepts.
     pub key: &'c TsigKey,
@@ -112,7 +112,7 @@ impl Chain {
     }
 
     pub fn servers<'c>(&'c self, base_directory: Option<&'c str>, short_timings: bool) -> Vec<Server<'c>> {
-        let server = |role: Role, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
+        let server = |role: ServerRole, at: SocketAddr, party: &'c Party, primaries: &[SocketAddr]| Server {
             role,
             at,
             key: &party.key,
@@ -129,26 +129,31 @@ impl Chain {
         };
 
         let Some((validator, public)) = self.own.behind_signer.split_first() else {
-            return self.signers.iter().map(|at| server(Role::Public, *at, &self.own, &self.nodes)).collect();
+            return self
+                .signers
+                .iter()
+                .map(|at| server(ServerRole::Public, *at, &self.own, &self.nodes))
+                .collect();
         };
 
         let mut servers: Vec<_> =
-            self.signers.iter().map(|at| server(Role::Signer, *at, &self.own, &self.nodes)).collect();
-        servers.extend(self.standby.map(|at| server(Role::Standby, at, &self.own, &self.nodes)));
+            self.signers.iter().map(|at| server(ServerRole::Signer, *at, &self.own, &self.nodes)).collect();
+        servers.extend(self.standby.map(|at| server(ServerRole::Standby, at, &self.own, &self.nodes)));
         let signers: Vec<_> = servers.iter().map(|signer| signer.at).collect();
 
-        servers.push(server(Role::Validator, *validator, &self.own, &signers));
-        servers.extend(public.iter().map(|at| server(Role::Public, *at, &self.own, &[*validator])));
+        servers.push(server(ServerRole::Validator, *validator, &self.own, &signers));
+        servers.extend(public.iter().map(|at| server(ServerRole::Public, *at, &self.own, &[*validator])));
         for guest in &self.guests {
-            servers
-                .extend(guest.behind_signer.iter().map(|at| server(Role::Public, *at, guest, &[*validator])));
+            servers.extend(
+                guest.behind_signer.iter().map(|at| server(ServerRole::Public, *at, guest, &[*validator])),
+            );
         }
 
         servers.retain(|server| !server.zones.is_empty());
         servers
     }
 
-    fn catalog_of(&self, role: Role, party: &Party) -> Option<Catalog<'_>> {
+    fn catalog_of(&self, role: ServerRole, party: &Party) -> Option<Catalog<'_>> {
         let name = self.catalog.as_deref()?;
         let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
         // There is one catalog, that of the signer's provider. A guest with fewer zones must not learn of the others.
@@ -156,24 +161,24 @@ impl Chain {
 
         match role {
             // Knot deletes the keys of a zone that leaves its catalog, so a signer never follows one.
-            Role::Signer | Role::Standby => Some(Catalog {
+            ServerRole::Signer | ServerRole::Standby => Some(Catalog {
                 name,
                 is_followed: false,
                 secondaries: vec![(&self.own.key, validator.to_vec())],
             }),
-            Role::Validator => {
+            ServerRole::Validator => {
                 let mut secondaries = vec![(&self.own.key, public.to_vec())];
                 let guests = self.guests.iter().filter(|guest| has_all(guest));
                 secondaries.extend(guests.map(|guest| (&guest.key, guest.behind_signer.clone())));
                 Some(Catalog { name, is_followed: self.guests.iter().all(has_all), secondaries })
             }
-            Role::Public => (self.has_public_consumers
+            ServerRole::Public => (self.has_public_consumers
                 && (has_all(party) || party.key.name == self.own.key.name))
                 .then_some(Catalog { name, is_followed: true, secondaries: Vec::new() }),
         }
     }
 
-    fn served<'c>(&'c self, role: Role, zone: &'c Zone) -> ServedZone<'c> {
+    fn served<'c>(&'c self, role: ServerRole, zone: &'c Zone) -> ServedZone<'c> {
         let (validator, public) = self.own.behind_signer.split_at(self.own.behind_signer.len().min(1));
         let guests =
             |name: &DomainName| Vec::from_iter(self.guests.iter().filter(|guest| guest.serves(name)));
@@ -181,7 +186,7 @@ impl Chain {
         let mut secondaries = Vec::new();
         let mut parents = Vec::new();
         match role {
-            Role::Signer | Role::Standby => {
+            ServerRole::Signer | ServerRole::Standby => {
                 secondaries.push((&self.own.key, validator.to_vec()));
                 parents.clone_from(&zone.parents);
                 if let Some(outer) =
@@ -191,13 +196,13 @@ impl Chain {
                     parents.extend(guests(&outer).iter().flat_map(|guest| &guest.behind_signer));
                 }
             }
-            Role::Validator => {
+            ServerRole::Validator => {
                 secondaries.push((&self.own.key, public.to_vec()));
                 secondaries.extend(
                     guests(&zone.name).into_iter().map(|guest| (&guest.key, guest.behind_signer.clone())),
                 );
             }
-            Role::Public => {}
+            ServerRole::Public => {}
         }
 
         ServedZone { zone, secondaries, parents }
@@ -216,7 +221,7 @@ impl Server<'_> {
     }
 
     pub fn signs(&self) -> bool {
-        matches!(self.role, Role::Signer | Role::Standby)
+        matches!(self.role, ServerRole::Signer | ServerRole::Standby)
     }
 
     pub fn follows_catalog(&self) -> bool {
@@ -242,16 +247,16 @@ impl Server<'_> {
     /// The comment at the top of its file.
     pub fn heading(&self) -> String {
         let purpose = match self.role {
-            Role::Signer => {
+            ServerRole::Signer => {
                 "The signer takes the zones from the registry, signs them, and gives them to the validator."
             }
-            Role::Standby => {
+            ServerRole::Standby => {
                 "The standby signer. Start it only with a copy of the signer's keys, after the signer has stopped."
             }
-            Role::Validator => {
+            ServerRole::Validator => {
                 "The validator checks every signature. If one is bad, it keeps serving the last good zone."
             }
-            Role::Public => "A public name server.",
+            ServerRole::Public => "A public name server.",
         };
         format!(
             "# {purpose}\n# Written by the registry's command `zone config`. This file contains TSIG secrets.\n"

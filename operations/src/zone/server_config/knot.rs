@@ -1,6 +1,6 @@
 //! `knot.conf` for Knot DNS 3.2 or newer.
 
-use super::chain::{Role, ServedZone, Server, TsigKey};
+use super::chain::{ServedZone, Server, ServerRole, TsigKey};
 use std::{
     collections::BTreeMap,
     fmt::{self, Formatter},
@@ -58,7 +58,7 @@ impl fmt::Display for KnotConfig<'_> {
 
         self.write_remotes(f)?;
         writeln!(f, "\nacl:\n  - id: notify\n    key: {}\n    action: notify", server.key.name)?;
-        for key in server.keys().iter().filter(|_| server.role != Role::Public) {
+        for key in server.keys().iter().filter(|_| server.role != ServerRole::Public) {
             writeln!(f, "  - id: \"transfer {0}\"\n    key: {0}\n    action: transfer", key.name)?;
         }
 
@@ -108,11 +108,11 @@ impl KnotConfig<'_> {
         writeln!(f, "    zonefile-sync: -1\n    zonefile-load: none")?;
         writeln!(f, "    journal-content: all\n    journal-max-usage: 4G")?;
         match self.0.role {
-            Role::Signer | Role::Standby => {
+            ServerRole::Signer | ServerRole::Standby => {
                 writeln!(f, "    dnssec-signing: on\n    serial-policy: unixtime")
             }
-            Role::Validator => writeln!(f, "    dnssec-validation: on"),
-            Role::Public => Ok(()),
+            ServerRole::Validator => writeln!(f, "    dnssec-validation: on"),
+            ServerRole::Public => Ok(()),
         }
     }
 

@@ -7,9 +7,11 @@ mod chain;
 mod knot;
 mod nsd;
 
-use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Secret, Workflow};
+pub use chain::ServerRole;
+
+use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, Open, Secret, Workflow};
 use base64::{Engine, prelude::BASE64_STANDARD};
-use chain::{Chain, Party, Role, Server, SigningAlgorithm, TsigKey, Zone};
+use chain::{Chain, Party, Server, SigningAlgorithm, TsigKey, Zone};
 use clap::{Args, ValueEnum};
 use registry::{
     Command, DomainName,
@@ -85,7 +87,7 @@ pub struct ServerConfigFile {
     /// Such as `signer-192.0.2.31`. It is also the name of the server's folder in `directory`.
     pub name: String,
     /// `signer`, `standby`, `validator` or `public`.
-    pub role: String,
+    pub role: Open<ServerRole>,
     pub address: String,
     pub software: NameServerSoftware,
     pub text: Secret,
@@ -309,20 +311,19 @@ impl GenerateServerConfig {
 
     fn file(&self, server: &Server<'_>, signer: NameServerSoftware) -> ServerConfigFile {
         let software = match server.role {
-            Role::Signer | Role::Standby => signer,
-            Role::Validator => NameServerSoftware::Knot,
-            Role::Public => self.public.unwrap_or(NameServerSoftware::Nsd),
+            ServerRole::Signer | ServerRole::Standby => signer,
+            ServerRole::Validator => NameServerSoftware::Knot,
+            ServerRole::Public => self.public.unwrap_or(NameServerSoftware::Nsd),
         };
         let text = match software {
             NameServerSoftware::Knot => knot::KnotConfig(server).to_string(),
             NameServerSoftware::Bind => bind::BindConfig(server).to_string(),
             NameServerSoftware::Nsd => nsd::NsdConfig(server).to_string(),
         };
-        let role = server.role.as_str().to_owned();
         let address = server.at.to_string();
         ServerConfigFile {
             name: server.name(),
-            role,
+            role: server.role.into(),
             address,
             software,
             text: Secret::new(text),

@@ -20,8 +20,8 @@ use crate::{
 };
 use finance::StatementError;
 use operations::{
-    AssignTransaction, BankTransactionView, IgnoreTransaction, ImportStatement, ListBankTransactions, Query,
-    StatementImported,
+    AssignTransaction, BankTransactionStatus, BankTransactionView, IgnoreTransaction, ImportStatement,
+    ListBankTransactions, Query, StatementImported,
 };
 use registry::{
     Timestamp,
@@ -57,10 +57,10 @@ fn path(number: u64) -> String {
 }
 
 fn status(ctx: &RequestContext, one: &BankTransactionView) -> Inline {
-    let text = ctx.t(&format!("billing-transaction-{}", one.status.replace('_', "-")));
-    match one.status.as_str() {
-        "posted" => Inline::ok(text),
-        "ignored" => Inline::Status(Severity::Idle, Shape::Ring, text),
+    let text = ctx.t(&format!("billing-transaction-{}", one.status.as_str().replace('_', "-")));
+    match one.status.known() {
+        Some(BankTransactionStatus::Posted) => Inline::ok(text),
+        Some(BankTransactionStatus::Ignored) => Inline::Status(Severity::Idle, Shape::Ring, text),
         _ => Inline::warning(text),
     }
 }
@@ -104,10 +104,10 @@ fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> 
             one.text.as_ref().unwrap_or(&one.reference).as_str().into(),
             group_digits(&one.amount).into(),
             reason(ctx, one).unwrap_or_default().into(),
-            match one
-                .number
-                .filter(|_| one.status == "unassigned" && ctx.has_permission(Permission::AccountCredit))
-            {
+            match one.number.filter(|_| {
+                one.status == BankTransactionStatus::Unassigned
+                    && ctx.has_permission(Permission::AccountCredit)
+            }) {
                 Some(number) => {
                     Inline::button(format!("{}?form=assign", path(number)), ctx.t("billing-assign")).into()
                 }
@@ -270,7 +270,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     properties.push(Property::new(ctx.t("billing-bank-reference"), Inline::Code(one.reference.clone())));
     properties.extend(one.registrar.as_ref().map(|_| Property::new(ctx.t("registrar"), payer(one))));
     properties.extend(text("billing-waits", &reason(ctx, one)));
-    if one.status == "possible_duplicate" {
+    if one.status == BankTransactionStatus::PossibleDuplicate {
         page = page.banner(Banner::new(
             Severity::Warn,
             ctx.t("banner-duplicate"),
@@ -279,7 +279,8 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     }
     page = page.block(Card::untitled().section(Section::Properties(properties)));
 
-    let is_open = one.status != "posted" && ctx.has_permission(Permission::AccountCredit);
+    let is_open =
+        one.status != BankTransactionStatus::Posted && ctx.has_permission(Permission::AccountCredit);
     let Some(money) = Money::parse(&one.amount).filter(|_| is_open) else { return Ok(page) };
     let form =
         Form::new(path(number), AssignForm::fields(ctx, targets(ctx, money)?), ctx.t("billing-review"));
@@ -289,7 +290,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     let clues: Vec<String> = clues.into_iter().flatten().filter(|text| !text.is_empty()).collect();
     let mut object = ObjectPage::new(ctx, page, path(number));
     object.primary_form("assign", ctx.t("billing-assign"), clues.join(" · "), form);
-    if one.status != "ignored" {
+    if one.status != BankTransactionStatus::Ignored {
         let form = Form::new(format!("{}/ignore", path(number)), Vec::new(), ctx.t("billing-ignore"));
         object.form("ignore", ctx.t("billing-ignore"), ctx.t("billing-ignore-hint"), form);
     }

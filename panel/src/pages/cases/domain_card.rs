@@ -58,7 +58,9 @@ pub async fn card(
     let mut lines: Vec<Line> = Vec::new();
     for case in &cases {
         let link = Inline::link(path(case.number), title(ctx, case.number));
-        lines.push(Line::from(link).and(label(ctx, "category", &case.category)).and(status(ctx, case)));
+        lines.push(
+            Line::from(link).and(label(ctx, "category", case.category.as_str())).and(status(ctx, case)),
+        );
     }
     lines.extend(has_more.then(|| Inline::link(format!("/cases?domain={name}"), ctx.t("abuse-more")).into()));
     lines.push(registry_lock::summary(ctx, name).await?);

@@ -125,7 +125,7 @@ fn table(ctx: &RequestContext, query: &ListQuery, all: &[DomainCaseView], is_sho
     let row = |case: &DomainCaseView| {
         let others = case.domains.saturating_sub(1) as u64;
         let more = (others > 0).then(|| Inline::Muted(ctx.t_args("abuse-and-more", &[("n", others.into())])));
-        let category = label(ctx, "category", &case.category);
+        let category = label(ctx, "category", case.category.as_str());
         vec![
             Cell::from(Inline::object_link(path(case.number), title(ctx, case.number)))
                 .sub(category.as_str()),
@@ -141,5 +141,5 @@ fn table(ctx: &RequestContext, query: &ListQuery, all: &[DomainCaseView], is_sho
 }
 
 pub(super) fn source(ctx: &RequestContext, case: &DomainCaseView) -> Line {
-    Line::from(label(ctx, "source", &case.source)).and(case.feed.clone().map(Inline::Code))
+    Line::from(label(ctx, "source", case.source.as_str())).and(case.feed.clone().map(Inline::Code))
 }

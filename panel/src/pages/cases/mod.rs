@@ -21,7 +21,7 @@ use operations::DomainCaseView;
 use registry::{
     Timestamp,
     auth::Permission,
-    cases::{self, CaseQueue, Category, DomainCase},
+    cases::{self, CaseQueue, CaseState, Category, DomainCase},
 };
 
 pub fn path(number: u64) -> String {
@@ -72,15 +72,15 @@ fn may_act(ctx: &RequestContext) -> bool {
 }
 
 fn status(ctx: &RequestContext, case: &DomainCaseView) -> Inline {
-    let text = label(ctx, "state", &case.state);
+    let text = label(ctx, "state", case.state.as_str());
     let is_late = case.due.is_some_and(|due| due.0 <= ctx.state_time());
-    match case.state.as_str() {
-        "closed" => Inline::Status(Severity::Idle, Shape::Ring, text),
+    match case.state.known() {
+        Some(CaseState::Closed) => Inline::Status(Severity::Idle, Shape::Ring, text),
         _ if is_late => Inline::Status(Severity::Error, Shape::Square, ctx.t("abuse-overdue")),
-        "referred" if ctx.is_staff() => Inline::Status(Severity::Neutral, Shape::Half, text),
-        "referred" => Inline::warning(ctx.t("abuse-answer-needed")),
-        "actioned" => Inline::ok(text),
-        "answered" if !ctx.is_staff() => Inline::ok(text),
+        Some(CaseState::Referred) if ctx.is_staff() => Inline::Status(Severity::Neutral, Shape::Half, text),
+        Some(CaseState::Referred) => Inline::warning(ctx.t("abuse-answer-needed")),
+        Some(CaseState::Actioned) => Inline::ok(text),
+        Some(CaseState::Answered) if !ctx.is_staff() => Inline::ok(text),
         _ => Inline::warning(text),
     }
 }

@@ -19,12 +19,13 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{
-    AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, DomainCaseDetails, Query, ShowDomainCase,
+    AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, CaseStepKind, DomainCaseDetails, Query,
+    ShowDomainCase,
 };
 use registry::{
     Timestamp,
     auth::{Permission, approval},
-    cases::Category,
+    cases::{CaseState, Category},
     view,
 };
 
@@ -61,7 +62,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
     let page = subpage(ctx, title(ctx, number))
         .status(status(ctx, case))
-        .subtitle(label(ctx, "category", &case.category))
+        .subtitle(label(ctx, "category", case.category.as_str()))
         .banner(banner(ctx, &details)?);
 
     let mut object = ObjectPage::new(ctx, page, path(number));
@@ -109,10 +110,10 @@ fn with_actions(
             .any(|it| it.is_registered && (is_repeatable || it.measures.iter().all(|taken| taken != word)))
     };
 
-    let next = match case.state.as_str() {
-        "new" if Category::parse(&case.category).is_some_and(Category::is_abuse) => "refer",
-        "new" => "lock",
-        "referred" | "unanswered" => "hold",
+    let next = match case.state.known() {
+        Some(CaseState::New) if case.category.known().is_some_and(Category::is_abuse) => "refer",
+        Some(CaseState::New) => "lock",
+        Some(CaseState::Referred | CaseState::Unanswered) => "hold",
         _ => "close",
     };
     let next = if is_possible(next) { next } else { "close" };
@@ -142,7 +143,7 @@ fn banner(ctx: &RequestContext, details: &DomainCaseDetails) -> Result<Option<Ba
     }
 
     Ok(case.due.map(|due| {
-        let id = if case.state == "referred" { "abuse-banner-answer" } else { "abuse-banner-act" };
+        let id = if case.state == CaseState::Referred { "abuse-banner-answer" } else { "abuse-banner-act" };
         let severity = if due.0 <= ctx.state_time() { Severity::Error } else { Severity::Warn };
         let when = ctx.texts.relative_time(ctx.state_time(), due.0);
         let title = ctx.t_args(id, &[("time", ctx.texts.date_time(due.0).into())]);
@@ -160,11 +161,11 @@ fn properties(ctx: &RequestContext, details: &DomainCaseDetails) -> Section {
         ("abuse-reporter", details.reporter.clone().map(Line::from)),
         ("abuse-received", Some(time(case.received.0))),
         (
-            if case.state == "referred" { "abuse-answer-due" } else { "abuse-due" },
+            if case.state == CaseState::Referred { "abuse-answer-due" } else { "abuse-due" },
             case.due.map(|due| time(due.0)),
         ),
         ("abuse-awaited", text(details.awaited.join(", ")).filter(|_| ctx.is_staff())),
-        ("abuse-outcome", case.outcome.as_ref().map(|word| Line::from(label(ctx, "outcome", word)))),
+        ("abuse-outcome", case.outcome.as_ref().map(|it| Line::from(label(ctx, "outcome", it.as_str())))),
     ];
     Section::Properties(
         all.into_iter().filter_map(|(id, line)| Some(Property::new(ctx.t(id), line?))).collect(),
@@ -209,12 +210,12 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
 fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
     let mut lines = Vec::new();
     for entry in history {
-        let detail = match (entry.step.as_str(), entry.detail.as_deref()) {
-            (_, None) | ("merged" | "merged-into", _) => String::new(),
-            ("deadline", Some(due)) => {
+        let detail = match (entry.step.known(), entry.detail.as_deref()) {
+            (_, None) | (Some(CaseStepKind::Merged | CaseStepKind::MergedInto), _) => String::new(),
+            (Some(CaseStepKind::Deadline), Some(due)) => {
                 Timestamp::parse(due).map(|at| ctx.texts.date_time(at)).unwrap_or_default()
             }
-            ("closed", Some(word)) => label(ctx, "outcome", word),
+            (Some(CaseStepKind::Closed), Some(word)) => label(ctx, "outcome", word),
             (_, Some(word)) => label(ctx, "measure", word),
         };
         let what = ctx.t_args(&format!("abuse-step-{}", entry.step), &[("detail", detail.into())]);
@@ -224,10 +225,10 @@ fn history_card(ctx: &RequestContext, history: &[CaseEntryView]) -> Card {
         let other = entry
             .detail
             .as_ref()
-            .filter(|_| entry.step.starts_with("merged"))
+            .filter(|_| matches!(entry.step.known(), Some(CaseStepKind::Merged | CaseStepKind::MergedInto)))
             .and_then(|it| it.parse::<u64>().ok());
         lines.push(TimelineItem {
-            icon: if entry.step == "measure" { "shield" } else { "flag" },
+            icon: if entry.step == CaseStepKind::Measure { "shield" } else { "flag" },
             title: Line::from(what).and(other.map(|number| Inline::link(path(number), title(ctx, number)))),
             details: about.join(" · "),
             quote: entry.text.clone(),

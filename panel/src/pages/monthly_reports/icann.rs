@@ -14,8 +14,8 @@ use crate::{
     request_context::{Params, RequestContext},
 };
 use operations::{
-    DecideExemption, MonthlyReportView, MonthlyReportsView, Mutation, Query, SendMonthlyReports, SetDisputes,
-    SetDnsFigures, ShowMonthlyReports,
+    DecideExemption, MonthlyReportStatus, MonthlyReportView, MonthlyReportsView, Mutation, Query,
+    SendMonthlyReports, SetDisputes, SetDnsFigures, ShowMonthlyReports,
 };
 use registry::{
     DomainName,
@@ -159,9 +159,11 @@ impl Subject {
     ) -> Card {
         let title = ctx.t(&format!("reports-kind-{kind}"));
         let text = ctx.t(&format!("reports-status-{}", shown.status));
-        let status = match shown.status.as_str() {
-            "delivered" => Inline::ok(text),
-            "ready" | "queued" => Inline::Status(Severity::Info, Shape::Half, text),
+        let status = match shown.status.known() {
+            Some(MonthlyReportStatus::Delivered) => Inline::ok(text),
+            Some(MonthlyReportStatus::Ready | MonthlyReportStatus::Queued) => {
+                Inline::Status(Severity::Info, Shape::Half, text)
+            }
             _ => Inline::warning(text),
         };
 

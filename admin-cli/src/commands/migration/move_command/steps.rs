@@ -60,7 +60,7 @@ pub async fn select(client: &Client, number: Option<u64>) -> Result<Option<Impor
 }
 
 fn recorded(import: &ImportView, step: ImportStep) -> Option<&ImportStepView> {
-    import.steps.iter().flatten().find(|record| record.step == step.as_str())
+    import.steps.iter().flatten().find(|record| record.step == step)
 }
 
 fn next_step(import: &ImportView) -> Option<ImportStep> {
