@@ -16,6 +16,7 @@ use std::{
     env, fs,
     io::{BufRead, BufReader, Read, Write},
     net::{Ipv4Addr, SocketAddr, TcpStream},
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     process::{Command, Stdio},
     sync::Arc,
@@ -59,10 +60,14 @@ impl PortRange {
         let permit = Permit::take();
         let dir = env::temp_dir().join("namingo-test-ports");
         fs::create_dir_all(&dir).expect("a folder for port locks");
+        // All users of the machine share its ports, and so the locks. Only the folder's owner can set this.
+        drop(fs::set_permissions(&dir, fs::Permissions::from_mode(0o1777)));
+
         // Later blocks would reach 32768, from where Linux gives ports to outgoing connections.
         for block in 1..25_u16 {
             let offset = block * 1000;
-            let Ok(lock) = fs::File::create(dir.join(offset.to_string())) else { continue };
+            let path = dir.join(offset.to_string());
+            let Ok(lock) = fs::File::open(&path).or_else(|_| fs::File::create(&path)) else { continue };
             if lock.try_lock().is_ok() {
                 return PortRange { offset, _lock: lock, _permit: permit };
             }
