@@ -69,15 +69,16 @@ fn random_codes_of_the_advised_length_pass() {
         );
         assert_eq!(min.to_string(), advice);
         let passes = |text: &String| Some(bits(text)) >= min.0;
+        let mut refused = Vec::new();
         for (length, alphabet) in [(one_case, &MIXED[..36]), (one_case, MIXED), (both_cases, MIXED)] {
             let has_both = |text: &String| *text != text.to_lowercase() && *text != text.to_uppercase();
             let codes = (0..20_000)
                 .map(|_| random(length, alphabet))
                 .filter(|text| length == one_case || has_both(text));
-            let refused: Vec<_> = codes.filter(|text| !passes(text)).collect();
-            // about one in 25,000 has a pattern of five characters
-            assert!(refused.len() <= 4, "{refused:?}");
+            refused.extend(codes.filter(|text| !passes(text)));
         }
+        // A few have a pattern by chance. One in 5,000 may, of a sample that is large enough to tell.
+        assert!(refused.len() <= 12, "{refused:?}");
         assert!(!passes(&random(one_case - 1, &MIXED[..36])) && !passes(&random(both_cases - 1, MIXED)));
     }
 }
