@@ -68,7 +68,7 @@ impl RandomHistory {
     }
 
     fn random_action(&mut self) {
-        let by = Actor::Registrar(RegistrarId([2, 2, 2, 3, 4][usize::try_from(self.rng.below(5)).unwrap()]));
+        let by = Actor::Registrar(RegistrarId(*self.rng.choose(&[2, 2, 2, 3, 4])));
         let name = format!("n{}.test", self.rng.below(9));
         let inside = format!("ns1.n{}.test", self.rng.below(9));
         let years = |number| Some(Period { number, unit: PeriodUnit::Year });
@@ -79,9 +79,7 @@ impl RandomHistory {
                 Command::DomainCreate(Box::new(DomainCreate {
                     name,
                     period: years(1 + u16::try_from(self.rng.below(3)).unwrap()),
-                    name_servers: NameServers::Objects(
-                        hosts[usize::try_from(self.rng.below(3)).unwrap()].clone(),
-                    ),
+                    name_servers: NameServers::Objects(self.rng.choose(&hosts).clone()),
                     registrant: Some(contact.clone()),
                     contacts: vec![(ContactRole::Admin, contact.clone()), (ContactRole::Tech, contact)],
                     authinfo: RandomHistory::authinfo(),
@@ -114,7 +112,7 @@ impl RandomHistory {
             8..=9 | 13..=16 => {
                 let stored = RandomHistory::authinfo().stored.unwrap();
                 let op = [TransferOp::Request, TransferOp::Approve, TransferOp::Reject, TransferOp::Cancel]
-                    [usize::try_from(self.rng.below(4)).unwrap()];
+                    [self.rng.index(4)];
                 Command::DomainTransfer(DomainTransfer {
                     name,
                     op,
@@ -143,11 +141,7 @@ impl RandomHistory {
             12 => Command::ReserveLabel(ReserveLabel {
                 tld: "test".into(),
                 label: format!("m{}", self.rng.below(5)),
-                kind: if self.rng.below(2) == 0 {
-                    ReservationType::Reserved
-                } else {
-                    ReservationType::Blocked
-                },
+                kind: *self.rng.choose(&[ReservationType::Reserved, ReservationType::Blocked]),
                 note: "kept".into(),
             }),
             _ => {

@@ -55,10 +55,10 @@ fn read_value(text: &str) {
     if let Ok(price) = operations::parse_auction_price(text, "") {
         assert_eq!(operations::parse_auction_price(&price.to_string(), "").ok(), Some(price), "{text:?}");
     }
-    if let Ok(time) = spreadsheet::parse_time(text) {
-        if let Ok(again) = spreadsheet::parse_time(&time.to_string()) {
-            assert_eq!(again, time, "{text:?}");
-        }
+    if let Ok(time) = spreadsheet::parse_time(text)
+        && let Ok(again) = spreadsheet::parse_time(&time.to_string())
+    {
+        assert_eq!(again, time, "{text:?}");
     }
     for decimals in [0, 2, 3] {
         drop(spreadsheet::parse_amount(text, decimals));
