@@ -105,7 +105,7 @@ fn chart(ctx: &RequestContext, all: &CaseStatistics) -> Chart {
 }
 
 fn is_abuse(word: &str) -> bool {
-    registry::cases::Category::parse(word).is_some_and(registry::cases::Category::is_abuse)
+    registry::cases::Category::parse_any_case(word).is_some_and(registry::cases::Category::is_abuse)
 }
 
 fn table(
