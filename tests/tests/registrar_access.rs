@@ -81,3 +81,43 @@ fn registrar_connects_only_from_allowed_networks() {
     }
     registry.wait_logged("address_not_allowed");
 }
+
+#[test]
+fn an_earlier_login_opens_nothing_that_is_closed_now() {
+    let registry = TestCluster::start(3, 0);
+    let own = client_certificate(&registry, "own");
+    let other = client_certificate(&registry, "other");
+    update(&registry, &["--add-certificate", &own.file]);
+    let run = |arguments: &[&str]| {
+        let (done, output) = registry.admin(1, &[&["registrar"], arguments].concat());
+        assert!(done, "{arguments:?}: {output}");
+    };
+    let assert_everywhere = |certificate: &ClientCertificate, password: &str, code: u16| {
+        for node in 1..=3 {
+            let response = open(&registry, node, certificate).try_login("alpha", password).unwrap();
+            assert_eq!(response.code, code, "{password} at node {node}: {}", response.xml);
+        }
+    };
+
+    assert_everywhere(&own, "alpha-secret", 1000);
+    let hashes = || (1..=3).map(|node| registry.metric(node, "namingo_epp_login_hashes_total")).sum::<f64>();
+    let before = hashes();
+    assert_everywhere(&own, "alpha-secret", 1000);
+    assert!(before > 0.0 && hashes() <= before, "the second logins were hashed");
+
+    (1..=3).for_each(|node| drop(registry.session(node, "beta")));
+    assert_everywhere(&own, "beta-secret", 2200);
+    assert_everywhere(&other, "alpha-secret", 2200);
+
+    run(&["set-password", "alpha", "--password", "another-secret"]);
+    assert_everywhere(&own, "alpha-secret", 2200);
+    assert_everywhere(&own, "another-secret", 1000);
+
+    run(&["suspend", "alpha"]);
+    assert_everywhere(&own, "another-secret", 2200);
+    run(&["resume", "alpha"]);
+    assert_everywhere(&own, "another-secret", 1000);
+
+    update(&registry, &["--allow-from", "127.0.0.9"]);
+    assert_everywhere(&own, "another-secret", 2200);
+}

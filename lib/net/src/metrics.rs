@@ -90,6 +90,7 @@ pub struct Metrics {
     command_seconds: Family<CommandLabel, DurationHistogram>,
     refusals: Family<ReasonLabel, Counter>,
     local_checks: Counter,
+    login_hashes: Counter,
     connections: Family<ServiceLabel, Gauge>,
     refused_connections: Family<ServiceLabel, Counter>,
     cut_connections: Family<CloseLabel, Counter>,
@@ -106,6 +107,7 @@ impl Metrics {
             command_seconds: Family::default(),
             refusals: Family::default(),
             local_checks: Counter::default(),
+            login_hashes: Counter::default(),
             connections: Family::default(),
             refused_connections: Family::default(),
             cut_connections: Family::default(),
@@ -136,6 +138,11 @@ impl Metrics {
             "namingo_epp_local_checks",
             "Domain checks answered without asking the leader",
             metrics.local_checks.clone(),
+        );
+        registry.register(
+            "namingo_epp_login_hashes",
+            "Password hashes computed to check logins",
+            metrics.login_hashes.clone(),
         );
 
         registry.register("namingo_connections", "Open connections", metrics.connections.clone());
@@ -207,6 +214,11 @@ impl Metrics {
     /// Counts a `domain:check` that did not wait for the leader.
     pub fn record_local_check(&self) {
         self.local_checks.inc();
+    }
+
+    /// Counts an EPP login whose password had to be hashed.
+    pub fn record_login_hash(&self) {
+        self.login_hashes.inc();
     }
 
     /// Counts a connection that was ended because of what its client did or failed to do.

@@ -12,10 +12,11 @@ use registry::crypto::{
 use tokio::{
     sync::{AcquireError, OwnedSemaphorePermit, Semaphore},
     task::spawn_blocking,
-    time::timeout,
+    time::{Instant, timeout_at},
 };
 
 use crate::{
+    password_cache::PasswordCache,
     per_client_semaphore::{Quota, QuotaMember},
     secret_string::SecretText,
 };
@@ -36,6 +37,8 @@ pub struct PasswordPool {
     source_quota: Quota<IpAddr>,
     network_quota: Quota<IpAddr>,
     workers: Arc<Semaphore>,
+    /// Passwords that need no worker.
+    pub(crate) cache: Arc<PasswordCache>,
 }
 
 /// Why a password could not be checked.
@@ -77,6 +80,7 @@ impl PasswordPool {
             source_quota: Quota::new(QUEUE_PER_SOURCE),
             network_quota: Quota::new((workers + QUEUE_MAX) / 2),
             workers: Arc::new(Semaphore::new(workers)),
+            cache: Arc::new(PasswordCache::new()),
         }
     }
 
@@ -86,6 +90,15 @@ impl PasswordPool {
     /// # Errors
     /// [`PasswordPoolError::Busy`] after a few seconds.
     pub async fn acquire(&self, source: IpAddr) -> Result<QueuePermit, PasswordPoolError> {
+        self.acquire_since(source, Instant::now()).await
+    }
+
+    /// The same for a login that has waited since `arrival`, which counts towards its timeout.
+    pub(crate) async fn acquire_since(
+        &self,
+        source: IpAddr,
+        arrival: Instant,
+    ) -> Result<QueuePermit, PasswordPoolError> {
         let permit = async {
             // Start with the narrowest limit, so that logins that wait there take no places from the wider ones.
             let members = [
@@ -96,7 +109,7 @@ impl PasswordPool {
             let permit = Arc::clone(&self.permits).acquire_owned().await?;
             Ok::<_, AcquireError>(QueuePermit { _shares: shares, _members: members, _permit: permit })
         };
-        match timeout(QUEUE_TIMEOUT, permit).await {
+        match timeout_at(arrival + QUEUE_TIMEOUT, permit).await {
             Ok(Ok(permit)) => Ok(permit),
             Ok(Err(_)) | Err(_) => Err(PasswordPoolError::Busy),
         }

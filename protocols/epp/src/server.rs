@@ -29,9 +29,11 @@ pub async fn serve<B: Backend>(
             None => std::future::pending().await,
         }
     };
+    let has_session = |registrar| !watching.sessions.of_registrar(registrar).is_empty();
 
     tokio::select! {
         () = confirming => {}
+        () = watching.passwords.cache.remove_expired(has_session) => {}
         () = listener.serve(tls, shutdown, handler) => {}
         () = watching.sessions.watch(&watched, &watching.cache) => {}
     }

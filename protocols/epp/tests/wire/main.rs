@@ -9,6 +9,7 @@ mod local_checks;
 mod login_sec;
 mod malformed_xml;
 mod object_commands;
+mod password_cache;
 mod random_xml_mutator;
 mod registrar_suspension;
 mod schema_conformance;

@@ -41,6 +41,7 @@ pub struct TestServer<B> {
     pub backend: B,
     pub standalone: Standalone,
     pub service: Arc<EppService>,
+    metrics: Registry,
     clock: Arc<AtomicI64>,
     sequence: AtomicU64,
 }
@@ -65,6 +66,7 @@ impl TestServer<Standalone> {
         let clock_of: registry::engine::backend_trait::Clock =
             Arc::new(move || Timestamp(read.load(Ordering::Relaxed)));
         let solo = Standalone::memory(Arc::clone(&clock_of));
+        let mut metrics = Registry::default();
         let service = Arc::new(EppService {
             name: "Namingo test".to_owned(),
             svtrids: Arc::new(SvTridGenerator::new(1, 0xb007)),
@@ -79,7 +81,7 @@ impl TestServer<Standalone> {
             scheduler: net::FairScheduler::new(2),
             clock: clock_of,
             command_log: None,
-            metrics: Metrics::register(&mut Registry::default()),
+            metrics: Metrics::register(&mut metrics),
             cache: ViewCache::default(),
             limits: SessionLimits { idle: LONG, login: LONG, checks_max: 5, ..SessionLimits::default() },
         });
@@ -87,6 +89,7 @@ impl TestServer<Standalone> {
             backend: solo.clone(),
             standalone: solo,
             service,
+            metrics,
             clock,
             sequence: AtomicU64::new(1),
         };
@@ -107,8 +110,8 @@ impl TestServer<Standalone> {
 impl<B: Backend> TestServer<B> {
     /// Puts another backend in front of the same registry.
     pub fn with_backend<C: Backend>(self, backend: impl FnOnce(B) -> C) -> TestServer<C> {
-        let TestServer { backend: inner, standalone: solo, service, clock, sequence } = self;
-        TestServer { backend: backend(inner), standalone: solo, service, clock, sequence }
+        let TestServer { backend: inner, standalone: solo, service, metrics, clock, sequence } = self;
+        TestServer { backend: backend(inner), standalone: solo, service, metrics, clock, sequence }
     }
 
     pub fn operate(&self, command: Command) -> Reply {
@@ -125,6 +128,17 @@ impl<B: Backend> TestServer<B> {
         self.clock.fetch_add(ms, Ordering::Relaxed);
         let svtrid = SvTrid { node: 9, boot: 8, seq: self.sequence.fetch_add(1, Ordering::Relaxed) };
         self.standalone.run(Command::Tick { limit: 500 }, Actor::System, svtrid).unwrap();
+    }
+
+    /// How many password hashes the logins have cost.
+    pub fn login_hashes(&self) -> usize {
+        let mut text = String::new();
+        prometheus_client::encoding::text::encode(&mut text, &self.metrics).unwrap();
+        text.lines()
+            .find_map(|line| line.strip_prefix("namingo_epp_login_hashes_total "))
+            .unwrap()
+            .parse()
+            .unwrap()
     }
 
     pub async fn connect(&self) -> Client {
@@ -173,7 +187,7 @@ pub fn tld(name: &str, data: DataModel, required: &[ContactRole], suffix: &str) 
     Command::TldCreate(Box::new(TldCreate { name: name.to_owned(), roid_suffix: suffix.to_owned(), policy }))
 }
 
-fn registrar(handle: &str, certificate: Option<[u8; 32]>) -> Command {
+pub fn registrar(handle: &str, certificate: Option<[u8; 32]>) -> Command {
     let secret = format!("{handle}-secret");
     let password = password_hash::seal(&keys(), "main", handle, [1; 16], [2; 12], &secret).unwrap();
     let profile = RegistrarProfile { name: format!("{handle} Names Ltd."), ..RegistrarProfile::default() };
