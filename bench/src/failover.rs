@@ -5,6 +5,7 @@ use crate::{
     create_registrars::{self, admin},
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::EPP,
+    failover_logins,
     load::{Connection, Responses, Target},
     load_subcommands::BenchResult,
 };
@@ -40,16 +41,21 @@ pub struct Settings {
     /// Sessions that create names, spread over all nodes
     #[arg(long, default_value_t = 12)]
     connections: usize,
+    /// Idle sessions at each node in as many further rounds, which show when a killed leader's sessions are back
+    #[arg(long, default_value_t = 300, value_parser = clap::value_parser!(u16).range(1..=3000))]
+    idle_sessions: u16,
     /// Print JSON instead of text
     #[arg(long)]
     json: bool,
 }
 
 /// The longest time without an acknowledged create in each round, in ms.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 struct Report {
     killed_ms: Vec<u64>,
     handed_over_ms: Vec<u64>,
+    idle_sessions: usize,
+    logins: Vec<failover_logins::Round>,
 }
 
 /// When the last create was acknowledged, and the longest time between two.
@@ -75,7 +81,7 @@ impl Gap {
 }
 
 impl Settings {
-    /// Measures the handovers first, then the kills.
+    /// Measures the handovers first, then the kills, and then the logins after further kills.
     ///
     /// # Errors
     /// The registry doesn't start, or a node doesn't return.
@@ -90,14 +96,19 @@ impl Settings {
         for number in 0..self.connections {
             work.spawn_local(create(epp.clone(), number, gap.clone()));
         }
-        let report = work.run_until(self.orchestrate(&dev, &gap)).await?;
+        let mut report = work.run_until(self.orchestrate(&dev, &gap)).await?;
         drop(work);
+
+        let accounts =
+            create_registrars::ensure(&Accounts { registrars: failover_logins::REGISTRARS }, &folder)?;
+        report.idle_sessions = self.idle_sessions.into();
+        report.logins = failover_logins::measure(&dev, accounts, report.idle_sessions, self.rounds).await?;
         dev.stop()?;
         report.print(self.json)
     }
 
     async fn orchestrate(&self, dev: &DevCluster, gap: &Gap) -> Result<Report, Box<dyn Error>> {
-        let mut report = Report { killed_ms: Vec::new(), handed_over_ms: Vec::new() };
+        let mut report = Report::default();
         for _ in 0..self.rounds {
             sleep(PAUSE).await;
             gap.take_ms();
@@ -107,14 +118,28 @@ impl Settings {
         }
         for _ in 0..self.rounds {
             sleep(PAUSE).await;
-            // the node that runs the drill must not lead, or it would hand over leadership first
-            let watcher = if dev.endpoints.leader().await? == 1 { "2" } else { "1" };
             gap.take_ms();
-            run_admin(&dev.data_dir, &["--node", watcher, "drill", "kill-leader", "--json"]).await?;
+            kill_leader(dev).await?;
             report.killed_ms.push(gap.take_ms());
         }
         Ok(report)
     }
+}
+
+/// Returns when the killed node runs again.
+///
+/// # Errors
+/// The drill fails.
+pub async fn kill_leader(dev: &DevCluster) -> BenchResult {
+    // the node that runs the drill must not lead, or it would hand over leadership first
+    let watcher = if dev.endpoints.leader().await? == 1 { "2" } else { "1" };
+    run_admin(&dev.data_dir, &["--node", watcher, "drill", "kill-leader", "--json"]).await
+}
+
+pub fn percentile(figures: &[u64], percent: usize) -> u64 {
+    let mut sorted = figures.to_vec();
+    sorted.sort_unstable();
+    sorted.get(sorted.len().saturating_sub(1) * percent / 100).copied().unwrap_or(0)
 }
 
 /// Runs `namingo-admin` while the load continues.
@@ -158,11 +183,10 @@ impl Report {
         for (what, gaps) in
             [("the leader is killed", &self.killed_ms), ("the leader hands over", &self.handed_over_ms)]
         {
-            let mut sorted = gaps.clone();
-            sorted.sort_unstable();
-            let at = |part: usize| sorted.get((sorted.len() - 1) * part / 100).copied().unwrap_or(0);
+            let at = |percent| percentile(gaps, percent);
             println!("  {what:<22}  median {} ms, p90 {} ms, longest {} ms", at(50), at(90), at(100));
         }
+        failover_logins::print(&self.logins, self.idle_sessions);
         Ok(())
     }
 }

@@ -14,6 +14,7 @@ mod dns_propagation;
 mod endpoints;
 mod etcd_cluster;
 mod failover;
+mod failover_logins;
 mod growth;
 mod http_client;
 mod idn_checks;
@@ -118,7 +119,7 @@ enum Benchmark {
     /// A follower that returns by snapshot during creates
     #[command(after_help = "Example:\n  bench catch-up --names 1000000 --seconds 240")]
     CatchUp(snapshot_catch_up::Settings),
-    /// How long writes stop when the leader dies or hands over leadership
+    /// How long writes stop when the leader dies or hands over leadership, and when its sessions are back
     #[command(after_help = "Example:\n  bench failover --rounds 20")]
     Failover(failover::Settings),
     /// How long it takes until name servers refer to a new name

@@ -1,9 +1,13 @@
 //! TLS without checking the server's certificate, because the generator only connects to servers under test.
 
-use rustls::{ClientConfig, pki_types::ServerName};
-use std::{io, net::SocketAddr, sync::Arc};
+use rustls::{ClientConfig, client::Resumption, pki_types::ServerName};
+use std::{
+    io,
+    net::{Ipv4Addr, SocketAddr},
+    sync::Arc,
+};
 use tls_provider::default_provider;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
 /// Opens connections with one configuration.
@@ -22,10 +26,30 @@ impl Connector {
         Ok(Connector(TlsConnector::from(Arc::new(config))))
     }
 
+    /// Each connection makes a full handshake, as those of most EPP clients do.
+    #[must_use]
+    pub fn without_resumption(self) -> Connector {
+        let mut config = ClientConfig::clone(self.0.config());
+        config.resumption = Resumption::disabled();
+        Connector(TlsConnector::from(Arc::new(config)))
+    }
+
     /// # Errors
     /// The connection or the handshake fails.
     pub async fn open(&self, at: SocketAddr) -> io::Result<TlsStream<TcpStream>> {
         let tcp = super::connect(at).await?;
+        self.0.connect(ServerName::IpAddress(at.ip().into()), tcp).await
+    }
+
+    /// Connects from another address of this machine, like another client.
+    ///
+    /// # Errors
+    /// There is no such address, or the connection or the handshake fails.
+    pub async fn open_from(&self, source: Ipv4Addr, at: SocketAddr) -> io::Result<TlsStream<TcpStream>> {
+        let socket = TcpSocket::new_v4()?;
+        socket.bind((source, 0).into())?;
+        let tcp = socket.connect(at).await?;
+        tcp.set_nodelay(true)?;
         self.0.connect(ServerName::IpAddress(at.ip().into()), tcp).await
     }
 }

@@ -5,7 +5,7 @@ pub mod das;
 pub mod epp;
 pub mod etcd;
 mod http;
-mod insecure_tls;
+pub mod insecure_tls;
 pub mod rdap;
 pub mod registrar_api;
 pub mod whois;

@@ -43,10 +43,8 @@ impl Session {
         account: &Account,
         uses_fees: bool,
     ) -> io::Result<Session> {
-        let stream = tls.open(at).await?;
-        let mut session = Session { stream, buffer: vec![0; READ_BYTES] };
-        session.receive().await?;
-        let code = session.command(&frames::login(&account.registrar, &account.password, uses_fees)).await?;
+        let mut session = Session::greeted(tls.open(at).await?).await?;
+        let code = session.login(account, uses_fees).await?;
         if code == 1000 {
             Ok(session)
         } else {
@@ -54,13 +52,35 @@ impl Session {
         }
     }
 
+    /// Reads the greeting.
+    ///
+    /// # Errors
+    /// The connection fails.
+    pub async fn greeted(stream: TlsStream<TcpStream>) -> io::Result<Session> {
+        let mut session = Session { stream, buffer: vec![0; READ_BYTES] };
+        session.receive().await?;
+        Ok(session)
+    }
+
+    /// Returns the login's result code.
+    ///
+    /// # Errors
+    /// The connection fails.
+    pub async fn login(&mut self, account: &Account, uses_fees: bool) -> io::Result<u16> {
+        self.command(&frames::login(&account.registrar, &account.password, uses_fees)).await
+    }
+
+    /// Waits until the server ends the connection.
+    pub async fn closed(mut self) {
+        while self.receive().await.is_ok() {}
+    }
+
     /// Sends a frame, waits for the response and returns its result code.
     ///
     /// # Errors
     /// The connection fails. The outcome may be unknown.
     pub async fn command(&mut self, frame: &[u8]) -> io::Result<u16> {
-        self.stream.write_all(frame).await?;
-        Ok(frames::code(self.receive().await?))
+        Ok(frames::code(self.request(frame).await?))
     }
 
     /// Sends a create until the object exists.
@@ -91,6 +111,8 @@ impl Session {
     /// The connection fails.
     pub async fn request(&mut self, frame: &[u8]) -> io::Result<&[u8]> {
         self.stream.write_all(frame).await?;
+        // TLS keeps what the socket doesn't take at once.
+        self.stream.flush().await?;
         self.receive().await
     }
 
