@@ -21,13 +21,14 @@ use registry::{
     crypto::{document::Document, seal::NONCE_BYTES},
     registry_lock::{LockAction, NewLockChange, RegistryLockAct},
 };
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::cell::Cell;
 
 const HOUR: i64 = DAY / 24;
 
 pub fn document(value: &impl serde::Serialize) -> Document {
-    static NEXT: AtomicU64 = AtomicU64::new(1);
-    let id = NEXT.fetch_add(1, Ordering::Relaxed);
+    // Each test counts by itself, because pinned formats contain the ID, and `cargo test` runs all tests in one process.
+    thread_local!(static NEXT: Cell<u64> = const { Cell::new(1) });
+    let id = NEXT.replace(NEXT.get() + 1);
     Document::seal(keys().for_repository("main"), id, [5; NONCE_BYTES], value).unwrap()
 }
 
