@@ -10,7 +10,7 @@ pub fn admin(registry: &TestCluster, line: &str) -> String {
     admin_args(registry, &Vec::from_iter(line.split(' ')))
 }
 
-/// Like [`admin`], for arguments that can contain spaces.
+/// Like [`admin()`], for arguments that can contain spaces.
 #[track_caller]
 pub fn admin_args(registry: &TestCluster, arguments: &[&str]) -> String {
     let (is_done, output) = registry.admin(1, arguments);
@@ -18,7 +18,7 @@ pub fn admin_args(registry: &TestCluster, arguments: &[&str]) -> String {
     output
 }
 
-/// Like [`admin`], with `--json`.
+/// Like [`admin()`], with `--json`.
 #[track_caller]
 pub fn admin_json(registry: &TestCluster, line: &str) -> Value {
     let output = admin(registry, &format!("{line} --json"));
