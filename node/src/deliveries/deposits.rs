@@ -176,7 +176,7 @@ impl Depositor {
             };
 
             if let Some(revision) = revision
-                && !self.start(id, record.attempt, revision, &server).await?
+                && !self.start(id, &record, revision, &server).await?
             {
                 return Ok(());
             }
@@ -193,20 +193,23 @@ impl Depositor {
     async fn start(
         &mut self,
         id: &DeliveryId,
-        attempt: u32,
+        record: &Delivery,
         revision: u16,
         server: &Server,
     ) -> Result<bool, DeliveryError> {
+        let attempt = record.attempt;
         let cluster = &self.jobs.cluster;
         let current = cluster.store().view();
         if !open_deposits(&current)?.contains(id) {
             return Ok(false);
         }
 
+        // A deposit that is sent again has the current state, even if that of midnight has not been released yet.
+        let is_resend = record.revision > 0 && record.watermark != Some(id.period);
         let now = Timestamp(current.header().state_time);
         let kept = cluster.midnight().get().filter(|(at, view)| {
             let has_tld = matches!(registry::tld::by_name(view, &id.tld), Ok(Some(_)));
-            *at == id.period && has_tld && !self.invalid.contains(id)
+            *at == id.period && has_tld && !is_resend && !self.invalid.contains(id)
         });
         let (watermark, view) = kept.unwrap_or((now, current));
 
