@@ -1,11 +1,14 @@
-//! All commands that change the registry's state, one line each.
+//! All commands that change the registry's state, one row each.
 
 use crate::{
     audit::{daily_usage_counts::UsageCount, record_list_export::ListExport},
     auth::{
         RoleChange, SessionBegin, SessionEnd, SessionStepUp, SessionTouch, UserAdd, UserRemove, UserSecrets,
         UserUpdate,
-        approval::{ApprovalGrant, ApprovalReject, ApprovalRequest},
+        approval::{
+            ApprovalGrant, ApprovalReject, ApprovalRequest,
+            declarations::{self, ApprovalNeed, ApprovalQuery},
+        },
     },
     billing::{
         self, AccountSet, CommandWithTerms, ManualEntry, ManualEntryBatch, MonthClose, RecordPayment,
@@ -35,6 +38,7 @@ use crate::{
     },
     engine::{
         feature_level::{FIRST, LevelRaise},
+        locks::{Lock, Locks},
         rule_and_context::Rule,
     },
     host::{HostCreate, HostDelete, HostUpdate},
@@ -75,12 +79,24 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
 
 storage::compile_codec_once!(Command);
 
-/// Variant, struct, the name in the journal, metrics and logs, and the feature level that introduces the command.
+/// The column `locks` of a command's row.
+macro_rules! locks {
+    (unrelated) => { Locks::Unrelated };
+    (ignored) => { Locks::Ignored };
+    (inherited) => { Locks::Inherited };
+    ([$($lock:ident),+]) => { Locks::StoppedBy(&[$(Lock::$lock),+]) };
+}
+
+/// Variant, struct, the name in the journal, metrics and logs, and the feature level that introduces the command. Then
+/// its guards, which have no defaults: `approval` names a function of [`declarations`], and `locks` one of [`Locks`].
 macro_rules! commands {
-    ($($verb:ident($carries:ty) $name:literal since $level:literal,)*) => {
+    ($(
+        $verb:ident($carries:ty) $name:literal since $level:literal, approval $approval:ident, locks $locks:tt;
+    )*) => {
         /// The commands. The order is replicated: append only (pinned by a test).
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(remote = "Self")]
@@ -97,6 +113,20 @@ macro_rules! commands {
         impl Command {
             /// The name and feature level of each command that has a rule, in their order.
             pub const LEVELS: &[(&str, u8)] = &[$(($name, $level),)*];
+
+            /// The name of each command that has a rule, with the locks that stop it.
+            pub const LOCKS: &[(&str, Locks)] = &[$(($name, locks!($locks)),)*];
+
+            /// What the command's row declares about four-eyes approval, for the state before it.
+            pub(crate) fn approval_need(
+                &self,
+                query: &ApprovalQuery<'_, impl Read>,
+            ) -> Result<ApprovalNeed, StorageError> {
+                match self {
+                    Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => declarations::never(self, query),
+                    $(Command::$verb(command) => declarations::$approval(command, query),)*
+                }
+            }
 
             /// The feature level that introduced the command. Its content may need a later one.
             pub fn since(&self) -> u8 {
@@ -131,185 +161,190 @@ macro_rules! commands {
 }
 
 commands! {
-    RepositoryCreate(RepositoryCreate) "repository_found" since 1,
-    RegistrarCreate(Box<RegistrarCreate>) "registrar_create" since 1,
-    RegistrarPassword(Box<RegistrarPassword>) "registrar_password" since 1,
-    TldCreate(Box<TldCreate>) "tld_create" since 1,
-    ReserveLabel(ReserveLabel) "mark_name" since 1,
-    UnreserveLabel(UnreserveLabel) "unmark_name" since 1,
-    DomainCreate(Box<DomainCreate>) "domain_create" since 1,
-    HostCreate(Box<HostCreate>) "host_create" since 1,
-    ContactCreate(Box<ContactCreate>) "contact_create" since 1,
-    PollAck(PollAck) "poll_ack" since 1,
-    RegistrarSuspend(RegistrarSuspend) "registrar_suspend" since 1,
-    RegistrarResume(RegistrarResume) "registrar_resume" since 1,
-    KeyPropose(KeyPropose) "key_propose" since 1,
-    KeyActivate(KeyActivate) "key_activate" since 1,
-    Reseal(Box<Reseal>) "reseal" since 1,
-    KeyRetire(KeyRetire) "key_retire" since 1,
-    AuthInfoUnset(Box<AuthInfoUnset>) "authinfo_unset" since 1,
-    KeyRetired(KeyRetired) "key_retired" since 1,
-    NodeAllocate(NodeAllocate) "node_allocate" since 1,
-    NodeRemove(NodeRemove) "node_remove" since 1,
-    RegistrarUpdate(Box<RegistrarUpdate>) "registrar_update" since 1,
-    DomainRenew(DomainRenew) "domain_renew" since 1,
-    DomainDelete(DomainDelete) "domain_delete" since 1,
-    DomainRestore(DomainRestore) "domain_restore" since 1,
-    PolicySet(Box<PolicySet>) "policy_set" since 1,
-    DomainTransfer(DomainTransfer) "domain_transfer" since 1,
-    DomainUpdate(Box<DomainUpdate>) "domain_update" since 1,
-    DomainMove(DomainMove) "domain_move" since 1,
-    HostDelete(HostDelete) "host_delete" since 1,
-    ClockAdvance(ClockAdvance) "clock_advance" since 1,
-    NodeCertify(NodeCertify) "node_certify" since 1,
-    HostUpdate(Box<HostUpdate>) "host_update" since 1,
-    ContactUpdate(Box<ContactUpdate>) "contact_update" since 1,
-    ContactDelete(ContactDelete) "contact_delete" since 1,
-    ContactTransfer(ContactTransfer) "contact_transfer" since 1,
-    UserAdd(Box<UserAdd>) "person_add" since 1,
-    UserUpdate(Box<UserUpdate>) "person_update" since 1,
-    UserSecrets(Box<UserSecrets>) "person_secrets" since 1,
-    UserRemove(UserRemove) "person_remove" since 1,
-    SessionBegin(SessionBegin) "session_begin" since 1,
-    SessionTouch(SessionTouch) "session_touch" since 1,
-    SessionStepUp(SessionStepUp) "session_prove" since 1,
-    SessionEnd(SessionEnd) "session_end" since 1,
-    ApprovalRequest(ApprovalRequest) "approval_request" since 1,
-    ApprovalGrant(ApprovalGrant) "approval_grant" since 1,
-    ApprovalReject(ApprovalReject) "approval_refuse" since 1,
-    ContactReveal(ContactReveal) "contact_look" since 1,
-    RegistrarMoveAll(RegistrarMoveAll) "registrar_move_all" since 1,
-    RestoreHold(RestoreHold) "hold" since 1,
-    CommandWithTerms(Box<CommandWithTerms>) "bid" since 1,
-    AccountSet(AccountSet) "account_set" since 1,
-    RecordPayment(RecordPayment) "payment" since 1,
-    RegistrarSetBilling(RegistrarSetBilling) "billing_set" since 1,
-    TokenCreate(Box<TokenCreate>) "token_create" since 1,
-    TokenRemove(TokenRemove) "token_remove" since 1,
-    SetPremiumClass(SetPremiumClass) "name_class" since 1,
-    ZonePublish(Box<ZonePublish>) "zone_publish" since 1,
-    ZoneDecide(ZoneDecide) "zone_decide" since 1,
-    ProviderSet(ProviderSet) "provider_set" since 1,
-    ProviderRemove(ProviderRemove) "provider_remove" since 1,
-    UsageCount(Box<UsageCount>) "usage_count" since 1,
-    ManualEntry(ManualEntry) "book" since 1,
-    SellerSet(Box<SellerSet>) "seller_set" since 1,
-    MonthClose(Box<MonthClose>) "month_close" since 1,
-    PolicyApply(Box<PolicyApply>) "policy_apply" since 1,
-    LevelRaise(LevelRaise) "level_raise" since 1,
-    SettingsSet(Box<SettingsSet>) "rules_set" since 1,
-    RegistrantResponse(RegistrantResponse) "holder_answer" since 1,
-    VerificationReview(VerificationReview) "holder_judge" since 1,
-    MailBounced(MailBounced) "mail_bounced" since 1,
-    CaseDecide(CaseDecide) "case_decide" since 1,
-    CaseOpen(CaseOpen) "case_open" since 1,
-    ManualEntryBatch(ManualEntryBatch) "book_all" since 1,
-    MailDone(MailDone) "mail_done" since 1,
-    MailAdvance(MailAdvance) "mail_place" since 1,
-    MailQueueAction(MailQueueAction) "mail_order" since 1,
-    ProviderResult(Box<ProviderResult>) "service_answer" since 1,
-    ImportBegin(ImportBegin) "import_begin" since 1,
-    ImportBatch(Box<ImportBatch>) "import_part" since 1,
-    ImportEnd(ImportEnd) "import_end" since 1,
-    ExportBegin(ExportBegin) "export_begin" since 1,
-    RevokeAttestations(RevokeAttestations) "registrar_distrust" since 1,
-    DisclosureSubmit(Box<DisclosureSubmit>) "disclosure_ask" since 1,
-    DisclosureConfirm(DisclosureConfirm) "disclosure_confirm" since 1,
-    DisclosurePropose(Box<DisclosurePropose>) "disclosure_propose" since 1,
-    DisclosureApprove(Box<DisclosureApprove>) "disclosure_approve" since 1,
-    DisclosureObjection(Box<DisclosureObjection>) "disclosure_object" since 1,
-    DisclosureCollect(DisclosureCollect) "disclosure_collect" since 1,
-    DisclosureReveal(DisclosureReveal) "disclosure_look" since 1,
-    RequesterOpen(Box<RequesterOpen>) "requester_open" since 1,
-    RequesterToken(RequesterToken) "requester_token" since 1,
-    RequesterClose(RequesterClose) "requester_close" since 1,
-    RoleChange(Box<RoleChange>) "role_change" since 1,
-    DraftSave(Box<DraftSave>) "draft_save" since 1,
-    DraftDrop(DraftDrop) "draft_drop" since 1,
-    DrillRecord(Box<DrillRecord>) "drill_keep" since 1,
-    ListExport(ListExport) "list_export" since 1,
-    DomainSetClass(DomainSetClass) "domain_class" since 2,
-    ContactsCopy(ContactsCopy) "contacts_copy" since 3,
-    ListStage(Box<ListStage>) "list_stage" since 3,
-    LabelBatch(Box<LabelBatch>) "label_batch" since 3,
-    TldDelete(TldDelete) "tld_delete" since 3,
-    RegistrarDelete(RegistrarDelete) "registrar_delete" since 3,
-    BrandingSet(Box<BrandingSet>) "branding_set" since 3,
-    RegistrantMessage(Box<RegistrantMessage>) "registrant_message" since 3,
-    DestinationSet(Box<DestinationSet>) "destination_set" since 3,
-    DestinationRemove(DestinationRemove) "destination_remove" since 3,
-    DeliveryRecord(Box<DeliveryRecord>) "delivery_record" since 3,
-    DeliveryResend(DeliveryResend) "delivery_resend" since 3,
-    CdsApply(Box<CdsApply>) "cds_apply" since 3,
-    CdsOptOut(CdsOptOut) "cds_opt_out" since 3,
-    DelegationReport(Box<DelegationReport>) "delegation_report" since 3,
-    BankImport(Box<billing::BankImport>) "bank_import" since 3,
-    BankAssign(billing::BankAssign) "bank_assign" since 3,
-    FiguresCount(Box<reports::FiguresCount>) "figures_count" since 3,
-    QueryCount(Box<reports::QueryCount>) "query_count" since 3,
-    StaffFiguresSet(Box<reports::StaffFiguresSet>) "figures_set" since 3,
-    AgpExempt(Box<reports::AgpExempt>) "agp_exempt" since 3,
-    ReportsSend(Box<reports::ReportsSend>) "reports_send" since 3,
-    UserInvite(Box<UserInvite>) "user_invite" since 3,
-    RegistrarAccredit(Box<RegistrarAccredit>) "registrar_accredit" since 3,
-    UserEmailSet(Box<UserEmailSet>) "user_email_set" since 3,
-    UserLinkUse(Box<UserLinkUse>) "user_link_use" since 3,
-    PasswordResetRequest(PasswordResetRequest) "password_reset_request" since 3,
-    SessionAuthenticate(Box<SessionAuthenticate>) "session_authenticate" since 3,
-    CredentialsUpdate(Box<CredentialsUpdate>) "credentials_update" since 3,
-    RetentionSweep(Box<RetentionSweep>) "retention_sweep" since 3,
-    RegistrantLookup(RegistrantLookup) "registrant_lookup" since 3,
-    SubjectAccess(SubjectAccess) "subject_access" since 3,
-    SubjectErase(Box<SubjectErase>) "subject_erase" since 3,
-    IdnTableAdd(Box<IdnTableAdd>) "idn_table_add" since 3,
-    DomainDecide(DomainDecide) "domain_decide" since 3,
-    ContactSearch(ContactSearch) "contact_search" since 3,
-    DomainCaseOpen(Box<DomainCaseOpen>) "domain_case_open" since 3,
-    DomainCaseAct(Box<DomainCaseAct>) "domain_case_act" since 3,
-    FeedReport(Box<FeedReport>) "feed_report" since 3,
-    RegistryLockAct(Box<RegistryLockAct>) "registry_lock" since 3,
-    FindingAccept(FindingAccept) "finding_accept" since 4,
-    RegistrarOnboard(Box<RegistrarOnboard>) "registrar_onboard" since 4,
-    ImportMark(ImportMark) "import_step" since 4,
-    DomainCasesClose(DomainCasesClose) "domain_cases_close" since 4,
-    DomainCasesMerge(DomainCasesMerge) "domain_cases_merge" since 4,
-    AttachmentBegin(Box<AttachmentBegin>) "attachment_begin" since 4,
-    AttachmentAppend(Box<AttachmentAppend>) "attachment_append" since 4,
-    AttachmentErase(AttachmentErase) "attachment_erase" since 4,
-    InvoiceRemind(billing::InvoiceRemind) "invoice_remind" since 4,
-    InboxMailSet(crate::auth::sign_in::InboxMailSet) "inbox_mail_set" since 4,
-    InboxMailSend(Box<crate::auth::sign_in::InboxMailSend>) "inbox_mail_send" since 4,
-    TmchTrustSet(Box<crate::tmch::TmchTrustSet>) "tmch_trust_set" since 4,
-    TmchListLoad(Box<crate::tmch::TmchListLoad>) "tmch_list_load" since 4,
-    LordnCreate(crate::tmch::lordn::LordnCreate) "lordn_create" since 4,
-    LordnRecord(Box<crate::tmch::lordn::LordnRecord>) "lordn_record" since 4,
+    RepositoryCreate(RepositoryCreate) "repository_found" since 1, approval never, locks unrelated;
+    RegistrarCreate(Box<RegistrarCreate>) "registrar_create" since 1, approval always, locks unrelated;
+    RegistrarPassword(Box<RegistrarPassword>) "registrar_password" since 1, approval never, locks unrelated;
+    TldCreate(Box<TldCreate>) "tld_create" since 1, approval tld_change, locks unrelated;
+    ReserveLabel(ReserveLabel) "mark_name" since 1, approval tld_change, locks unrelated;
+    UnreserveLabel(UnreserveLabel) "unmark_name" since 1, approval tld_change, locks unrelated;
+    DomainCreate(Box<DomainCreate>) "domain_create" since 1, approval always, locks unrelated;
+    HostCreate(Box<HostCreate>) "host_create" since 1, approval always, locks [Update];
+    ContactCreate(Box<ContactCreate>) "contact_create" since 1, approval never, locks unrelated;
+    PollAck(PollAck) "poll_ack" since 1, approval never, locks unrelated;
+    RegistrarSuspend(RegistrarSuspend) "registrar_suspend" since 1, approval always, locks unrelated;
+    RegistrarResume(RegistrarResume) "registrar_resume" since 1, approval always, locks unrelated;
+    KeyPropose(KeyPropose) "key_propose" since 1, approval never, locks unrelated;
+    KeyActivate(KeyActivate) "key_activate" since 1, approval never, locks unrelated;
+    Reseal(Box<Reseal>) "reseal" since 1, approval never, locks ignored;
+    KeyRetire(KeyRetire) "key_retire" since 1, approval always, locks unrelated;
+    AuthInfoUnset(Box<AuthInfoUnset>) "authinfo_unset" since 1, approval never, locks ignored;
+    KeyRetired(KeyRetired) "key_retired" since 1, approval never, locks unrelated;
+    NodeAllocate(NodeAllocate) "node_allocate" since 1, approval never, locks unrelated;
+    NodeRemove(NodeRemove) "node_remove" since 1, approval always, locks unrelated;
+    RegistrarUpdate(Box<RegistrarUpdate>) "registrar_update" since 1, approval registrar_update, locks unrelated;
+    DomainRenew(DomainRenew) "domain_renew" since 1, approval always, locks [Renew];
+    DomainDelete(DomainDelete) "domain_delete" since 1, approval always, locks [Delete];
+    DomainRestore(DomainRestore) "domain_restore" since 1, approval always, locks [Update];
+    PolicySet(Box<PolicySet>) "policy_set" since 1, approval always, locks unrelated;
+    DomainTransfer(DomainTransfer) "domain_transfer" since 1, approval always, locks [Transfer];
+    DomainUpdate(Box<DomainUpdate>) "domain_update" since 1, approval domain_update, locks [Update];
+    DomainMove(DomainMove) "domain_move" since 1, approval always, locks ignored;
+    HostDelete(HostDelete) "host_delete" since 1, approval always, locks [Delete];
+    ClockAdvance(ClockAdvance) "clock_advance" since 1, approval never, locks unrelated;
+    NodeCertify(NodeCertify) "node_certify" since 1, approval never, locks unrelated;
+    HostUpdate(Box<HostUpdate>) "host_update" since 1, approval always, locks [Update, Restriction];
+    ContactUpdate(Box<ContactUpdate>) "contact_update" since 1, approval contact_change, locks [Update, Restriction];
+    ContactDelete(ContactDelete) "contact_delete" since 1, approval contact_change, locks [Delete];
+    ContactTransfer(ContactTransfer) "contact_transfer" since 1, approval contact_change, locks [Transfer, Restriction];
+    UserAdd(Box<UserAdd>) "person_add" since 1, approval new_user, locks unrelated;
+    UserUpdate(Box<UserUpdate>) "person_update" since 1, approval user_update, locks unrelated;
+    UserSecrets(Box<UserSecrets>) "person_secrets" since 1, approval user_secrets, locks unrelated;
+    UserRemove(UserRemove) "person_remove" since 1, approval user_removal, locks unrelated;
+    SessionBegin(SessionBegin) "session_begin" since 1, approval never, locks unrelated;
+    SessionTouch(SessionTouch) "session_touch" since 1, approval never, locks unrelated;
+    SessionStepUp(SessionStepUp) "session_prove" since 1, approval never, locks unrelated;
+    SessionEnd(SessionEnd) "session_end" since 1, approval never, locks unrelated;
+    ApprovalRequest(ApprovalRequest) "approval_request" since 1, approval never, locks inherited;
+    ApprovalGrant(ApprovalGrant) "approval_grant" since 1, approval never, locks inherited;
+    ApprovalReject(ApprovalReject) "approval_refuse" since 1, approval never, locks unrelated;
+    ContactReveal(ContactReveal) "contact_look" since 1, approval never, locks unrelated;
+    RegistrarMoveAll(RegistrarMoveAll) "registrar_move_all" since 1, approval bulk_transfer, locks ignored;
+    RestoreHold(RestoreHold) "hold" since 1, approval never, locks unrelated;
+    CommandWithTerms(Box<CommandWithTerms>) "bid" since 1, approval with_terms, locks inherited;
+    AccountSet(AccountSet) "account_set" since 1, approval never, locks unrelated;
+    RecordPayment(RecordPayment) "payment" since 1, approval never, locks unrelated;
+    RegistrarSetBilling(RegistrarSetBilling) "billing_set" since 1, approval always, locks unrelated;
+    TokenCreate(Box<TokenCreate>) "token_create" since 1, approval allocation_token, locks unrelated;
+    TokenRemove(TokenRemove) "token_remove" since 1, approval never, locks unrelated;
+    SetPremiumClass(SetPremiumClass) "name_class" since 1, approval tld_change, locks unrelated;
+    ZonePublish(Box<ZonePublish>) "zone_publish" since 1, approval never, locks unrelated;
+    ZoneDecide(ZoneDecide) "zone_decide" since 1, approval never, locks unrelated;
+    ProviderSet(ProviderSet) "provider_set" since 1, approval never, locks unrelated;
+    ProviderRemove(ProviderRemove) "provider_remove" since 1, approval never, locks unrelated;
+    UsageCount(Box<UsageCount>) "usage_count" since 1, approval never, locks unrelated;
+    ManualEntry(ManualEntry) "book" since 1, approval manual_entry, locks unrelated;
+    SellerSet(Box<SellerSet>) "seller_set" since 1, approval seller, locks unrelated;
+    MonthClose(Box<MonthClose>) "month_close" since 1, approval never, locks unrelated;
+    PolicyApply(Box<PolicyApply>) "policy_apply" since 1, approval always, locks unrelated;
+    LevelRaise(LevelRaise) "level_raise" since 1, approval never, locks unrelated;
+    SettingsSet(Box<SettingsSet>) "rules_set" since 1, approval tld_change, locks unrelated;
+    RegistrantResponse(RegistrantResponse) "holder_answer" since 1, approval never, locks ignored;
+    VerificationReview(VerificationReview) "holder_judge" since 1, approval review, locks ignored;
+    MailBounced(MailBounced) "mail_bounced" since 1, approval never, locks ignored;
+    CaseDecide(CaseDecide) "case_decide" since 1, approval case_decision, locks ignored;
+    CaseOpen(CaseOpen) "case_open" since 1, approval by_effect, locks ignored;
+    ManualEntryBatch(ManualEntryBatch) "book_all" since 1, approval manual_entries, locks unrelated;
+    MailDone(MailDone) "mail_done" since 1, approval never, locks unrelated;
+    MailAdvance(MailAdvance) "mail_place" since 1, approval never, locks unrelated;
+    MailQueueAction(MailQueueAction) "mail_order" since 1, approval never, locks unrelated;
+    ProviderResult(Box<ProviderResult>) "service_answer" since 1, approval never, locks ignored;
+    ImportBegin(ImportBegin) "import_begin" since 1, approval always, locks ignored;
+    ImportBatch(Box<ImportBatch>) "import_part" since 1, approval never, locks ignored;
+    ImportEnd(ImportEnd) "import_end" since 1, approval never, locks ignored;
+    ExportBegin(ExportBegin) "export_begin" since 1, approval never, locks unrelated;
+    RevokeAttestations(RevokeAttestations) "registrar_distrust" since 1, approval always, locks ignored;
+    DisclosureSubmit(Box<DisclosureSubmit>) "disclosure_ask" since 1, approval never, locks unrelated;
+    DisclosureConfirm(DisclosureConfirm) "disclosure_confirm" since 1, approval never, locks unrelated;
+    DisclosurePropose(Box<DisclosurePropose>) "disclosure_propose" since 1, approval never, locks unrelated;
+    DisclosureApprove(Box<DisclosureApprove>) "disclosure_approve" since 1, approval never, locks unrelated;
+    DisclosureObjection(Box<DisclosureObjection>) "disclosure_object" since 1, approval never, locks unrelated;
+    DisclosureCollect(DisclosureCollect) "disclosure_collect" since 1, approval never, locks unrelated;
+    DisclosureReveal(DisclosureReveal) "disclosure_look" since 1, approval never, locks unrelated;
+    RequesterOpen(Box<RequesterOpen>) "requester_open" since 1, approval always, locks unrelated;
+    RequesterToken(RequesterToken) "requester_token" since 1, approval always, locks unrelated;
+    RequesterClose(RequesterClose) "requester_close" since 1, approval never, locks unrelated;
+    RoleChange(Box<RoleChange>) "role_change" since 1, approval always, locks unrelated;
+    DraftSave(Box<DraftSave>) "draft_save" since 1, approval never, locks unrelated;
+    DraftDrop(DraftDrop) "draft_drop" since 1, approval never, locks unrelated;
+    DrillRecord(Box<DrillRecord>) "drill_keep" since 1, approval never, locks unrelated;
+    ListExport(ListExport) "list_export" since 1, approval never, locks unrelated;
+    DomainSetClass(DomainSetClass) "domain_class" since 2, approval always, locks ignored;
+    ContactsCopy(ContactsCopy) "contacts_copy" since 3, approval never, locks ignored;
+    ListStage(Box<ListStage>) "list_stage" since 3, approval never, locks unrelated;
+    LabelBatch(Box<LabelBatch>) "label_batch" since 3, approval tld_change, locks unrelated;
+    TldDelete(TldDelete) "tld_delete" since 3, approval always, locks unrelated;
+    RegistrarDelete(RegistrarDelete) "registrar_delete" since 3, approval always, locks unrelated;
+    BrandingSet(Box<BrandingSet>) "branding_set" since 3, approval never, locks unrelated;
+    RegistrantMessage(Box<RegistrantMessage>) "registrant_message" since 3, approval never, locks unrelated;
+    DestinationSet(Box<DestinationSet>) "destination_set" since 3, approval always, locks unrelated;
+    DestinationRemove(DestinationRemove) "destination_remove" since 3, approval always, locks unrelated;
+    DeliveryRecord(Box<DeliveryRecord>) "delivery_record" since 3, approval never, locks unrelated;
+    DeliveryResend(DeliveryResend) "delivery_resend" since 3, approval never, locks unrelated;
+    CdsApply(Box<CdsApply>) "cds_apply" since 3, approval never, locks [Restriction];
+    CdsOptOut(CdsOptOut) "cds_opt_out" since 3, approval never, locks unrelated;
+    DelegationReport(Box<DelegationReport>) "delegation_report" since 3, approval never, locks unrelated;
+    BankImport(Box<billing::BankImport>) "bank_import" since 3, approval never, locks unrelated;
+    BankAssign(billing::BankAssign) "bank_assign" since 3, approval never, locks unrelated;
+    FiguresCount(Box<reports::FiguresCount>) "figures_count" since 3, approval never, locks unrelated;
+    QueryCount(Box<reports::QueryCount>) "query_count" since 3, approval never, locks unrelated;
+    StaffFiguresSet(Box<reports::StaffFiguresSet>) "figures_set" since 3, approval never, locks unrelated;
+    AgpExempt(Box<reports::AgpExempt>) "agp_exempt" since 3, approval by_effect, locks unrelated;
+    ReportsSend(Box<reports::ReportsSend>) "reports_send" since 3, approval never, locks unrelated;
+    UserInvite(Box<UserInvite>) "user_invite" since 3, approval invitation, locks unrelated;
+    RegistrarAccredit(Box<RegistrarAccredit>) "registrar_accredit" since 3, approval always, locks unrelated;
+    UserEmailSet(Box<UserEmailSet>) "user_email_set" since 3, approval user_email, locks unrelated;
+    UserLinkUse(Box<UserLinkUse>) "user_link_use" since 3, approval never, locks unrelated;
+    PasswordResetRequest(PasswordResetRequest) "password_reset_request" since 3, approval never, locks unrelated;
+    SessionAuthenticate(Box<SessionAuthenticate>) "session_authenticate" since 3, approval never, locks unrelated;
+    CredentialsUpdate(Box<CredentialsUpdate>) "credentials_update" since 3, approval never, locks unrelated;
+    RetentionSweep(Box<RetentionSweep>) "retention_sweep" since 3, approval never, locks [Delete];
+    RegistrantLookup(RegistrantLookup) "registrant_lookup" since 3, approval never, locks unrelated;
+    SubjectAccess(SubjectAccess) "subject_access" since 3, approval never, locks unrelated;
+    SubjectErase(Box<SubjectErase>) "subject_erase" since 3, approval always, locks [Delete, Restriction];
+    IdnTableAdd(Box<IdnTableAdd>) "idn_table_add" since 3, approval never, locks unrelated;
+    DomainDecide(DomainDecide) "domain_decide" since 3, approval never, locks ignored;
+    ContactSearch(ContactSearch) "contact_search" since 3, approval never, locks unrelated;
+    DomainCaseOpen(Box<DomainCaseOpen>) "domain_case_open" since 3, approval new_case, locks ignored;
+    DomainCaseAct(Box<DomainCaseAct>) "domain_case_act" since 3, approval case_action, locks ignored;
+    FeedReport(Box<FeedReport>) "feed_report" since 3, approval never, locks unrelated;
+    RegistryLockAct(Box<RegistryLockAct>) "registry_lock" since 3, approval lock_action, locks ignored;
+    FindingAccept(FindingAccept) "finding_accept" since 4, approval never, locks unrelated;
+    RegistrarOnboard(Box<RegistrarOnboard>) "registrar_onboard" since 4, approval always, locks unrelated;
+    ImportMark(ImportMark) "import_step" since 4, approval never, locks unrelated;
+    DomainCasesClose(DomainCasesClose) "domain_cases_close" since 4, approval never, locks ignored;
+    DomainCasesMerge(DomainCasesMerge) "domain_cases_merge" since 4, approval never, locks unrelated;
+    AttachmentBegin(Box<AttachmentBegin>) "attachment_begin" since 4, approval never, locks unrelated;
+    AttachmentAppend(Box<AttachmentAppend>) "attachment_append" since 4, approval never, locks unrelated;
+    AttachmentErase(AttachmentErase) "attachment_erase" since 4, approval always, locks unrelated;
+    InvoiceRemind(billing::InvoiceRemind) "invoice_remind" since 4, approval never, locks unrelated;
+    InboxMailSet(crate::auth::sign_in::InboxMailSet) "inbox_mail_set" since 4, approval never, locks unrelated;
+    InboxMailSend(Box<crate::auth::sign_in::InboxMailSend>) "inbox_mail_send" since 4, approval never, locks unrelated;
+    TmchTrustSet(Box<crate::tmch::TmchTrustSet>) "tmch_trust_set" since 4, approval always, locks unrelated;
+    TmchListLoad(Box<crate::tmch::TmchListLoad>) "tmch_list_load" since 4, approval never, locks unrelated;
+    LordnCreate(crate::tmch::lordn::LordnCreate) "lordn_create" since 4, approval never, locks unrelated;
+    LordnRecord(Box<crate::tmch::lordn::LordnRecord>) "lordn_record" since 4, approval never, locks unrelated;
     LordnCorrect(Box<crate::tmch::lordn::LordnCorrect>) "lordn_correct" since 4,
+        approval lordn_correction, locks unrelated;
     ApiTokenCreate(Box<crate::auth::api_token::ApiTokenCreate>) "api_token_create" since 4,
-    ApiTokenRevoke(crate::auth::api_token::ApiTokenRevoke) "api_token_revoke" since 4,
-    ApiAccessSet(crate::auth::api_token::ApiAccessSet) "api_access_set" since 4,
-    ApiTokensUsed(crate::auth::api_token::ApiTokensUsed) "api_tokens_used" since 4,
-    WebhookCreate(Box<crate::webhook::WebhookCreate>) "webhook_create" since 4,
-    WebhookDelete(crate::webhook::WebhookDelete) "webhook_delete" since 4,
-    WebhookRotate(Box<crate::webhook::WebhookRotate>) "webhook_rotate" since 4,
-    WebhookTest(crate::webhook::WebhookTest) "webhook_test" since 4,
-    WebhookRetry(crate::webhook::WebhookRetry) "webhook_retry" since 4,
-    WebhookRecord(Box<crate::webhook::WebhookRecord>) "webhook_record" since 4,
-    WebhooksSkip(crate::webhook::WebhooksSkip) "webhooks_skip" since 4,
+        approval never, locks unrelated;
+    ApiTokenRevoke(crate::auth::api_token::ApiTokenRevoke) "api_token_revoke" since 4, approval never, locks unrelated;
+    ApiAccessSet(crate::auth::api_token::ApiAccessSet) "api_access_set" since 4, approval always, locks unrelated;
+    ApiTokensUsed(crate::auth::api_token::ApiTokensUsed) "api_tokens_used" since 4, approval never, locks unrelated;
+    WebhookCreate(Box<crate::webhook::WebhookCreate>) "webhook_create" since 4, approval never, locks unrelated;
+    WebhookDelete(crate::webhook::WebhookDelete) "webhook_delete" since 4, approval never, locks unrelated;
+    WebhookRotate(Box<crate::webhook::WebhookRotate>) "webhook_rotate" since 4, approval never, locks unrelated;
+    WebhookTest(crate::webhook::WebhookTest) "webhook_test" since 4, approval never, locks unrelated;
+    WebhookRetry(crate::webhook::WebhookRetry) "webhook_retry" since 4, approval never, locks unrelated;
+    WebhookRecord(Box<crate::webhook::WebhookRecord>) "webhook_record" since 4, approval never, locks unrelated;
+    WebhooksSkip(crate::webhook::WebhooksSkip) "webhooks_skip" since 4, approval never, locks unrelated;
     Conditional(Box<crate::engine::conditional::Conditional>) "conditional" since 4,
-    DomainExempt(crate::domain::DomainExempt) "domain_exempt" since 4,
-    MaintenanceSet(Box<crate::notices::MaintenanceSet>) "maintenance_set" since 4,
-    MaintenanceCancel(crate::notices::MaintenanceCancel) "maintenance_cancel" since 4,
-    NoticeSend(crate::notices::NoticeSend) "notice_send" since 4,
+        approval conditional, locks inherited;
+    DomainExempt(crate::domain::DomainExempt) "domain_exempt" since 4, approval always, locks ignored;
+    MaintenanceSet(Box<crate::notices::MaintenanceSet>) "maintenance_set" since 4, approval never, locks unrelated;
+    MaintenanceCancel(crate::notices::MaintenanceCancel) "maintenance_cancel" since 4, approval never, locks unrelated;
+    NoticeSend(crate::notices::NoticeSend) "notice_send" since 4, approval never, locks unrelated;
     RegistrantLinkRequest(crate::mail::registrant_link::RegistrantLinkRequest) "registrant_link" since 4,
+        approval never, locks unrelated;
     ApplicationUpdate(Box<crate::launch::ApplicationUpdate>) "application_update" since 4,
-    ApplicationDelete(crate::launch::ApplicationDelete) "application_delete" since 4,
-    ApplicationDecide(crate::launch::ApplicationDecide) "application_decide" since 4,
-    SandboxCreate(Box<crate::sandbox::SandboxCreate>) "sandbox_create" since 4,
-    SandboxAge(crate::sandbox::SandboxAge) "sandbox_age" since 4,
-    SandboxOffer(Box<crate::sandbox::SandboxOffer>) "sandbox_offer" since 4,
-    SandboxRequest(crate::sandbox::SandboxRequest) "sandbox_request" since 4,
-    SandboxPoll(crate::sandbox::SandboxPoll) "sandbox_poll" since 4,
-    SandboxBalance(crate::sandbox::SandboxBalance) "sandbox_balance" since 4,
+        approval always, locks unrelated;
+    ApplicationDelete(crate::launch::ApplicationDelete) "application_delete" since 4, approval always, locks unrelated;
+    ApplicationDecide(crate::launch::ApplicationDecide) "application_decide" since 4, approval never, locks unrelated;
+    SandboxCreate(Box<crate::sandbox::SandboxCreate>) "sandbox_create" since 4, approval never, locks unrelated;
+    SandboxAge(crate::sandbox::SandboxAge) "sandbox_age" since 4, approval always, locks ignored;
+    SandboxOffer(Box<crate::sandbox::SandboxOffer>) "sandbox_offer" since 4, approval always, locks unrelated;
+    SandboxRequest(crate::sandbox::SandboxRequest) "sandbox_request" since 4, approval always, locks [Transfer];
+    SandboxPoll(crate::sandbox::SandboxPoll) "sandbox_poll" since 4, approval always, locks unrelated;
+    SandboxBalance(crate::sandbox::SandboxBalance) "sandbox_balance" since 4, approval always, locks unrelated;
 }
 
 impl Command {

@@ -10,6 +10,7 @@ pub mod feature;
 pub mod feature_level;
 pub mod idempotency_key;
 pub mod journal;
+pub mod locks;
 pub mod outcome;
 pub mod record_with_history;
 pub mod refusal;

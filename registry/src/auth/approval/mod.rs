@@ -4,6 +4,7 @@
 
 mod bulk_check;
 mod change_fingerprint;
+pub(crate) mod declarations;
 mod grant_and_reject;
 mod request;
 mod unapproved_daily_totals;

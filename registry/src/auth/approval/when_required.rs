@@ -2,21 +2,15 @@
 //! that sent it or on how the work was split into commands. It applies to the registry's staff only, and only while
 //! another user could approve.
 
-use super::unapproved_daily_totals;
+use super::{
+    declarations::{ApprovalNeed, ApprovalQuery, exceeds_any_threshold},
+    unapproved_daily_totals,
+};
 use crate::{
     Actor, Command, Feature, Refusal, RuleError, Timestamp,
-    auth::{
-        Permission, UserUpdate, permissions, required_permission,
-        required_permissions::{is_hold, required_permissions},
-        user_by_name, users_of_tenant,
-    },
-    billing::{
-        LedgerEntryKind, Money, Purchase, exceeds_approval_threshold, token_exceeds_approval_threshold,
-        waived_fees,
-    },
-    cases::{CaseAction, MeasureOrder},
-    engine::{event::Event, rule_and_context::RuleContext, tables::SELLER},
-    registry_lock::LockAction,
+    auth::{Permission, permissions, required_permissions::required_permissions, users_of_tenant},
+    billing::{LedgerEntryKind, Money, exceeds_approval_threshold, waived_fees},
+    engine::{event::Event, rule_and_context::RuleContext},
     verification::{CaseReason, CaseTransition},
 };
 use storage::{Read, StorageError};
@@ -26,9 +20,9 @@ pub const DOMAINS_PER_DAY: u32 = 100;
 
 /// The approval check of one command. It begins before the rule, because a command may remove its own approver.
 pub(crate) struct ApprovalCheck {
+    /// Whether the command is critical by itself, and somebody could approve it.
     needs_approval: bool,
-    /// How many domains the command takes out of the zone or puts back.
-    domains: u32,
+    need: ApprovalNeed,
 }
 
 impl ApprovalCheck {
@@ -41,9 +35,9 @@ impl ApprovalCheck {
         {
             return Ok(None);
         }
-        let needs_approval =
-            requires_approval(ctx, ctx.by, command, ctx.at)? && has_approver(ctx, ctx.by, command, ctx.at)?;
-        Ok(Some(ApprovalCheck { needs_approval, domains: suspended_or_released(ctx, command)? }))
+        let need = command.approval_need(&ApprovalQuery { db: ctx, by: ctx.by, at: ctx.at })?;
+        let needs_approval = need.is_critical && has_approver(ctx, ctx.by, command, ctx.at)?;
+        Ok(Some(ApprovalCheck { needs_approval, need }))
     }
 
     /// Refuses with [`Refusal::ApprovalRequired`], or adds the command to the user's daily totals. Call it after the
@@ -70,10 +64,10 @@ impl ApprovalCheck {
             Event::LedgerEntry(entry) if entry.kind == LedgerEntryKind::Manual => Some(entry.money),
             _ => None,
         });
-        let amounts: Vec<Money> = manual.collect();
-        let (sums, domains) = unapproved_daily_totals::add(ctx, &amounts, self.domains)?;
+        let amounts: Vec<Money> = manual.chain(self.need.amounts.iter().copied()).collect();
+        let (sums, domains) = unapproved_daily_totals::add(ctx, &amounts, self.need.domains)?;
         Ok(exceeds_any_threshold(ctx, sums)?
-            || self.domains > 0 && domains > DOMAINS_PER_DAY
+            || self.need.domains > 0 && domains > DOMAINS_PER_DAY
             || leads_to_deletion(command, &ctx.events))
     }
 }
@@ -119,132 +113,7 @@ pub fn requires_approval(
     command: &Command,
     at: Timestamp,
 ) -> Result<bool, StorageError> {
-    let is_staff = |name: &str| Ok(user_by_name(db, name)?.is_some_and(|user| user.registrar.is_none()));
-    match command {
-        Command::ManualEntry(entry) => exceeds_approval_threshold(db, entry.money),
-        Command::ManualEntryBatch(batch) => exceeds_any_threshold(db, batch.totals()),
-        // otherwise somebody could redirect the registrars' payments
-        Command::SellerSet(set)
-            if db.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default()
-                != set.seller.bank_accounts =>
-        {
-            Ok(true)
-        }
-        // otherwise somebody could raise their own threshold
-        Command::SellerSet(set) => {
-            let thresholds = set.seller.approval_threshold.0.iter();
-            exceeds_any_threshold(db, thresholds.map(|&(currency, units)| Money { units, currency }))
-        }
-        Command::TokenCreate(create) => token_exceeds_approval_threshold(db, create, at),
-        Command::ImportBegin(_)
-        | Command::PolicyApply(_)
-        | Command::PolicySet(_)
-        | Command::TldDelete(_)
-        | Command::KeyRetire(_)
-        | Command::NodeRemove(_)
-        | Command::RoleChange(_)
-        | Command::RevokeAttestations(_) => Ok(true),
-        // a policy file can have the same effects
-        Command::TldCreate(_)
-        | Command::ReserveLabel(_)
-        | Command::UnreserveLabel(_)
-        | Command::LabelBatch(_)
-        | Command::SetPremiumClass(_)
-        | Command::SettingsSet(_) => Ok(Feature::ApprovalForTldChanges.is_on(db)?),
-        Command::ContactUpdate(_) | Command::ContactDelete(_) | Command::ContactTransfer(_) => {
-            Ok(by.is_operator() && Feature::ApprovalForContactChanges.is_on(db)?)
-        }
-        // all data goes there every night, or no longer
-        Command::DestinationSet(_) | Command::DestinationRemove(_) => Ok(true),
-        // it decides which signed marks count
-        Command::TmchTrustSet(_) => Ok(true),
-        // the trademark's owner would never hear of the registration
-        Command::LordnCorrect(it) => {
-            Ok(matches!(it.correction, crate::tmch::lordn::LineCorrection::Discard { .. }))
-        }
-        // it lowers every later renewal, so its worth has no limit
-        Command::DomainSetClass(_) => Ok(true),
-        // it waives every later renewal, or removes a protection
-        Command::DomainExempt(_) => Ok(true),
-        // a price group changes what a registrar pays
-        Command::RegistrarSetBilling(_) => Ok(by.is_operator()),
-        Command::ApprovalRequest(_) => Ok(false),
-        Command::DomainCaseOpen(open) => is_critical_measure(db, by, open.measure.as_ref()),
-        Command::DomainCaseAct(act) => match &act.action {
-            CaseAction::Measure(order) => is_critical_measure(db, by, Some(order)),
-            _ => Ok(false),
-        },
-        // otherwise the lock contacts give the second approval
-        Command::RegistryLockAct(act) => Ok(matches!(act.action, LockAction::Override { .. })),
-        Command::PollAck(_) | Command::NoticeSend(_) => Ok(false),
-        // the registrar has asked for it, so staff are the second party already
-        Command::DomainDecide(_) | Command::ApplicationDecide(_) => Ok(false),
-        // below level 3, a free create or renewal needs approval only above the approval threshold
-        Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => {
-            Ok(Feature::ApprovalForAllFeeWaivers.is_on(db)?
-                || !matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_)))
-        }
-        Command::CaseDecide(decide) => Ok(decide.domain_count(db)? > DOMAINS_PER_DAY),
-        // domains with a registry lock move with the others; a bulk transfer that has begun may go on
-        Command::RegistrarMoveAll(all) => all.is_first(db),
-        // otherwise somebody could invent an authority and decide its requests alone
-        Command::RequesterOpen(_) | Command::RequesterToken(_) => Ok(true),
-        Command::UserAdd(add) => Ok(add.registrar.is_none()),
-        Command::UserInvite(invite) => match &invite.add {
-            Some(add) => Ok(add.registrar.is_none()),
-            // it replaces the second factor
-            None => Ok(user_by_name(db, &invite.name)?.is_some_and(|user| {
-                user.registrar.is_none() || by.is_operator() && user.totp_secret.is_some()
-            })),
-        },
-        // whoever reads the new address can reset the password
-        Command::UserEmailSet(set) => Ok(by.is_operator() && by.user_name() != Some(&set.name)),
-        Command::SubjectErase(_) | Command::AttachmentErase(_) => Ok(true),
-        Command::UserUpdate(update) if grants_access(update) => is_staff(&update.name),
-        Command::UserSecrets(secrets) if by.user_name() != Some(&secrets.name) => is_staff(&secrets.name),
-        Command::UserRemove(remove) => is_staff(&remove.name),
-        // a hold has its own permission: it is urgent, and can be undone
-        _ => Ok(by.is_operator()
-            && matches!(
-                required_permission(command, by),
-                Some(Permission::DomainWrite | Permission::RegistrarManage)
-            )),
-    }
-}
-
-/// A measure is urgent and needs one user, unless it can't be undone or overrules a check that is not theirs to overrule.
-fn is_critical_measure(
-    db: &impl Read,
-    by: &Actor,
-    order: Option<&MeasureOrder>,
-) -> Result<bool, StorageError> {
-    let Some(order) = order else { return Ok(false) };
-    let user = by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten();
-    let operates_zones = user.map_or(Ok(true), |user| user.has_permission(db, Permission::ClusterOperate))?;
-    Ok(order.measure.kind().is_final() || order.approves_shrink && !operates_zones)
-}
-
-fn exceeds_any_threshold(
-    db: &impl Read,
-    amounts: impl IntoIterator<Item = Money>,
-) -> Result<bool, StorageError> {
-    amounts.into_iter().try_fold(false, |found, money| Ok(found || exceeds_approval_threshold(db, money)?))
-}
-
-fn grants_access(update: &UserUpdate) -> bool {
-    update.role.is_some()
-        || update.until.is_some()
-        || update.add_certificate.is_some()
-        || update.add_unix_user.is_some()
-}
-
-fn suspended_or_released(db: &impl Read, command: &Command) -> Result<u32, StorageError> {
-    match command {
-        Command::DomainUpdate(update) => Ok(is_hold(update).into()),
-        Command::CaseDecide(decide) => decide.domain_count(db),
-        Command::VerificationReview(review) => review.released_count(db),
-        _ => Ok(0),
-    }
+    Ok(by.is_operator() && command.approval_need(&ApprovalQuery { db, by, at })?.is_critical)
 }
 
 /// Whether the command opens a verification case, adds to one, or sets its deletion date. Unless the registrant responds,

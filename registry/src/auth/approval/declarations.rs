@@ -1,0 +1,203 @@
+//! When a command of staff needs four-eyes approval. Each row of [`crate::engine::command`] names one of these functions.
+//!
+//! A command is critical if it can't be undone, removes a protection, changes a TLD's rules or overrules a registrar.
+//! So is managing the registry's users: of two who may do that, neither can then create their own approver.
+
+use super::DOMAINS_PER_DAY;
+use crate::{
+    Actor, Feature, Timestamp,
+    auth::{
+        Permission, UserAdd, UserRemove, UserSecrets, UserUpdate,
+        required_permissions::is_hold,
+        sign_in::{UserEmailSet, UserInvite},
+        user_by_name,
+    },
+    billing::{
+        CommandWithTerms, ManualEntry, ManualEntryBatch, Money, Purchase, SellerSet, TokenCreate,
+        exceeds_approval_threshold, token_exceeds_approval_threshold,
+    },
+    cases::{CaseAction, DomainCaseAct, DomainCaseOpen, MeasureOrder},
+    domain::DomainUpdate,
+    engine::{conditional::Conditional, tables::SELLER},
+    registrar::{RegistrarMoveAll, RegistrarUpdate},
+    registry_lock::{LockAction, RegistryLockAct},
+    tmch::lordn::{LineCorrection, LordnCorrect},
+    verification::{CaseDecide, VerificationReview},
+};
+use storage::{Read, StorageError};
+
+/// The state before a command, and the member of staff who issues it.
+pub(crate) struct ApprovalQuery<'q, R> {
+    pub db: &'q R,
+    pub by: &'q Actor,
+    pub at: Timestamp,
+}
+
+/// What a command means for approval.
+#[derive(Debug, Default)]
+pub(crate) struct ApprovalNeed {
+    /// Whether it needs approval, whatever else its author did today.
+    pub is_critical: bool,
+    /// What it adds to the author's daily total, besides its manual ledger entries.
+    pub amounts: Vec<Money>,
+    /// How many domains it takes out of the zone or puts back.
+    pub domains: u32,
+}
+
+type Need = Result<ApprovalNeed, StorageError>;
+
+fn critical_if(is_critical: bool) -> Need {
+    Ok(ApprovalNeed { is_critical, ..ApprovalNeed::default() })
+}
+
+/// One user is enough.
+pub(crate) fn never<C>(_: &C, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(false)
+}
+
+pub(crate) fn always<C>(_: &C, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(true)
+}
+
+/// Its events decide, as they can for any command: manual ledger entries, and verification cases that it opens.
+pub(crate) fn by_effect<C>(command: &C, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    never(command, query)
+}
+
+pub(crate) fn conditional(conditional: &Conditional, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    conditional.command.approval_need(query)
+}
+
+/// A policy file can have the same effects.
+pub(crate) fn tld_change<C>(_: &C, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(Feature::ApprovalForTldChanges.is_on(query.db)?)
+}
+
+pub(crate) fn contact_change<C>(_: &C, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(Feature::ApprovalForContactChanges.is_on(query.db)?)
+}
+
+/// A hold is urgent, and can be undone.
+pub(crate) fn domain_update(update: &DomainUpdate, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    let is_hold = is_hold(update);
+    Ok(ApprovalNeed { is_critical: !is_hold, domains: is_hold.into(), ..ApprovalNeed::default() })
+}
+
+/// Below level 3, a free create or renewal needs approval only above the approval threshold.
+pub(crate) fn with_terms(purchase: &CommandWithTerms, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let is_free_term =
+        purchase.terms.waives_fee && matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_));
+    critical_if(!is_free_term || Feature::ApprovalForAllFeeWaivers.is_on(query.db)?)
+}
+
+pub(crate) fn registrar_update(update: &RegistrarUpdate, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(!update.changes_only_access())
+}
+
+/// Domains with a registry lock move with the others. A bulk transfer that has begun may go on.
+pub(crate) fn bulk_transfer(all: &RegistrarMoveAll, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(all.is_first(query.db)?)
+}
+
+pub(crate) fn manual_entry(entry: &ManualEntry, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(exceeds_approval_threshold(query.db, entry.money)?)
+}
+
+pub(crate) fn manual_entries(batch: &ManualEntryBatch, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(exceeds_any_threshold(query.db, batch.totals())?)
+}
+
+/// Otherwise somebody could redirect the registrars' payments, or raise their own threshold.
+pub(crate) fn seller(set: &SellerSet, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let bank_accounts = query.db.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default();
+    let thresholds =
+        set.seller.approval_threshold.0.iter().map(|&(currency, units)| Money { units, currency });
+    critical_if(bank_accounts != set.seller.bank_accounts || exceeds_any_threshold(query.db, thresholds)?)
+}
+
+pub(crate) fn allocation_token(create: &TokenCreate, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(token_exceeds_approval_threshold(query.db, create, query.at)?)
+}
+
+pub(super) fn exceeds_any_threshold(
+    db: &impl Read,
+    amounts: impl IntoIterator<Item = Money>,
+) -> Result<bool, StorageError> {
+    amounts.into_iter().try_fold(false, |found, money| Ok(found || exceeds_approval_threshold(db, money)?))
+}
+
+/// The trademark's owner would never hear of a registration whose line is discarded.
+pub(crate) fn lordn_correction(correct: &LordnCorrect, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(matches!(correct.correction, LineCorrection::Discard { .. }))
+}
+
+/// Unless they are overridden, the lock contacts give the second approval.
+pub(crate) fn lock_action(act: &RegistryLockAct, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(matches!(act.action, LockAction::Override { .. }))
+}
+
+pub(crate) fn new_case(open: &DomainCaseOpen, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    open.measure.as_ref().map_or(critical_if(false), |order| measure(order, query))
+}
+
+pub(crate) fn case_action(act: &DomainCaseAct, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    match &act.action {
+        CaseAction::Measure(order) => measure(order, query),
+        _ => critical_if(false),
+    }
+}
+
+/// A measure is urgent and needs one user, unless it can't be undone or overrules a check that is not theirs to overrule.
+fn measure(order: &MeasureOrder, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let db = query.db;
+    let user = query.by.user_name().map(|name| user_by_name(db, name)).transpose()?.flatten();
+    let operates_zones = user.map_or(Ok(true), |user| user.has_permission(db, Permission::ClusterOperate))?;
+    critical_if(order.measure.kind().is_final() || order.approves_shrink && !operates_zones)
+}
+
+pub(crate) fn case_decision(decide: &CaseDecide, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let domains = decide.domain_count(query.db)?;
+    Ok(ApprovalNeed { is_critical: domains > DOMAINS_PER_DAY, domains, ..ApprovalNeed::default() })
+}
+
+pub(crate) fn review(review: &VerificationReview, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    Ok(ApprovalNeed { domains: review.released_count(query.db)?, ..ApprovalNeed::default() })
+}
+
+pub(crate) fn new_user(add: &UserAdd, _: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(add.registrar.is_none())
+}
+
+/// The invitation of an existing user replaces the second factor.
+pub(crate) fn invitation(invite: &UserInvite, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    if let Some(add) = &invite.add {
+        return new_user(add, query);
+    }
+    let user = user_by_name(query.db, &invite.name)?;
+    critical_if(user.is_some_and(|user| user.registrar.is_none() || user.totp_secret.is_some()))
+}
+
+/// Whoever reads the new address can reset the password.
+pub(crate) fn user_email(set: &UserEmailSet, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(query.by.user_name() != Some(&set.name))
+}
+
+pub(crate) fn user_update(update: &UserUpdate, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let changes_access = update.role.is_some()
+        || update.until.is_some()
+        || update.add_certificate.is_some()
+        || update.add_unix_user.is_some();
+    critical_if(changes_access && is_staff(query.db, &update.name)?)
+}
+
+pub(crate) fn user_secrets(secrets: &UserSecrets, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(query.by.user_name() != Some(&secrets.name) && is_staff(query.db, &secrets.name)?)
+}
+
+pub(crate) fn user_removal(remove: &UserRemove, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(is_staff(query.db, &remove.name)?)
+}
+
+fn is_staff(db: &impl Read, name: &str) -> Result<bool, StorageError> {
+    Ok(user_by_name(db, name)?.is_some_and(|user| user.registrar.is_none()))
+}
