@@ -18,7 +18,7 @@ use openraft::{
 };
 use registry::{
     Command, Outcome, Reply, StampedRequest,
-    engine::{apply::CommittedEntry, feature_level, journal, scheduler, trace_spans::TraceSpans},
+    engine::{apply::CommittedEntry, defect, feature_level, journal, scheduler, trace_spans::TraceSpans},
 };
 use std::{io, marker::PhantomData, sync::Arc, time::Duration};
 use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
@@ -180,7 +180,8 @@ impl<C: TypeConfig> StateMachine<C> {
     }
 }
 
-/// Rebuilds the remembered outcomes from the journal. They exist only in memory, so this runs at every start.
+/// Rebuilds the remembered outcomes from the journal. They exist only in memory, so this runs at every start. The same
+/// goes for the list of defects.
 ///
 /// # Errors
 /// An error of the state.
@@ -190,7 +191,7 @@ pub fn rebuild_outcomes(store: &Store) -> Result<(), StorageError> {
     let count = journal::rebuild(&mut tx)?;
     tx.commit(header.index, header.meta);
     tracing::debug!(count, "outcomes rebuilt from the journal");
-    Ok(())
+    defect::recall(&store.view())
 }
 
 pub(crate) fn replication_meta(header: &storage::StateHeader) -> Result<ReplicationMeta, StorageError> {

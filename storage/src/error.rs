@@ -1,6 +1,7 @@
 //! Failures inside storage. After a `StorageError` the node must stop before it publishes or acknowledges anything
-//! else. A refused request is never a `StorageError`.
+//! else, unless it is a [defect](StorageError::is_defect). A refused request is never a `StorageError`.
 
+use crate::{Key, TableMeta, table_definition::encode_key};
 use std::{io, path::PathBuf};
 
 /// A failure of the disk, of stored data, or of the code itself.
@@ -12,6 +13,14 @@ pub enum StorageError {
     /// Stored bytes are invalid. `table` is empty if no table is involved.
     #[error("corrupt data{}: {reason}", describe_row(table, key))]
     Corrupt { table: &'static str, key: Vec<u8>, reason: String },
+    /// Rows that were read and verified contradict each other. Every node has the same rows, so this is a defect of the
+    /// rules that wrote them. Table and key are those of the row that is missing or wrong.
+    #[error("inconsistent data{}: {reason}", describe_row(table, key))]
+    Inconsistent { table: &'static str, key: Vec<u8>, reason: String },
+    /// Sound pages hold rows that don't add up to the digest. Only other nodes, or a rebuild, can tell whether this node
+    /// is at fault.
+    #[error("rows hash to {rows:032x}, the header says {header:032x}")]
+    DigestMismatch { rows: u128, header: u128 },
     /// The state file is not what this node wrote. Unlike `Corrupt`, a peer's copy of the state cures it.
     #[error("{} is damaged: {reason}", crate::STATE_FILE)]
     Damaged { reason: String },
@@ -45,6 +54,16 @@ impl StorageError {
     /// Invalid bytes outside any table.
     pub fn corrupt(reason: impl Into<String>) -> StorageError {
         StorageError::Corrupt { table: "", key: Vec::new(), reason: reason.into() }
+    }
+
+    /// The row of `table` with this key is missing, or is not what another row says. `reason` has no personal data.
+    pub fn inconsistent(table: TableMeta, key: &impl Key, reason: impl Into<String>) -> StorageError {
+        StorageError::Inconsistent { table: table.name, key: encode_key(key), reason: reason.into() }
+    }
+
+    /// Whether every node meets this error alike. It then fails only the work that met it.
+    pub fn is_defect(&self) -> bool {
+        matches!(self, StorageError::Inconsistent { .. })
     }
 
     pub(crate) fn damaged(reason: impl Into<String>) -> StorageError {

@@ -2,7 +2,7 @@
 //! `&impl Read` runs on both.
 
 use crate::{
-    Index, Key, Memo, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
+    DefectLog, Index, Key, Memo, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
     read_view::Layers,
     row_cache::{CachedRows, RowCache},
     scratch_buffer::with_scratch,
@@ -315,6 +315,11 @@ pub trait Read: RawRead {
             cache.store(Some(Arc::new(CachedValue { revision, value: value.clone() })));
         }
         Ok(value)
+    }
+
+    /// The defects that this process has met in any state of the store.
+    fn defects(&self) -> &DefectLog {
+        &self.source().catalog().defects
     }
 
     /// Log position, state time, id counter and digest of the state.

@@ -154,7 +154,10 @@ impl Snapshot {
         to: &mut dyn io::Write,
     ) -> Result<(), SnapshotError> {
         self.write_rows(to).inspect_err(|error| {
-            if let SnapshotError::Storage(error) = error {
+            // A mismatch may be on every node, so it must not stop this one.
+            if let SnapshotError::Storage(error) = error
+                && !matches!(error, StorageError::DigestMismatch { .. })
+            {
                 self.state_file.catalog.report(error);
             }
         })
@@ -190,7 +193,7 @@ impl Snapshot {
                 other => other,
             })?;
         }
-        state_digest::ensure_matches(digest, self.header())?;
-        sink.close()
+        let offset = self.state_file.catalog.digest.ensure_matches(digest, self.header())?;
+        sink.close(offset)
     }
 }

@@ -8,7 +8,7 @@ use crate::{
     lock_ignoring_poison::lock,
     read_trait::{Direction, MergedRows, RawRead},
     read_view::Layers,
-    snapshot_stream_format::{Frame, StreamHeader, StreamReader, refused, rows},
+    snapshot_stream_format::{Frame, StreamHeader, StreamReader, StreamTrailer, refused, rows},
     state_digest,
     state_file::{self, Database, FileLimits, Layout, NEW_FILE, STATE_FILE, StateFile, TableWriter},
     table_definition::{TableCatalog, TableMeta},
@@ -187,14 +187,19 @@ impl Store {
         let limits = FileLimits { space: space.clone(), ..self.file_limits() };
         let db = Database::create(&*self.disk, &limits)?;
         let mut builder = StateFileBuilder::new(&db, &self.catalog, opening.layout);
-        let stated = loop {
+        let trailer = loop {
             match source.next()? {
                 Frame::Block(block) => builder.add_block(&block)?,
-                Frame::StreamTrailer(closing) => break closing.rows,
+                Frame::StreamTrailer(closing) => break closing,
             }
         };
-        builder.verify(stated, expected)?;
-        begin(&db, Durability::Immediate)?.commit().map_err(StorageError::from)?;
+        builder.verify(&trailer, expected)?;
+
+        let w = begin(&db, Durability::Immediate)?;
+        if trailer.digest_offset != 0 {
+            state_file::put_digest_offset(&w, trailer.digest_offset)?;
+        }
+        w.commit().map_err(StorageError::from)?;
         Ok((db, space, opening.layout))
     }
 
@@ -227,8 +232,10 @@ impl Store {
 
     fn replace_state_file(&self, db: Database, flush: &mut FlushState) -> Result<(), StorageError> {
         let state_file = Arc::new(StateFile::open(Arc::new(db), self.catalog.clone())?);
+        let digest_offset = state_file::read_digest_offset(&state_file.db)?;
         let renamed = self.disk.rename(NEW_FILE, STATE_FILE).and_then(|()| self.disk.sync_dir());
         renamed.map_err(|e| StorageError::io("put the new state file in place", &e))?;
+        self.catalog.digest.accept(digest_offset);
         (flush.committed, flush.converted, flush.loading) = (None, None, None);
         let fingerprints = self.fingerprints_of_empty(&state_file)?;
         self.publish_with(|l| {
@@ -359,11 +366,11 @@ impl<'a> StateFileBuilder<'a> {
         Ok(state_file::put_row_count(w, &meta, self.table_rows)?)
     }
 
-    fn verify(mut self, stated_rows: u64, expected: &StateHeader) -> Result<(), SnapshotError> {
-        if self.rows != stated_rows {
-            return Err(refused(&format!("it has {} rows instead of {stated_rows}", self.rows)));
+    fn verify(mut self, trailer: &StreamTrailer, expected: &StateHeader) -> Result<(), SnapshotError> {
+        if self.rows != trailer.rows {
+            return Err(refused(&format!("it has {} rows instead of {}", self.rows, trailer.rows)));
         }
-        if self.digest != expected.digest {
+        if self.digest.wrapping_add(trailer.digest_offset) != expected.digest {
             let have = self.digest;
             let want = expected.digest;
             return Err(refused(&format!("its rows hash to {have:032x}, its header says {want:032x}")));

@@ -36,6 +36,9 @@ pub(crate) struct StreamHeader {
 pub(crate) struct StreamTrailer {
     pub(crate) rows: u64,
     hash: u128,
+    /// By how much the header's digest misses the rows.
+    #[serde(with = "codec::Since::<5>")]
+    pub(crate) digest_offset: u128,
 }
 
 /// Writes frames and hashes them.
@@ -72,9 +75,9 @@ impl<'w> StreamWriter<'w> {
         Ok(())
     }
 
-    pub(crate) fn close(mut self) -> Result<(), SnapshotError> {
+    pub(crate) fn close(mut self, digest_offset: u128) -> Result<(), SnapshotError> {
         self.end_block()?;
-        let closing = StreamTrailer { rows: self.rows, hash: self.hash.finish128().as_u128() };
+        let closing = StreamTrailer { rows: self.rows, hash: self.hash.finish128().as_u128(), digest_offset };
         self.frame(CLOSING, &codec::encode_record(&closing))?;
         self.to.flush().map_err(SnapshotError::Stream)
     }

@@ -1,13 +1,25 @@
 //! The digest: a 128-bit sum of the keyed hashes of all replicated rows. Each write can update it without reading other
 //! rows. Two nodes with the same rows have the same digest, in whatever order they wrote them. It reveals divergence
 //! and damage, but doesn't protect against an attacker.
+//!
+//! A write trusts the old value that its caller names. If that is wrong, the digest misses the rows by an offset, which
+//! later writes leave as it is. When the owner has found that all nodes have the same offset, it accepts it.
 
 use crate::{
-    Read, StateHeader, StorageError, TableKind, View,
-    read_trait::{Direction, MergedRows, ReadSource},
+    Read, StateHeader, StorageError, Store, TableKind, View,
+    lock_ignoring_poison::lock,
+    read_trait::{Direction, MergedRows, RawRead, ReadSource},
+    state_file,
 };
 use siphasher::sip128::{Hasher128, SipHasher13};
-use std::{hash::Hasher, ops::Bound};
+use std::{
+    hash::Hasher,
+    ops::Bound,
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+};
 
 /// Not a secret: all nodes must compute the same hash.
 const KEY: [u8; 16] = *b"registry rows v1";
@@ -27,7 +39,7 @@ pub(crate) fn hash_row(table: u8, key: &[u8], value: &[u8]) -> u128 {
 /// # Errors
 /// Any error while reading.
 pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
-    let source: ReadSource<'_> = crate::read_trait::RawRead::source(view);
+    let source: ReadSource<'_> = view.source();
     let report = |error: &StorageError| source.catalog().report_damage(error);
     let mut sum = 0u128;
     for &meta in source.catalog().metas() {
@@ -42,20 +54,67 @@ pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
     Ok(sum)
 }
 
-/// Checks that the digest in a view's header matches its rows.
+/// The digest in a view's header, minus that of its rows: 0 if they match.
 ///
 /// # Errors
-/// `StorageError::Corrupt` if it doesn't, and any error while reading.
-pub fn verify_digest(view: &View) -> Result<(), StorageError> {
-    ensure_matches(compute_digest(view)?, view.header())
+/// Any error while reading.
+pub fn digest_offset(view: &View) -> Result<u128, StorageError> {
+    Ok(view.header().digest.wrapping_sub(compute_digest(view)?))
 }
 
-pub(crate) fn ensure_matches(have: u128, header: &StateHeader) -> Result<(), StorageError> {
-    let want = header.digest;
-    if have == want {
-        return Ok(());
+/// Checks that the digest in a view's header matches its rows, or misses them by the accepted offset.
+///
+/// # Errors
+/// `StorageError::DigestMismatch` if it doesn't, and any error while reading.
+pub fn verify_digest(view: &View) -> Result<(), StorageError> {
+    view.source().catalog().digest.ensure_matches(compute_digest(view)?, view.header()).map(drop)
+}
+
+/// What a store knows about the offset of its digest.
+#[derive(Default)]
+pub(crate) struct DigestCheck {
+    accepted: Mutex<u128>,
+    is_in_doubt: AtomicBool,
+}
+
+impl DigestCheck {
+    pub(crate) fn accept(&self, offset: u128) {
+        *lock(&self.accepted) = offset;
     }
-    Err(StorageError::corrupt(format!("rows hash to {have:032x}, the header says {want:032x}")))
+
+    /// Returns the offset, which is 0 or the accepted one.
+    pub(crate) fn ensure_matches(&self, rows: u128, header: &StateHeader) -> Result<u128, StorageError> {
+        let offset = header.digest.wrapping_sub(rows);
+        if offset == 0 || offset == *lock(&self.accepted) {
+            return Ok(offset);
+        }
+        self.is_in_doubt.store(true, Ordering::Release);
+        Err(StorageError::DigestMismatch { rows, header: header.digest })
+    }
+}
+
+impl Store {
+    /// From now on, also after a restart, a state whose digest misses its rows by `offset` passes all checks. Its
+    /// snapshots state the offset, and their receivers accept it too.
+    ///
+    /// # Errors
+    /// An error of the state file.
+    pub fn accept_digest_offset(&self, offset: u128) -> Result<(), StorageError> {
+        let _no_commits = lock(&self.flush_state);
+        let db = self.layers.load().state_file.db.clone();
+        db.file.guard(|| {
+            let w = state_file::begin_write(&db)?;
+            state_file::put_digest_offset(&w, offset)?;
+            Ok(w.commit()?)
+        })?;
+        self.catalog.digest.accept(offset);
+        Ok(())
+    }
+
+    /// Whether a check has met a `StorageError::DigestMismatch` since the last call.
+    pub fn take_digest_doubt(&self) -> bool {
+        self.catalog.digest.is_in_doubt.swap(false, Ordering::AcqRel)
+    }
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Defines tables: a number, a name, and where the rows are stored. The list of all tables is in the crate that knows
 //! their meaning.
 
-use crate::{Key, StorageError, store::ErrorCallback};
+use crate::{DefectLog, Key, StorageError, state_digest::DigestCheck, store::ErrorCallback};
 use arc_swap::ArcSwapOption;
 use serde::{Serialize, de::DeserializeOwned};
 use std::{any::Any, marker::PhantomData, sync::Arc};
@@ -105,6 +105,8 @@ pub(crate) struct TableCatalog {
     on_error: Option<ErrorCallback>,
     /// By slot: what was computed from the whole table.
     cached: Vec<ArcSwapOption<CachedValue>>,
+    pub(crate) defects: DefectLog,
+    pub(crate) digest: DigestCheck,
 }
 
 /// A value computed from a whole table at this revision.
@@ -123,6 +125,8 @@ impl TableCatalog {
             slots: [None; 256],
             on_error: None,
             cached,
+            defects: DefectLog::default(),
+            digest: DigestCheck::default(),
         };
         for &m in tables {
             if c.slots[usize::from(m.id)].is_some() || c.metas.iter().any(|o| o.name == m.name) {

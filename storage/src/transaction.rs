@@ -116,6 +116,11 @@ impl Tx {
         id
     }
 
+    /// Makes the digest match the rows again. `offset` is what [`crate::digest_offset`] has found.
+    pub fn correct_digest(&mut self, offset: u128) {
+        self.header.digest = self.header.digest.wrapping_sub(offset);
+    }
+
     /// Advances the state time. Ignores an earlier time, because state time never goes backwards.
     pub fn set_state_time(&mut self, at: i64) {
         self.header.state_time = self.header.state_time.max(at);

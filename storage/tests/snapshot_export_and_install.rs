@@ -234,6 +234,43 @@ fn rows_that_differ_from_the_digest_are_found() {
 }
 
 #[test]
+fn an_accepted_offset_of_the_digest_survives_a_restart_and_a_snapshot() {
+    let disk = Arc::new(SimDisk::new());
+    let open =
+        || Store::open(disk.clone(), &TABLES, StoreOptions { assert_fresh: false, ..options() }).unwrap();
+    let miswrite = |store: &Store, index| {
+        let mut tx = store.begin();
+        tx.replace(&NAMES, &("a".to_owned(), 0), &text("not what is there"), &text("new")).unwrap();
+        tx.commit(index, Arc::default());
+        flush_all(store);
+    };
+    let from = open();
+    write_names(&from, 1, "a", 2);
+    miswrite(&from, 2);
+    assert!(verify_digest(&from.view()).is_err() && from.take_digest_doubt());
+    let offset = storage::digest_offset(&from.view()).unwrap();
+    from.accept_digest_offset(offset).unwrap();
+    drop(from);
+
+    let from = open();
+    assert_eq!(from.scrub(&mut |_| true).unwrap().unwrap().digest_offset, offset);
+    let (header, stream) = export(&from);
+    let to = Store::memory(&TABLES);
+    to.import(&mut stream.as_slice(), &header).unwrap();
+    verify_digest(&to.view()).unwrap();
+    assert!(!from.take_digest_doubt());
+
+    let mut tx = to.begin();
+    tx.correct_digest(offset);
+    tx.commit(3, Arc::default());
+    assert_eq!(storage::digest_offset(&to.view()).unwrap(), 0);
+
+    // Only that offset is accepted.
+    miswrite(&from, 3);
+    assert!(matches!(from.scrub(&mut |_| true), Err(storage::StorageError::DigestMismatch { .. })));
+}
+
+#[test]
 fn a_damaged_stream_is_refused_wherever_it_is_damaged() {
     let (header, stream) = export(&source(10));
     let store = Store::memory(&TABLES);

@@ -116,7 +116,7 @@ fn the_scrub_withdraws_a_node_whose_sound_pages_have_wrong_rows() {
     drop(store);
 
     registry.spawn_node(1);
-    registry.wait_logged("the scrub found corrupt data: rows hash to");
+    registry.wait_logged("the scrub found rows hash to");
     let marker = registry.data_dir.join("node-1").join(config::paths::QUARANTINE_MARKER);
     registry.wait_until("the node stays withdrawn", || marker.exists());
 }

@@ -72,7 +72,9 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
 
 fn explain(error: SnapshotError) -> BackupError {
     match error {
-        SnapshotError::Storage(error @ StorageError::Corrupt { .. }) => BackupError::damaged(
+        SnapshotError::Storage(
+            error @ (StorageError::Corrupt { .. } | StorageError::DigestMismatch { .. }),
+        ) => BackupError::damaged(
             "this node's state",
             format!("{error}; run `cluster replace-node` for it, or `backup restore` if it has no peers"),
         ),

@@ -52,7 +52,7 @@ impl Jobs {
         let scrubbed = tokio::task::spawn_blocking(move || store.scrub(&mut pace)).await?;
 
         // The store reports damage itself. Wrong rows in sound pages are what this node wrote, so nothing repairs them.
-        if let Err(error @ StorageError::Corrupt { .. }) = &scrubbed {
+        if let Err(error @ StorageError::DigestMismatch { .. }) = &scrubbed {
             self.cluster.quarantine_for_wrong_rows(format!(
                 "the scrub found {error} (a node without peers needs \
                  `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`)"

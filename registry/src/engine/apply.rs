@@ -3,8 +3,8 @@
 //!
 //! A rule works on a draft. The draft is kept if the rule succeeds. It is discarded if the rule refuses or panics. It
 //! is also discarded if the rule meets an object with an overdue task: that task runs first, and the rule starts
-//! again. So a command that panics harms only itself, never a node, and no rule has to declare what it touches.
-//! A panic inside a storage call is a storage error, and the node stops.
+//! again. So no rule has to declare what it touches, and a [`defect`] harms only its command, never a node.
+//! Every other storage error may be this node's alone, and stops it. So does a panic inside a storage call.
 
 use crate::{
     Actor, Command, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp, auth,
@@ -12,6 +12,7 @@ use crate::{
     billing,
     crypto::keys,
     engine::{
+        defect::{self, DefectCause},
         event::Event,
         journal,
         journal::{JournalSubject, JournalWriter},
@@ -109,14 +110,12 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
                 execute_command(tx, &mut writer, &request.by, command, billing::post_charges)?;
             if !matches!(outcome, Outcome::Superseded | Outcome::Expired) {
                 let subject = approved.filter(|_| matches!(outcome, Outcome::Done(_)));
+                let subject = subject.unwrap_or_else(|| JournalSubject::from_request(request));
+                if matches!(outcome, Outcome::Done(_)) {
+                    defect::resolve(&*tx, &subject.command, &subject.object);
+                }
                 let row = writer.next_key();
-                writer.write_command(
-                    tx,
-                    request,
-                    subject.unwrap_or_else(|| JournalSubject::from_request(request)),
-                    outcome.clone(),
-                    events,
-                )?;
+                writer.write_command(tx, request, subject, outcome.clone(), events)?;
                 crate::sandbox::follow_command(tx, &mut writer, row)?;
             }
             Ok(outcome)
@@ -138,6 +137,9 @@ pub fn dry_run(
 
 /// Why a command would be refused at `at`: the early check on the node that accepts a command. `None`: it found no reason
 /// to refuse, or it can't tell.
+///
+/// # Errors
+/// Also if the command meets rows that contradict each other. In the log it would stop the nodes of earlier releases.
 pub fn early_refusal(
     view: &View,
     by: &Actor,
@@ -147,6 +149,7 @@ pub fn early_refusal(
     let (mut tx, mut writer) = begin_dry_run(view, at);
     match execute_command(&mut tx, &mut writer, by, command, billing::check_payment)? {
         (Outcome::Refused(refusal), _) => Ok(Some(refusal)),
+        (Outcome::Internal, _) => writer.inconsistency.map_or(Ok(None), Err),
         _ => Ok(None),
     }
 }
@@ -200,7 +203,10 @@ pub(crate) fn execute(
             Attempt::Done(reply, events) => return Ok((Outcome::Done(reply), events)),
             Attempt::Refused(refusal) => Outcome::Refused(refusal),
             Attempt::Superseded => Outcome::Superseded,
-            Attempt::Panicked => Outcome::Internal,
+            Attempt::Defect(cause) => {
+                writer.report_defect(tx, command.name(), &command.object(), cause);
+                Outcome::Internal
+            }
             Attempt::Overdue(object) => {
                 match scheduler::run_overdue(tx, writer, object, writer.at(), &mut steps)? {
                     OverdueResult::Done => continue,
@@ -229,8 +235,7 @@ pub(crate) enum Attempt<T> {
     Superseded,
     /// The rule met an object that has an overdue task.
     Overdue(TaskTarget),
-    /// A bug.
-    Panicked,
+    Defect(DefectCause),
 }
 
 /// Runs a rule. Its writes are undone if it doesn't succeed; the caller keeps them by writing the journal row.
@@ -256,6 +261,7 @@ pub(crate) fn attempt<T>(
     let events = std::mem::take(&mut ctx.events);
     let attempt = match result {
         Ok(Ok(done)) => return Ok(Attempt::Done(done, events)),
+        Ok(Err(RuleError::Storage(error))) if error.is_defect() => Attempt::Defect(DefectCause::Rows(error)),
         Ok(Err(RuleError::Storage(error))) => return Err(error),
         Err(panic) if tx.was_inside_storage() => return Err(StorageError::panicked(&*panic)),
         Ok(Err(RuleError::Refused(refusal))) => Attempt::Refused(refusal),
@@ -263,7 +269,7 @@ pub(crate) fn attempt<T>(
         Ok(Err(RuleError::Overdue(object))) => Attempt::Overdue(object),
         Err(_) => {
             tracing::error!(row = ?writer.next_key(), "a rule panicked; its command was answered as an internal error");
-            Attempt::Panicked
+            Attempt::Defect(DefectCause::Panic)
         }
     };
 

@@ -133,13 +133,18 @@ async fn precheck<B: Backend>(
     by: &Actor,
 ) -> Result<Option<Outcome>, Unavailable> {
     let local = backend.view(Freshness::Local).await?;
-    if apply::early_refusal(&local, by, command, backend.now())?.is_none() {
-        return Ok(None);
+    match apply::early_refusal(&local, by, command, backend.now()) {
+        Ok(None) => return Ok(None),
+        Err(error) if !error.is_defect() => return Err(error.into()),
+        Ok(Some(_)) | Err(_) => {}
     }
     drop(local);
     let fresh = backend.view(Freshness::Linearizable).await?;
     let at = Timestamp(fresh.header().state_time);
-    Ok(apply::early_refusal(&fresh, by, command, at)?.map(Outcome::Refused))
+    match apply::early_refusal(&fresh, by, command, at) {
+        Err(error) if error.is_defect() => Ok(Some(Outcome::Internal)),
+        refusal => Ok(refusal?.map(Outcome::Refused)),
+    }
 }
 
 /// The wall clock, as a value that tests can replace.

@@ -6,6 +6,7 @@ use crate::{
     audit::history::field_text,
     engine::{
         actor::Actor,
+        defect::{self, DefectCause},
         event,
         event::Event,
         outcome::Outcome,
@@ -126,6 +127,8 @@ pub struct JournalWriter {
     writes: bool,
     /// The object that a sandbox is ageing, and by how many milliseconds so far.
     pub(crate) aged: Option<(TaskTarget, i64)>,
+    /// The last contradiction between rows that the entry has met.
+    pub(crate) inconsistency: Option<StorageError>,
 }
 
 impl JournalWriter {
@@ -139,13 +142,23 @@ impl JournalWriter {
             issued: request.issued,
             writes: true,
             aged: None,
+            inconsistency: None,
         }
     }
 
     /// For a dry run: writes nothing, and returns the keys that the entry at `index` would use.
     pub fn dry(index: u64, at: Timestamp) -> JournalWriter {
         let svtrid = SvTrid { node: 0, boot: 0, seq: 0 };
-        JournalWriter { at, index, step: 0, svtrid, issued: at, writes: false, aged: None }
+        JournalWriter {
+            at,
+            index,
+            step: 0,
+            svtrid,
+            issued: at,
+            writes: false,
+            aged: None,
+            inconsistency: None,
+        }
     }
 
     pub fn svtrid(&self) -> SvTrid {
@@ -159,6 +172,14 @@ impl JournalWriter {
     /// The key of the next row.
     pub fn next_key(&self) -> JournalKey {
         (self.index, self.step)
+    }
+
+    /// Reports that a rule of this entry has failed.
+    pub(crate) fn report_defect(&mut self, tx: &Tx, action: &'static str, object: &str, cause: DefectCause) {
+        defect::report(tx, action, &object, &cause);
+        if let DefectCause::Rows(error) = cause {
+            self.inconsistency = Some(error);
+        }
     }
 
     /// Writes the row of a scheduled task.

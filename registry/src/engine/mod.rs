@@ -5,6 +5,7 @@ pub mod apply;
 pub mod backend_trait;
 pub mod command;
 pub mod conditional;
+pub mod defect;
 pub mod event;
 pub mod feature;
 pub mod feature_level;

@@ -576,7 +576,7 @@ refusals! {
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage
-/// error (the node stops).
+/// error (the node stops, unless it is a defect).
 #[derive(Debug)]
 pub enum RuleError {
     Refused(Refusal),

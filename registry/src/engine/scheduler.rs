@@ -12,6 +12,7 @@ use crate::{
     engine::{
         actor::Actor,
         apply::{Attempt, attempt},
+        defect::{self, DefectCause},
         journal::{JournalWriter, TaskRun},
         refusal::RuleError,
         rule_and_context::RuleContext,
@@ -297,6 +298,20 @@ pub(crate) fn is_postponed(db: &impl Read, object: &TaskTarget) -> Result<bool, 
     next_task(db, object)?.map_or(Ok(false), |next| Ok(!db.contains(&DUE, &next.key(object))?))
 }
 
+/// The objects whose tasks are postponed because of a bug, in the order of their next try. One may come more than once.
+/// Reads all deadlines of the next day.
+pub fn postponed(
+    db: &impl Read,
+) -> Result<impl Iterator<Item = Result<TaskTarget, StorageError>>, StorageError> {
+    let rows = overdue(db, Timestamp(db.header().state_time).plus_ms(RETRY_MS))?;
+    let still_postponed = move |row: Result<TaskKey, StorageError>| -> Result<_, StorageError> {
+        let (_, kind, object) = row?;
+        Ok((kind == TaskKind::Retry as u8 && is_postponed(db, &object)?).then_some(object))
+    };
+    Ok(rows.map(still_postponed).filter_map(Result::transpose))
+}
+
+/// This runs outside any rule, so it must follow no link: a missing row means that there is no task.
 fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(match object {
         TaskTarget::Domain(name) => db.get(&DOMAIN, name)?.and_then(|domain| domain.next_task()),
@@ -400,23 +415,28 @@ pub(crate) fn run_overdue(
         };
 
         // A task runs at its due time, so that its result doesn't depend on how late it is.
-        match attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)? {
+        let cause = match attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)? {
             Attempt::Done((command, work), events) => {
                 // Changed objects count too, because a single task can change many.
                 *budget = budget.saturating_sub(work);
+                let object = object.to_string();
+                defect::resolve(&*tx, defect::TASK, &object);
                 let outcome = Outcome::Done(Reply::Ok);
-                writer.write_task(
-                    tx,
-                    TaskRun { command, object: object.to_string(), at: next.at, outcome, events },
-                )?;
+                writer.write_task(tx, TaskRun { command, object, at: next.at, outcome, events })?;
+                continue;
             }
-            Attempt::Overdue(other) => waiting.push((other, next.at)),
-            Attempt::Refused(_) | Attempt::Superseded | Attempt::Panicked => {
-                // objects that wait for this one are postponed, too
-                waiting.iter().try_for_each(|(object, _)| postpone(tx, writer, object))?;
-                return Ok(OverdueResult::Postponed);
+            Attempt::Overdue(other) => {
+                waiting.push((other, next.at));
+                continue;
             }
-        }
+            Attempt::Refused(_) | Attempt::Superseded => DefectCause::Refusal,
+            Attempt::Defect(cause) => cause,
+        };
+
+        writer.report_defect(tx, defect::TASK, &object.to_string(), cause);
+        // objects that wait for this one are postponed, too
+        waiting.iter().try_for_each(|(object, _)| postpone(tx, writer, object))?;
+        return Ok(OverdueResult::Postponed);
     }
 
     Ok(OverdueResult::Done)

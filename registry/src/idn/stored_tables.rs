@@ -181,10 +181,15 @@ fn load(db: &impl Read, names: &[IdnTableRef]) -> Result<Result<TableSet, Refusa
 /// Loads the tables that a TLD has. They are kept in memory, since their digests determine their content.
 ///
 /// # Errors
-/// Tables that no policy could name mean corruption.
+/// Tables that no policy could name are a defect.
 pub fn table_set(db: &impl Read, tables: &[IdnTableRef]) -> Result<Arc<TableSet>, StorageError> {
     let cache = db.cached(IDN_TABLE.meta(), |_| Ok(Memo::new(CACHED_MAX)))?;
     let key: Vec<(Box<str>, Digest)> =
         tables.iter().map(|table| (table.file.clone(), table.digest)).collect();
-    cache.get(key, || load(db, tables)?.map_err(|error| StorageError::corrupt(error.to_string())))
+    let broken_link = |error: Refusal| StorageError::Inconsistent {
+        table: IDN_TABLE.meta().name,
+        key: Vec::new(),
+        reason: error.to_string(),
+    };
+    cache.get(key, || load(db, tables)?.map_err(broken_link))
 }

@@ -7,6 +7,7 @@ use crate::{
     domain::Domain,
     engine::{
         apply::{Attempt, attempt},
+        defect::DefectCause,
         journal::JournalWriter,
         rule_and_context::RuleContext,
     },
@@ -60,7 +61,8 @@ pub fn dry_run(
     match attempt(&mut tx, &Actor::System, at, &writer, None, rule)? {
         Attempt::Done(found, _) => Ok(found),
         Attempt::Refused(reason) => Err(reason.into()),
-        Attempt::Superseded | Attempt::Overdue(_) | Attempt::Panicked => Err(RuleError::Superseded),
+        Attempt::Defect(DefectCause::Rows(error)) => Err(error.into()),
+        Attempt::Superseded | Attempt::Overdue(_) | Attempt::Defect(_) => Err(RuleError::Superseded),
     }
 }
 

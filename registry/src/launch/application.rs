@@ -168,7 +168,8 @@ pub fn by_id(db: &impl Read, id: u64) -> Result<Option<Application>, StorageErro
 }
 
 pub(super) fn load_indexed(db: &impl Read, id: u64) -> Result<Application, StorageError> {
-    by_id(db, id)?.ok_or_else(|| StorageError::corrupt(format!("application {id} is indexed, but missing")))
+    let reason = || format!("application {id} is indexed, but missing");
+    by_id(db, id)?.ok_or_else(|| StorageError::inconsistent(APPLICATION.meta(), &id, reason()))
 }
 
 /// All applications from this id on, oldest first.

@@ -73,15 +73,12 @@ impl QueuedMessage {
 
 /// Reads a message: it is an event of the journal.
 fn message(db: &impl Read, key: EventKey) -> Result<QueuedMessage, StorageError> {
-    let corrupt = || StorageError::Corrupt {
-        table: JOURNAL.meta().name,
-        key: key.row.0.to_be_bytes().to_vec(),
-        reason: "a message points to an event that is none".into(),
-    };
-    let mut row = db.get(&JOURNAL, &key.row)?.ok_or_else(corrupt)?;
+    let broken_link =
+        || StorageError::inconsistent(JOURNAL.meta(), &key.row, "a message points to an event that is none");
+    let mut row = db.get(&JOURNAL, &key.row)?.ok_or_else(broken_link)?;
     let n = usize::from(key.n);
     if n >= row.events.len() {
-        return Err(corrupt());
+        return Err(broken_link());
     }
     match row.events.swap_remove(n) {
         Event::Notice { message: content, .. } | Event::Broadcast { message: content, .. } => {
@@ -89,7 +86,7 @@ fn message(db: &impl Read, key: EventKey) -> Result<QueuedMessage, StorageError>
             let by = if is_sample { Actor::System } else { row.by };
             Ok(QueuedMessage { at: row.due.unwrap_or(row.at), content, by, svtrid: row.svtrid, is_sample })
         }
-        _ => Err(corrupt()),
+        _ => Err(broken_link()),
     }
 }
 

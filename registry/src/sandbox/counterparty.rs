@@ -196,7 +196,7 @@ fn run_as(
     tx: &mut Tx,
     writer: &mut JournalWriter,
     by: Actor,
-    command: &str,
+    command: &'static str,
     rule: &dyn Rule,
 ) -> Result<(), StorageError> {
     let at = writer.at();
@@ -216,7 +216,11 @@ fn run_as(
                     break;
                 }
             }
-            Attempt::Refused(_) | Attempt::Superseded | Attempt::Panicked => break,
+            Attempt::Defect(cause) => {
+                writer.report_defect(tx, command, &rule.object(), cause);
+                break;
+            }
+            Attempt::Refused(_) | Attempt::Superseded => break,
         }
     }
     Ok(())

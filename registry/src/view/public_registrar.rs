@@ -53,9 +53,5 @@ pub fn active_registrars(db: &impl Read) -> Result<Vec<PublicRegistrar>, Storage
 }
 
 pub(super) fn by_id(db: &impl Read, id: RegistrarId) -> Result<PublicRegistrar, StorageError> {
-    registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| StorageError::Corrupt {
-        table: crate::engine::tables::REGISTRAR.meta().name,
-        key: id.0.to_be_bytes().to_vec(),
-        reason: "an object names a registrar that does not exist".into(),
-    })
+    registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| registrar::broken_link(id))
 }

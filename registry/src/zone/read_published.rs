@@ -74,11 +74,8 @@ pub fn records(
 /// The name with this sort key.
 pub(super) fn name_at(zone: &DomainName, key: &str) -> Result<DomainName, StorageError> {
     let labels: Vec<_> = key.rsplit(' ').chain([zone.as_str()]).collect();
-    DomainName::parse(&labels.join(".")).map_err(|error| StorageError::Corrupt {
-        table: ZONE_NODE.meta().name,
-        key: key.as_bytes().to_vec(),
-        reason: error.to_string(),
-    })
+    DomainName::parse(&labels.join("."))
+        .map_err(|error| StorageError::inconsistent(ZONE_NODE.meta(), &key.to_owned(), error.to_string()))
 }
 
 /// What a server needs that has an older serial of a zone.

@@ -62,6 +62,7 @@ const METADATA: TableDefinition<'static, &'static str, &'static [u8]> = TableDef
 const FORMAT_KEY: &str = "format";
 const TABLES_KEY: &str = "tables";
 const HEADER_KEY: &str = "header";
+const DIGEST_OFFSET_KEY: &str = "digest offset";
 
 type Definition = TableDefinition<'static, &'static [u8], &'static [u8]>;
 
@@ -139,6 +140,17 @@ pub(crate) fn put_row_count(w: &WriteTransaction, meta: &TableMeta, rows: u64) -
 pub(crate) fn put_header(w: &WriteTransaction, header: &StateHeader) -> Result<(), StorageError> {
     w.open_table(METADATA)?.insert(HEADER_KEY, codec::encode_record(header).as_slice())?;
     Ok(())
+}
+
+/// Records the accepted offset of the digest. Few files have one.
+pub(crate) fn put_digest_offset(w: &WriteTransaction, offset: u128) -> Result<(), StorageError> {
+    w.open_table(METADATA)?.insert(DIGEST_OFFSET_KEY, offset.to_le_bytes().as_slice())?;
+    Ok(())
+}
+
+pub(crate) fn read_digest_offset(db: &Database) -> Result<u128, StorageError> {
+    let bytes = read_metadata(&db.begin_read()?, DIGEST_OFFSET_KEY)?;
+    Ok(<[u8; 16]>::try_from(bytes).map_or(0, u128::from_le_bytes))
 }
 
 fn read_metadata(r: &ReadTransaction, key: &str) -> Result<Vec<u8>, StorageError> {

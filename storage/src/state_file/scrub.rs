@@ -17,6 +17,8 @@ pub struct ScrubReport {
     pub bytes: u64,
     /// The replicated rows.
     pub rows: u64,
+    /// By how much the digest misses them: 0, or the accepted offset.
+    pub digest_offset: u128,
 }
 
 /// A commit whose pages stay where they are while flushes continue.
@@ -34,8 +36,8 @@ impl Store {
     /// with `false`: the result is then `None`.
     ///
     /// # Errors
-    /// `StorageError::Damaged`, which [`crate::StoreOptions::on_error`] gets too. `StorageError::Corrupt` if the pages
-    /// are sound but their rows don't match the digest. Errors of the disk.
+    /// `StorageError::Damaged`, which [`crate::StoreOptions::on_error`] gets too. `StorageError::DigestMismatch` if the
+    /// pages are sound but their rows don't match the digest. Errors of the disk.
     pub fn scrub(&self, pace: &mut dyn FnMut(u64) -> bool) -> Result<Option<ScrubReport>, StorageError> {
         self.pin_commit()
             .and_then(|commit| commit.scrub(pace))
@@ -100,7 +102,7 @@ impl PinnedCommit {
         if !is_complete {
             return Ok(None);
         }
-        state_digest::ensure_matches(digest, &self.state.header)?;
+        report.digest_offset = self.state.catalog.digest.ensure_matches(digest, &self.state.header)?;
         Ok(Some(report))
     }
 

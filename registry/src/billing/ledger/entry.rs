@@ -170,12 +170,8 @@ pub fn charge_of(db: &impl Read, charge: EventKey) -> Result<Option<PostedEntry>
 /// # Errors
 /// A storage error, also if there is no entry.
 pub fn load_entry(db: &impl Read, key: EventKey) -> Result<PostedEntry, StorageError> {
-    let corrupt = || StorageError::Corrupt {
-        table: JOURNAL.meta().name,
-        key: key.row.0.to_be_bytes().to_vec(),
-        reason: "an account points to an entry that is none".into(),
-    };
-    find_entry(db, key)?.ok_or_else(corrupt)
+    let reason = "an account points to an entry that is none";
+    find_entry(db, key)?.ok_or_else(|| StorageError::inconsistent(JOURNAL.meta(), &key.row, reason))
 }
 
 /// Like [`load_entry`], for a position that a user has named.

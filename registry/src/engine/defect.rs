@@ -1,0 +1,80 @@
+//! Defects: a rule panics, or meets verified rows that contradict each other. Every node meets them alike, so they must
+//! stop none. A command fails, a task is postponed, and work on many objects goes on with the others.
+//!
+//! Each node remembers what it has met, for the alert and the inbox. That list is not replicated, and no rule reads it.
+
+use crate::{DAY_MS, HOUR_MS, engine::scheduler};
+use std::fmt;
+use storage::{Defect, Read, StorageError};
+
+/// The action of a scheduled task that was postponed.
+pub const TASK: &str = "task";
+/// The object of a digest that misses its rows.
+pub const DIGEST: &str = "digest";
+/// How long a defect is reported after it was last met. Tasks, the scrub and deposits meet theirs again every day.
+const REPORTED_MS: i64 = DAY_MS + 6 * HOUR_MS;
+
+/// Why a rule has failed.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DefectCause {
+    /// Its message is only in the log, because it may quote any data.
+    #[error("a rule panicked")]
+    Panic,
+    #[error("its rule refused to run")]
+    Refusal,
+    #[error("{0}")]
+    Rows(StorageError),
+}
+
+/// Reports that `action` has met a defect in `object`. Neither may have personal data.
+pub fn report(db: &impl Read, action: &'static str, object: &dyn fmt::Display, reason: &dyn fmt::Display) {
+    let at = db.header().state_time;
+    let defect = Defect { object: object.to_string(), action, reason: reason.to_string(), at };
+    if db.defects().record(defect) {
+        tracing::error!(action, %object, %reason, "a defect; run `namingo-admin data check`");
+    }
+}
+
+/// For work on many objects: reports a defect of one of them, and returns `None` for it. The caller must still show the
+/// object, as far as it can.
+///
+/// # Errors
+/// Every error that is no defect.
+pub fn contain<T>(
+    db: &impl Read,
+    action: &'static str,
+    object: &dyn fmt::Display,
+    result: Result<T, StorageError>,
+) -> Result<Option<T>, StorageError> {
+    match result {
+        Err(error) if error.is_defect() => {
+            report(db, action, object, &error);
+            Ok(None)
+        }
+        other => other.map(Some),
+    }
+}
+
+/// Notes that `action` works for `object` again.
+pub fn resolve(db: &impl Read, action: &str, object: &str) {
+    db.defects().forget(|defect| defect.action == action && defect.object == object);
+}
+
+/// Forgets all defects, after a repair. Those that remain are reported when they are met again.
+pub fn resolve_all(db: &impl Read) {
+    db.defects().forget(|_| true);
+}
+
+/// The defects that this node has met lately, the latest first.
+pub fn recent(db: &impl Read) -> Vec<Defect> {
+    let since = db.header().state_time.saturating_sub(REPORTED_MS);
+    db.defects().all().into_iter().rev().filter(|defect| defect.at >= since).collect()
+}
+
+/// Reports the tasks that are postponed. For a node that has just started, or got its state from another.
+pub fn recall(db: &impl Read) -> Result<(), StorageError> {
+    for object in scheduler::postponed(db)? {
+        report(db, TASK, &object?, &"its task has failed, and is tried again every day");
+    }
+    Ok(())
+}
