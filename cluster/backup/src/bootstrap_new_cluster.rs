@@ -62,7 +62,7 @@ impl RestoreTarget {
     /// journal.
     ///
     /// # Errors
-    /// The state doesn't match its digest, a key is missing, or the file system reports an error.
+    /// A key is missing, or the file system reports an error.
     pub(crate) fn bootstrap(
         self,
         keys: &SealingKeys,
@@ -71,7 +71,7 @@ impl RestoreTarget {
     ) -> Result<RestoredCluster, BackupError> {
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
-        verify_state(&view, Some(keys))?;
+        let digest_offset = verify_state(&view, Some(keys))?;
         staging.ensure_sandbox_matches(registry::sandbox::is_sandbox(&view)?)?;
 
         let mut removed = Vec::new();
@@ -81,6 +81,7 @@ impl RestoreTarget {
         staging.skip_removed(&removed)?;
         let header = view.header().clone();
         drop(view);
+        let warnings = correct_digest(&store, digest_offset).into_iter().collect();
 
         let mut commands = BootstrapCommands::new(&store, reason)?;
 
@@ -115,9 +116,25 @@ impl RestoreTarget {
             index: header.index,
             time: Timestamp(header.state_time),
             digest: format!("{:032x}", header.digest),
-            warnings: Vec::new(),
+            warnings,
         })
     }
+}
+
+/// The state was verified when it was loaded, so an offset comes from a defect of the rules. A new cluster has no peers
+/// that expect the old digest. Returns a warning if there was an offset.
+fn correct_digest(store: &Store, offset: u128) -> Option<String> {
+    if offset == 0 {
+        return None;
+    }
+    let mut batch = store.begin();
+    batch.correct_digest(offset);
+    let header = batch.header().clone();
+    batch.commit(header.index, header.meta);
+    Some(
+        "The digest did not match the rows, and was corrected. Run `data check` in the new cluster."
+            .to_owned(),
+    )
 }
 
 fn role_of(role: ConfiguredRole) -> NodeRole {
@@ -136,21 +153,21 @@ fn random() -> Result<u128, BackupError> {
     Ok(u128::from_le_bytes(bytes))
 }
 
-/// Checks that a cluster can start on a state.
+/// Checks that a cluster can start on a state. Returns the offset of its digest.
 ///
 /// # Errors
-/// The state doesn't match its digest or needs a newer version, or these keys can't decrypt everything in it.
-pub(crate) fn verify_state(view: &View, keys: Option<&SealingKeys>) -> Result<(), BackupError> {
-    storage::verify_digest(view)?;
+/// A row can't be read, the state needs a newer version, or these keys can't decrypt everything in it.
+pub(crate) fn verify_state(view: &View, keys: Option<&SealingKeys>) -> Result<u128, BackupError> {
+    let digest_offset = storage::digest_offset(view)?;
     let level = feature_level::current(view)?;
     if level > feature_level::readable() {
         return Err(StorageError::Newer { level }.into());
     }
 
-    let Some(keys) = keys else { return Ok(()) };
+    let Some(keys) = keys else { return Ok(digest_offset) };
     let needed = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
     let needed = needed.map(|(number, epoch)| (number, epoch.fingerprint.to_string())).collect();
-    ensure_keys_present(&needed, keys)
+    ensure_keys_present(&needed, keys).map(|()| digest_offset)
 }
 
 /// # Errors

@@ -81,7 +81,8 @@ async fn run(
         let reason = format!("restored from {}", catalog.location);
         let restored =
             tokio::task::spawn_blocking(move || target.bootstrap(&keys, highest, &reason)).await??;
-        let warnings = fallback_warnings(&damage, backup, newest, restored.index);
+        let mut warnings = fallback_warnings(&damage, backup, newest, restored.index);
+        warnings.extend_from_slice(&restored.warnings);
         return Ok(RestoredCluster { warnings, ..restored });
     }
 
