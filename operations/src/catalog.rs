@@ -138,6 +138,7 @@ catalog! {
     Query "money/statement" => ShowStatement -> StatementPage, [AccountRead];
     Query "money/show-seller" => ShowSeller -> Option<SetSeller>, [AccountRead];
     Mutation "money/seller" => SetSeller -> Receipt, [AccountCredit];
+    Mutation "money/raise-number" => RaiseInvoiceNumber -> Receipt, [AccountCredit];
     Workflow "money/close" => CloseMonth -> MonthClosed, [AccountCredit];
     Query "money/invoices" => ListInvoices -> Vec<InvoiceView>, [AccountRead];
     Query "money/invoice" => ShowInvoice -> InvoiceDocument, [AccountRead];

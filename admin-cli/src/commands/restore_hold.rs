@@ -6,13 +6,18 @@ use crate::{
 };
 use clap::Subcommand;
 use config::command_hint;
-use operations::{DiscardHeldEffects, JobsStatus, ResumeJobs, ShowJobs};
+use operations::{DiscardHeldEffects, JobsStatus, RaiseInvoiceNumber, ResumeJobs, ShowJobs};
 
 #[derive(Debug, Subcommand)]
 pub enum RestoreHoldCommand {
-    /// Show whether zones, mail and backups are on hold.
+    /// Show whether zones, mail and backups are on hold, and the next invoice and credit note numbers.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold status")]
     Status,
+    /// Skip the invoice or credit note numbers that the lost cluster has issued. This can't be undone.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin restore-hold raise-number 2027-000124\n  \
+        namingo-admin restore-hold raise-number C2027-000005")]
+    RaiseNumber(RaiseInvoiceNumber),
     /// Resume publishing zones, sending mail and making backups. Run this only on the live registry.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold resume")]
     Resume,
@@ -27,7 +32,11 @@ impl RestoreHoldCommand {
         match self {
             RestoreHoldCommand::Status => {
                 let status = client.call(&ShowJobs {}).await?;
-                CommandOutput::new(&status, render(&status))
+                CommandOutput::new(&status, render(&status) + &render_numbers(&status))
+            }
+            RestoreHoldCommand::RaiseNumber(request) => {
+                let done = client.call(&request).await?;
+                CommandOutput::receipt(&done, &format!("the next number is {}", request.number))
             }
             RestoreHoldCommand::Discard => {
                 let done = client.call(&DiscardHeldEffects {}).await?;
@@ -59,4 +68,14 @@ pub fn render(status: &JobsStatus) -> String {
         )),
         None => "nothing is held".to_owned(),
     }
+}
+
+fn render_numbers(status: &JobsStatus) -> String {
+    let (Some(invoice), Some(credit_note)) = (&status.next_invoice, &status.next_credit_note) else {
+        return String::new();
+    };
+    command_hint::complete(&format!(
+        "\nThe next invoice is {invoice}, and the next credit note {credit_note}. If the lost cluster has issued them, \
+         skip them first with `namingo-admin restore-hold raise-number NUMBER`"
+    ))
 }

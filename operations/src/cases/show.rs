@@ -105,7 +105,7 @@ impl ListDomainCases {
             (None, _, Some(queue)) => {
                 Box::new(cases::queued(view, queue).map(|row| row.map(|(_, number)| number)))
             }
-            (None, None, None) => Box::new((1..=cases::newest(view)?).rev().map(Ok)),
+            (None, None, None) => Box::new(cases::newest_first(view)),
         };
 
         let mut found = Vec::new();

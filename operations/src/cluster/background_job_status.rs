@@ -3,7 +3,10 @@
 use crate::{ApiError, Context, DateTime, Query};
 use registry::{
     Freshness,
-    cluster::restore_hold,
+    billing::InvoiceNumber,
+    cluster::{restore_hold, skipped_numbers::NumberSeries},
+    types::time::Month,
+    view::state_time,
     zone::{self, PublishedZone},
 };
 use schemars::JsonSchema;
@@ -24,12 +27,11 @@ impl Query for ShowJobs {
             Err(error) => context.services().backend.view(Freshness::Local).await.map_err(|_| error)?,
         };
         let zones = published_zones(&view)?.into_iter().map(|(name, _)| name).collect();
-        Ok(JobsStatus {
-            held_since: restore_hold::since(&view)?.map(DateTime),
-            zones,
-            jobs,
-            unreachable_nodes,
-        })
+        let held_since = restore_hold::since(&view)?.map(DateTime);
+        let next = |is_credit: bool| held_since.is_some().then(|| next_number(&view, is_credit)).transpose();
+        let next_invoice = next(false)?;
+        let next_credit_note = next(true)?;
+        Ok(JobsStatus { held_since, next_invoice, next_credit_note, zones, jobs, unreachable_nodes })
     }
 }
 
@@ -39,6 +41,12 @@ pub struct JobsStatus {
     /// Since when they are held back; absent if they are not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_since: Option<DateTime>,
+    /// The number that the next invoice gets; only during the hold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_invoice: Option<String>,
+    /// The same for credit notes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_credit_note: Option<String>,
     /// The published zones, whose changes wait in the meantime.
     pub zones: Vec<String>,
     /// The active jobs of all nodes that answered, by node and name.
@@ -77,6 +85,11 @@ impl JobView {
             (false, 0) => "ok",
         }
     }
+}
+
+fn next_number(view: &View, is_credit: bool) -> Result<String, StorageError> {
+    let none = InvoiceNumber { is_credit, year: Month::of(state_time(view)).year(), nth: 0 };
+    Ok(InvoiceNumber { nth: NumberSeries::of_invoice(none).next(view)?, ..none }.to_string())
 }
 
 /// The published zones.

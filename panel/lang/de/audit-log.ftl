@@ -103,6 +103,7 @@ did-billing-set = Preisgruppe oder Steuernummer geändert
 did-book = Manuelle Buchung
 did-clock-advance = Testuhr vorgestellt
 did-hold = Ausgehende Jobs nach Wiederherstellung angehalten oder fortgesetzt
+did-numbers-skip = Nächste Nummer eines Nummernkreises erhöht
 did-key-activate = Schlüssel aktiviert
 did-key-propose = Neuer Schlüssel angekündigt
 did-key-retire = Stilllegung eines Schlüssels angekündigt

@@ -103,6 +103,7 @@ did-billing-set = Price group or tax number changed
 did-book = Manual entry
 did-clock-advance = Test clock advanced
 did-hold = Outgoing jobs paused or resumed after a restore
+did-numbers-skip = Next number of a series raised
 did-key-activate = Encryption key activated
 did-key-propose = Encryption key proposed
 did-key-retire = Encryption key scheduled for retirement

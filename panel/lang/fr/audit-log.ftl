@@ -103,6 +103,7 @@ did-billing-set = Groupe tarifaire ou numéro de TVA modifié
 did-book = Écriture manuelle
 did-clock-advance = Horloge de test avancée
 did-hold = Tâches sortantes suspendues ou reprises après restauration
+did-numbers-skip = Prochain numéro d’une série augmenté
 did-key-activate = Clé de chiffrement activée
 did-key-propose = Clé de chiffrement proposée
 did-key-retire = Retrait d’une clé de chiffrement annoncé

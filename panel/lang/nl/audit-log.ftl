@@ -103,6 +103,7 @@ did-billing-set = Prijsgroep of btw-nummer gewijzigd
 did-book = Handmatige boeking
 did-clock-advance = Testklok vooruitgezet
 did-hold = Uitgaande taken na herstel gepauzeerd of hervat
+did-numbers-skip = Volgend nummer van een reeks verhoogd
 did-key-activate = Encryptiesleutel geactiveerd
 did-key-propose = Encryptiesleutel aangekondigd
 did-key-retire = Intrekking van encryptiesleutel aangekondigd

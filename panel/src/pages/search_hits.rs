@@ -185,7 +185,7 @@ impl Search<'_> {
             Some(own) => {
                 cases::of_registrar(&ctx.view, own, None).take(CASES_SCANNED).collect::<Result<_, _>>()?
             }
-            None => (1..=cases::newest(&ctx.view)?).rev().take(CASES_SCANNED).collect(),
+            None => cases::newest_first(&ctx.view).take(CASES_SCANNED).collect::<Result<_, _>>()?,
         };
         if ctx.is_staff() && self.limits.has_all_references {
             candidates.extend(self.cases_by_reference()?);
@@ -227,7 +227,8 @@ impl Search<'_> {
     fn cases_by_reference(&self) -> Result<Vec<u64>, PageError> {
         let view = &self.ctx.view;
         let mut known = self.ctx.panel.memory.case_references.lock().unwrap_or_else(PoisonError::into_inner);
-        for number in known.newest + 1..=cases::newest(view)? {
+        for number in cases::newer_than(view, known.newest) {
+            let number = number?;
             let case = cases::by_number(view, number)?.filter(|case| !case.reference.is_empty());
             known.all.extend(case.map(|case| (number, case.reference.to_lowercase())));
             known.newest = number;

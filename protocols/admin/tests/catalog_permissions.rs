@@ -97,6 +97,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "case/close-many" => vec![json!({"outcome": "resolved"})],
         "case/attach" => vec![json!({"file": {"name": "a.txt", "content": "YQ=="}})],
         "case/erase-file" => vec![json!({"id": "1", "reason": "test"})],
+        "money/raise-number" => vec![json!({"number": "2026-000500"})],
         "money/remind" => vec![json!({"number": "2026-000001"})],
         "duty/resend" => vec![json!({"kind": "deposit", "tld": "example", "reason": "test"})],
         "duty/remove" => vec![json!({"kind": "escrow", "tld": "example", "reason": "test"})],

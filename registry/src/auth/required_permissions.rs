@@ -102,6 +102,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::BankImport(_)
         | Command::BankAssign(_)
         | Command::InvoiceRemind(_)
+        | Command::NumbersSkip(_)
         | Command::StaffFiguresSet(_)
         | Command::AgpExempt(_)
         | Command::ReportsSend(_) => Some(AccountCredit),

@@ -1,11 +1,11 @@
 //! Opens cases for the domains that a feed lists. It takes no measure: a listed site may itself be a victim.
 
 use super::{
-    CaseSource, CaseState, CaseStep, Category, DomainCase, HISTORY_MAX, invalid, load, newest, of_domain,
-    write,
+    CaseSource, CaseState, CaseStep, Category, DomainCase, HISTORY_MAX, invalid, load, of_domain, write,
 };
 use crate::{
     DomainName,
+    cluster::skipped_numbers::NumberSeries,
     crypto::document::Document,
     domain,
     engine::{
@@ -71,7 +71,7 @@ impl Rule for FeedReport {
                 let source = CaseSource::Feed(self.feed.as_str().into());
                 let mut case = DomainCase::new(ctx, self.category, source, evidence);
                 case.add_domains(ctx, &[name.to_string()])?;
-                let number = newest(ctx)? + 1;
+                let number = NumberSeries::Cases.next(ctx)?;
                 write(ctx, number, None, &case)?;
             }
         }

@@ -26,7 +26,7 @@ pub use measures::{Measure, MeasureKind, MeasureOrder};
 pub use merge::DomainCasesMerge;
 pub use notices::{CaseNotice, CaseRef};
 pub use open::{DomainCaseOpen, Reporter};
-pub use queues::{CaseQueue, newest, of_domain, of_registrar, queued};
+pub use queues::{CaseQueue, newer_than, newest, newest_first, of_domain, of_registrar, queued};
 
 use crate::{
     Actor, DomainId, DomainName, RegistrarId, Timestamp,

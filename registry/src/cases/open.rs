@@ -2,10 +2,11 @@
 
 use super::{
     ACTION_HOURS, CaseAction, CaseAudience, CaseDomain, CaseQueue, CaseSource, CaseState, CaseStep, Category,
-    DOMAINS_MAX, DomainCase, MeasureOrder, invalid, newest, of_domain, queued, write,
+    DOMAINS_MAX, DomainCase, MeasureOrder, invalid, of_domain, queued, write,
 };
 use crate::{
     Actor, HOUR_MS, Timestamp,
+    cluster::skipped_numbers::NumberSeries,
     contact::ValueHash,
     crypto::document::Document,
     domain,
@@ -78,7 +79,7 @@ impl Rule for DomainCaseOpen {
             ensure_below_limits(ctx, &case)?;
         }
 
-        let number = newest(ctx)? + 1;
+        let number = NumberSeries::Cases.next(ctx)?;
         if let Some(reporter) = &self.reporter {
             let id = reporter.person.store(ctx)?;
             case.reporter = Some(id);

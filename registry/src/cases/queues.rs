@@ -53,9 +53,19 @@ pub fn queued(
     keys.map(|key| key.map(|(_, due, number)| (Timestamp(due), number)))
 }
 
-/// The number of the newest case, or 0. Cases are numbered from 1 without gaps.
+/// The number of the newest case, or 0.
 pub fn newest(db: &impl Read) -> Result<u64, StorageError> {
-    Ok(db.range_rev(&DOMAIN_CASE, ..).next().transpose()?.map_or(0, |(number, _)| number))
+    Ok(newest_first(db).next().transpose()?.unwrap_or(0))
+}
+
+/// All cases. Their numbers have a gap after each restore.
+pub fn newest_first(db: &impl Read) -> impl Iterator<Item = Result<u64, StorageError>> {
+    db.range_rev(&DOMAIN_CASE, ..).map(|row| row.map(|(number, _)| number))
+}
+
+/// The cases that are newer than `number`, oldest first.
+pub fn newer_than(db: &impl Read, number: u64) -> impl Iterator<Item = Result<u64, StorageError>> {
+    db.row_keys(&DOMAIN_CASE, number + 1..)
 }
 
 /// The cases about a name, newest first. They include those of its earlier registrations.

@@ -1,7 +1,8 @@
-//! Replicated state about the cluster itself: nodes, drills, accepted findings, the test clock and the hold after a restore.
+//! Replicated state about the cluster itself: nodes, drills, accepted findings, the test clock, and what follows a restore.
 
 pub mod accepted_findings;
 pub mod drill_results;
 pub mod node;
 pub mod restore_hold;
+pub mod skipped_numbers;
 pub mod test_clock;

@@ -345,6 +345,7 @@ commands! {
     SandboxRequest(crate::sandbox::SandboxRequest) "sandbox_request" since 4, approval always, locks [Transfer];
     SandboxPoll(crate::sandbox::SandboxPoll) "sandbox_poll" since 4, approval always, locks unrelated;
     SandboxBalance(crate::sandbox::SandboxBalance) "sandbox_balance" since 4, approval always, locks unrelated;
+    NumbersSkip(crate::cluster::skipped_numbers::NumbersSkip) "numbers_skip" since 5, approval never, locks unrelated;
 }
 
 impl Command {

@@ -305,6 +305,8 @@ pub const DRAFT: Table<u64, PolicyDraft> = Table::new(94, "draft");
 pub const DRILL: Table<i64, Drill> = Table::new(95, "drill");
 /// The id of a finding of `doctor` → who accepted it, and what it said then.
 pub const ACCEPTED_FINDING: Table<String, AcceptedFinding> = Table::new(240, "accepted_finding");
+/// (series, year or 0, the number before a gap) → the number after it.
+pub const SKIPPED_NUMBERS: Table<(u8, u32, u64), u64> = Table::new(101, "skipped_numbers");
 
 /// Registrar → the progress of the revocation of its attestations.
 pub const REVOCATION: Table<RegistrarId, AttestationRevocation> = Table::new(73, "distrust");
@@ -513,6 +515,7 @@ pub const ALL: &[TableMeta] = &[
     DRAFT.meta(),
     DRILL.meta(),
     ACCEPTED_FINDING.meta(),
+    SKIPPED_NUMBERS.meta(),
     RESTRICTION.meta(),
     RESTRICTION_COVER.meta(),
     DOMAIN_CASE.meta(),

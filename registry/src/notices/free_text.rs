@@ -4,6 +4,7 @@
 use super::{NoticeError, TEXT_MAX, is_valid_text};
 use crate::{
     CommandField, Refusal, RegistrarId, Reply, RuleError, Timestamp,
+    cluster::skipped_numbers::NumberSeries,
     engine::{
         event::Event,
         rule_and_context::{Rule, RuleContext},
@@ -57,11 +58,11 @@ impl Rule for NoticeSend {
         let to = all.filter(|id| registrars.is_empty() || registrars.contains(id)).collect();
         ctx.emit(Event::Broadcast { to, message: PollMessage::Notice { text: self.text.clone() } });
 
-        let id = ctx.range_rev(&NOTICE, ..).next().transpose()?.map_or(1, |(last, _)| last + 1);
+        let id = NumberSeries::Notices.next(ctx)?;
         let notice = Notice { sent: ctx.at, text: self.text.clone(), registrars };
         ctx.insert(&NOTICE, &id, &notice)?;
-        let oldest = id.saturating_sub(NOTICES_KEPT);
-        if let Some(old) = ctx.get(&NOTICE, &oldest)? {
+        let surplus = ctx.range_rev(&NOTICE, ..).nth(NOTICES_KEPT as usize).transpose()?;
+        if let Some((oldest, old)) = surplus {
             ctx.remove(&NOTICE, &oldest, &old)?;
         }
         Ok(Reply::Announced { id })

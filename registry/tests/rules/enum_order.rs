@@ -19,6 +19,7 @@ use registry::{
         drill_results::{Drill, DrillRecord},
         node::{NodeRole, NodeState},
         restore_hold::RestoreHold,
+        skipped_numbers::NumberSeries,
         test_clock::ClockAdvance,
     },
     contact::{ContactDelete, ContactReveal, ContactTransfer, ValueHash},
@@ -348,6 +349,14 @@ pinned! { commands Command {
     SandboxRequest = crate::sandbox::request("a.example"),
     SandboxPoll = crate::sandbox::samples(None),
     SandboxBalance = crate::sandbox::set_balance("1.00 EUR"),
+    NumbersSkip = crate::skipped_numbers::skip(NumberSeries::Cases, 7),
+} }
+
+pinned! { number_series NumberSeries {
+    Cases = NumberSeries::Cases,
+    Notices = NumberSeries::Notices,
+    Invoices = NumberSeries::Invoices { year: 2027 },
+    CreditNotes = NumberSeries::CreditNotes { year: 2027 },
 } }
 
 pinned! { onboarded_registrars OnboardedRegistrar {

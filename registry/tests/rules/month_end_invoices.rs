@@ -5,6 +5,7 @@ use crate::{
     charges_and_refunds::{PRICES, open, sell},
     fixture::*,
     refusals::domain_lifecycle::delete,
+    skipped_numbers::skip,
 };
 use registry::{
     Command, RegistrarId, Reply, Timestamp,
@@ -14,6 +15,7 @@ use registry::{
         RecordPayment, Seller, SellerSet, TaxTreatment, VatAt, account, blocked_invoices, entries, invoice,
         month_report, next_to_close, prepare_month_end,
     },
+    cluster::skipped_numbers::NumberSeries,
     domain::DomainCreate,
     engine::{event::EventKey, feature_level::LevelRaise},
     registrar::{PostalAddress, RegistrarSetBilling, RegistrarUpdate},
@@ -117,6 +119,24 @@ fn tax_is_due_with_the_payment_and_only_once() {
     );
     assert_eq!(balance(&fixture, currency), "0.00");
     reconciled(&fixture, "2026-02");
+}
+
+#[test]
+fn skipped_invoice_numbers_are_not_reported_as_missing() {
+    let fixture = start(Seller { vat_at: VatAt::Payment, ..seller() });
+    // The payment gets the first invoice.
+    open(&fixture, "alpha", "EUR");
+    fixture.done(&operator(), skip(NumberSeries::Invoices { year: 2026 }, 40));
+    ["a.example", "b.example"].iter().for_each(|name| drop(fixture.done(&ALPHA, create(domain(name)))));
+    fixture.advance(40 * DAY);
+
+    let [monthly] = &close(&fixture, "2026-01", &ExchangeRates::new())[..] else { panic!("one invoice") };
+    assert_eq!(monthly.number.to_string(), "2026-000040");
+    reconciled(&fixture, "2026-01");
+    let next = |series: NumberSeries| series.next(&fixture.view()).unwrap();
+    assert_eq!(next(NumberSeries::Invoices { year: 2026 }), 41);
+    assert_eq!(next(NumberSeries::Invoices { year: 2027 }), 1);
+    assert_eq!(next(NumberSeries::CreditNotes { year: 2026 }), 1);
 }
 
 #[test]

@@ -4,9 +4,11 @@ use crate::{
     expiry_and_release::{exempt, request_link},
     fixture::*,
     refusals::Case,
+    skipped_numbers::skip,
 };
 use registry::{
     Actor, Command, HOUR_MS, Refusal, Reply, Timestamp,
+    cluster::skipped_numbers::NumberSeries,
     engine::tables::MAINTENANCE,
     notices::{self, MaintenanceCancel, MaintenancePlan, MaintenanceSet, NoticeError, NoticeSend},
     poll::{message::PollMessage, queue},
@@ -18,7 +20,7 @@ use storage::{Read, View};
 pub const COMMAND_KINDS: usize = 2;
 pub const REQUIRED_COMMANDS: [&str; 3] = ["maintenance_reminder", "maintenance_end", "maintenance_purge"];
 
-/// A command for random histories: an announcement, an exemption, or a request for a link.
+/// A command for random histories: an announcement, a gap in their numbers, an exemption, or a request for a link.
 pub fn random(kind: usize, object: usize, view: &View) -> (Actor, Command) {
     let id = notices::maintenance_for(view, None).unwrap().first().map(|item| item.id);
     let command = match (kind, object, id) {
@@ -26,6 +28,7 @@ pub fn random(kind: usize, object: usize, view: &View) -> (Actor, Command) {
         (0, ..) => set(id, hour_from(state_time(view).plus_days([0, 2, 60][object % 3]))),
         (_, 0, _) => send("Hello", &["alpha"]),
         (_, 1..3, _) => return (Actor::System, request_link("a.test")),
+        (_, 3, _) => skip(NumberSeries::Notices, NumberSeries::Notices.next(view).unwrap() + 5),
         _ => exempt(["a.example", "a.test"][object % 2], object < 7),
     };
     (operator().with_reason("agreed"), command)

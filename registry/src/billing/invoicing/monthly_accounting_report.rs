@@ -7,6 +7,7 @@ use crate::{
         AccountKey, AccountOwner, Currency, ExchangeRates, Invoice, InvoiceNumber, LedgerAccount,
         LedgerEntry, LedgerEntryKind, Money, PostedEntry, TaxTreatment, blocked_invoices, entries,
     },
+    cluster::skipped_numbers::NumberSeries,
     engine::{
         event::{Event, EventKey},
         journal::{JournalKey, JournalRow},
@@ -279,18 +280,21 @@ impl MonthReport {
         Ok(())
     }
 
-    /// Checks that the invoices and credit notes of the year are numbered without a gap.
+    /// Checks that the invoices and credit notes of the year are numbered without a gap, except where staff have
+    /// raised the next number.
     fn compare_numbers(&mut self, view: &View, month: Month) -> Result<(), StorageError> {
         for is_credit in [false, true] {
-            let key = |nth| InvoiceNumber { is_credit, year: month.year(), nth }.key();
-            let numbers = view.row_keys(&INVOICE, key(0)..=key(u64::MAX));
-            for (expected, found) in (1..).zip(numbers) {
-                let (_, year, nth) = found?;
+            let number = |nth| InvoiceNumber { is_credit, year: month.year(), nth };
+            let series = NumberSeries::of_invoice(number(0));
+            let mut previous = 0;
+            for found in view.row_keys(&INVOICE, number(0).key()..=number(u64::MAX).key()) {
+                let (.., nth) = found?;
+                let expected = series.after(view, previous)?;
                 if nth != expected {
-                    let missing = InvoiceNumber { is_credit, year, nth: expected };
-                    self.mismatches.push(format!("{missing} is missing"));
+                    self.mismatches.push(format!("{} is missing", number(expected)));
                     break;
                 }
+                previous = nth;
             }
         }
         Ok(())

@@ -16,6 +16,7 @@ use crate::{
             charges_of_command::{entry, post, post_charges},
         },
     },
+    cluster::skipped_numbers::NumberSeries,
     engine::{
         actor::Actor,
         apply::{begin_dry_run, execute_command},
@@ -312,7 +313,8 @@ impl MonthClose {
         if !items.is_empty() {
             items.extend(deduct(ctx, self.registrar, self.currency, &self.advances)?);
             all.push(Invoice { items, ..blank.clone() });
-            of = Some(next_number(ctx, blank.number)?);
+            let nth = NumberSeries::of_invoice(blank.number).next(ctx)?;
+            of = Some(InvoiceNumber { nth, ..blank.number });
         }
         if has_credit {
             let items = credited.into_iter().map(|(item, n)| (InvoiceItem { price: -item.price, ..item }, n));
@@ -387,20 +389,13 @@ pub(super) fn new_invoice(
     })
 }
 
-/// The first free number in the series and the year of `series`.
-fn next_number(db: &impl Read, series: InvoiceNumber) -> Result<InvoiceNumber, StorageError> {
-    let key = |nth| InvoiceNumber { nth, ..series }.key();
-    let last = db.range_rev(&INVOICE, key(0)..=key(u64::MAX)).next().transpose()?;
-    Ok(InvoiceNumber { nth: last.map_or(1, |((.., nth), _)| nth + 1), ..series })
-}
-
 /// Assigns the next number, posts the tax and stores the invoice.
 pub(super) fn issue(
     ctx: &mut RuleContext<'_>,
     accounts: &mut AccountChanges,
     invoice: &mut Invoice,
 ) -> Result<InvoiceNumber, StorageError> {
-    invoice.number = next_number(ctx, invoice.number)?;
+    invoice.number.nth = NumberSeries::of_invoice(invoice.number).next(ctx)?;
     invoice.is_sandbox = crate::sandbox::is_sandbox(ctx)?;
     let is_credit = invoice.number.is_credit;
 
