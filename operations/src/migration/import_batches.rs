@@ -1,6 +1,9 @@
 //! Imports the objects of another registry, batch by batch.
 
-use super::{convert_for_import::Importer, import_steps::ImportStepView};
+use super::{
+    convert_for_import::{ConvertedBatch, Importer},
+    import_steps::ImportStepView,
+};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
     operation_traits::MutationReply, tld::create_show_delete::find_tld,
@@ -8,7 +11,7 @@ use crate::{
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
-    Command, DomainName, Freshness, Outcome, Reply,
+    Command, DomainName, Outcome, Reply, RuleError,
     engine::{feature::Feature, tables::TLD},
     import,
     types::ds_and_dnskey::hex,
@@ -95,10 +98,11 @@ impl Workflow for SendImportBatch {
     async fn execute(self, context: &Context) -> Result<BatchImported, ApiError> {
         let SendImportBatch { import, part, .. } = self;
         let services = context.services();
-        let importer =
-            Importer::new(&services.keys, &services.backend.view(Freshness::Local).await?, self.watermark)?;
-        let sealed = tokio::task::spawn_blocking(move || importer.convert_batch(self)).await;
-        let (items, positions, mut refused) = sealed.map_err(|_| internal_error())?;
+        let view = context.view().await?;
+        let importer = Importer::new(&services.keys, &view, self.watermark)?;
+        let convert = move || refuse_early(&view, importer.convert_batch(self));
+        let sealed = tokio::task::spawn_blocking(convert).await;
+        let (items, positions, mut refused) = sealed.map_err(|_| internal_error())??;
 
         let epoch = items.iter().find_map(import::ImportItem::epoch);
         let command =
@@ -121,6 +125,32 @@ impl Workflow for SendImportBatch {
             Outcome::Done(_) | Outcome::Internal => Err(internal_error()),
         }
     }
+}
+
+/// Refuses the hosts that the rule still accepts at the cluster's feature level, although they lead to a broken link.
+fn refuse_early(view: &View, batch: ConvertedBatch) -> Result<ConvertedBatch, ApiError> {
+    if Feature::PurgeUnlinksHosts.is_on(view)? {
+        return Ok(batch);
+    }
+
+    let (all, all_positions, mut refused) = batch;
+    let mut items = Vec::new();
+    let mut positions = Vec::new();
+    for (item, position) in all.into_iter().zip(all_positions) {
+        let checked = match &item {
+            import::ImportItem::Host(host) => host.ensure_not_below_pending_create(view),
+            _ => Ok(()),
+        };
+        match checked {
+            Ok(()) => {
+                items.push(item);
+                positions.push(position);
+            }
+            Err(RuleError::Refused(reason)) => refused.push((position, reason.to_string())),
+            Err(stop) => return Err(stop.into()),
+        }
+    }
+    Ok((items, positions, refused))
 }
 
 /// What the files say of a domain, to distinguish it from another one with the same name.

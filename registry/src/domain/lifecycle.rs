@@ -3,8 +3,9 @@
 //! The time of a task follows from the record alone: a period that has begun keeps its end, even if the policy changes.
 //! What the task does follows from the policy at that time.
 
-use super::{Domain, PendingCreate, TransferStatus, loss_warning, variant_sets, write};
+use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, loss_warning, variant_sets, write};
 use crate::{
+    Feature, Refusal,
     engine::{
         event::{BillableService, Event, Payment},
         refusal::RuleError,
@@ -127,7 +128,12 @@ pub(crate) fn run_task(
     }
 
     match (&old.stage, tld.policy.at_expiry) {
-        (DomainStage::PendingCreate(_), _) => purge(ctx, name, old).map(|()| "create_deadline"),
+        (DomainStage::PendingCreate(_), _) => {
+            if Feature::PurgeUnlinksHosts.is_on(ctx)? && !host::unlink_subordinates(ctx, name)? {
+                return Ok("purge_hosts");
+            }
+            purge(ctx, name, old).map(|()| "create_deadline")
+        }
         (DomainStage::Active, _) if super::is_exempt(ctx, name)? => renew_exempt(ctx, name, old, &tld),
         (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
         (DomainStage::Active, AtExpiry::Hold) => expire(ctx, name, old, &tld),
@@ -314,8 +320,32 @@ fn release_time(ctx: &RuleContext<'_>, policy: &Policy) -> Timestamp {
     ctx.by_calendar(ctx.at, |at| policy.release_time(at))
 }
 
-/// Removes a domain and everything that belongs to it.
+/// For a rule that loads several domains, and then purges those that are pending creates. It calls this for each name
+/// first, because a purge could change the other domains.
+pub(super) fn prepare_purge(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    let is_pending = |domain: Domain| domain.stage.is_pending_create();
+    if Feature::PurgeUnlinksHosts.is_on(ctx)? && find_without_hosts(ctx, name)?.is_some_and(is_pending) {
+        unlink_hosts(ctx, name)?;
+    }
+    Ok(())
+}
+
+/// # Errors
+/// More domains use the hosts than one command may change. The domain's own deadline then does it in batches.
+fn unlink_hosts(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
+    if !host::unlink_subordinates(ctx, name)?
+        && let Some(host) = host::first_subordinate(ctx, name)?
+    {
+        return Err(Refusal::HasSubordinateHosts { host: host.to_string() }.into());
+    }
+    Ok(())
+}
+
+/// Removes a domain and everything that belongs to it. Other domains lose its hosts.
 pub(super) fn purge(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
+    if Feature::PurgeUnlinksHosts.is_on(ctx)? {
+        unlink_hosts(ctx, name)?;
+    }
     old.cancel_pending_create(ctx, name)?;
     host::purge_subordinates(ctx, name)?;
     if let Some(report) = ctx.get(&RESTORE_REPORT, name)? {

@@ -2,8 +2,11 @@
 //! but `pendingCreate`.
 
 use super::{
-    Domain, find_effective, find_without_hosts, lifecycle::purge, load_sponsored,
-    prohibited_actions::status_prohibits, variant_sets, write,
+    Domain, find_effective, find_without_hosts,
+    lifecycle::{prepare_purge, purge},
+    load_sponsored,
+    prohibited_actions::status_prohibits,
+    variant_sets, write,
 };
 use crate::{
     ObjectId, RegistrarId,
@@ -83,6 +86,7 @@ pub(crate) fn move_batch(
         }
     }
 
+    names.iter().try_for_each(|name| prepare_purge(ctx, name))?;
     let domains = names.iter().map(|name| find_without_hosts(ctx, name)).collect::<Result<Vec<_>, _>>()?;
     for (name, old) in names.iter().zip(&domains) {
         let Some(old) = old else { continue };

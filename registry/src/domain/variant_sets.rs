@@ -1,7 +1,12 @@
 //! Registered variants of a name. Each is a domain of its own. With `variants = "registrant"`, those that have one
 //! owner keep one: they follow each other's transfers and changes of registrant.
 
-use super::{Domain, DomainAction, find, lifecycle::purge, prohibited_actions::status_prohibits, write};
+use super::{
+    Domain, DomainAction, find,
+    lifecycle::{prepare_purge, purge},
+    prohibited_actions::status_prohibits,
+    write,
+};
 use crate::{
     DomainName, Refusal, RuleError,
     audit::history::ObjectKind,
@@ -110,6 +115,9 @@ pub(super) fn follow_transfer(
         return Ok(());
     }
 
+    for (variant, _) in companions(ctx, tld, name, old)? {
+        prepare_purge(ctx, &variant)?;
+    }
     for (variant, was) in companions(ctx, tld, name, old)? {
         if was.pending_create().is_some() {
             purge(ctx, &variant, &was)?;

@@ -152,6 +152,13 @@ features! {
     PatternCauseNotStored = 4,
         "The refusal of an invalid regular expression names only its key. `tld plan` still shows what is wrong with it.";
     LaunchPhases = 4, "A phase can have a `kind`, which brings signed marks, claims notices or applications.";
+
+    PurgeUnlinksHosts = 5,
+        "A rejected or expired pending create takes its hosts out of the domains that use them. An import refuses a \
+         host below a pending create; at lower levels, the node that accepts the import does.";
+    FailedTasksBlockNobody = 5,
+        "A scheduled task that makes no progress is postponed. A domain with a postponed task no longer holds up those \
+         that use its hosts.";
 }
 
 impl Feature {

@@ -14,6 +14,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
+use storage::Read;
 
 const STATUSES: [Status; 4] = [
     Status::ClientDeleteProhibited,
@@ -33,6 +34,21 @@ pub struct ImportedHost {
 }
 
 impl ImportedHost {
+    /// Refuses a host that would become subordinate to a pending create, as a `host:create` is refused. The rule checks
+    /// this from [`Feature::PurgeUnlinksHosts`] on. Before that, the node that accepts the import must.
+    ///
+    /// # Errors
+    /// [`Refusal::StatusProhibits`].
+    pub fn ensure_not_below_pending_create(&self, db: &impl Read) -> Result<(), RuleError> {
+        let Ok(name) = CommandField::Object.parse_name(&self.name) else { return Ok(()) };
+        let Some(above) = tld::locate(db, &name)?.superordinate_domain().cloned() else { return Ok(()) };
+        let is_pending = domain::by_name(db, &above)?.is_some_and(|found| found.stage.is_pending_create());
+        if !is_pending || host::by_name(db, &name)?.is_some_and(|(_, old)| old.superordinate.is_some()) {
+            return Ok(());
+        }
+        Err(Refusal::StatusProhibits { name: above.to_string(), status: "pendingCreate".into() }.into())
+    }
+
     /// An existing host stays as it is, if it is the same one, or if it lies outside of the import's TLDs: then only its
     /// name matters. One that was external until its TLD was migrated here takes the values of the files.
     pub(super) fn import(
@@ -70,6 +86,9 @@ impl ImportedHost {
                     resolver.ensure_same_domain(superordinate_name, &existing, origin)?;
                 }
                 _ => {}
+            }
+            if resolver.is_dry_run || Feature::PurgeUnlinksHosts.is_on(ctx)? {
+                self.ensure_not_below_pending_create(ctx)?;
             }
             ensure_subordinate_limit(ctx, superordinate_name)?;
             validate_addresses(ctx, &self.addresses)?;
