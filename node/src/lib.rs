@@ -11,6 +11,7 @@ mod check_command;
 mod command_log_search;
 mod confirmed_time;
 mod data_dir;
+mod defect_metrics;
 mod deliveries;
 mod demo;
 mod dev;

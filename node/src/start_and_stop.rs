@@ -425,6 +425,7 @@ fn register_collectors(
         checks: jobs.dns_checks.clone(),
     }));
     registry.register_collector(Box::new(crate::case_metrics::CaseCollector(store.clone())));
+    registry.register_collector(Box::new(crate::defect_metrics::DefectCollector(store.clone())));
     registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
     registry.register_collector(Box::new(crate::deliveries::DutyCollector {
         store: store.clone(),

@@ -157,11 +157,11 @@ groups:
           docs: A service is full
 
       - alert: Defect
-        expr: increase(namingo_internal_outcomes_total[1h]) > 0
+        expr: max by (job, action, object) (namingo_defect) > 0
         labels: { severity: page }
         annotations:
-          summary: A rule of the registry met a defect. The log of {{ $labels.instance }} names the object.
-          docs: A defect in a rule
+          summary: "The registry met a defect in {{ $labels.object }} ({{ $labels.action }})."
+          docs: A defect
 
       - alert: LogLinesLost
         expr: increase(namingo_log_lines_lost_total[10m]) > 0

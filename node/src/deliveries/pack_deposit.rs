@@ -4,7 +4,8 @@
 use super::{DeliveryError, deposit_services};
 use ::delivery::ryde::{Checksum, PackedFile, Packing, XmlStream, add_report};
 use escrow::{
-    DepositDataModel, DepositExpectations, DepositHeader, DepositInput, DepositName, RecordKind, RecordTime,
+    DepositDataModel, DepositExpectations, DepositFinding, DepositHeader, DepositInput, DepositName,
+    RecordKind, RecordTime,
 };
 use job::JobProgress;
 use operations::DepositScope;
@@ -12,6 +13,7 @@ use registry::{
     Timestamp,
     crypto::seal::Keys,
     delivery::{self, DeliveryId, DeliveryKind},
+    engine::defect,
     tld::{self, DataModel, HostModel, Policy},
     types::country_codes::is_country,
 };
@@ -99,12 +101,10 @@ impl DepositOrder {
             io::copy(xml, &mut io::sink())?;
             Ok(verdict)
         })?;
-        let findings = |is_fatal: bool| {
-            let found = verdict.findings.iter().filter(move |finding| finding.is_fatal == is_fatal);
-            found.map(|finding| format!("rde-{:02}: {finding}", finding.case)).collect::<Vec<_>>()
-        };
-        if !findings(true).is_empty() {
-            return Err(DeliveryError::Invalid(findings(true).join("; ")));
+        let (fatal, others): (Vec<_>, Vec<_>) =
+            verdict.findings.iter().partition(|finding| finding.is_fatal && !is_broken_link(finding));
+        if !fatal.is_empty() {
+            return Err(DeliveryError::Invalid(Vec::from_iter(fatal.into_iter().map(describe)).join("; ")));
         }
 
         let modified_s = u64::try_from(self.watermark.0 / 1000).unwrap_or_default();
@@ -126,8 +126,18 @@ impl DepositOrder {
         if !is_thin {
             add_report(&mut files, &self.folder, &name, &report)?;
         }
-        let warnings = if tld.policy.icann { findings(false) } else { Vec::new() };
+        let mut warnings = self.defects();
+        warnings
+            .extend(others.into_iter().filter(|finding| finding.is_fatal || tld.policy.icann).map(describe));
         Ok(PackedDeposit { name, files, report, warnings })
+    }
+
+    /// The objects that were written without a link, because it leads to nothing.
+    fn defects(&self) -> Vec<String> {
+        let at = registry::view::state_time(&self.view).0;
+        let own =
+            defect::recent(&self.view).into_iter().filter(|it| it.action == defect::EXPORT && it.at == at);
+        own.map(|it| format!("{}: {}", it.object, it.reason)).collect()
     }
 
     fn expectations(&self, policy: &Policy, header: &DepositHeader) -> DepositExpectations {
@@ -185,6 +195,16 @@ impl DepositOrder {
         let (bytes, sha256) = std::mem::replace(&mut *checksum, Checksum::new(io::sink())).finish();
         Ok((Written { counts, bytes, sha256 }, result))
     }
+}
+
+/// Whether a fatal finding is about a link of a domain, host or contact (rde-07 to rde-09), or the lack of a
+/// registrant that the deposit's policy requires (rde-14). The other objects must not go without a deposit for that.
+fn is_broken_link(finding: &DepositFinding) -> bool {
+    matches!(finding.case, 7..=9 | 14) && !finding.error.contains("NON_UNIQUE")
+}
+
+fn describe(finding: &DepositFinding) -> String {
+    format!("rde-{:02}: {finding}", finding.case)
 }
 
 struct XmlSink {

@@ -46,17 +46,20 @@ impl Jobs {
             tracing::warn!(waiting, "invoices need attention; `billing reconcile` with their month says why");
         }
 
+        let mut result = Ok(());
         for closing in closings {
             let month = closing.month;
+            let failed =
+                |other| Err(JobError::MonthEnd { month: month.to_string(), result: Box::new(other) });
             match self.submit(Command::MonthClose(Box::new(closing)), Actor::System).await {
                 Ok(Outcome::Done(_)) => progress.report(),
+                // A defect of one account must not hold up the invoices of the others.
+                other @ Ok(Outcome::Internal) => result = failed(other),
                 // it is tried again with new sums
-                other => {
-                    return Err(JobError::MonthEnd { month: month.to_string(), result: Box::new(other) });
-                }
+                other => return failed(other),
             }
         }
-        Ok(())
+        result
     }
 }
 

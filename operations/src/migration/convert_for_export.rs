@@ -13,7 +13,10 @@ use registry::{
     contact::{self, ContactData, DiscloseItem, PostalInfoType},
     crypto::seal::Keys,
     domain::{self, DomainStage, TransferInfo},
-    engine::tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST},
+    engine::{
+        defect,
+        tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST},
+    },
     host, idn, registrar,
     tld::{self, DnssecInterface, ReservationType, Tld},
     types::{epp_status::Statuses, roid, value_limits::ValueField},
@@ -205,12 +208,11 @@ impl<'v> Exporter<'v> {
                 continue;
             }
 
-            // a subordinate host belongs to its domain's sponsor, and is transferred with it
-            let Some((_, found)) = host::info::find_effective(self.view, &found.name)? else { continue };
+            let Some(sponsor) = self.sponsor_of(&found)? else { continue };
             let words = found.statuses.words(false, is_linked);
             let meta = RecordMeta {
                 roid: self.roid(roid::host(self.view, id, &found)?),
-                registrar: self.registrar(found.sponsor),
+                registrar: self.registrar(sponsor),
                 creator: Some(self.registrar(found.creator)),
                 created: Some(time(found.created)),
                 updater: found.updater.map(|id| self.registrar(id)),
@@ -227,6 +229,24 @@ impl<'v> Exporter<'v> {
         }
 
         Ok(())
+    }
+
+    /// A subordinate host belongs to its domain's sponsor, and is transferred with it. `None`: its purge is overdue.
+    fn sponsor_of(&self, found: &host::Host) -> Result<Option<RegistrarId>, ApiError> {
+        let Some(above) = &found.superordinate else { return Ok(Some(found.sponsor)) };
+        match domain::find_effective(self.view, above)? {
+            Some(domain) => Ok(Some(domain.sponsor)),
+            None if self.view.has(&DOMAIN, above)? => Ok(None),
+            None => {
+                defect::report(
+                    self.view,
+                    defect::EXPORT,
+                    &found.name,
+                    &"its superordinate domain does not exist",
+                );
+                Ok(Some(found.sponsor))
+            }
+        }
     }
 
     fn domains(&self, emit: Emit<'_>) -> Result<(), ApiError> {
@@ -263,23 +283,24 @@ impl<'v> Exporter<'v> {
         };
 
         let has_contacts = self.keys.is_some();
-        let handle = |id: ContactId| contact::handle_of(self.view, id).map_err(ApiError::from);
-        let contacts = found.contacts.iter().filter(|_| has_contacts);
+        // A domain is exported without a link that leads to nothing.
+        let handle = |id: ContactId| {
+            defect::contain(self.view, defect::EXPORT, name, contact::linked_handle(self.view, id))
+        };
+        let mut contacts = Vec::new();
+        for (role, id) in found.contacts.iter().filter(|_| has_contacts) {
+            contacts.extend(handle(*id)?.map(|handle| (role.to_string(), handle)));
+        }
+        let hosts = host::existing_names(self.view, defect::EXPORT, name, &found.hosts)?;
         let is_keyed = tld.policy.dnssec == DnssecInterface::Key;
 
         Ok(DomainRecord {
             name: name.to_string(),
             past: meta,
             expiry: Some(time(found.expiry)),
-            registrant: found.registrant.filter(|_| has_contacts).map(handle).transpose()?,
-            contacts: contacts
-                .map(|(role, id)| Ok((role.to_string(), handle(*id)?)))
-                .collect::<Result<_, ApiError>>()?,
-            hosts: found
-                .hosts
-                .iter()
-                .map(|id| Ok(host::load_linked(self.view, *id)?.name.to_string()))
-                .collect::<Result<_, ApiError>>()?,
+            registrant: found.registrant.filter(|_| has_contacts).map(handle).transpose()?.flatten(),
+            contacts,
+            hosts: hosts.iter().map(ToString::to_string).collect(),
             attributes: found
                 .attributes
                 .iter()
@@ -337,7 +358,9 @@ impl<'v> Exporter<'v> {
     }
 
     fn registrar(&self, id: RegistrarId) -> String {
-        self.registrars.get(&id).cloned().unwrap_or_default()
+        // This reports a registrar that is missing, and gives it a placeholder.
+        let missing = || registrar::handle_of(self.view, id).unwrap_or_default();
+        self.registrars.get(&id).cloned().unwrap_or_else(missing)
     }
 }
 

@@ -4,12 +4,16 @@ use crate::ApiError;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     DomainName,
-    engine::tables::{CASE, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, REGISTRY_LOCK, RESTRICTION},
+    engine::{
+        defect,
+        tables::{CASE, DOMAIN_CASE, EXPIRY_EXEMPT, HOST, PENDING_CREATE, REGISTRY_LOCK, RESTRICTION},
+    },
     restriction::NameServerSet,
 };
 use storage::{Read, View};
 
-/// A sentence for each open case, replaced delegation and registry lock in these TLDs. None has personal data.
+/// A sentence for each open case, replaced delegation, registry lock and known defect in these TLDs.
+/// None has personal data.
 pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiError> {
     let is_exported = |name: &DomainName| tlds.iter().any(|tld| name.is_child_of(tld));
     let mut lines = Vec::new();
@@ -48,6 +52,12 @@ pub(super) fn list(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiE
         lines.extend(
             is_exported(name).then(|| format!("{name}: its undecided application {}", application.id())),
         );
+    }
+
+    for found in defect::recent(view) {
+        if DomainName::parse(&found.object).is_ok_and(|name| is_exported(&name)) {
+            lines.push(format!("{}: what a defect has broken ({})", found.object, found.reason));
+        }
     }
 
     let mut verifications = 0;

@@ -88,6 +88,8 @@ inbox-findings = { $n ->
        *[other] { $n } Befunde zur Bereitschaft
     }
 inbox-finding-button = Befunde anzeigen
+inbox-defect = { $name } reparieren
+inbox-defect-button = Befunde anzeigen
 inbox-request = Anfrage { $number }
 inbox-reports = ICANN-Berichte für { $name } senden
 inbox-reports-many = { $count } Monatsmeldungen an ICANN senden

@@ -88,6 +88,8 @@ inbox-findings = { $n ->
        *[other] { $n } readiness findings
     }
 inbox-finding-button = View findings
+inbox-defect = Repair { $name }
+inbox-defect-button = View findings
 inbox-request = Request { $number }
 inbox-reports = Send the ICANN reports for { $name }
 inbox-reports-many = Send { $count } sets of ICANN reports

@@ -88,6 +88,8 @@ inbox-findings = { $n ->
        *[other] { $n } constats de préparation
     }
 inbox-finding-button = Voir les constats
+inbox-defect = Réparer { $name }
+inbox-defect-button = Voir les constats
 inbox-request = Demande { $number }
 inbox-reports = Envoyer les rapports ICANN pour { $name }
 inbox-reports-many = Envoyer { $count } séries de rapports ICANN

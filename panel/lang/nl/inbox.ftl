@@ -88,6 +88,8 @@ inbox-findings = { $n ->
        *[other] { $n } bevindingen over de gereedheid
     }
 inbox-finding-button = Bekijken
+inbox-defect = { $name } herstellen
+inbox-defect-button = Bekijken
 inbox-request = Verzoek { $number }
 inbox-reports = ICANN-rapporten voor { $name } versturen
 inbox-reports-many = { $count } sets ICANN-rapporten versturen

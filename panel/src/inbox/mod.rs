@@ -40,6 +40,7 @@ const SOURCES: &[Source] = &[
     crate::pages::developers::webhooks::tasks,
     poll_messages::tasks,
     doctor::tasks,
+    doctor::defect_tasks,
 ];
 
 /// Deadlines of staff for which somebody else has to act first. They are neither counted nor mailed.

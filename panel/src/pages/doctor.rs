@@ -14,12 +14,14 @@ use operations::{
     AcceptFinding, DoctorFinding, DoctorReport, FindingStatus, Query, ReopenFinding, RunDoctor,
     last_doctor_report, run_doctor,
 };
-use registry::auth::Permission;
-use std::time::Duration;
+use registry::{auth::Permission, engine::defect};
+use std::{collections::BTreeMap, time::Duration};
 
 const PATH: &str = "/readiness";
 /// How long the inbox waits for the first result after a start. In a large registry, a later page gets it.
 const FIRST_RUN_WAIT: Duration = Duration::from_millis(30);
+/// How many defects the inbox names.
+const DEFECTS_MAX: usize = 10;
 
 form! {
     struct DecisionForm(ctx, id: &str) {
@@ -176,5 +178,22 @@ pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageErro
     let due = if worst == FindingStatus::Failure { Due::Now } else { Due::Anytime };
     let count = ctx.t_args("inbox-findings", &[("n", open.len().into())]);
     inbox.add_one(kind, due, Task::new(count, PATH, checks.join(" · ")));
+    Ok(())
+}
+
+/// One task for each object in which this node has lately met a defect.
+pub fn defect_tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    if !routes::can_open(ctx, PATH) || !ctx.has_permission(Permission::ClusterOperate) {
+        return Ok(());
+    }
+    let mut by_object = BTreeMap::new();
+    for found in defect::recent(&ctx.view) {
+        by_object.entry(found.object).or_insert_with(|| format!("{}: {}", found.action, found.reason));
+    }
+
+    let kind = TaskKind { key: "defect", icon: "pulse", tab: "readiness", list: PATH };
+    for (object, details) in by_object.into_iter().take(DEFECTS_MAX) {
+        inbox.add_one(kind, Due::Now, Task::new(object, PATH, details));
+    }
     Ok(())
 }

@@ -161,7 +161,7 @@ async fn empty() -> Node {
     node
 }
 
-async fn objects(node: &Node) -> Vec<ObjectRecord> {
+pub async fn objects(node: &Node) -> Vec<ObjectRecord> {
     let export = ExportRegistry { zones: Vec::new(), contacts: true, reason: "test".into(), deposit: false };
     let mut text = Vec::new();
     node.client

@@ -5,6 +5,7 @@
 mod actions;
 mod add_and_remove_nodes;
 mod basic_operations_and_transport;
+mod broken_links;
 mod catalog_permissions;
 mod export_import_round_trip;
 mod openapi;

@@ -293,7 +293,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let settings = self.queue.settings.clone();
         let next = next.clone();
         self.read(move |view| match compose::prepare(view, &keys, &settings, &next) {
-            Err(error @ RuleError::Storage(_)) => Err(error),
+            Err(RuleError::Storage(error)) if !error.is_defect() => Err(error.into()),
             // This concerns one mail, which must not hold up the others.
             Err(stop) => Ok(DraftOutcome::Unreadable(format!("{stop:?}"))),
             Ok(written) => Ok(written),

@@ -3,14 +3,21 @@
 //!
 //! Each node remembers what it has met, for the alert and the inbox. That list is not replicated, and no rule reads it.
 
-use crate::{DAY_MS, HOUR_MS, engine::scheduler};
+use crate::{
+    DAY_MS, HOUR_MS,
+    engine::{apply, scheduler},
+};
 use std::fmt;
 use storage::{Defect, Read, StorageError};
 
 /// The action of a scheduled task that was postponed.
 pub const TASK: &str = "task";
-/// The object of a digest that misses its rows.
-pub const DIGEST: &str = "digest";
+/// The action of a query, a page or a list.
+pub const READ: &str = "read";
+/// The action of an export or a deposit.
+pub const EXPORT: &str = "export";
+/// An object's name comes from a client, and may be of any length.
+const OBJECT_CHARS_MAX: usize = 255;
 /// How long a defect is reported after it was last met. Tasks, the scrub and deposits meet theirs again every day.
 const REPORTED_MS: i64 = DAY_MS + 6 * HOUR_MS;
 
@@ -22,6 +29,8 @@ pub(crate) enum DefectCause {
     Panic,
     #[error("its rule refused to run")]
     Refusal,
+    #[error("its task would never end")]
+    Stall,
     #[error("{0}")]
     Rows(StorageError),
 }
@@ -29,7 +38,8 @@ pub(crate) enum DefectCause {
 /// Reports that `action` has met a defect in `object`. Neither may have personal data.
 pub fn report(db: &impl Read, action: &'static str, object: &dyn fmt::Display, reason: &dyn fmt::Display) {
     let at = db.header().state_time;
-    let defect = Defect { object: object.to_string(), action, reason: reason.to_string(), at };
+    let name = object.to_string().chars().take(OBJECT_CHARS_MAX).collect();
+    let defect = Defect { object: name, action, reason: reason.to_string(), at };
     if db.defects().record(defect) {
         tracing::error!(action, %object, %reason, "a defect; run `namingo-admin data check`");
     }
@@ -53,6 +63,23 @@ pub fn contain<T>(
         }
         other => other.map(Some),
     }
+}
+
+/// The handle that readers show for a contact or a registrar that is missing, so that a list doesn't end at it.
+///
+/// # Errors
+/// In a rule, `error` itself: nothing that is stored may depend on a placeholder.
+pub(crate) fn placeholder(
+    db: &impl Read,
+    kind: &str,
+    id: u64,
+    error: StorageError,
+) -> Result<String, StorageError> {
+    if apply::is_inside_rule() {
+        return Err(error);
+    }
+    report(db, READ, &format!("{kind} {id}"), &error);
+    Ok(format!("unknown-{id}"))
 }
 
 /// Notes that `action` works for `object` again.

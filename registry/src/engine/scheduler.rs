@@ -6,7 +6,7 @@
 //! tasks wait for each other.
 
 use crate::{
-    DisclosureId, Outcome, RegistrarId, Reply, TldId, billing, contact,
+    DisclosureId, Feature, Outcome, RegistrarId, Reply, TldId, billing, contact,
     contact::ValueHash,
     disclosure, domain,
     engine::{
@@ -415,7 +415,13 @@ pub(crate) fn run_overdue(
         };
 
         // A task runs at its due time, so that its result doesn't depend on how late it is.
-        let cause = match attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)? {
+        let digest = tx.header().digest;
+        let attempted = attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)?;
+        let cause = match attempted {
+            _ if is_stalled(tx, &attempted, digest, next)? => {
+                tx.undo();
+                DefectCause::Stall
+            }
             Attempt::Done((command, work), events) => {
                 // Changed objects count too, because a single task can change many.
                 *budget = budget.saturating_sub(work);
@@ -440,6 +446,22 @@ pub(crate) fn run_overdue(
     }
 
     Ok(OverdueResult::Done)
+}
+
+/// Whether a task would come to the same result for ever, and so keep all later ones from running: it has changed no row,
+/// or waits for an object that has nothing to do before it. `digest` is that of the state before the task.
+fn is_stalled<T>(
+    tx: &Tx,
+    attempted: &Attempt<T>,
+    digest: u128,
+    task: ScheduledTask,
+) -> Result<bool, StorageError> {
+    let is_stalled = match attempted {
+        Attempt::Done(..) => tx.header().digest == digest,
+        Attempt::Overdue(other) => next_task(tx, other)?.is_none_or(|next| next.at > task.at),
+        Attempt::Refused(_) | Attempt::Superseded | Attempt::Defect(_) => false,
+    };
+    Ok(is_stalled && Feature::FailedTasksBlockNobody.is_on(tx)?)
 }
 
 /// Runs the overdue task of an object. Returns the task's name in the journal.

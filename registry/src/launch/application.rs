@@ -6,6 +6,7 @@ use crate::{
     billing::{LaunchPhase, Money},
     domain::{CreateOptions, Domain, check::parse_registrable},
     engine::{
+        defect,
         rule_and_context::RuleContext,
         scheduler::{self, ScheduledTask, TaskKind, TaskTarget},
         tables::{
@@ -179,7 +180,10 @@ pub fn all(db: &impl Read, from: u64) -> impl Iterator<Item = Result<Application
 
 /// The undecided applications. Contenders follow each other.
 pub fn undecided(db: &impl Read) -> impl Iterator<Item = Result<Application, StorageError>> {
-    db.keys(&APPLICATION_LABEL, ..).map(move |key| load_indexed(db, key?.2))
+    let load = move |(.., id): (TldId, String, u64)| {
+        defect::contain(db, defect::READ, &format_args!("application {id}"), load_indexed(db, id))
+    };
+    db.keys(&APPLICATION_LABEL, ..).filter_map(move |key| key.and_then(load).transpose())
 }
 
 /// The ids of the applications that wait for staff, oldest first.

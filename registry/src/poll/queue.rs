@@ -4,6 +4,7 @@ use crate::{
     RegistrarId,
     engine::{
         actor::Actor,
+        defect,
         event::{Event, EventKey},
         outcome::Reply,
         refusal::{Refusal, RuleError},
@@ -71,8 +72,23 @@ impl QueuedMessage {
     }
 }
 
-/// Reads a message: it is an event of the journal.
+/// Reads a message. One that is lost gets a placeholder, so that the registrar can acknowledge it and reach the next.
 fn message(db: &impl Read, key: EventKey) -> Result<QueuedMessage, StorageError> {
+    let found =
+        defect::contain(db, defect::READ, &format_args!("poll message of event {key}"), load(db, key))?;
+    Ok(found.unwrap_or_else(|| QueuedMessage {
+        at: Timestamp(db.header().state_time),
+        content: PollMessage::Notice {
+            text: "This message was lost because of an error in the registry.".into(),
+        },
+        by: Actor::System,
+        svtrid: SvTrid { node: 0, boot: 0, seq: 0 },
+        is_sample: false,
+    }))
+}
+
+/// A message is an event of the journal.
+fn load(db: &impl Read, key: EventKey) -> Result<QueuedMessage, StorageError> {
     let broken_link =
         || StorageError::inconsistent(JOURNAL.meta(), &key.row, "a message points to an event that is none");
     let mut row = db.get(&JOURNAL, &key.row)?.ok_or_else(broken_link)?;

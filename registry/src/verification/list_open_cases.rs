@@ -4,7 +4,10 @@ use super::{VerificationCase, affected_domains::affected};
 use crate::{
     ContactId, RegistrarId, contact,
     domain::is_linked_by,
-    engine::tables::{CASE, DOMAIN_CONTACT},
+    engine::{
+        defect,
+        tables::{CASE, DOMAIN_CONTACT},
+    },
     types::domain_name::DomainName,
     view::paged_lists::{ListPage, paginate},
 };
@@ -79,14 +82,20 @@ fn item(
     tld_name: DomainName,
     case: VerificationCase,
 ) -> Result<Option<CaseItem>, StorageError> {
-    let contact = contact::load_linked(db, id)?;
+    let object = format!("contact {id}");
+    let contact = defect::contain(db, defect::READ, &object, contact::load_linked(db, id))?;
     if let Some(own) = registrar
-        && contact.sponsor != own
+        && contact.as_ref().is_none_or(|contact| contact.sponsor != own)
         && !is_linked_by(db, &DOMAIN_CONTACT, id, own)?
     {
         return Ok(None);
     }
 
     let names = affected(db, id, &tld_name, Some(&case))?.count;
-    Ok(Some(CaseItem { registrant: contact.handle, tld: tld_name, case, names }))
+    Ok(Some(CaseItem {
+        registrant: contact.map_or(object, |contact| contact.handle),
+        tld: tld_name,
+        case,
+        names,
+    }))
 }

@@ -108,10 +108,7 @@ impl ViewCache {
         })
     }
 
-    /// The registrar that an object refers to.
-    ///
-    /// # Errors
-    /// A number without a registrar means corruption.
+    /// The registrar that an object refers to, or a placeholder if it is missing.
     pub(crate) fn registrar(
         &self,
         view: &View,

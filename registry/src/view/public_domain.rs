@@ -5,6 +5,7 @@ use crate::{
     ContactId, DomainName, HostId, RuleError, Timestamp, contact,
     contact::{Contact, ContactRole, DiscloseItem, PublicContact},
     domain::{Domain, HostAttribute, find_effective},
+    engine::defect,
     host, idn,
     tld::{DnssecInterface, Policy, RegistrableRef},
     types::{
@@ -89,6 +90,7 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
     let Some(domain) = find_effective(db, name)? else { return Ok(None) };
 
     let suffix = &cache.repository(db)?.roid_suffix;
+    let registrant = domain.registrant.map(|id| contact_view(db, name, suffix, id, &tld.policy.publish));
     Ok(Some(PublicDomain {
         name: name.clone(),
         roid: roid::domain(&domain, tld),
@@ -99,10 +101,10 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         updated: domain.updated,
         transferred: domain.transferred,
         expiry: domain.expiry,
-        registrant: domain.registrant.map(|id| registrant_view(db, suffix, id, &tld.policy)).transpose()?,
+        registrant: registrant.transpose()?.flatten(),
         has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
-        contacts: contacts(db, suffix, &domain)?,
-        name_servers: name_servers(db, suffix, &domain)?,
+        contacts: contacts(db, name, suffix, &domain)?,
+        name_servers: name_servers(db, name, suffix, &domain)?,
         variants: if tld.policy.idn.is_empty() {
             Vec::new()
         } else {
@@ -133,24 +135,28 @@ pub(super) fn statuses(
 
 fn contacts(
     db: &impl Read,
+    name: &DomainName,
     suffix: &str,
     domain: &Domain,
-) -> Result<Vec<(ContactRole, PublicDomainContact)>, RuleError> {
-    domain.contacts.iter().map(|(role, id)| Ok((*role, contact_view(db, suffix, *id)?))).collect()
+) -> Result<Vec<(ContactRole, PublicDomainContact)>, StorageError> {
+    let mut all = Vec::new();
+    for (role, id) in &domain.contacts {
+        all.extend(contact_view(db, name, suffix, *id, &BTreeSet::new())?.map(|contact| (*role, contact)));
+    }
+    Ok(all)
 }
 
-/// Of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
-fn registrant_view(
+/// `publish`: of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
+/// `None` if the contact is missing.
+fn contact_view(
     db: &impl Read,
+    name: &DomainName,
     suffix: &str,
     id: ContactId,
-    policy: &Policy,
-) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(db, suffix, id, &contact::load_linked(db, id)?, &policy.publish)?)
-}
-
-fn contact_view(db: &impl Read, suffix: &str, id: ContactId) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(db, suffix, id, &contact::load_linked(db, id)?, &BTreeSet::new())?)
+    publish: &BTreeSet<Claim>,
+) -> Result<Option<PublicDomainContact>, StorageError> {
+    let found = defect::contain(db, defect::READ, name, contact::load_linked(db, id))?;
+    found.map(|found| view_of(db, suffix, id, &found, publish)).transpose()
 }
 
 pub(super) fn view_of(
@@ -167,16 +173,22 @@ pub(super) fn view_of(
     Ok(PublicDomainContact { roid: Some(roid).filter(|_| is_named), is_queryable, public })
 }
 
-fn name_servers(db: &impl Read, suffix: &str, domain: &Domain) -> Result<Vec<NameServerView>, RuleError> {
+fn name_servers(
+    db: &impl Read,
+    name: &DomainName,
+    suffix: &str,
+    domain: &Domain,
+) -> Result<Vec<NameServerView>, StorageError> {
     let own = |HostAttribute { name, addresses }: &HostAttribute| {
         Ok(NameServerView { name: name.clone(), object: None, addresses: addresses.clone() })
     };
-    let objects = domain.hosts.iter().map(|id| name_server(db, suffix, *id));
-    objects.chain(domain.attributes.iter().map(own)).collect()
+    let object =
+        |id: &HostId| defect::contain(db, defect::READ, name, name_server(db, suffix, *id)).transpose();
+    domain.hosts.iter().filter_map(object).chain(domain.attributes.iter().map(own)).collect()
 }
 
 /// The host is always `linked`, because this domain uses it.
-fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerView, RuleError> {
+fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerView, StorageError> {
     let host = host::load_linked(db, id)?;
     let statuses = host.statuses.words(false, true);
     Ok(NameServerView {

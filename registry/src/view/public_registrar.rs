@@ -53,5 +53,10 @@ pub fn active_registrars(db: &impl Read) -> Result<Vec<PublicRegistrar>, Storage
 }
 
 pub(super) fn by_id(db: &impl Read, id: RegistrarId) -> Result<PublicRegistrar, StorageError> {
-    registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| registrar::broken_link(id))
+    if let Some(found) = registrar::by_id(db, id)? {
+        return Ok(PublicRegistrar::of(id, found));
+    }
+    let handle = registrar::placeholder(db, id)?;
+    let profile = RegistrarProfile { name: handle.clone(), ..RegistrarProfile::default() };
+    Ok(PublicRegistrar { id, handle, profile, created: Timestamp::default(), updated: None })
 }

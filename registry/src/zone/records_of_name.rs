@@ -43,8 +43,9 @@ pub(super) fn delegation(
     }
 
     let mut servers: Vec<_> = delegation.attributes.iter().map(|server| server.name.clone()).collect();
-    for id in delegation.hosts {
-        servers.push(host::name_of(db, *id)?);
+    servers.extend(host::existing_names(db, "zone_publish", name, delegation.hosts)?);
+    if servers.is_empty() {
+        return Ok(Default::default());
     }
     Ok((sorted(servers), sorted(delegation.ds.iter().cloned())))
 }

@@ -50,4 +50,5 @@ fn internal_error_in_scheduled_task_fires_alert() {
     });
     registry.restart(1, 0);
     prometheus.wait_firing("Defect");
+    assert!(!prometheus.query(r#"ALERTS{alertname="Defect", object="lost.nowhere"}"#).is_empty());
 }

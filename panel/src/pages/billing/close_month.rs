@@ -122,6 +122,7 @@ fn waiting(
             MissingInvoiceData::SellerVatId => ("seller-vat-id", "/seller".into()),
             MissingInvoiceData::TaxRate(_) => ("tax-rate", "/seller".into()),
             MissingInvoiceData::FeatureLevel => ("upgrade", "/seller".into()),
+            MissingInvoiceData::Defect => ("defect", "/readiness".into()),
             MissingInvoiceData::ExchangeRate(currency) => {
                 currencies.extend((!currencies.contains(&currency)).then_some(currency));
                 ("exchange-rate", "#rates".into())

@@ -123,6 +123,10 @@ pub struct Node {
 
 impl Node {
     pub async fn start() -> Node {
+        Node::at_level(feature_level::NEWEST).await
+    }
+
+    pub async fn at_level(level: u8) -> Node {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let reading = clock.clone();
         let solo = Standalone::memory(Arc::new(move || Timestamp(reading.load(Ordering::SeqCst))));
@@ -133,12 +137,7 @@ impl Node {
             documentation_addresses: true,
             still_clock: false,
         };
-        solo.run(
-            Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
-            Actor::System,
-            svtrids.next(),
-        )
-        .unwrap();
+        solo.run(Command::LevelRaise(LevelRaise { to: level }), Actor::System, svtrids.next()).unwrap();
         solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])])));
         let services = Services::new(solo.clone(), Arc::new(two_nodes()), keys, "main".into(), svtrids);

@@ -7,12 +7,13 @@ use super::{
 use crate::{
     RegistrarId, TldId,
     billing::{
-        Currency, ExchangeRates, InvoiceItem, InvoiceItems, InvoiceNumber, MissingInvoiceData, MonthClose,
-        PostedEntry, STANDARD, Seller, TaxTreatment, account, charge_of, entries, load_entry,
+        AccountOwner, Currency, ExchangeRates, InvoiceItem, InvoiceItems, InvoiceNumber, MissingInvoiceData,
+        MonthClose, PostedEntry, STANDARD, Seller, TaxTreatment, account, charge_of, entries, load_entry,
     },
     engine::{
+        defect,
         event::EventKey,
-        tables::{BILLED, INVOICE},
+        tables::{ACCOUNT, BILLED, INVOICE},
     },
     tld,
     types::time::Month,
@@ -23,8 +24,26 @@ use storage::{Read, StorageError};
 /// Registrar, currency, month.
 pub(super) type AccountMonthKey = (RegistrarId, Currency, Month);
 
-/// The totals of a month, or what its invoice lacks.
+/// The totals of a month, or what its invoice lacks. A defect blocks only its own account.
 pub(super) fn sum_month(
+    db: &impl Read,
+    seller: &Seller,
+    key: AccountMonthKey,
+    rates: &ExchangeRates,
+) -> Result<Result<MonthClose, MissingInvoiceData>, StorageError> {
+    Ok(contain(db, key, add_up(db, seller, key, rates))?.unwrap_or(Err(MissingInvoiceData::Defect)))
+}
+
+fn contain<T>(
+    db: &impl Read,
+    key: AccountMonthKey,
+    result: Result<T, StorageError>,
+) -> Result<Option<T>, StorageError> {
+    let (registrar, currency, month) = key;
+    defect::contain(db, "invoice", &format_args!("{month} {currency} of registrar {registrar}"), result)
+}
+
+fn add_up(
     db: &impl Read,
     seller: &Seller,
     key: AccountMonthKey,
@@ -65,6 +84,18 @@ pub(super) fn sum_month(
         return Ok(Err(MissingInvoiceData::TaxRate(at)));
     }
 
+    // The rule would take a wrong sum for an outdated one, and the month would never close.
+    let charged = net(&items) - credits.values().map(net).sum::<i64>();
+    let open = account(db, registrar, currency)?.unwrap_or_default().open;
+    if open.iter().any(|(known, sum, _)| *known == month && *sum != -charged) {
+        let account = AccountOwner::Registrar(registrar).key(currency);
+        return Err(StorageError::inconsistent(
+            ACCOUNT.meta(),
+            &account,
+            "a month's entries don't add up to its sum",
+        ));
+    }
+
     let advances = if is_taxed { deductible(db, registrar, currency, net(&items))? } else { BTreeMap::new() };
     let rate = rates.get(&currency).copied();
     Ok(Ok(MonthClose { registrar, currency, month, items, credits, advances, rate }))
@@ -78,11 +109,11 @@ pub(super) fn is_empty_month(db: &impl Read, key: AccountMonthKey) -> Result<boo
         return Ok(false);
     }
     let mut is_empty = true;
-    for_each_price(db, key, |_, _| {
+    let visited = for_each_price(db, key, |_, _| {
         is_empty = false;
         Ok(())
-    })?;
-    Ok(is_empty)
+    });
+    Ok(contain(db, key, visited)?.is_some() && is_empty)
 }
 
 /// Visits the charges and manual entries of a month, each with what it costs in the end. What was refunded or reversed

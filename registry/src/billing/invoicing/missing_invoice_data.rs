@@ -26,6 +26,8 @@ pub enum MissingInvoiceData {
     ExchangeRate(Currency),
     /// The seller charges no tax, which feature level 1 can't state.
     FeatureLevel,
+    /// The account's entries are broken, or don't add up to its sum.
+    Defect,
 }
 
 impl fmt::Display for MissingInvoiceData {
@@ -45,6 +47,7 @@ impl fmt::Display for MissingInvoiceData {
                 at.date()
             ),
             MissingInvoiceData::ExchangeRate(currency) => write!(f, "the exchange rate of {currency} is missing"),
+            MissingInvoiceData::Defect => f.write_str("the account contradicts its entries; run `data check`"),
             MissingInvoiceData::FeatureLevel => write!(
                 f,
                 "an invoice without VAT needs feature level {}; run `cluster upgrade`",
