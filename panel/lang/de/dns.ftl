@@ -105,5 +105,6 @@ delegation-finding-cds-suspended = Die DS-Einträge wurden manuell entfernt. CDS
 delegation-finding-cds-serial-unchanged = Die CDS-Einträge haben sich geändert, die Seriennummer der Zone nicht. Erhöhen Sie die Seriennummer.
 delegation-finding-cds-unknown-algorithm = Die Registry kann den Algorithmus { $subject } nicht prüfen. Der Registrar muss die DS-Einträge ändern.
 delegation-finding-cds-unknown-digest = Die Registry kann den Digest-Typ { $subject } nicht berechnen. Die Automatisierung braucht auch einen SHA-256-Digest.
+delegation-finding-cds-query-failed = Bei { $subject } schlagen Abfragen nach CDS- oder CDNSKEY-Einträgen fehl.
 delegation-finding-cds-no-ipv6 = Die Registry hat kein IPv6, um { $subject } abzufragen. Der Registrar muss die DS-Einträge ändern.
 refusal-too-few-hosts = Domains in dieser TLD brauchen mindestens { $min } Nameserver oder gar keine.

@@ -105,5 +105,6 @@ delegation-finding-cds-suspended = The DS records were removed manually. CDS rec
 delegation-finding-cds-serial-unchanged = The CDS records have changed, but the zone’s serial hasn’t. Raise the serial.
 delegation-finding-cds-unknown-algorithm = The registry can’t verify algorithm { $subject }. The registrar must change the DS records.
 delegation-finding-cds-unknown-digest = The registry can’t compute digest type { $subject }. Automation needs a SHA-256 digest too.
+delegation-finding-cds-query-failed = { $subject } fails queries for CDS or CDNSKEY records.
 delegation-finding-cds-no-ipv6 = The registry has no IPv6 to ask { $subject }. The registrar must change the DS records.
 refusal-too-few-hosts = Domains in this TLD need at least { $min } name servers, or none.

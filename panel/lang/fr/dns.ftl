@@ -105,5 +105,6 @@ delegation-finding-cds-suspended = Les DS ont été supprimés manuellement. Les
 delegation-finding-cds-serial-unchanged = Les CDS ont changé, mais pas le numéro de série de la zone. Augmentez-le.
 delegation-finding-cds-unknown-algorithm = Le registre ne peut pas vérifier l’algorithme { $subject }. Le bureau d’enregistrement doit modifier les DS.
 delegation-finding-cds-unknown-digest = Le registre ne peut pas calculer le type d’empreinte { $subject }. L’automatisation nécessite aussi une empreinte SHA-256.
+delegation-finding-cds-query-failed = Les requêtes CDS ou CDNSKEY échouent sur { $subject }.
 delegation-finding-cds-no-ipv6 = Le registre n’a pas d’IPv6 pour interroger { $subject }. Le bureau d’enregistrement doit modifier les DS.
 refusal-too-few-hosts = Les domaines de ce TLD doivent avoir au moins { $min } serveurs de noms, ou aucun.

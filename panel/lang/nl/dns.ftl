@@ -105,5 +105,6 @@ delegation-finding-cds-suspended = De DS-records zijn handmatig verwijderd. CDS-
 delegation-finding-cds-serial-unchanged = De CDS-records zijn gewijzigd, maar het serienummer van de zone niet. Verhoog het serienummer.
 delegation-finding-cds-unknown-algorithm = De registry kan algoritme { $subject } niet controleren. De registrar moet de DS-records wijzigen.
 delegation-finding-cds-unknown-digest = De registry kan digesttype { $subject } niet berekenen. Automatisering vereist ook een SHA-256-digest.
+delegation-finding-cds-query-failed = Bij { $subject } mislukken query’s naar CDS- of CDNSKEY-records.
 delegation-finding-cds-no-ipv6 = De registry heeft geen IPv6 om { $subject } te bevragen. De registrar moet de DS-records wijzigen.
 refusal-too-few-hosts = Domeinen in deze TLD hebben ten minste { $min } nameservers nodig, of geen.

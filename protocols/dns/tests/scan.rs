@@ -9,7 +9,7 @@ use registry::{
     domain::{DomainCreate, NameServers, SecDns},
     engine::feature_level::{self, LevelRaise},
     registrar::{RegistrarCreate, RegistrarProfile},
-    tld::{HostModel, Policy, TldCreate, repository_settings::RepositoryCreate},
+    tld::{CdsPolicy, HostModel, Policy, TldCreate, repository_settings::RepositoryCreate},
     types::authinfo::NewAuthInfo,
     zone::{self, FindingKind, ScanProgress},
 };
@@ -81,8 +81,14 @@ fn registry(svtrids: &SvTridGenerator, domains: usize) -> Standalone {
 }
 
 /// Is both the resolver and the name server of all good domains. Counts the queries for domains. With
-/// `formerr_bytes`, it returns at most so many bytes of such a query with FORMERR, if the query has EDNS.
-async fn answer(socket: UdpSocket, asked: Arc<AtomicUsize>, formerr_bytes: Option<usize>) {
+/// `formerr_bytes`, it returns at most so many bytes of such a query with FORMERR, if the query has EDNS. With
+/// `failing_type`, its zones look signed, and queries of that type get SERVFAIL.
+async fn answer(
+    socket: UdpSocket,
+    asked: Arc<AtomicUsize>,
+    formerr_bytes: Option<usize>,
+    failing_type: Option<u8>,
+) {
     let mut query = [0; 512];
     loop {
         let (length, from) = socket.recv_from(&mut query).await.unwrap();
@@ -112,6 +118,15 @@ async fn answer(socket: UdpSocket, asked: Arc<AtomicUsize>, formerr_bytes: Optio
             response.extend([0xc0, 12, 0, rtype, 0, 1, 0, 0, 14, 16, 0, u8::try_from(data.len()).unwrap()]);
             response.extend(data);
         }
+        if failing_type.is_some() && (rtype, first) == (6, b'd') {
+            // a second answer: an RRSIG record that covers the SOA record
+            response[7] = 2;
+            response.extend([0xc0, 12, 0, 46, 0, 1, 0, 0, 14, 16, 0, 20, 0, 6, 13, 2]);
+            response.extend([0; 16]);
+        }
+        if failing_type == Some(rtype) {
+            response[3] = 2;
+        }
         socket.send_to(&response, from).await.unwrap();
     }
 }
@@ -131,7 +146,7 @@ async fn a_scan_keeps_its_rate_and_passes_silent_servers() {
     let silent = UdpSocket::bind(SocketAddr::from(([127, 0, 0, 2], at.port()))).await.unwrap();
     let asked = Arc::new(AtomicUsize::new(0));
     let unanswered = Arc::new(AtomicUsize::new(0));
-    tokio::spawn(answer(good, asked.clone(), None));
+    tokio::spawn(answer(good, asked.clone(), None, None));
     // how many good domains were checked while the first query to the silent server waited for its timeout
     let asked_at_first_retry = Arc::new(AtomicUsize::new(0));
     let count = unanswered.clone();
@@ -204,12 +219,34 @@ async fn a_server_without_edns_is_asked_again_without_it() {
         let server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let at = server.local_addr().unwrap();
         let asked = Arc::new(AtomicUsize::new(0));
-        tokio::spawn(answer(server, asked.clone(), Some(formerr_bytes)));
+        tokio::spawn(answer(server, asked.clone(), Some(formerr_bytes), None));
         let allowed_networks = vec!["127.0.0.0/8".parse().unwrap()];
         let settings = CheckSettings { resolver: Some(at), allowed_networks, port: at.port() };
         let scanner = Scanner::new(settings, backend.clone(), svtrids.clone());
         let target = zone::scan_target(&backend.store().view(), &name).unwrap().unwrap();
         assert_eq!(scanner.check_now(&target).await.unwrap().findings, []);
         assert!(asked.load(Relaxed) > 0);
+    }
+}
+
+#[tokio::test]
+async fn a_server_that_fails_only_cds_queries_is_not_lame() {
+    const CDS: u8 = 59;
+    const CDNSKEY: u8 = 60;
+    let svtrids = Arc::new(SvTridGenerator::new(1, 0xb007));
+    let backend = registry(&svtrids, 2);
+    let name = registry::DomainName::parse("d0000001.xx").unwrap();
+    for failing_type in [CDS, CDNSKEY] {
+        let server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let at = server.local_addr().unwrap();
+        tokio::spawn(answer(server, Arc::default(), None, Some(failing_type)));
+        let allowed_networks = vec!["127.0.0.0/8".parse().unwrap()];
+        let settings = CheckSettings { resolver: Some(at), allowed_networks, port: at.port() };
+        let scanner = Scanner::new(settings, backend.clone(), svtrids.clone());
+
+        let mut target = zone::scan_target(&backend.store().view(), &name).unwrap().unwrap();
+        target.cds = CdsPolicy::Bootstrap;
+        let findings = scanner.check_now(&target).await.unwrap().findings;
+        assert_eq!(findings, [FindingKind::CdsQueryFailed.about("good.host (127.0.0.1)")]);
     }
 }

@@ -159,6 +159,9 @@ features! {
     FailedTasksBlockNobody = 5,
         "A scheduled task that makes no progress is postponed. A domain with a postponed task no longer holds up those \
          that use its hosts.";
+    FailedCdsQueries = 5,
+        "A name server that fails only CDS or CDNSKEY queries gets the finding `cds_query_failed`, instead of `lame` \
+         or `no_response`.";
 }
 
 impl Feature {

@@ -26,8 +26,11 @@ pub struct CdsRetry {
 impl Record for CdsRetry {}
 
 fn unheard(findings: &[Finding]) -> impl Iterator<Item = &String> {
-    use FindingKind::{Lame, NoAddress, NoResponse};
-    findings.iter().filter(|it| matches!(it.kind, NoAddress | NoResponse | Lame)).map(|it| &it.subject)
+    use FindingKind::{CdsQueryFailed, Lame, NoAddress, NoResponse};
+    findings
+        .iter()
+        .filter(|it| matches!(it.kind, NoAddress | NoResponse | Lame | CdsQueryFailed))
+        .map(|it| &it.subject)
 }
 
 impl CdsRetry {

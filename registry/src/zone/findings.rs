@@ -52,6 +52,7 @@ words! {
         CdsUnknownAlgorithm = "cds_unknown_algorithm" => "the registry can't verify algorithm {}, so the registrar must change the DS records",
         CdsUnknownDigest = "cds_unknown_digest" => "the registry can't compute digest type {}, so automation needs a SHA-256 digest too",
         CdsNoIpv6 = "cds_no_ipv6" => "the registry has no IPv6 to ask {}, so the registrar must change the DS records",
+        CdsQueryFailed = "cds_query_failed" => "{} fails queries for CDS or CDNSKEY records",
     }
     fn sentence;
 }
@@ -71,7 +72,11 @@ impl FindingKind {
 
     /// The feature level from which it can be stored.
     pub(super) fn level(self) -> u8 {
-        if self >= FindingKind::CdsSuspended { Feature::DsAutomationPractice.level() } else { FIRST }
+        match self {
+            FindingKind::CdsQueryFailed => Feature::FailedCdsQueries.level(),
+            _ if self >= FindingKind::CdsSuspended => Feature::DsAutomationPractice.level(),
+            _ => FIRST,
+        }
     }
 
     /// Whether validating resolvers fail.
@@ -83,7 +88,8 @@ impl FindingKind {
     /// every zone, so without the signals of RFC 9615 nobody has asked for a first DS record.
     pub fn is_dnssec_problem(self) -> bool {
         use FindingKind::{
-            CdsNoExternalServer, CdsSignalMissing, CdsSuspended, Lame, NoAddress, NoResponse, TooFewServers,
+            CdsNoExternalServer, CdsQueryFailed, CdsSignalMissing, CdsSuspended, Lame, NoAddress, NoResponse,
+            TooFewServers,
         };
         !matches!(
             self,
@@ -94,6 +100,7 @@ impl FindingKind {
                 | CdsSuspended
                 | CdsSignalMissing
                 | CdsNoExternalServer
+                | CdsQueryFailed
         )
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{
     CdsRetry, CheckedDomain, DnssecAlert, cds,
-    findings::{Finding, findings},
+    findings::{Finding, FindingKind, findings},
     records_of_name,
 };
 use crate::{
@@ -46,10 +46,15 @@ impl ScanTarget {
         !self.ds.is_empty() && self.retry.as_ref().is_some_and(|retry| retry.are_dead(findings, at))
     }
 
+    /// Whether the cluster's feature level has this kind of finding.
+    pub fn can_report(&self, kind: FindingKind) -> bool {
+        kind.level() <= self.level
+    }
+
     /// The result of a check as an entry of a report. `None`: it would change nothing.
     pub fn report(&self, findings: &[Finding], at: Timestamp) -> Option<CheckedDomain> {
         let findings: Vec<Finding> =
-            findings.iter().filter(|finding| finding.kind.level() <= self.level).cloned().collect();
+            findings.iter().filter(|finding| self.can_report(finding.kind)).cloned().collect();
         let is_followed_up = Feature::DsAutomationPractice.is_on_at(self.level) && self.cds != CdsPolicy::Off;
         let retry = CdsRetry::after(self.retry.as_ref(), &findings, at).filter(|_| is_followed_up);
         let alert = DnssecAlert::after(self.alert, &findings, at).filter(|_| is_followed_up);

@@ -317,6 +317,18 @@ fn a_problem_is_reported_once_and_to_the_registrant_last() {
 }
 
 #[test]
+fn an_address_that_fails_only_cds_queries_is_left_out_after_a_day() {
+    let fixture = automated(5, &[1]);
+    let findings = [FindingKind::CdsQueryFailed.about("a"), FindingKind::CdsInconsistent.about("")];
+    let is_left_out = [0, 1, 2].map(|_| {
+        let is_left_out = check(&fixture, &findings);
+        fixture.advance(DAY / 2);
+        is_left_out
+    });
+    assert_eq!(is_left_out, [false, false, true]);
+}
+
+#[test]
 fn a_dead_address_is_retried_for_a_day_and_never_left_out_for_a_first_record() {
     for (tags, expected) in [(&[1][..], &[1445][..]), (&[], &[])] {
         let fixture = automated(4, tags);

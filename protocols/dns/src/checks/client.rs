@@ -154,7 +154,10 @@ impl Client {
             return Err(QueryError::Silent);
         }
         let result = self.query(at, name, rtype, false).await;
-        self.note(at, matches!(result, Err(QueryError::Silent)));
+        // Some servers drop only the queries for newer types. That is no reason to give up on their other domains.
+        if rtype != Rtype::CDS && rtype != Rtype::CDNSKEY {
+            self.note(at, matches!(result, Err(QueryError::Silent)));
+        }
         let response = result?;
         if response.is_conclusive() && response.message.header().aa() {
             Ok(response)

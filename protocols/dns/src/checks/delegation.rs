@@ -34,9 +34,11 @@ pub struct CheckResult {
 /// What a domain's name servers said.
 #[derive(Default)]
 struct Answers {
-    /// From each address that answered with authority.
+    /// From each address that answered every query with authority.
     apexes: Vec<(String, Apex)>,
-    /// About the addresses that didn't.
+    /// From those that failed only a query for CDS or CDNSKEY records. They neither agree to a request nor object.
+    without_cds: Vec<(String, Apex)>,
+    /// About the addresses that are not in `apexes`.
     findings: Vec<Finding>,
     /// A name server that has only IPv6 addresses, if this machine has no IPv6.
     unroutable: Option<DomainName>,
@@ -94,7 +96,9 @@ impl<B: Backend> Scanner<B> {
         if target.servers.len() < target.servers_min.into() {
             findings.push(FindingKind::TooFewServers.about(&target.servers_min));
         }
-        for (server, apex) in answers.apexes.iter().filter(|_| !target.ds.is_empty()) {
+        for (server, apex) in
+            answers.apexes.iter().chain(&answers.without_cds).filter(|_| !target.ds.is_empty())
+        {
             match apex.chain(&target.ds) {
                 Chain::NoKey => findings.push(FindingKind::DsMatchesNoKey.about(server)),
                 Chain::BadSignature => findings.push(FindingKind::SignatureInvalid.about(server)),
@@ -160,6 +164,7 @@ impl<B: Backend> Scanner<B> {
                 all.unroutable = Some(server.clone());
             }
             all.apexes.extend(one.apexes);
+            all.without_cds.extend(one.without_cds);
             all.findings.extend(one.findings);
         }
         Ok(all)
@@ -189,7 +194,15 @@ impl<B: Backend> Scanner<B> {
             addresses.iter().map(|at| self.client.apex(*at, &target.name, wants_keys, wants_cds)).collect();
         for (result, at) in join_all(asking).await.into_iter().zip(&addresses) {
             let label = format!("{server} ({})", at.ip());
+            let result = result.and_then(|mut apex| {
+                let is_unreported = !target.can_report(FindingKind::CdsQueryFailed);
+                apex.cds_error.take_if(|_| is_unreported).map_or(Ok(apex), Err)
+            });
             match result {
+                Ok(apex) if apex.cds_error.is_some() => {
+                    answers.findings.push(FindingKind::CdsQueryFailed.about(&label));
+                    answers.without_cds.push((label, apex));
+                }
                 Ok(apex) => answers.apexes.push((label, apex)),
                 Err(QueryError::Silent) => answers.findings.push(FindingKind::NoResponse.about(&label)),
                 Err(QueryError::Lame) => answers.findings.push(FindingKind::Lame.about(&label)),

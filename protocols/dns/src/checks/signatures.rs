@@ -158,6 +158,8 @@ pub(super) struct Apex {
     pub dnskey_message: Option<Message<Bytes>>,
     pub cds: RrSet,
     pub cdnskey: RrSet,
+    /// Why the query for one of those two failed. Both are empty then, which says nothing about the zone.
+    pub cds_error: Option<QueryError>,
 }
 
 impl Client {
@@ -181,10 +183,14 @@ impl Client {
         let mut cdnskey = RrSet::default();
         let mut dnskey = RrSet::default();
         let mut dnskey_message = None;
+        let mut cds_error = None;
         // most zones are unsigned, and cost one query
         if wants_cds && !soa.signatures.is_empty() {
-            cds = set(&self.ask(at, &zone, Rtype::CDS).await?, Rtype::CDS);
-            cdnskey = set(&self.ask(at, &zone, Rtype::CDNSKEY).await?, Rtype::CDNSKEY);
+            match self.ask_for_cds(at, &zone).await {
+                Ok(sets) => (cds, cdnskey) = sets,
+                Err(error @ (QueryError::Lame | QueryError::Silent)) => cds_error = Some(error),
+                Err(error) => return Err(error),
+            }
         }
 
         if wants_keys || !cds.is_empty() || !cdnskey.is_empty() {
@@ -193,7 +199,14 @@ impl Client {
             dnskey_message = Some(response.message);
         }
 
-        Ok(Apex { zone, serial, soa, dnskey, dnskey_message, cds, cdnskey })
+        Ok(Apex { zone, serial, soa, dnskey, dnskey_message, cds, cdnskey, cds_error })
+    }
+
+    /// The CDS and the CDNSKEY records.
+    async fn ask_for_cds(&self, at: SocketAddr, zone: &WireName) -> Result<(RrSet, RrSet), QueryError> {
+        let cds = RrSet::of(&self.ask(at, zone, Rtype::CDS).await?.answer, zone, Rtype::CDS);
+        let cdnskey = RrSet::of(&self.ask(at, zone, Rtype::CDNSKEY).await?.answer, zone, Rtype::CDNSKEY);
+        Ok((cds, cdnskey))
     }
 }
 

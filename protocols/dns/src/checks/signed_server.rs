@@ -34,7 +34,11 @@ impl Client {
         zone: &DomainName,
         delegations: &[DomainName],
     ) -> Result<ServerCheck, QueryError> {
-        let apex = self.apex(at, zone, true, true).await?;
+        let mut apex = self.apex(at, zone, true, true).await?;
+        // Our own rollovers depend on these records, so a server that can't return them has failed.
+        if let Some(error) = apex.cds_error.take() {
+            return Err(error);
+        }
         let mut check = ServerCheck { is_valid: true, expiration: None, apex };
         let keys = check.apex.dnskey.keys();
 

@@ -141,4 +141,5 @@ pinned! { finding_kinds FindingKind {
     CdsUnknownAlgorithm = FindingKind::CdsUnknownAlgorithm,
     CdsUnknownDigest = FindingKind::CdsUnknownDigest,
     CdsNoIpv6 = FindingKind::CdsNoIpv6,
+    CdsQueryFailed = FindingKind::CdsQueryFailed,
 } }
