@@ -11,6 +11,7 @@ use std::{
 };
 use tests::{
     admin_cli::admin_args,
+    api_client::ApiClient,
     epp_session::{Session, TestEppResponse},
     test_cluster::{TestCluster, das, http, whois},
 };
@@ -30,6 +31,7 @@ const CONTACT_SECRET: &str = "Ctct#Scrt9Qx-K4ph-Zq71";
 const DOMAIN_SECRET: &str = "Dmn#Auth7Qx!-K4ph-Zq71";
 const PASSWORD: &str = "sekrit-Qx-pass";
 const NEW_PASSWORD: &str = "newer-Qx-pass";
+const WEBHOOK_KEY: &str = "Hook-Qx7-key";
 
 fn contact(session: &mut Session, handle: &str) {
     let [name, org, street, city, code, voice, fax, email] = PERSONAL;
@@ -176,6 +178,12 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
     session.login("quimby", NEW_PASSWORD);
     change_address(&registry, &mut session, "zq-1");
     disclose(&registry, "sealed-proof.test");
+    // It takes only an event that doesn't happen here, so it is never called.
+    let url = format!("http://127.0.0.1:9/hook?key={WEBHOOK_KEY}");
+    let api = ApiClient::new(&registry, 1, "quimby");
+    let webhook =
+        api.send("POST /webhooks", &serde_json::json!({"url": url, "event_types": ["invoice.created"]}));
+    assert_eq!(webhook.body["url"], url, "{webhook:?}");
     domain(&mut session, "last-proof.test", "zq-1");
 
     let edge = 4;
@@ -205,6 +213,8 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
         DOMAIN_SECRET,
         PASSWORD,
         NEW_PASSWORD,
+        WEBHOOK_KEY,
+        api.token.as_str(),
         "alpha-secret",
         "$argon2id$",
     ]);

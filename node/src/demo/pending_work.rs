@@ -109,6 +109,7 @@ async fn add_webhook(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
         url: format!("{own}stand-in-for-northwind"),
         event_types: vec!["domain.dnssec_failed".into()],
         secret: cases_and_locks::seal(seeder, &secret)?,
+        sealed_url: None,
     };
     seeder.execute(Command::WebhookCreate(Box::new(create)), Actor::Registrar(registrar)).await.map(drop)
 }

@@ -63,9 +63,11 @@ async fn a_failed_delivery_is_seen_and_sent_again() {
     let harness = harness();
     let new = "/developers/webhooks";
     assert_has(&harness.post(OWNER, new, &[("url", "http://hooks.example/")]).await, &["Enter a public URL"]);
-    let first = secret(&harness.post(OWNER, new, &[("url", "https://hooks.example/")]).await, "whsec_");
+    let first =
+        secret(&harness.post(OWNER, new, &[("url", "https://hooks.example/in?key=Marker")]).await, "whsec_");
     let stored = || webhook::all(&harness.backend.store().view()).unwrap()[0].clone();
     let path = format!("{new}/{}", webhook::id_text(stored().id));
+    assert_eq!(stored().url, "https://hooks.example/");
     assert_ne!(secret(&harness.post(OWNER, &path, &[("form", "rotate")]).await, "whsec_"), first);
 
     assert_eq!(harness.post(OWNER, &path, &[("form", "test")]).await.status, 303);
@@ -85,7 +87,7 @@ async fn a_failed_delivery_is_seen_and_sent_again() {
 
     let delivery = format!("{path}/{}", event::id_text(key));
     for page in ["/developers", "/webhooks", &path, &delivery] {
-        assert_has(&harness.get(OWNER, page).await, &["Timed out"]);
+        assert_has(&harness.get(OWNER, page).await, &["Timed out", "key=Marker"]);
         assert_has(&harness.get(OWNER, page).await, &["Send again"]);
         assert!(!harness.get("beta-owner", page).await.text.contains("hooks.example"), "{page}");
     }

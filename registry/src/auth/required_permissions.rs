@@ -72,9 +72,10 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::WebhookRotate(_)
         | Command::WebhookTest(_)
         | Command::WebhookRetry(_) => Some(RegistrarAccess),
-        Command::ApiTokensUsed(_) | Command::WebhookRecord(_) | Command::WebhooksSkip(_) => {
-            Some(ClusterOperate)
-        }
+        Command::ApiTokensUsed(_)
+        | Command::WebhookRecord(_)
+        | Command::WebhookSealUrl(_)
+        | Command::WebhooksSkip(_) => Some(ClusterOperate),
         Command::CdsApply(_) | Command::DelegationReport(_) => Some(ClusterOperate),
         Command::RegistrarUpdate(update) if update.changes_only_access() => Some(RegistrarAccess),
         Command::RegistrarCreate(_)

@@ -162,6 +162,8 @@ features! {
     FailedCdsQueries = 5,
         "A name server that fails only CDS or CDNSKEY queries gets the finding `cds_query_failed`, instead of `lame` \
          or `no_response`.";
+    SealedWebhookUrls = 5,
+        "The path and the query of a webhook's URL are encrypted. The leader encrypts those that are stored.";
 }
 
 impl Feature {

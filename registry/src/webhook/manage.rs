@@ -1,7 +1,8 @@
 //! What a registrar does with its own endpoints.
 
 use super::{
-    ENDPOINTS_MAX, ROTATION_HOURS, URL_MAX, Webhook, WebhookDelivery, by_id, event, id_text, of_registrar,
+    ENDPOINTS_MAX, ROTATION_HOURS, SealedUrl, URL_MAX, Webhook, WebhookDelivery, by_id, event, id_text,
+    of_registrar,
 };
 use crate::{
     CommandField, HOUR_MS, Refusal, RegistrarId, Reply, RuleError,
@@ -21,10 +22,13 @@ use storage::StorageError;
 /// Adds an endpoint, which gets the events from now on. The accepting node has checked the URL and the types.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebhookCreate {
+    /// Only the scheme, host and port, if there is a `sealed_url`.
     pub url: String,
     /// Empty: all.
     pub event_types: Vec<String>,
     pub secret: Document,
+    #[serde(with = "storage::Since::<5>")]
+    pub sealed_url: Option<SealedUrl>,
 }
 
 impl Rule for WebhookCreate {
@@ -36,7 +40,8 @@ impl Rule for WebhookCreate {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let registrar = registrar::acting_for(ctx, ctx.by, None)?;
         api_token::ensure_not_refused(ctx, registrar)?;
-        if self.url.len() > URL_MAX {
+        if self.url.len() > URL_MAX || self.sealed_url.as_ref().is_some_and(|url| url.length > URL_MAX as u64)
+        {
             return Err(Refusal::WebhookUrlLength { max: URL_MAX as u64 }.into());
         }
         if of_registrar(ctx, registrar)?.len() >= ENDPOINTS_MAX {
@@ -56,6 +61,7 @@ impl Rule for WebhookCreate {
             disabled: None,
             paused_until: None,
             deliveries: Vec::new(),
+            sealed_url: self.sealed_url.as_ref().map(|url| url.document.store(ctx)).transpose()?,
         };
         ctx.insert(&WEBHOOK, &(registrar, id), &new)?;
         Ok(Reply::WebhookCreated { id })
@@ -172,6 +178,9 @@ fn remove(ctx: &mut RuleContext<'_>, old: &Webhook) -> Result<(), StorageError> 
     document::erase(ctx, old.secret)?;
     if let Some((previous, _)) = old.previous_secret {
         document::erase(ctx, previous)?;
+    }
+    if let Some(url) = old.sealed_url {
+        document::erase(ctx, url)?;
     }
     ctx.remove(&WEBHOOK, &(old.registrar, old.id), old)
 }

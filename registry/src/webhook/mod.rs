@@ -7,10 +7,12 @@
 pub mod event;
 mod manage;
 mod record;
+mod sealed_url;
 
 pub(crate) use manage::remove_all;
 pub use manage::{WebhookCreate, WebhookDelete, WebhookRetry, WebhookRotate, WebhookTest};
 pub use record::{AttemptReport, WebhookRecord, WebhooksSkip};
+pub use sealed_url::{SealedUrl, WebhookSealUrl};
 
 use crate::{
     RegistrarId, Timestamp,
@@ -38,6 +40,7 @@ pub type SigningSecret = [u8; 32];
 pub struct Webhook {
     pub id: u64,
     pub registrar: RegistrarId,
+    /// Only the scheme, host and port, if there is a `sealed_url`.
     pub url: String,
     /// The types of events that it gets; empty: all.
     pub event_types: Vec<String>,
@@ -54,6 +57,9 @@ pub struct Webhook {
     pub paused_until: Option<Timestamp>,
     /// In the order of their first attempts.
     pub deliveries: Vec<WebhookDelivery>,
+    /// The document with the whole URL.
+    #[serde(with = "storage::Since::<5>")]
+    pub sealed_url: Option<u64>,
 }
 
 impl Record for Webhook {}

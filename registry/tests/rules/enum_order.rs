@@ -350,6 +350,7 @@ pinned! { commands Command {
     SandboxPoll = crate::sandbox::samples(None),
     SandboxBalance = crate::sandbox::set_balance("1.00 EUR"),
     NumbersSkip = crate::skipped_numbers::skip(NumberSeries::Cases, 7),
+    WebhookSealUrl = crate::webhooks::seal_url(1, 2),
 } }
 
 pinned! { number_series NumberSeries {

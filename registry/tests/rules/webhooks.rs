@@ -26,8 +26,16 @@ fn secret(document: u64) -> Document {
     Document::seal(keys().for_repository("main"), document, [1; 12], &[7_u8; 32]).unwrap()
 }
 
+fn endpoint(url: String, document: u64) -> WebhookCreate {
+    WebhookCreate { url, event_types: Vec::new(), secret: secret(document), sealed_url: None }
+}
+
 fn add_url(url: String, document: u64) -> Command {
-    Command::WebhookCreate(Box::new(WebhookCreate { url, event_types: Vec::new(), secret: secret(document) }))
+    Command::WebhookCreate(Box::new(endpoint(url, document)))
+}
+
+pub fn seal_url(id: u64, document: u64) -> Command {
+    Command::WebhookSealUrl(Box::new(WebhookSealUrl { registrar: ALPHA_ID, id, url: secret(document) }))
 }
 
 pub fn add(document: u64) -> Command {
@@ -89,6 +97,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         (_, 1, _, Some(id)) => (by, rotate(id, document)),
         (_, 2, _, Some(id)) => (by, send_test(id)),
         (_, 3, _, Some(id)) => (by, retry(id)),
+        (1, 4, _, Some(id)) => (Actor::System, seal_url(id, document)),
         (_, 4, ..) => (operator(), skip()),
         (.., Some(id)) => (Actor::System, report(id, index, [200, 410, 500][object % 3])),
     }
@@ -220,6 +229,29 @@ fn another_registrar_cannot_touch_an_endpoint() {
     for command in [rotate(id, 2), send_test(id), retry(id), delete(id)] {
         assert_eq!(fixture.refused(&BETA, command.clone()).reason(), "not_found");
         fixture.done(&ALPHA, command);
+    }
+    assert_eq!(fixture.view().range(&SEALED_VALUE, ..).count(), 0);
+}
+
+#[test]
+fn a_sealed_url_leaves_only_its_origin_in_clear_and_goes_with_its_endpoint() {
+    let fixture = Fixture::new();
+    let sealed =
+        |url: &str| Command::WebhookCreate(Box::new(endpoint(url.into(), 3).with_sealed_url(secret(4))));
+    let long = format!("https://hooks.example/{}", "a".repeat(URL_MAX));
+    assert_eq!(fixture.refused(&ALPHA, sealed(&long)), Refusal::WebhookUrlLength { max: 1000 });
+
+    let id = new_endpoint(&fixture);
+    fixture.done(&Actor::System, seal_url(id, 2));
+    fixture.done(&ALPHA, sealed("https://hooks.example:8443/in/x?key=Marker"));
+    let all = of_registrar(&fixture.view(), ALPHA_ID).unwrap();
+    assert_eq!(
+        Vec::from_iter(all.iter().map(|it| (it.url.as_str(), it.sealed_url))),
+        [("https://hooks.example/", Some(2)), ("https://hooks.example:8443/", Some(4))]
+    );
+
+    for endpoint in all {
+        fixture.done(&ALPHA, delete(endpoint.id));
     }
     assert_eq!(fixture.view().range(&SEALED_VALUE, ..).count(), 0);
 }

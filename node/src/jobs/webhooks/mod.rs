@@ -2,6 +2,7 @@
 //! never waits for such a task, so a dead receiver delays nobody else.
 
 mod find_batches;
+mod seal_urls;
 mod send_batch;
 
 use super::{JobError, Jobs};
@@ -88,7 +89,7 @@ impl Dispatcher {
             self.progress.busy.insert(id);
             self.tasks.spawn(async move { (id, Box::pin(sender.send_batch(&batch)).await) });
         }
-        Ok(())
+        Ok(Box::pin(jobs.seal_next_webhook_url()).await?)
     }
 
     fn sender(&mut self, jobs: &Jobs, config: &WebhooksConfig) -> Result<Arc<Sender>, WebhookError> {

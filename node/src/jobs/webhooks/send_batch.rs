@@ -54,7 +54,8 @@ impl Sender {
 
     /// Ends at the first failure, so that a receiver in trouble gets a few requests a second at most.
     async fn attempt_all(&self, batch: &Batch, record: &mut WebhookRecord) -> Result<(), JobError> {
-        let client = self.client(&batch.endpoint.url).await;
+        let Some(url) = self.whole_url(&batch.endpoint)? else { return Ok(()) };
+        let client = self.client(&url).await;
         let started = Instant::now();
         let mut queue: Vec<(&RegistrarEvent, u8)> =
             batch.retries.iter().map(|(event, n)| (event, *n)).collect();
@@ -67,7 +68,7 @@ impl Sender {
                 break;
             }
             let response = match &client {
-                Ok(client) => post(client, &batch.endpoint.url, &secrets, event).await,
+                Ok(client) => post(client, &url, &secrets, event).await,
                 Err(failure) => Err(*failure),
             };
             if index >= batch.retries.len() {
@@ -92,6 +93,15 @@ impl Sender {
             break;
         }
         Ok(())
+    }
+
+    /// `None` if the endpoint has been deleted.
+    fn whole_url(&self, endpoint: &Webhook) -> Result<Option<String>, JobError> {
+        let Some(id) = endpoint.sealed_url else { return Ok(Some(endpoint.url.clone())) };
+        let view = self.jobs.cluster.store().view();
+        let Some(sealed) = document::by_id(&view, id)? else { return Ok(None) };
+        let repository = repository_settings::load(&view)?.name;
+        Ok(Some(sealed.open(self.jobs.key_ring.keys().for_repository(&repository))?))
     }
 
     /// Empty if the endpoint has been deleted.

@@ -96,7 +96,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let delivery = &find(ctx, endpoint)?;
     let event = event::by_key(&ctx.view, endpoint.registrar, delivery.event)?.ok_or(PageError::NotFound)?;
     let mut properties = vec![
-        Property::new(ctx.t("dev-endpoint"), Inline::Code(endpoint.url.clone())),
+        Property::new(ctx.t("dev-endpoint"), Inline::Code(webhooks::whole_url(ctx, endpoint)?)),
         Property::new(ctx.t("dev-attempts"), delivery.attempts.to_string()),
     ];
     properties

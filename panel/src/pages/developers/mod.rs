@@ -56,7 +56,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let endpoints = webhook::of_registrar(&ctx.view, registrar)?;
     let add = is_usable(&ctx)?.then(|| Inline::button(webhooks::PATH, ctx.t("dev-webhook-add")));
     let mut main: Vec<Block> =
-        vec![tokens::card(&ctx, registrar)?.into(), webhooks::card(&ctx, &endpoints).header_end(add).into()];
+        vec![tokens::card(&ctx, registrar)?.into(), webhooks::card(&ctx, &endpoints)?.header_end(add).into()];
     if let Some(card) = deliveries::card(&ctx, &endpoints, DELIVERIES_SHOWN)? {
         main.push(card.header_end(Inline::link(webhooks::LIST_PATH, ctx.t("all-entries"))).into());
     }

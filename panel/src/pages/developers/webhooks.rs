@@ -50,6 +50,10 @@ pub(super) fn find(ctx: &RequestContext) -> Result<Webhook, PageError> {
     webhook::by_id(&ctx.view, own_registrar(ctx)?, id)?.ok_or(PageError::NotFound)
 }
 
+pub(super) fn whole_url(ctx: &RequestContext, endpoint: &Webhook) -> Result<String, PageError> {
+    Ok(ctx.panel.services.webhook_url(&ctx.view, endpoint)?)
+}
+
 fn status(ctx: &RequestContext, endpoint: &Webhook) -> Inline {
     if endpoint.disabled.is_some() {
         Inline::Status(Severity::Error, Shape::Square, ctx.t("dev-webhook-disabled"))
@@ -67,12 +71,12 @@ fn event_types(ctx: &RequestContext, endpoint: &Webhook) -> String {
 pub fn list(ctx: &RequestContext) -> Result<Page, PageError> {
     let endpoints = webhook::of_registrar(&ctx.view, own_registrar(ctx)?)?;
     let mut page = tab_page(ctx, "webhooks", Button::new(PATH, ctx.t("dev-webhook-add")))?
-        .block(card(ctx, &endpoints).title(String::new()));
+        .block(card(ctx, &endpoints)?.title(String::new()));
     page.blocks.extend(deliveries::card(ctx, &endpoints, DELIVERIES_SHOWN)?.map(Into::into));
     Ok(page)
 }
 
-pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
+pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Result<Card, PageError> {
     let card = Card::new("webhooks", ctx.t("menu-webhooks")).hint(ctx.t("dev-webhooks-hint"));
     let columns = vec![
         Column::key(ctx.t("dev-endpoint")),
@@ -80,18 +84,18 @@ pub(super) fn card(ctx: &RequestContext, endpoints: &[Webhook]) -> Card {
         Column::new(ctx.t("status")),
         Column::new(ctx.t("dev-actions")).untitled().secondary(),
     ];
-    let row = |endpoint: &Webhook| {
+    let mut table = Table::new(ctx.t("menu-webhooks"), columns);
+    for endpoint in endpoints {
         let action = main_action(endpoint);
-        vec![
-            Cell::from(Inline::object_link(path(endpoint), endpoint.url.as_str())),
+        table.push(vec![
+            Cell::from(Inline::object_link(path(endpoint), whole_url(ctx, endpoint)?.as_str())),
             event_types(ctx, endpoint).into(),
             status(ctx, endpoint).into(),
             Inline::button(format!("{}?form={action}", path(endpoint)), ctx.t(&format!("dev-do-{action}")))
                 .into(),
-        ]
-    };
-    let table = Table::new(ctx.t("menu-webhooks"), columns).with_rows(endpoints.iter().map(row));
-    card.section(table.or_text(ctx.t("dev-webhooks-none")))
+        ]);
+    }
+    Ok(card.section(table.or_text(ctx.t("dev-webhooks-none"))))
 }
 
 fn main_action(endpoint: &Webhook) -> &'static str {
@@ -113,7 +117,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         return Err(page.error_at("url", ctx.t("dev-url-invalid")));
     }
 
-    let create = services.prepare_webhook(&url, &event_types)?;
+    let create = services.prepare_webhook(&ctx.view, &url, &event_types)?;
     let secret = services.webhook_secret_text(&create.secret)?;
     submit_and_reveal(&ctx, Command::WebhookCreate(Box::new(create)), secret, page).await
 }
@@ -121,7 +125,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let endpoint = &find(ctx)?;
     let properties = vec![
-        Property::new("URL".into(), Inline::Code(endpoint.url.clone())),
+        Property::new("URL".into(), Inline::Code(whole_url(ctx, endpoint)?)),
         Property::new("ID".into(), Inline::Code(webhook::id_text(endpoint.id))),
         Property::new(ctx.t("dev-events"), event_types(ctx, endpoint)),
     ];

@@ -57,27 +57,27 @@ struct Webhook {
     secret: Option<String>,
 }
 
-fn render(endpoint: webhook::Webhook) -> Webhook {
+fn render(call: &Call, view: &View, endpoint: webhook::Webhook) -> Result<Webhook, Problem> {
     let status = match endpoint.disabled {
         Some(_) => "disabled",
         None if endpoint.deliveries.iter().any(WebhookDelivery::has_failed) => "failing",
         None => "active",
     };
-    Webhook {
+    Ok(Webhook {
         id: webhook::id_text(endpoint.id),
-        url: endpoint.url,
+        url: call.services().webhook_url(view, &endpoint)?,
         event_types: endpoint.event_types,
         status,
         created_at: Time(endpoint.created),
         secret: None,
-    }
+    })
 }
 
 fn render_with_secret(call: &Call, view: &View, id: u64) -> Result<Webhook, Problem> {
     let endpoint = find(call, view, id)?;
     let sealed = document::by_id(view, endpoint.secret)?;
     let secret = sealed.map(|sealed| call.services().webhook_secret_text(&sealed)).transpose()?;
-    Ok(Webhook { secret, ..render(endpoint) })
+    Ok(Webhook { secret, ..render(call, view, endpoint)? })
 }
 
 fn missing() -> Problem {
@@ -93,13 +93,15 @@ fn find(call: &Call, view: &View, id: u64) -> Result<webhook::Webhook, Problem> 
 }
 
 async fn list(call: Arc<Call>, _: Empty) -> Answer<Page<Webhook>> {
-    let all = webhook::of_registrar(&call.view().await?, call.registrar)?;
-    Ok(Page::whole(all.into_iter().map(render).collect()))
+    let view = call.view().await?;
+    let all = webhook::of_registrar(&view, call.registrar)?;
+    let items = all.into_iter().map(|endpoint| render(&call, &view, endpoint));
+    Ok(Page::whole(items.collect::<Result<_, _>>()?))
 }
 
 async fn get(call: Arc<Call>, _: Empty) -> Answer<Webhook> {
     let view = call.view().await?;
-    Ok(Success::ok(render(find(&call, &view, id_in_path(&call)?)?)))
+    Ok(Success::ok(render(&call, &view, find(&call, &view, id_in_path(&call)?)?)?))
 }
 
 /// An endpoint to add.
@@ -118,9 +120,10 @@ async fn create(call: Arc<Call>, new: NewWebhook) -> Answer<Webhook> {
         ApiErrorKind::BadRequest => Problem::invalid(&error.reason, error.message),
         _ => error.into(),
     };
-    let create = call.services().prepare_webhook(&new.url, &new.event_types).map_err(at_field);
+    let prepare =
+        |view: &View| call.services().prepare_webhook(view, &new.url, &new.event_types).map_err(at_field);
     // A replay is recognized before the URL is refused: the allowed networks may have changed since.
-    let done = call.write(|_| Ok(Command::WebhookCreate(Box::new(create?)))).await?;
+    let done = call.write(|view| Ok(Command::WebhookCreate(Box::new(prepare(view)?)))).await?;
     let Reply::WebhookCreated { id } = done.reply else {
         return Err(Problem::internal(&"adding a webhook had the reply of another command"));
     };
