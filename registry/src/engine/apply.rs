@@ -7,7 +7,7 @@
 //! Every other storage error may be this node's alone, and stops it. So does a panic inside a storage call.
 
 use crate::{
-    Actor, Command, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp, auth,
+    Actor, Command, Feature, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp, auth,
     auth::approval,
     billing,
     crypto::keys,
@@ -114,6 +114,10 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
                 if matches!(outcome, Outcome::Done(_)) {
                     defect::resolve(&*tx, &subject.command, &subject.object);
                 }
+                if needs_no_row(tx, command, &outcome, &events)? {
+                    tx.keep();
+                    return Ok(outcome);
+                }
                 let row = writer.next_key();
                 writer.write_command(tx, request, subject, outcome.clone(), events)?;
                 crate::sandbox::follow_command(tx, &mut writer, row)?;
@@ -121,6 +125,19 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
             Ok(outcome)
         }
     }
+}
+
+/// Whether a command only noted attempts at a webhook, of which there are several for each event. Without a row, its
+/// outcome is not remembered, so its rule must tolerate a repeat.
+fn needs_no_row(
+    tx: &Tx,
+    command: &Command,
+    outcome: &Outcome,
+    events: &[Event],
+) -> Result<bool, StorageError> {
+    let is_note =
+        matches!((command, outcome), (Command::WebhookRecord(_), Outcome::Done(_))) && events.is_empty();
+    Ok(is_note && Feature::WebhookAttemptsLeaveNoRow.is_on(tx)?)
 }
 
 /// The outcome that a command would have at `at`, and the events that it would cause. Nothing is changed. Used for dry

@@ -164,6 +164,8 @@ features! {
          or `no_response`.";
     SealedWebhookUrls = 5,
         "The path and the query of a webhook's URL are encrypted. The leader encrypts those that are stored.";
+    WebhookAttemptsLeaveNoRow = 5, "Attempts to deliver a webhook add no row to the journal.";
+    OnlyDeadWebhooksDisabled = 5, "A failed last retry doesn't disable an endpoint that takes other events.";
 }
 
 impl Feature {

@@ -51,7 +51,7 @@ pub struct Webhook {
     pub previous_secret: Option<(u64, Timestamp)>,
     /// Every event up to this one has had its first attempt.
     pub cursor: EventKey,
-    /// Since when it gets nothing: it answered 410, or a last retry failed.
+    /// Since when it gets nothing: it answered 410, or a last retry failed and it took no other event.
     pub disabled: Option<Timestamp>,
     /// The receiver asked with `Retry-After` not to be called before then.
     pub paused_until: Option<Timestamp>,
@@ -102,6 +102,9 @@ pub enum AttemptResult {
 }
 
 impl AttemptResult {
+    /// The receiver wants no more events.
+    pub const GONE: AttemptResult = AttemptResult::Status(410);
+
     pub fn is_success(self) -> bool {
         matches!(self, AttemptResult::Status(200..=299))
     }
@@ -132,6 +135,14 @@ impl Webhook {
     pub fn signing_secrets(&self, at: Timestamp) -> Vec<u64> {
         let previous = self.previous_secret.filter(|(_, until)| at < *until).map(|(document, _)| document);
         [self.secret].into_iter().chain(previous).collect()
+    }
+
+    /// Whether it took the event before this one, or a later one. So an endpoint that has died is known by its second
+    /// failed event, however quiet its registrar is.
+    fn takes_events_around(&self, event: EventKey) -> bool {
+        let index = self.deliveries.iter().position(|delivery| delivery.event == event).unwrap_or(0);
+        let mut attempts = self.deliveries[index.saturating_sub(1)..].iter().filter_map(|it| it.last_attempt);
+        attempts.any(|(_, result)| result.is_success())
     }
 
     /// Finds the delivery of an event, or adds it.

@@ -2,7 +2,7 @@
 
 use super::{AttemptResult, Webhook, all, by_id, event, id_text, manage::replace};
 use crate::{
-    RegistrarId, Reply, RuleError, Timestamp,
+    Feature, RegistrarId, Reply, RuleError, Timestamp,
     engine::{
         event::EventKey,
         rule_and_context::{Rule, RuleContext},
@@ -17,7 +17,7 @@ pub struct AttemptReport {
     pub event: EventKey,
     pub at: Timestamp,
     pub result: AttemptResult,
-    /// A failure without a retry disables the endpoint.
+    /// `None` after a failure: the delivery is given up.
     pub retry_at: Option<Timestamp>,
 }
 
@@ -45,15 +45,26 @@ impl Rule for WebhookRecord {
         // The report of a former leader may arrive late.
         let cursor = old.cursor.max(self.cursor);
         let mut new = Webhook { cursor, paused_until: self.paused_until, ..old.clone() };
+        let may_be_repeat = Feature::WebhookAttemptsLeaveNoRow.is_on(ctx)?;
+        let mut given_up = Vec::new();
         for attempt in &self.attempts {
             let delivery = new.delivery_mut(attempt.event);
+            if may_be_repeat && delivery.last_attempt == Some((attempt.at, attempt.result)) {
+                continue;
+            }
             delivery.attempts = delivery.attempts.saturating_add(1);
             delivery.last_attempt = Some((attempt.at, attempt.result));
             delivery.next_attempt = attempt.retry_at;
+            if !attempt.result.is_success() && attempt.retry_at.is_none() {
+                given_up.push(attempt);
+            }
         }
 
-        let gives_up = self.attempts.iter().any(|it| !it.result.is_success() && it.retry_at.is_none());
-        if gives_up && old.disabled.is_none() {
+        let spares_working = Feature::OnlyDeadWebhooksDisabled.is_on(ctx)?;
+        let is_dead = |last: &AttemptReport| {
+            !spares_working || last.result == AttemptResult::GONE || !new.takes_events_around(last.event)
+        };
+        if given_up.into_iter().any(is_dead) && old.disabled.is_none() {
             new.disabled = Some(ctx.at);
             let host = url::host(&old.url).to_owned();
             ctx.notify(old.registrar, PollMessage::WebhookDisabled { id: old.id, host });

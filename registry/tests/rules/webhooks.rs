@@ -12,7 +12,7 @@ use registry::{
     domain::{DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
     engine::{
         event::EventKey,
-        tables::{INVOICE, SEALED_VALUE},
+        tables::{INVOICE, JOURNAL, SEALED_VALUE},
     },
     host::{HostAddRem, HostUpdate},
     types::authinfo::AuthProof,
@@ -286,6 +286,43 @@ fn a_disabled_endpoint_keeps_its_place_until_it_is_retried() {
 
     fixture.done(&operator(), skip());
     assert_eq!(stored(&fixture).deliveries.len(), 1);
+}
+
+#[test]
+fn a_failed_last_retry_disables_only_an_endpoint_that_takes_nothing_else() {
+    // The status 503 is a last retry here.
+    for (level, statuses, is_disabled) in [
+        (5, &[204, 503][..], false),
+        (5, &[500, 503, 204], false),
+        (5, &[204, 503, 503], true),
+        (5, &[503], true),
+        (5, &[204, 410], true),
+        (4, &[204, 503], true),
+    ] {
+        let fixture = Fixture::at_level(level);
+        let id = new_endpoint(&fixture);
+        let attempts = || (100..).zip(statuses.iter().copied());
+        for (index, status) in attempts() {
+            fixture.done(&Actor::System, report(id, index, if status == 503 { 500 } else { status }));
+        }
+        for (index, status) in attempts().filter(|(_, status)| *status == 503) {
+            fixture.done(&Actor::System, report(id, index, status));
+        }
+        assert_eq!(stored(&fixture).disabled.is_some(), is_disabled, "{statuses:?} at level {level}");
+    }
+}
+
+#[test]
+fn attempts_add_no_journal_row_and_count_once() {
+    for (level, new_rows, attempts) in [(4, 2, 2), (5, 0, 1)] {
+        let fixture = Fixture::at_level(level);
+        let id = new_endpoint(&fixture);
+        let rows = || fixture.view().range(&JOURNAL, ..).count();
+        let before = rows();
+        fixture.done(&Actor::System, report(id, 100, 204));
+        fixture.done(&Actor::System, report(id, 100, 204));
+        assert_eq!((rows() - before, stored(&fixture).deliveries[0].attempts), (new_rows, attempts));
+    }
 }
 
 #[test]
