@@ -8,6 +8,7 @@ import contextlib
 import json
 import queue
 import ssl
+import sys
 import threading
 import time
 from collections.abc import Callable
@@ -179,8 +180,26 @@ def nothing_is_lost_with_the_leader(alpha: Registrar, beta: Registrar) -> None:
         assert [event["data"]["name"] for event in beta.call("GET", "/events")["items"]] == ["other.example"]
 
 
+def events_flow_again_after_an_outage(alpha: Registrar) -> None:
+    """The retries have their real pauses here, so only probes can bring the events in time."""
+    with Endpoint(alpha, *[503] * 100_000) as endpoint:
+        names = {f"name-{number}.example" for number in range(120)}
+        for name in names:
+            alpha.register(name)
+        wait(endpoint.deliveries, lambda found: sum(delivery["attempts"] == 2 for delivery in found) >= 100)
+
+        endpoint.answers.clear()
+        found = wait(endpoint.deliveries, lambda found: sum(it["status"] == "delivered" for it in found) == 120)
+        assert {delivery["event"]["data"]["name"] for delivery in found} == names
+        assert max(delivery["attempts"] for delivery in found) == 3
+
+
 def main() -> None:
     alpha = Registrar("alpha", "hooks")
+    if sys.argv[1:] == ["outage"]:
+        events_flow_again_after_an_outage(alpha)
+        return
+
     forbidden_addresses_get_no_connection(alpha)
     certificates_are_checked(alpha)
     deliveries_are_signed_listed_and_sent_again(alpha)

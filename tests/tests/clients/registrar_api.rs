@@ -52,6 +52,17 @@ fn schemathesis_gets_only_documented_responses() {
 }
 
 #[test]
+fn webhooks_flow_again_after_an_outage_of_the_receiver() {
+    let Some(python) = python("standardwebhooks") else { return };
+    let mut registry = TestCluster::start(1, 0);
+    registry.stop();
+    // The job and its probes are quicker, but not the retries.
+    registry.speedup = "webhooks-retry=1,webhooks=5";
+    registry.restart(1, 0);
+    output(script(&python, "with_standardwebhooks.py", &registry).arg("outage"));
+}
+
+#[test]
 fn standardwebhooks_verifies_deliveries_also_after_the_leader_is_killed() {
     let Some(python) = python("standardwebhooks") else { return };
     let mut registry = TestCluster::start(3, 0);

@@ -1,5 +1,6 @@
 //! Finds what each endpoint gets next. Endpoints whose cursors are near each other share one scan of the journal.
 
+use super::probes::Probes;
 use crate::jobs::JobError;
 use registry::{
     Timestamp,
@@ -28,6 +29,8 @@ pub(super) struct Batch {
     pub retries: Vec<(RegistrarEvent, u8)>,
     /// The next events after the cursor.
     pub events: Vec<RegistrarEvent>,
+    /// Deliveries that are tried before their time.
+    pub probes: Vec<RegistrarEvent>,
 }
 
 #[derive(Default)]
@@ -36,16 +39,24 @@ pub(super) struct Progress {
     pub busy: BTreeSet<u64>,
     /// Cursors that have passed rows without wanted events, and so are ahead of the stored ones.
     cursors: BTreeMap<u64, EventKey>,
+    /// For the endpoints whose deliveries wait for a retry.
+    pub probes: BTreeMap<u64, Probes>,
 }
 
 impl Progress {
-    /// `now` is the wall clock.
-    pub fn find_batches(&mut self, view: &View, now: Timestamp) -> Result<Vec<Batch>, JobError> {
+    /// `now` is the wall clock. `probe_speedup` is 1, except in tests.
+    pub fn find_batches(
+        &mut self,
+        view: &View,
+        now: Timestamp,
+        probe_speedup: u32,
+    ) -> Result<Vec<Batch>, JobError> {
         let all = webhook::all(view)?;
         if all.is_empty() || !repository_settings::load(view)?.settings.registrar_api {
             return Ok(Vec::new());
         }
 
+        self.probes.retain(|id, _| all.iter().any(|endpoint| endpoint.id == *id));
         let known = std::mem::take(&mut self.cursors);
         let mut ready = Vec::new();
         for endpoint in all.iter() {
@@ -75,14 +86,39 @@ impl Progress {
             self.cursors.insert(endpoint.id, cursor);
 
             let retries = due_retries(view, endpoint, now)?;
+            let probes = self.due_probes(view, endpoint, now, probe_speedup)?;
             if !events.is_empty()
+                || !probes.is_empty()
                 || !retries.is_empty()
                 || cursor.row.0 - endpoint.cursor.row.0 > UNSTORED_MAX
             {
-                batches.push(Batch { endpoint: endpoint.clone(), cursor, retries, events });
+                batches.push(Batch { endpoint: endpoint.clone(), cursor, retries, events, probes });
             }
         }
         Ok(batches)
+    }
+
+    fn due_probes(
+        &mut self,
+        view: &View,
+        endpoint: &Webhook,
+        now: Timestamp,
+        speedup: u32,
+    ) -> Result<Vec<RegistrarEvent>, StorageError> {
+        let later = endpoint.deliveries.iter().filter(|it| it.next_attempt.is_some_and(|at| at > now));
+        let mut waiting: Vec<EventKey> = later.map(|delivery| delivery.event).collect();
+        waiting.sort_unstable();
+        let Some(newest) = waiting.last().copied() else {
+            self.probes.remove(&endpoint.id);
+            return Ok(Vec::new());
+        };
+
+        let probes = self.probes.entry(endpoint.id).or_insert_with(|| Probes::new(newest, now, speedup));
+        let mut due = Vec::new();
+        for key in probes.due(waiting, now) {
+            due.extend(event::by_key(view, endpoint.registrar, key)?);
+        }
+        Ok(due)
     }
 }
 

@@ -2,6 +2,7 @@
 //! never waits for such a task, so a dead receiver delays nobody else.
 
 mod find_batches;
+mod probes;
 mod seal_urls;
 mod send_batch;
 
@@ -11,6 +12,7 @@ use config::{ClusterFile, WebhooksConfig};
 use find_batches::Progress;
 use http_client::trust;
 use job::JobSpec;
+use probes::FailedProbe;
 use std::{sync::Arc, time::Duration};
 use tokio::task::JoinSet;
 
@@ -40,7 +42,7 @@ struct Sender {
 struct Dispatcher {
     progress: Progress,
     /// Each returns the number of its endpoint.
-    tasks: JoinSet<(u64, Result<(), JobError>)>,
+    tasks: JoinSet<(u64, Result<Option<FailedProbe>, JobError>)>,
     /// Built for the first delivery, because that reads the system's authorities from disk.
     sender: Option<Arc<Sender>>,
 }
@@ -72,14 +74,18 @@ impl Dispatcher {
         while let Some(finished) = self.tasks.try_join_next() {
             let (id, result) = finished?;
             self.progress.busy.remove(&id);
-            result?;
+            if let Some((failed, probes)) = result?.zip(self.progress.probes.get_mut(&id)) {
+                probes.note_failure(failed, registry_clock::now());
+            }
         }
 
         // The view is taken after that, so it has the reports of the finished tasks.
         let view = jobs.cluster.store().view();
         let mut progress = std::mem::take(&mut self.progress);
-        let search =
-            move || progress.find_batches(&view, registry_clock::now()).map(|found| (progress, found));
+        let speedup = jobs.job_registry.speedup(&format!("{NAME}-probe"));
+        let search = move || {
+            progress.find_batches(&view, registry_clock::now(), speedup).map(|found| (progress, found))
+        };
         let (progress, batches) = tokio::task::spawn_blocking(search).await??;
         self.progress = progress;
 

@@ -1,6 +1,6 @@
 //! Sends the events of a batch one after the other, and reports the attempts in one command.
 
-use super::{NAME, Sender, find_batches::Batch};
+use super::{NAME, Sender, find_batches::Batch, probes::FailedProbe};
 use crate::{jobs::JobError, raft_startup::may_act_externally, random::random, registry_clock};
 use http_client::{Addresses, Client, ClientOptions, Method, Response, header};
 use operations::{EventPayload, WebhookTarget, signature_header};
@@ -30,10 +30,19 @@ const PAUSES_MS: [i64; 9] = [
     20 * HOUR_MS,
     24 * HOUR_MS,
 ];
-const GONE: AttemptResult = AttemptResult::Status(410);
+
+/// Why an event is sent now.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Occasion {
+    /// With the number of its attempts so far.
+    Retry(u8),
+    First,
+    Probe,
+}
 
 impl Sender {
-    pub(super) async fn send_batch(&self, batch: &Batch) -> Result<(), JobError> {
+    /// Returns the probe that ended the batch, if one did.
+    pub(super) async fn send_batch(&self, batch: &Batch) -> Result<Option<FailedProbe>, JobError> {
         let mut record = WebhookRecord {
             registrar: batch.endpoint.registrar,
             id: batch.endpoint.id,
@@ -41,27 +50,36 @@ impl Sender {
             attempts: Vec::new(),
             paused_until: None,
         };
-        if !batch.retries.is_empty() || !batch.events.is_empty() {
-            self.attempt_all(batch, &mut record).await?;
+        let failed_probe = self.attempt_all(batch, &mut record).await?;
+        if failed_probe.is_some() && record.attempts.is_empty() && record.paused_until.is_none() {
+            return Ok(failed_probe);
         }
 
         match self.jobs.submit(Command::WebhookRecord(Box::new(record)), Actor::System).await? {
             // The endpoint may have been deleted meanwhile.
-            Outcome::Done(_) | Outcome::Superseded => Ok(()),
+            Outcome::Done(_) | Outcome::Superseded => Ok(failed_probe),
             other => Err(other.into()),
         }
     }
 
     /// Ends at the first failure, so that a receiver in trouble gets a few requests a second at most.
-    async fn attempt_all(&self, batch: &Batch, record: &mut WebhookRecord) -> Result<(), JobError> {
-        let Some(url) = self.whole_url(&batch.endpoint)? else { return Ok(()) };
+    async fn attempt_all(
+        &self,
+        batch: &Batch,
+        record: &mut WebhookRecord,
+    ) -> Result<Option<FailedProbe>, JobError> {
+        let mut queue: Vec<(&RegistrarEvent, Occasion)> =
+            batch.retries.iter().map(|(event, earlier)| (event, Occasion::Retry(*earlier))).collect();
+        queue.extend(batch.events.iter().map(|event| (event, Occasion::First)));
+        queue.extend(batch.probes.iter().map(|event| (event, Occasion::Probe)));
+        let Some(url) = self.whole_url(&batch.endpoint)?.filter(|_| !queue.is_empty()) else {
+            return Ok(None);
+        };
+
         let client = self.client(&url).await;
         let started = Instant::now();
-        let mut queue: Vec<(&RegistrarEvent, u8)> =
-            batch.retries.iter().map(|(event, n)| (event, *n)).collect();
-        queue.extend(batch.events.iter().map(|event| (event, 0)));
-
-        for (index, (event, earlier)) in queue.into_iter().enumerate() {
+        let mut has_probe_succeeded = false;
+        for (event, occasion) in queue {
             let secrets = self.current_secrets(&batch.endpoint)?;
             if secrets.is_empty() || !may_act_externally(&self.jobs.cluster) || started.elapsed() > BATCH_TIME
             {
@@ -71,7 +89,7 @@ impl Sender {
                 Ok(client) => post(client, &url, &secrets, event).await,
                 Err(failure) => Err(*failure),
             };
-            if index >= batch.retries.len() {
+            if occasion == Occasion::First {
                 record.cursor = event.key;
             }
 
@@ -83,16 +101,24 @@ impl Sender {
             let attempt = AttemptReport { event: event.key, at, result, retry_at: None };
             if result.is_success() {
                 record.attempts.push(attempt);
+                has_probe_succeeded = occasion == Occasion::Probe;
                 continue;
             }
 
             record.paused_until = response.ok().and_then(|it| retry_after_ms(&it)).map(|ms| at.plus_ms(ms));
-            let retry_at = self.retry_time(at, earlier).filter(|_| result != GONE);
-            let retry_at = retry_at.map(|planned| planned.max(record.paused_until.unwrap_or(at)));
+            let planned = match occasion {
+                _ if result == AttemptResult::GONE => None,
+                Occasion::Retry(earlier) => self.retry_time(at, earlier),
+                Occasion::First => self.retry_time(at, 0),
+                Occasion::Probe => {
+                    return Ok(Some(FailedProbe { event: event.key, follows_success: has_probe_succeeded }));
+                }
+            };
+            let retry_at = planned.map(|planned| planned.max(record.paused_until.unwrap_or(at)));
             record.attempts.push(AttemptReport { retry_at, ..attempt });
             break;
         }
-        Ok(())
+        Ok(None)
     }
 
     /// `None` if the endpoint has been deleted.
