@@ -113,7 +113,11 @@ async fn list(
         ]
     };
     let rows: Vec<_> = all.iter().map(row).collect();
-    CommandOutput::new(&all, columns(["ID", "NAME", "REGISTRAR", "PHASE", "STATUS", "PRICE"], &rows))
+    let mut text = columns(["ID", "NAME", "REGISTRAR", "PHASE", "STATUS", "PRICE"], &rows);
+    text.extend(
+        all.iter().filter_map(|it| Some(format!("\nApplication {}: {}", it.id, it.obstacle.as_ref()?))),
+    );
+    CommandOutput::new(&all, text)
 }
 
 impl UploadArgs {

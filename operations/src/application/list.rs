@@ -82,6 +82,9 @@ pub struct ApplicationView {
     /// What the allocation cost.
     pub charged: Option<String>,
     pub submitted: DateTime,
+    /// Why its registrar could not create the name now, if the application waits for staff.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub obstacle: Option<String>,
 }
 
 impl ApplicationView {
@@ -102,6 +105,10 @@ impl ApplicationView {
     pub fn new(view: &View, application: &Application) -> Result<ApplicationView, ApiError> {
         let Application { domain, status, .. } = application;
         let price = application.price.map(|price| price.to_string());
+        let obstacle = match status {
+            ApplicationStatus::PendingAllocation => application.sponsor_obstacle(view)?,
+            _ => None,
+        };
         Ok(ApplicationView {
             id: application.id(),
             name: application.name.to_string(),
@@ -114,6 +121,7 @@ impl ApplicationView {
             reserved: price.clone().filter(|_| !status.is_final()),
             charged: price.filter(|_| *status == ApplicationStatus::Allocated),
             submitted: DateTime(domain.created),
+            obstacle: obstacle.map(|refusal| refusal.to_string()),
         })
     }
 

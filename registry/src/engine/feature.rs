@@ -166,6 +166,13 @@ features! {
         "The path and the query of a webhook's URL are encrypted. The leader encrypts those that are stored.";
     WebhookAttemptsLeaveNoRow = 5, "Attempts to deliver a webhook add no row to the journal.";
     OnlyDeadWebhooksDisabled = 5, "A failed last retry doesn't disable an endpoint that takes other events.";
+    ApplicationSecrecy = 5,
+        "While a phase runs, no refusal shows which names other registrars have applied for. An application in an \
+         `idn_only` phase no longer blocks the ASCII variants of its name.";
+    AllocationChecksSponsor = 5, "A sole application waits for staff if its registrar could not create the name now.";
+    ApplicationsKeepTheirTld = 5,
+        "A name with undecided applications can't become a TLD. If it has become one, they can still be rejected.";
+    ApplicationRounds = 5, "An application is decided at the end of its own phase, even if the next has the same name.";
 }
 
 impl Feature {

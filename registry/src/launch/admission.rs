@@ -150,16 +150,21 @@ pub(crate) fn admit(
         return Ok(None);
     }
 
-    // One line without an IANA id makes the Clearinghouse reject everybody's report.
-    if proof.is_some()
-        && let Some(found) = registrar::by_id(ctx, sponsor)?.filter(|found| found.profile.iana_id.is_none())
-    {
-        return Err(Refusal::IanaIdRequired { registrar: found.handle }.into());
+    if proof.is_some() {
+        ensure_iana_id(ctx, sponsor)?;
     }
 
     let mark = mark.map(|mark| mark.document.store(ctx)).transpose()?;
     let phase = launch.phase.clone().unwrap_or_else(|| running.clone());
     Ok(Some(Admission { running, phase, applications_until, mark, proof }))
+}
+
+/// One line without an IANA id makes the Clearinghouse reject everybody's report.
+pub(super) fn ensure_iana_id(db: &impl Read, sponsor: RegistrarId) -> Result<(), RuleError> {
+    match registrar::by_id(db, sponsor)?.filter(|found| found.profile.iana_id.is_none()) {
+        Some(found) => Err(Refusal::IanaIdRequired { registrar: found.handle }.into()),
+        None => Ok(()),
+    }
 }
 
 impl LaunchCreate {

@@ -3,12 +3,14 @@
 
 use super::{
     Application, ApplicationRef, ApplicationStatus, PhaseName,
+    admission::ensure_iana_id,
     application::{by_id, contenders, load_indexed, write},
     record_registration,
 };
 use crate::{
-    Refusal, RegistrarId, Reply, RuleError, SvTrid,
-    billing::{Money, PricedBy, Quote},
+    Actor, Feature, Refusal, RegistrarId, Reply, RuleError, SvTrid,
+    billing::{self, Money, PricedBy, Quote},
+    contact,
     crypto::{document, keys},
     domain::{self, Domain, DomainStage},
     engine::{
@@ -88,7 +90,7 @@ impl Rule for ApplicationDecide {
         };
 
         let tld = tld::for_domain(ctx, &old.name)?;
-        if let Some(row) = old.running_phase(&tld.policy, ctx.at) {
+        if let Some(row) = old.running_phase(ctx, &tld.policy, ctx.at)? {
             return Err(Refusal::PhaseRunning { phase: row.phase.to_string(), until: row.until }.into());
         }
         // A lower price would be a fee waiver without its four-eyes approval.
@@ -116,14 +118,17 @@ pub(crate) fn next_task(db: &impl Read, id: u64) -> Result<Option<ScheduledTask>
 /// Runs at the end of an application's phase. Returns the task's name in the journal.
 pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static str, RuleError> {
     let old = load_indexed(ctx, id)?;
-    let tld = tld::for_domain(ctx, &old.name)?;
-    if let Some(extended) = old.running_phase(&tld.policy, ctx.at) {
+    let tld = old.load_tld(ctx)?;
+    if let Some(extended) = old.running_phase(ctx, &tld.policy, ctx.at)? {
         write(ctx, Some(&old), Some(&Application { due: Some(extended.until), ..old.clone() }))?;
         return Ok("application_extend");
     }
 
     // Where staff approve every create, they approve sole applications, too.
-    if tld.policy.pending_create_days == 0 && contenders(ctx, &old.name)?.len() == 1 {
+    if tld.policy.pending_create_days == 0
+        && contenders(ctx, &old.name)?.len() == 1
+        && (!Feature::AllocationChecksSponsor.is_on(ctx)? || old.sponsor_obstacle(ctx)?.is_none())
+    {
         match prepare_domain(ctx, &tld, &old) {
             Ok(new) => return allocate(ctx, &tld, &old, new, None).map(|()| "application_allocate"),
             // Staff see the reason when they try to allocate it.
@@ -138,6 +143,48 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
         notify(ctx, &tld, &new)?;
     }
     Ok("application_refer")
+}
+
+impl Application {
+    /// Why its registrar could not create the name now. Staff can allocate it nonetheless.
+    ///
+    /// # Errors
+    /// Its TLD is gone.
+    pub fn sponsor_obstacle(&self, db: &impl Read) -> Result<Option<Refusal>, RuleError> {
+        let tld = self.load_tld(db)?;
+        match self.ensure_sponsor_may_create(db, &tld) {
+            Ok(()) => Ok(None),
+            Err(RuleError::Refused(refusal)) => Ok(Some(refusal)),
+            Err(stop) => Err(stop),
+        }
+    }
+
+    fn ensure_sponsor_may_create(&self, db: &impl Read, tld: &Tld) -> Result<(), RuleError> {
+        let sponsor = self.domain.sponsor;
+        registrar::ensure_not_suspended(db, &Actor::Registrar(sponsor))?;
+        tld.policy.ensure_admitted(db, sponsor)?;
+        if self.admission.proof.is_some() {
+            ensure_iana_id(db, sponsor)?;
+        }
+
+        if let Some(total) = self.price.filter(|price| price.units > 0) {
+            // Its own price is among the reserved funds.
+            let account = billing::account(db, sponsor, total.currency)?;
+            let units = account.map_or(0, |account| account.available() + total.units);
+            if units < total.units {
+                let available = Money { units, ..total };
+                return Err(
+                    Refusal::InsufficientFunds { name: self.name.to_string(), available, total }.into()
+                );
+            }
+        }
+
+        match contact::ensure_eligible(db, &tld.policy, self.domain.registrant, None) {
+            // Only a node with keys can match the identity number again.
+            Err(RuleError::Superseded) => Ok(()),
+            other => other,
+        }
+    }
 }
 
 /// The domain of an application that is about to be allocated, with its verification case.
@@ -215,7 +262,7 @@ fn allocate(
 
 /// Releases the application's price, erases its mark, and returns its new row.
 pub(super) fn reject(ctx: &mut RuleContext<'_>, old: &Application) -> Result<Application, RuleError> {
-    let tld = tld::for_domain(ctx, &old.name)?;
+    let tld = old.load_tld(ctx)?;
     if let Some(quote) = old.domain.pending_create().and_then(|pending| pending.quote.as_ref()) {
         ctx.release_funds(old.domain.sponsor, quote.money);
         ctx.return_discount_use(&tld, old.domain.sponsor, quote)?;

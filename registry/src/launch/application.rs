@@ -2,7 +2,7 @@
 
 use super::{Admission, PhaseName};
 use crate::{
-    Actor, CommandField, DomainName, Refusal, RegistrarId, RuleError, Timestamp, TldId,
+    Actor, CommandField, DomainName, Feature, Refusal, RegistrarId, RuleError, Timestamp, TldId,
     billing::{LaunchPhase, Money},
     domain::{CreateOptions, Domain, check::parse_registrable},
     engine::{
@@ -17,6 +17,7 @@ use crate::{
     tld::{self, NameLocation, Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 use storage::{Read, Record, StorageError};
 use words::words;
 
@@ -93,10 +94,35 @@ impl Application {
     }
 
     /// Its phase, while others can still apply for its name.
-    pub(super) fn running_phase<'p>(&self, policy: &'p Policy, at: Timestamp) -> Option<&'p LaunchPhase> {
-        let row =
+    pub(super) fn running_phase<'p>(
+        &self,
+        db: &impl Read,
+        policy: &'p Policy,
+        at: Timestamp,
+    ) -> Result<Option<&'p LaunchPhase>, StorageError> {
+        let has_name = |row: &&LaunchPhase| row.takes_applications() && *row.phase == *self.phase();
+        let running =
             policy.phase_for(self.name.label(), at).filter(|_| self.status == ApplicationStatus::Validated);
-        row.filter(|row| row.takes_applications() && *row.phase == *self.phase())
+        let running = running.filter(has_name);
+        if !Feature::ApplicationRounds.is_on(db)? {
+            return Ok(running);
+        }
+
+        // Rows have no identity, and staff can move both ends of one. So its own is the first that overlaps the time
+        // from the application to the end that its phase had then.
+        let overlaps = |row: &&LaunchPhase| {
+            self.domain.created < row.until && Some(row.from) < self.admission.applications_until
+        };
+        let own = policy.phases.iter().filter(has_name).filter(overlaps).min_by_key(|row| row.from);
+        Ok(running.filter(|row| own == Some(*row)))
+    }
+
+    /// Its TLD. Earlier feature levels let its name become a TLD itself, so that the name no longer leads there.
+    pub(super) fn load_tld(&self, db: &impl Read) -> Result<Arc<Tld>, RuleError> {
+        match tld::cached_by_id(db, self.tld)? {
+            Some(tld) if Feature::ApplicationsKeepTheirTld.is_on(db)? => Ok(tld),
+            _ => tld::for_domain(db, &self.name),
+        }
     }
 
     /// Its domain without the name servers that were purged with their superordinate domains.
@@ -135,11 +161,30 @@ impl ApplicationRef {
     /// # Errors
     /// The name has no such application, it is another registrar's, or it was made in another phase.
     pub(super) fn load(&self, db: &impl Read, by: &Actor, name: &str) -> Result<Application, RuleError> {
+        let Some(found) = self.stored(db)? else { return self.load_by_name(db, by, name) };
+
+        // Ids are easy to guess, so this answer must not depend on the name (RFC 8334 section 6).
+        if by.registrar().is_some_and(|id| id != found.domain.sponsor) {
+            let object = format!("application {}", self.id);
+            return Err(Refusal::NotSponsor { about: CommandField::Object, object }.into());
+        }
+        if !DomainName::parse(name).is_ok_and(|wanted| wanted == found.name) {
+            return self.load_by_name(db, by, name);
+        }
+        self.phase.iter().try_for_each(|sent| found.admission.ensure_phase(sent))?;
+        Ok(found)
+    }
+
+    fn stored(&self, db: &impl Read) -> Result<Option<Application>, StorageError> {
+        self.id.parse().map_or(Ok(None), |id| by_id(db, id))
+    }
+
+    /// Checks the name before the sponsor, as rules do before [`Feature::ApplicationSecrecy`].
+    fn load_by_name(&self, db: &impl Read, by: &Actor, name: &str) -> Result<Application, RuleError> {
         let wanted = parse_registrable(db, name)?;
         let about = CommandField::Object;
         let object = format!("application {} for {}", self.id, wanted.name);
-        let found = self.id.parse().map_or(Ok(None), |id| by_id(db, id))?;
-        let Some(found) = found.filter(|found| found.name == wanted.name) else {
+        let Some(found) = self.stored(db)?.filter(|found| found.name == wanted.name) else {
             return Err(match wanted.tld.policy.phases.iter().any(LaunchPhase::takes_applications) {
                 true => Refusal::NotFound { about, object }.into(),
                 false => Refusal::ApplicationsUnsupported.into(),
@@ -153,9 +198,12 @@ impl ApplicationRef {
         Ok(found)
     }
 
-    /// The same for a rule that changes it.
+    /// Loads it for a rule that changes it.
     pub(super) fn load_undecided(&self, ctx: &RuleContext<'_>, name: &str) -> Result<Application, RuleError> {
-        let found = self.load(ctx, ctx.by, name)?;
+        let found = match Feature::ApplicationSecrecy.is_on(ctx)? {
+            true => self.load(ctx, ctx.by, name)?,
+            false => self.load_by_name(ctx, ctx.by, name)?,
+        };
         ensure_current(ctx, &found.name)?;
         if found.status.is_final() {
             return Err(Refusal::ApplicationDecided { number: found.id() }.into());
@@ -246,25 +294,32 @@ pub(crate) fn ensure_current(ctx: &RuleContext<'_>, name: &DomainName) -> Result
 /// Checks that no application keeps a name from others. While its phase runs, it doesn't, and so stays confidential.
 pub(crate) fn ensure_not_applied_for(
     db: &impl Read,
+    by: &Actor,
     tld: &Tld,
     name: &DomainName,
     at: Timestamp,
 ) -> Result<(), RuleError> {
     let is_application = tld.policy.phase_for(name.label(), at).is_some_and(LaunchPhase::takes_applications);
-    Ok(ensure_joinable(&contenders_in(db, tld, name)?, tld, name, is_application, at)?)
+    ensure_joinable(db, by, &contenders_in(db, tld, name)?, tld, name, is_application, at)
 }
 
 fn ensure_joinable(
+    db: &impl Read,
+    by: &Actor,
     contenders: &[Application],
     tld: &Tld,
     name: &DomainName,
     is_application: bool,
     at: Timestamp,
-) -> Result<(), Refusal> {
-    match contenders.iter().all(|other| is_application && other.running_phase(&tld.policy, at).is_some()) {
-        true => Ok(()),
-        false => Err(Refusal::NameAppliedFor { name: name.to_string() }),
+) -> Result<(), RuleError> {
+    for other in contenders {
+        // In an `idn_only` phase, the refusal of an ASCII variant would give the application away. Staff know it anyway.
+        let may_join = is_application || !by.is_operator() && Feature::ApplicationSecrecy.is_on(db)?;
+        if !may_join || other.running_phase(db, &tld.policy, at)?.is_none() {
+            return Err(Refusal::NameAppliedFor { name: name.to_string() }.into());
+        }
     }
+    Ok(())
 }
 
 /// Checks that the applications for a name leave room for a registrar's create.
@@ -276,7 +331,7 @@ pub(super) fn ensure_room(
     is_application: bool,
 ) -> Result<(), RuleError> {
     let others = contenders_in(ctx, tld, name)?;
-    ensure_joinable(&others, tld, name, is_application, ctx.at)?;
+    ensure_joinable(ctx, ctx.by, &others, tld, name, is_application, ctx.at)?;
     if others.iter().filter(|other| other.domain.sponsor == sponsor).count() >= usize::from(APPLICATIONS_MAX)
     {
         return Err(Refusal::TooManyApplications { name: name.to_string(), max: APPLICATIONS_MAX }.into());

@@ -2,6 +2,7 @@
 
 use super::{NameLocation, Policy, Tld, all};
 use crate::{
+    TldId,
     billing::Currency,
     types::{
         domain_name,
@@ -61,6 +62,10 @@ impl TldCache {
     /// A TLD by its name.
     pub(crate) fn get(&self, name: &DomainName) -> Option<&Arc<Tld>> {
         self.all.get(name.as_str().as_bytes()).map(|cached| &cached.tld)
+    }
+
+    pub(super) fn by_id(&self, id: TldId) -> Option<&Arc<Tld>> {
+        self.all.values().map(|cached| &cached.tld).find(|tld| tld.id == id)
     }
 
     /// All TLDs.

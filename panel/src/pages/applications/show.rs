@@ -2,13 +2,14 @@
 
 use super::{PATH, is_visible, may_decide, path, price_text, status_badge, table};
 use crate::{
-    components::{Card, Form, Inline, Page, Property, Section},
+    components::{Alert, Card, Form, Inline, Page, Property, Section, Severity},
     forms::{Optional, Reason, Text, form},
     object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
     pages::{domains, registrar_link},
     preview::{self, Dialog},
+    refusal_messages::refusal_message,
     request_context::RequestContext,
 };
 use operations::{AllocateApplication, ApplicationView, RejectApplication, WithdrawApplication};
@@ -92,6 +93,10 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         .block(details(ctx, &application)?);
     if application.status.is_final() {
         return Ok(page);
+    }
+
+    if let Some(refusal) = application.sponsor_obstacle(&ctx.view)? {
+        page = page.alert(Alert::new(Severity::Warn, refusal_message(ctx.texts, &refusal)));
     }
 
     let mut others = launch::contenders(&ctx.view, &application.name)?;

@@ -4,6 +4,7 @@ mod applications;
 mod marks_and_claims;
 mod phases;
 pub mod random;
+mod secrecy_and_rounds;
 
 use crate::{
     charges_and_refunds::{PRICES, open, sell},
@@ -16,6 +17,7 @@ use registry::{
     billing::{self, Currency, Money, Reconciliation},
     crypto::document::Document,
     domain::{DomainCreate, DomainUpdate},
+    engine::feature_level::{self, LevelRaise},
     launch::{
         self, ApplicationDecide, ApplicationDelete, ApplicationRef, ApplicationStatus, ApplicationUpdate,
         ClaimsNotice, Decision, LaunchCreate, LaunchObject, PhaseName, SignedMark, ValidatorCertificate,
@@ -68,8 +70,16 @@ fn load_list(fixture: &Fixture, list: TmchList, key: &str, inserted: Timestamp) 
 /// A name costs 12.00 EUR, and each registrar has 100.00 EUR. Gamma has no IANA id. The mark `9-9` and the certificate 9
 /// are revoked.
 fn launched(rows: &[String], keys: &str) -> Fixture {
+    launched_at(feature_level::NEWEST, rows, keys)
+}
+
+/// The same at a feature level.
+fn launched_at(level: u8, rows: &[String], keys: &str) -> Fixture {
     let fixture = Fixture::empty();
     for ((by, mut command), number) in bootstrap_commands().into_iter().zip(100..) {
+        if let Command::LevelRaise(raise) = &mut command {
+            raise.to = level;
+        }
         if let Command::RegistrarCreate(new) = &mut command {
             new.profile.iana_id = (new.handle != "gamma").then_some(number);
         }
@@ -88,6 +98,10 @@ fn launched(rows: &[String], keys: &str) -> Fixture {
     load_list(&fixture, TmchList::Smdrl, "9-9", day(-9));
     load_list(&fixture, TmchList::Dnl, LISTED, day(-9));
     fixture
+}
+
+fn raise_level(fixture: &Fixture) {
+    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
 }
 
 /// A landrush of ten days.

@@ -8,7 +8,6 @@ use registry::{
         PurchaseTerms, TokenHash, TokenTerms,
         pricing::fee_check::{FeeClient, FeeCommand, FeeQuery, check_fees},
     },
-    engine::feature_level,
     tld::ReservationType,
 };
 use storage::codec;
@@ -204,7 +203,7 @@ fn a_running_tld_opens_its_idns_with_applications() {
     go_to(&fixture, 1);
     let id = apply_for(&fixture, &ALPHA, "straße");
     fixture.done(&BETA, create(domain("during.example")));
-    assert_eq!(fixture.refused(&BETA, create(domain("strasse.example"))).reason(), "name_applied_for");
+    assert_eq!(fixture.refused(&operator(), create(for_alpha("strasse"))).reason(), "name_applied_for");
     go_to(&fixture, 10);
     assert_eq!(status(&fixture, id), ApplicationStatus::Allocated);
 }
