@@ -147,19 +147,16 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
 
 impl Application {
     /// Why its registrar could not create the name now. Staff can allocate it nonetheless.
-    ///
-    /// # Errors
-    /// Its TLD is gone.
     pub fn sponsor_obstacle(&self, db: &impl Read) -> Result<Option<Refusal>, RuleError> {
-        let tld = self.load_tld(db)?;
-        match self.ensure_sponsor_may_create(db, &tld) {
+        match self.ensure_sponsor_may_create(db) {
             Ok(()) => Ok(None),
             Err(RuleError::Refused(refusal)) => Ok(Some(refusal)),
             Err(stop) => Err(stop),
         }
     }
 
-    fn ensure_sponsor_may_create(&self, db: &impl Read, tld: &Tld) -> Result<(), RuleError> {
+    fn ensure_sponsor_may_create(&self, db: &impl Read) -> Result<(), RuleError> {
+        let tld = self.load_tld(db)?;
         let sponsor = self.domain.sponsor;
         registrar::ensure_not_suspended(db, &Actor::Registrar(sponsor))?;
         tld.policy.ensure_admitted(db, sponsor)?;

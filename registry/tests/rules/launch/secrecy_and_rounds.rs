@@ -137,6 +137,8 @@ fn an_application_whose_name_became_a_tld_can_still_end() {
         fixture.done(&operator(), create_zone(label));
         id
     });
+    let stuck = launch::by_id(&fixture.view(), ids[0]).unwrap().unwrap();
+    assert!(stuck.sponsor_obstacle(&fixture.view()).unwrap().is_some());
     raise_level(&fixture);
     go_to(&fixture, 10);
     assert_eq!(ids.map(|id| status(&fixture, id)), [PendingAllocation; 3]);
