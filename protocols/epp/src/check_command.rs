@@ -47,9 +47,9 @@ pub(crate) async fn execute(
     availability: impl Fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError> + Send + Sync,
 ) -> Result<ResponseBody, CommandError> {
     admit(ctx, &mapping, &names)?;
-    let line = |name: String| {
-        let taken = availability(ctx, &name)?.map(|refusal| short_reason(&refusal));
-        Ok::<_, RuleError>(CheckResult { name, reason: taken })
+    let line = |name: String| match availability(ctx, &name) {
+        Ok(taken) => Ok(CheckResult { name, reason: taken.as_ref().map(short_reason) }),
+        Err(error) => Err(CommandError::of_checked_name(error, mapping.ns.clone(), &name)),
     };
     let lines = map_yielding(names, line).await?;
     Ok(ResponseBody::with_data(move |w| render(w, &mapping, &lines)))

@@ -58,6 +58,20 @@ pub(crate) enum CommandError {
 }
 
 impl CommandError {
+    /// The error of a check that one of its names causes. The command's own subject is only its first name.
+    pub fn of_checked_name(error: RuleError, ns: Ns, name: &str) -> CommandError {
+        let RuleError::Refused(refusal) = &error else { return CommandError::Rule(error) };
+        let mut found = refused(refusal, &CommandSubject::new(ns, name));
+        // These don't name it themselves, and many clients show only the reason.
+        if matches!(
+            refusal,
+            Refusal::PhaseMismatch { .. } | Refusal::PhaseClosed { .. } | Refusal::PhaseUnknown { .. }
+        ) {
+            found.reason = format!("{name}: {}", found.reason);
+        }
+        CommandError::Epp(found)
+    }
+
     pub fn into_epp_error(self, subject: &CommandSubject) -> EppError {
         match self {
             CommandError::Rule(RuleError::Refused(refusal)) => refused(&refusal, subject),

@@ -77,7 +77,10 @@ async fn execute(
     let response = check_names(ctx, names.clone(), token, launch, true).await?;
 
     let asker = FeeClient { registrar: ctx.client.id, currency: currency.as_deref(), token };
-    let price = |name: String| price_name(ctx.view, &asker, name, &asks, &subphases);
+    let price = |name: String| {
+        let priced = price_name(ctx.view, &asker, name.clone(), &asks, &subphases);
+        priced.map_err(|error| CommandError::of_checked_name(error, Ns::Domain, &name))
+    };
     let prices = map_yielding(names, price).await?;
 
     // without any currency, the extension has left the greeting since the login
@@ -98,7 +101,7 @@ async fn check_names(
 ) -> Result<ResponseBody, CommandError> {
     if let Some(claims) = launch.take_if(|check| check.wants_keys()) {
         check_command::admit(ctx, &MAPPING, &names)?;
-        return Ok(claims.claim_keys(ctx.view, names).await?);
+        return claims.claim_keys(ctx.view, names).await;
     }
     check_command::execute(ctx, MAPPING, names, move |ctx, name| {
         if let Some(check) = &launch {

@@ -9,6 +9,7 @@ use storage::View;
 use super::{phase, write_phase};
 use crate::{
     cooperative_yield::map_yielding,
+    error::CommandError,
     response::ResponseBody,
     xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::enumeration},
 };
@@ -51,13 +52,20 @@ impl LaunchCheck {
         }
     }
 
-    pub(crate) async fn claim_keys(self, view: &View, names: Vec<String>) -> Result<ResponseBody, RuleError> {
+    pub(crate) async fn claim_keys(
+        self,
+        view: &View,
+        names: Vec<String>,
+    ) -> Result<ResponseBody, CommandError> {
         let with_key = |name: String| {
             let key = match self.form {
-                Form::Trademark => launch::trademark_key(view, &name)?,
-                _ => launch::claim_key(view, &name, self.phase.as_ref())?,
+                Form::Trademark => launch::trademark_key(view, &name),
+                _ => launch::claim_key(view, &name, self.phase.as_ref()),
             };
-            Ok::<_, RuleError>((name, key))
+            match key {
+                Ok(key) => Ok((name, key)),
+                Err(error) => Err(CommandError::of_checked_name(error, Ns::Domain, &name)),
+            }
         };
         let keys = map_yielding(names, with_key).await?;
         Ok(ResponseBody::default().with_extension(Ns::Launch, move |w| self.render(w, &keys)))
