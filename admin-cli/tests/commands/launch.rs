@@ -152,3 +152,30 @@ async fn staff_need_a_claims_notice_and_are_reported() {
     expect(&node, &format!("{with_notice} 2027-01-21"), 0, &["is registered"]).await;
     expect(&node, "tmch lordn list shop", 0, &["allocations: 1"]).await;
 }
+
+#[tokio::test]
+async fn a_release_warns_of_a_missing_account_or_list() {
+    let node = Node::start().await;
+    let policy = "zone = 'shop'\nicann = true\nlabel_length = [3, 63]\n\
+        phases = [{ phase = 'claims', kind = 'claims', from = 2026-01-01T00:00:00Z, until = 2026-06-01T00:00:00Z }]\n";
+    write(&node, "shop.toml", policy);
+    let plan = expect(&node, "tld plan shop.toml", 0, &[]).await;
+    expect(&node, &format!("tld apply shop.toml --plan {}", word_after(&plan, "--plan ")), 0, &[]).await;
+    expect(&node, "tld reserve shop famous tea rum", 0, &[]).await;
+
+    let no_account = "shop has no account at the Clearinghouse";
+    expect(&node, "tld unreserve shop famous", 0, &[no_account, "no DNL is loaded"]).await;
+    write(&node, "shop.toml", &policy.replace("[3,", "[2,"));
+    expect(&node, "tld plan shop.toml", 0, &[no_account, "no DNL is loaded"]).await;
+
+    write(
+        &node,
+        "dnl.csv",
+        "1,2027-01-15T00:00:00.0Z\nDNL,lookup-key,insertion-datetime\ntea,key,2027-01-01T00:00:00.0Z\n",
+    );
+    expect(&node, "tmch load dnl dnl.csv --unsigned", 0, &[]).await;
+    let released = expect(&node, "tld unreserve shop tea", 0, &[no_account]).await;
+    assert!(!released.contains("DNL"), "{released}");
+    advance(&node, 2);
+    expect(&node, "tld unreserve shop rum", 0, &["the DNL is outdated"]).await;
+}

@@ -54,12 +54,16 @@ pub fn describe_code(code: u16) -> &'static str {
         3615 => "the label had been listed for more than 24 hours",
         3616 => "the domain was registered with a notice before sunrise ended",
         3617 => "the registrar has not passed the Clearinghouse's tests",
+        3618 => "the domain was registered outside the qualified launch program",
         3619 => "the notice was not yet valid when it was accepted",
         4501 => "the line is malformed",
         4601 => "the domain is in another TLD",
         4602 => "the IANA ID is not that of an accredited registrar",
         4603 => "the time of registration is in the future",
-        4606 => "the Clearinghouse has other dates for this TLD's launch",
+        4606 => {
+            "the Clearinghouse has no sunrise or claims period at that time; for a name that was released later, ask it to \
+             extend the period"
+        }
         4607 => "the time of application is in the future",
         4608 => "the application is later than the registration",
         4609 => "the notice ID is malformed",

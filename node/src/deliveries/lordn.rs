@@ -6,7 +6,7 @@ use crate::jobs::Jobs;
 use ::delivery::tmdb::{Login, Upload};
 use job::JobProgress;
 use registry::{
-    Command, DomainName,
+    Command,
     delivery::{self, Channel, DeliveryStep, Destination, Endpoint},
     tmch::lordn::{self, LordnCreate, LordnFile, LordnKind, LordnQueue, LordnRecord, LordnState, LordnStep},
     view::state_time,
@@ -15,15 +15,39 @@ use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
+use storage::{StorageError, View};
 
 const JOB: &str = "tmch-lordn";
 /// A TLD may ask for one log a minute (RFC 9361 section 6.3.1).
 const POLL_PAUSE: Duration = Duration::from_mins(1);
 
-/// A TLD's last request for a log.
+/// A real TLD's last request for a log.
 struct LastPoll {
     at: Instant,
     kind: LordnKind,
+}
+
+/// The queues that have an account, by their real TLD. The one whose last file is the oldest comes first, so that zones
+/// which don't share their files yet take turns.
+fn queues_by_tld(view: &View) -> Result<BTreeMap<String, Vec<LordnQueue>>, StorageError> {
+    let mut all = BTreeMap::new();
+    for (zone, channel, _) in delivery::destinations(view)? {
+        if channel != Channel::Tmdb {
+            continue;
+        }
+
+        let mut queues = Vec::new();
+        for own in LordnQueue::both(&zone) {
+            for queue in own.in_all_zones(view)? {
+                if queue.account_zone(view)?.is_some() {
+                    queues.push((queue.newest_file(view)?.map(|file| file.created), queue));
+                }
+            }
+        }
+        queues.sort_by_key(|(created, _)| *created);
+        all.insert(lordn::real_tld(&zone).to_owned(), queues.into_iter().map(|(_, queue)| queue).collect());
+    }
+    Ok(all)
 }
 
 impl Jobs {
@@ -42,15 +66,13 @@ impl Jobs {
 
     async fn advance_lordn_queues(
         &self,
-        polls: &mut BTreeMap<DomainName, LastPoll>,
+        polls: &mut BTreeMap<String, LastPoll>,
         progress: &JobProgress,
     ) -> Result<(), DeliveryError> {
-        let mut accounts = delivery::destinations(&self.cluster.store().view())?;
-        accounts.retain(|(_, channel, _)| *channel == Channel::Tmdb);
+        let all = queues_by_tld(&self.cluster.store().view())?;
 
         let mut result = Ok(());
-        for (tld, ..) in accounts {
-            let mut queues = LordnQueue::both(&tld);
+        for (tld, mut queues) in all {
             // Another leader may just have asked.
             let last = polls.entry(tld).or_insert(LastPoll { at: Instant::now(), kind: LordnKind::Claims });
             // The two kinds take turns.
@@ -110,13 +132,15 @@ impl Jobs {
         queue: &LordnQueue,
         file: &LordnFile,
     ) -> Result<Option<LordnStep>, DeliveryError> {
+        let account = queue.account_zone(&self.cluster.store().view())?;
+        let Some(account) = account else { return Ok(None) };
         let Some((Destination { endpoint: Endpoint::Api(api), .. }, credentials)) =
-            self.destination(&queue.tld, Channel::Tmdb)?
+            self.destination(&account, Channel::Tmdb)?
         else {
             return Ok(None);
         };
         let login = Login { user: &api.user, password: credentials.password.expose() };
-        let url = format!("{}/LORDN/{}/{}", api.url, queue.tld, queue.kind.as_str());
+        let url = format!("{}/LORDN/{}/{}", api.url, lordn::real_tld(&queue.tld), queue.kind.as_str());
         let client = self.tmdb_client(JOB)?;
 
         if let LordnState::Uploaded { transaction } = &file.state {

@@ -8,8 +8,7 @@ use operations::TmchListFile;
 use registry::{
     Command, DomainName, HOUR_MS, MINUTE_MS, Timestamp,
     delivery::{self, Channel, DeliveryStep, Destination, Endpoint},
-    tld,
-    tmch::{ListStep, TmchList, TmchListLoad, list_state, needed_from, trust},
+    tmch::{ListStep, TmchList, TmchListLoad, is_needed, list_state, trust},
     view::state_time,
 };
 use std::time::Duration;
@@ -41,7 +40,7 @@ struct Refresh {
 fn due_refresh(view: &View, list: TmchList) -> Result<Option<Refresh>, StorageError> {
     let now = state_time(view);
     let state = list_state(view, list)?;
-    let is_needed = tld::any_policy(view, |policy| needed_from(policy, list, now).is_some())?;
+    let is_needed = is_needed(view, list, now)?;
     let period = |at: Timestamp| (at.0 - OFFSET_MS).div_euclid(REFRESH_MS);
     let is_due = is_needed && state.error.is_some() || state.tried.is_none_or(|at| period(at) < period(now));
     if !is_due {

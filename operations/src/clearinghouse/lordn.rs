@@ -34,7 +34,8 @@ impl LordnPhase {
     }
 }
 
-/// Lists a TLD's allocations that the Trademark Clearinghouse has not accepted yet, and its newest LORDN files.
+/// Lists a TLD's allocations that the Trademark Clearinghouse has not accepted yet, and its newest LORDN files. All zones
+/// of the TLD are included.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListLordn {
@@ -97,12 +98,17 @@ impl Query for ListLordn {
         let view = context.view().await?;
         let mut lines = Vec::new();
         let mut files = Vec::new();
-        for queue in LordnQueue::both(&find_tld(&view, &self.tld)?.0) {
-            for line in queue.lines(&view)? {
-                lines.push(line_view(&view, &line)?);
+        let files_max = usize::from(self.files.unwrap_or(FILES_DEFAULT));
+        for own in LordnQueue::both(&find_tld(&view, &self.tld)?.0) {
+            let mut newest = Vec::new();
+            for queue in own.in_all_zones(&view)? {
+                for line in queue.lines(&view)? {
+                    lines.push(line_view(&view, &line)?);
+                }
+                newest.extend(queue.files(&view, files_max)?);
             }
-            let newest = queue.files(&view, self.files.unwrap_or(FILES_DEFAULT).into())?;
-            files.extend(newest.into_iter().map(|file| file_view(queue.kind, file)));
+            newest.sort_by_key(|file| std::cmp::Reverse(file.created));
+            files.extend(newest.into_iter().take(files_max).map(|file| file_view(own.kind, file)));
         }
 
         let unreported = lines.len();
@@ -175,9 +181,12 @@ impl Query for ShowLordnFile {
         let view = context.view().await?;
         let queue = self.phase.queue(&view, &self.tld)?;
         let missing = || Refusal::NotFound { about: CommandField::Object, object: format!("this {queue}") };
-        let newest = queue.newest_file(&view)?.map(|file| file.created);
-        let created = self.created.map(|at| at.0).or(newest).ok_or_else(missing)?;
-        Ok(LordnText { csv: queue.text(&view, created)?.ok_or_else(missing)? })
+        let found = match self.created {
+            Some(created) => queue.find_file(&view, created.0)?,
+            None => queue.newest_shared_file(&view)?,
+        };
+        let (owner, file) = found.ok_or_else(missing)?;
+        Ok(LordnText { csv: owner.text(&view, file.created)?.ok_or_else(missing)? })
     }
 }
 
@@ -234,7 +243,15 @@ pub struct CorrectLordn {
 impl Mutation for CorrectLordn {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let invalid = |message: &str| ApiError::bad_request("correction", message);
-        let queue = self.phase.queue(&context.view().await?, &self.tld)?;
+        let view = context.view().await?;
+        let mut queue = self.phase.queue(&view, &self.tld)?;
+        // The list has the lines of all zones.
+        for zone in queue.in_all_zones(&view)? {
+            if zone.lines(&view)?.iter().any(|queued| Some(&queued.line.roid) == self.roid.as_ref()) {
+                queue = zone;
+            }
+        }
+
         let proof = match (self.smd_id, self.notice_id, self.notice_accepted) {
             (None, None, None) => None,
             (Some(smd_id), None, None) => Some(LordnProof::SignedMark { smd_id }),

@@ -1,6 +1,6 @@
 //! The labels of a TLD that are reserved or blocked.
 
-use super::create_show_delete::find_tld;
+use super::{create_show_delete::find_tld, release_warnings};
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
 use futures_util::{StreamExt, stream};
 use registry::{
@@ -116,7 +116,17 @@ impl Mutation for ReleaseLabels {
 
 impl Workflow for ReleaseLabels {
     async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
-        write_batch(context, self.into_batch()).await
+        let now = context.services().backend.now();
+        let warnings = release_warnings::for_tld(&context.view().await?, &self.name, None, now)?;
+        match write_batch(context, self.into_batch()).await {
+            Ok(changed) if changed.done > 0 => Ok(LabelsChanged { warnings, ..changed }),
+            Err(error) if error.kind == ApiErrorKind::Waiting && !warnings.is_empty() => {
+                let message =
+                    format!("{}. Warning: {}", error.message, warnings.join(" ").trim_end_matches('.'));
+                Err(ApiError { message, ..error })
+            }
+            other => other,
+        }
     }
 }
 
@@ -202,6 +212,9 @@ pub struct LabelsChanged {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub registered: Vec<String>,
     pub rejected: Vec<RejectedLabel>,
+    /// What the trademark claims for released names lack.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

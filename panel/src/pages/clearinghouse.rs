@@ -1,17 +1,25 @@
-//! The duties towards the Trademark Clearinghouse: a card on the page of duties, and tasks.
+//! The duties towards the Trademark Clearinghouse: cards on the page of duties, and tasks.
 
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
-    inbox::{Due, Inbox, Task, TaskKind},
+    inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
+    pages::domains,
     request_context::RequestContext,
     routes,
 };
 use operations::TmchDutyView;
 use registry::{
     auth::Permission,
-    tmch::{self, TmchDutyStatus},
+    registrar,
+    tmch::{
+        self, TmchDutyStatus,
+        lordn::{self, QueuedLine},
+    },
 };
+
+/// How many held lines the page of duties shows.
+const HELD_LINES_MAX: usize = 200;
 
 pub fn card(ctx: &RequestContext, duties: &[TmchDutyView]) -> Card {
     let columns = vec![
@@ -45,13 +53,62 @@ pub fn card(ctx: &RequestContext, duties: &[TmchDutyView]) -> Card {
         .section(Table::new(title, columns).with_rows(duties.iter().map(row)))
 }
 
-/// The lists and reports that are at risk.
+/// Why a line is held, and what to do.
+fn problem(ctx: &RequestContext, queued: &QueuedLine) -> String {
+    match queued.code {
+        None => ctx.t("lordn-no-iana-id"),
+        Some(code @ (4501 | 4601..=4603 | 4606..=4611)) => {
+            format!("{code}: {}", ctx.t(&format!("lordn-code-{code}")))
+        }
+        Some(code) => format!("{code}: {}", ctx.t("lordn-code-other")),
+    }
+}
+
+/// The lines that wait for a correction; `None`: there are none.
+pub fn held_card(ctx: &RequestContext) -> Result<Option<Card>, PageError> {
+    let held = lordn::held_lines(&ctx.view, HELD_LINES_MAX)?;
+    if held.is_empty() {
+        return Ok(None);
+    }
+
+    let title = ctx.t("lordn-held");
+    let columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("registrar")).secondary(),
+        Column::new(ctx.t("duty-deadline")).secondary(),
+        Column::new(ctx.t("duty-error")),
+    ];
+    let mut table = Table::new(title.clone(), columns);
+    for queued in &held {
+        let line = &queued.line;
+        let cells: Vec<Cell> = vec![
+            Cell::from(domains::unicode(&line.domain)).sub(line.roid.clone()),
+            registrar::handle_of(&ctx.view, line.registrar)?.into(),
+            ctx.texts.date_time(line.deadline()).into(),
+            problem(ctx, queued).into(),
+        ];
+        table.push(cells);
+    }
+
+    let hint = Line::from(ctx.t("lordn-held-hint"))
+        .and(Inline::Code("namingo-admin tmch lordn correct --help".into()));
+    Ok(Some(Card::new("lordn", title).footer(hint).section(table)))
+}
+
+/// The lines that wait for a correction, and the lists and reports that are at risk.
 pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
     if !routes::can_open(ctx, "/duties") || !ctx.has_permission(Permission::ClusterOperate) {
         return Ok(());
     }
-    let now = ctx.state_time();
-    let all = tmch::duties(&ctx.view, now)?.into_iter().filter(|duty| duty.is_at_risk);
+
+    let held = lordn::held_lines(&ctx.view, COUNTED_MAX)?;
+    let kind = TaskKind { key: "lordn", icon: "clock", tab: "duties", list: "/duties" };
+    inbox.add(kind, held.into_iter().map(|queued| (Due::At(queued.line.deadline()), queued)), |queued| {
+        Ok(Task::new(domains::unicode(&queued.line.domain), kind.list, problem(ctx, &queued)))
+    })?;
+
+    let all = tmch::duties(&ctx.view, ctx.state_time())?.into_iter();
+    let all = all.filter(|duty| duty.is_at_risk && duty.status != TmchDutyStatus::Held);
     let kind = TaskKind { key: "tmch", icon: "clock", tab: "duties", list: "/duties" };
     inbox.add(kind, all.map(|duty| (duty.deadline.map_or(Due::Now, Due::At), duty)), |duty| {
         let name = ctx.t(&format!("duty-kind-{}", duty.kind.as_str()));

@@ -73,6 +73,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if !view.tmch.is_empty() {
         page = page.block(super::clearinghouse::card(&ctx, &view.tmch));
     }
+    if let Some(held) = super::clearinghouse::held_card(&ctx)? {
+        page = page.block(held);
+    }
     Ok(page
         .block(card(&ctx, "open", &open))
         .block(card(&ctx, "past", &sent).header_end(ranges))

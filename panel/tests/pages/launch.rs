@@ -6,11 +6,16 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
-    Actor, Command,
+    Actor, Command, DomainName,
+    crypto::sealed_values,
+    delivery::{self, ApiEndpoint, Channel, DestinationSet, Endpoint},
     launch::{self, ApplicationStatus, ClaimsNotice},
     registrar::RegistrarUpdate,
     tld::TldCreate,
-    tmch::{self, ListContent, ListEntry, TmchList},
+    tmch::{
+        self, ListContent, ListEntry, TmchList,
+        lordn::{LordnCreate, LordnKind, LordnQueue, LordnRecord, LordnStep},
+    },
 };
 
 const STAFF: &str = "administrator";
@@ -144,4 +149,32 @@ async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
     assert_shows(&register("other").await, 422, &["match the name and the expiry"]);
     confirm(&harness, ALPHA, &register("famous").await).await;
     assert_eq!(harness.get(ALPHA, "/domains/famous.shop").await.status, 200);
+
+    reject_line(&harness, 4606);
+    for page in ["/", "/duties"] {
+        assert_shows(
+            &harness.get("operator", page).await,
+            200,
+            &["famous.shop", "4606", "was released after"],
+        );
+    }
+}
+
+/// Sends the claims report of `shop`, whose only line gets an error.
+fn reject_line(harness: &Harness, code: u16) {
+    let tld = DomainName::parse("shop").unwrap();
+    let channel = Channel::Tmdb;
+    let key = delivery::credentials_key(&tld, channel);
+    let credentials = sealed_values::seal(harness.keys.for_repository("main"), &key, [1; 12], b"{}").unwrap();
+    let endpoint = Endpoint::Api(ApiEndpoint { url: "https://tmdb.example".into(), user: "shop".into() });
+    let account = DestinationSet { tld: tld.clone(), channel, endpoint, credentials };
+    harness.run_ok(&Actor::System, Command::DestinationSet(Box::new(account)));
+
+    let queue = LordnQueue { tld, kind: LordnKind::Claims };
+    harness.run_ok(&Actor::System, Command::LordnCreate(LordnCreate { queue: queue.clone() }));
+    let view = harness.backend.store().view();
+    let created = queue.newest_file(&view).unwrap().unwrap().created;
+    let codes = [(queue.lines(&view).unwrap().remove(0).line.roid, code)].into();
+    let step = LordnStep::Close { is_accepted: false, receipt: "log".into(), codes };
+    harness.run_ok(&Actor::System, Command::LordnRecord(Box::new(LordnRecord { queue, created, step })));
 }

@@ -173,6 +173,12 @@ features! {
     ApplicationsKeepTheirTld = 5,
         "A name with undecided applications can't become a TLD. If it has become one, they can still be rejected.";
     ApplicationRounds = 5, "An application is decided at the end of its own phase, even if the next has the same name.";
+    OwnLabelClaims = 5,
+        "A label on the DNL needs its own claims notice. A name that only has a listed variant is not reported.";
+    ClaimsAfterRelease = 5,
+        "With `icann = true`, a name that is released after the start of the claims period gets 90 days of claims.";
+    LordnRepeats = 5, "The other lines of a rejected LORDN file are sent again at once, also if newer lines wait.";
+    LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
 }
 
 impl Feature {

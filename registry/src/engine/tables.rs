@@ -344,6 +344,14 @@ pub const APPLICATION_PENDING: Index<u64> = Index::new(214, "application_pending
 /// Domains that came with a mark, a claim or an application.
 pub const LAUNCH_REGISTRATION: Table<DomainName, crate::launch::LaunchRegistration> =
     Table::new(215, "launch_registration");
+/// TLD → the end of the claims for its last release of names. The row also shows that its claims period has begun.
+pub const RELEASE_CLAIMS: Table<TldId, crate::launch::ReleaseClaims> = Table::new(201, "release_claims");
+/// (TLD, released label or its index label) → the end of its claims.
+pub const LABEL_CLAIMS: Table<(TldId, String), crate::launch::ReleaseClaims> =
+    Table::new(202, "label_claims");
+/// (TLD, log index of a policy that released names) → the TLD before that, and the end of their claims.
+pub const FORMER_LABEL_RULES: Table<(TldId, u64), crate::launch::FormerLabelRules> =
+    Table::new(203, "former_label_rules");
 /// Domain → what cases and a registry lock want of it, and what they have replaced.
 pub const RESTRICTION: Table<DomainName, crate::restriction::Restrictions> = Table::new(170, "restriction");
 /// (host or contact, domain): objects that a restriction of the domain may cover.
@@ -392,6 +400,9 @@ pub const ALL: &[TableMeta] = &[
     APPLICATION_SPONSOR.meta(),
     APPLICATION_PENDING.meta(),
     LAUNCH_REGISTRATION.meta(),
+    RELEASE_CLAIMS.meta(),
+    LABEL_CLAIMS.meta(),
+    FORMER_LABEL_RULES.meta(),
     REGISTRAR.meta(),
     REGISTRAR_HANDLE.meta(),
     DOMAIN.meta(),

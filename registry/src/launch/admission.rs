@@ -1,6 +1,9 @@
 //! What the running phase asks of a create, whoever sends it (RFC 8334 section 3.3).
 
-use super::{ClaimsNotice, PhaseKind, PhaseName, SignedMark, application, claims, phase::QUIET};
+use super::{
+    ClaimsNotice, PhaseKind, PhaseName, SignedMark, application, claims,
+    phase::{QUIET, ensure_running},
+};
 use crate::{
     Actor, DomainName, Refusal, RegistrarId, RuleError, Timestamp,
     billing::{LaunchPhase, SUNRISE, phase_at},
@@ -119,13 +122,14 @@ pub(crate) fn admit(
     launch: Option<&LaunchCreate>,
 ) -> Result<Option<Admission>, RuleError> {
     let policy = &tld.policy;
-    if launch.is_none() && !policy.has_launch() {
+    // Under the contract with ICANN, released names have claims even if the policy has dropped its phases.
+    if launch.is_none() && !policy.has_launch() && !policy.icann {
         return Ok(None);
     }
     let plain = LaunchCreate::default();
     let launch = launch.unwrap_or(&plain);
     if let Some(sent) = &launch.phase {
-        policy.ensure_running(name.label(), sent, ctx.at)?;
+        ensure_running(ctx, tld, name, sent, ctx.at)?;
     }
 
     let skips_phase = is_exempt(ctx.by, entry) && launch.object != Some(LaunchObject::Application);
@@ -144,7 +148,7 @@ pub(crate) fn admit(
             mark.ensure_valid(ctx, name, ctx.at)?;
             Some(LordnProof::SignedMark { smd_id: mark.id.clone() })
         }
-        None => claims::proof(ctx, policy, name, launch.notice.as_ref(), ctx.at)?,
+        None => claims::proof(ctx, tld, name, launch.notice.as_ref(), ctx.at)?,
     };
     if proof.is_none() && applications_until.is_none() {
         return Ok(None);

@@ -1,12 +1,12 @@
 //! Trademark claims: lookup keys, and the checks of a notice (RFC 9361 section 5.3.2).
 
-use super::PhaseName;
+use super::{PhaseName, phase::ensure_running, release};
 use crate::{
-    DomainName, HOUR_MS, MINUTE_MS, Refusal, RuleError, Timestamp,
+    DomainName, Feature, HOUR_MS, MINUTE_MS, Refusal, RuleError, Timestamp,
     domain::check::parse_registrable,
     engine::tables::TMCH_ENTRY,
     idn::{self, VariantIndex},
-    tld::Policy,
+    tld::{Policy, Tld},
     tmch::{self, ListEntry, LordnProof, TmchList},
 };
 use serde::{Deserialize, Serialize};
@@ -149,30 +149,47 @@ fn listed_labels(db: &impl Read, policy: &Policy, name: &DomainName) -> Result<V
     Ok(listed)
 }
 
-/// What must be reported about a create; `None`: the label has no claim. A needless notice is ignored, because the list
-/// may have changed since the client's check.
+/// Whether a name's label is compared with the DNL: in the claims period, or because the name was withheld.
+fn has_claims(db: &impl Read, tld: &Tld, name: &DomainName, at: Timestamp) -> Result<bool, StorageError> {
+    Ok(tld.policy.claims_at(at).is_some() || release::has_claims(db, tld, name, at)?)
+}
+
+/// Checks the notice of a create, and returns what must be reported; `None`: the label has no claim. A needless notice is
+/// ignored, because the list may have changed since the client's check.
 pub(super) fn proof(
     db: &impl Read,
-    policy: &Policy,
+    tld: &Tld,
     name: &DomainName,
     notice: Option<&ClaimsNotice>,
     at: Timestamp,
 ) -> Result<Option<LordnProof>, RuleError> {
-    let Some(period) = policy.claims_at(at) else { return Ok(None) };
+    if !has_claims(db, tld, name, at)? {
+        return Ok(None);
+    }
+    let policy = &tld.policy;
     let listed = listed_labels(db, policy, name)?;
     let Some(first) = listed.first() else { return Ok(None) };
-    let are_recent = listed.iter().all(|it| at < it.entry.inserted.plus_days(1));
-    match notice {
+    let is_listed = first.label == name.label();
+    let is_strict = Feature::OwnLabelClaims.is_on(db)?;
+
+    let proof = match notice {
         Some(notice) => {
-            let hours = period.acceptance_hours.unwrap_or(ACCEPTANCE_HOURS_MAX);
-            Ok(Some(notice.validate(name, &listed, hours, at)?))
+            // A released name has the window of the last claims period.
+            let begun = policy.phases.iter().filter(|phase| phase.is_claims() && phase.from <= at);
+            let hours = begun.max_by_key(|phase| phase.from).and_then(|phase| phase.acceptance_hours);
+            // RFC 9361 section 5.3.2, check 4. Only a label that has no notice of its own can use a variant's.
+            let labels = if is_listed && is_strict { &listed[..1] } else { &listed[..] };
+            notice.validate(name, labels, hours.unwrap_or(ACCEPTANCE_HOURS_MAX), at)?
         }
-        None if are_recent => Ok(Some(LordnProof::RecentDnlInsertion)),
+        None if listed.iter().all(|it| at < it.entry.inserted.plus_days(1)) => LordnProof::RecentDnlInsertion,
         None => {
-            Err(Refusal::NoticeRequired { name: name.to_string(), key: first.entry.lookup_key.clone() }
-                .into())
+            let key = first.entry.lookup_key.clone();
+            return Err(Refusal::NoticeRequired { name: name.to_string(), key }.into());
         }
-    }
+    };
+
+    // The Clearinghouse rejects a file with a label that it doesn't know (RFC 9361 section 5.3.3.2).
+    Ok((is_listed || !is_strict).then_some(proof))
 }
 
 /// The lookup key of the notice that a create of the name needs now (RFC 8334 section 3.1.1).
@@ -183,9 +200,9 @@ pub fn claim_key(db: &View, name: &str, phase: Option<&PhaseName>) -> Result<Opt
     let found = parse_registrable(db, name)?;
     let at = Timestamp(db.header().state_time);
     if let Some(phase) = phase {
-        found.tld.policy.ensure_running(found.name.label(), phase, at)?;
+        ensure_running(db, &found.tld, &found.name, phase, at)?;
     }
-    if found.tld.policy.claims_at(at).is_none() {
+    if !has_claims(db, &found.tld, &found.name, at)? {
         return Ok(None);
     }
     trademark_key(db, name)

@@ -1,6 +1,6 @@
 //! What a registrar sees of its applications and launch registrations (RFC 8334 section 3.2).
 
-use super::{Admission, ApplicationRef, ApplicationStatus, PhaseName};
+use super::{Admission, ApplicationRef, ApplicationStatus, PhaseName, phase::ensure_running};
 use crate::{
     Actor, CommandField, Refusal, RuleError,
     crypto::document::{self, Document},
@@ -70,12 +70,15 @@ pub fn registration_info(
         return Err(Refusal::NotSponsor { about: CommandField::Object, object: name.to_string() }.into());
     }
 
-    let policy = &tld::for_domain(db, &name)?.policy;
-    let was_running = policy.ensure_running(name.label(), phase, domain.created);
+    let tld = tld::for_domain(db, &name)?;
+    let was_running = ensure_running(db, &tld, &name, phase, domain.created);
     let Some(row) = db.get(&LAUNCH_REGISTRATION, &name)? else {
         was_running?;
         return Ok(LaunchInfo { phase: phase.clone(), application: None, status: None, mark: None });
     };
-    was_running.or_else(|_| row.0.ensure_phase(phase))?;
+    match was_running {
+        Err(RuleError::Refused(_)) => row.0.ensure_phase(phase)?,
+        other => other?,
+    }
     Ok(row.0.info(db, domain.id.0, ApplicationStatus::Allocated)?)
 }

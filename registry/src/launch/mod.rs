@@ -1,8 +1,8 @@
 //! The launch of a TLD (RFC 8334, RFC 9361): phases, signed marks, claims notices and applications.
 //!
 //! A create is first admitted under the phase that is running. It then becomes a domain, or an [`Application`].
-//! Applications have their own table, so the DNS and the public never see them. In a TLD without a launch, a create reads
-//! and writes nothing here.
+//! Applications have their own table, so the DNS and the public never see them. In a TLD without a launch, a create writes
+//! nothing here.
 
 mod admission;
 mod allocation;
@@ -11,6 +11,7 @@ mod claims;
 mod info;
 mod phase;
 mod registration;
+mod release;
 mod signed_mark;
 mod update_and_delete;
 
@@ -28,5 +29,7 @@ pub use info::{LaunchInfo, application_info, registration_info};
 pub use phase::{CLAIMS, PhaseKind, PhaseName, ensure_phase};
 pub use registration::LaunchRegistration;
 pub(crate) use registration::{forget_registration, record_registration, report_approved};
+pub use release::{CLAIMS_DAYS, FormerLabelRules, ReleaseClaims, release_needs_claims};
+pub(crate) use release::{has_recent_release, record_policy_change, record_release};
 pub use signed_mark::{MarkError, SignedMark, ValidatorCertificate};
 pub use update_and_delete::{ApplicationDelete, ApplicationUpdate};

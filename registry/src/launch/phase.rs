@@ -1,11 +1,12 @@
 //! The kinds of launch phases, which one is running, and what EPP calls it (RFC 8334 section 2.3).
 
+use super::release::{self, CLAIMS_DAYS};
 use crate::{
-    Refusal, RuleError, Timestamp,
+    DomainName, Refusal, RuleError, Timestamp,
     billing::{LaunchPhase, OPEN, SUNRISE, phase_at},
     domain::check::parse_registrable,
     idn,
-    tld::Policy,
+    tld::{Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -44,6 +45,16 @@ impl PhaseKind {
 
     pub fn takes_applications(self) -> bool {
         matches!(self, PhaseKind::EndDateSunrise | PhaseKind::Landrush)
+    }
+
+    /// The shortest period that ICANN's requirements for rights protection mechanisms allow.
+    pub fn icann_days_min(self) -> u16 {
+        match self {
+            PhaseKind::StartDateSunrise => 30,
+            PhaseKind::EndDateSunrise => 60,
+            PhaseKind::Claims => CLAIMS_DAYS,
+            PhaseKind::Landrush | PhaseKind::FirstCome | PhaseKind::Token | PhaseKind::Closed => 0,
+        }
     }
 }
 
@@ -136,7 +147,7 @@ impl Policy {
     }
 
     /// Checks the phase that a client names. During claims, clients write `claims` or `open` whatever else is running.
-    pub(super) fn ensure_running(&self, label: &str, sent: &PhaseName, at: Timestamp) -> Result<(), Refusal> {
+    fn ensure_running(&self, label: &str, sent: &PhaseName, at: Timestamp) -> Result<(), Refusal> {
         let actual = self.phase_name(label, at);
         let is_claims = self.claims_at(at).is_some() && [CLAIMS, OPEN].contains(&sent.phase.as_str());
         if is_claims || actual.is_meant_by(sent) {
@@ -151,6 +162,24 @@ impl Policy {
     }
 }
 
+/// Checks the phase that a client names for a name. While any released name has claims, it may write `claims` for all names
+/// of the TLD, because it can't know which they are.
+pub(super) fn ensure_running(
+    db: &impl Read,
+    tld: &Tld,
+    name: &DomainName,
+    sent: &PhaseName,
+    at: Timestamp,
+) -> Result<(), RuleError> {
+    let Err(refusal) = tld.policy.ensure_running(name.label(), sent, at) else { return Ok(()) };
+    if sent.phase == CLAIMS
+        && (release::has_recent_release(db, tld, at)? || release::has_claims(db, tld, name, at)?)
+    {
+        return Ok(());
+    }
+    Err(refusal.into())
+}
+
 /// The name for the time before and between the phases of a launch. It is stored in refusals.
 pub(super) const QUIET: &str = "quiet";
 
@@ -160,5 +189,5 @@ pub(super) const QUIET: &str = "quiet";
 /// The name can't be registered here, or the TLD is in another phase or between two.
 pub fn ensure_phase(db: &View, name: &str, phase: &PhaseName) -> Result<(), RuleError> {
     let found = parse_registrable(db, name)?;
-    Ok(found.tld.policy.ensure_running(found.name.label(), phase, Timestamp(db.header().state_time))?)
+    ensure_running(db, &found.tld, &found.name, phase, Timestamp(db.header().state_time))
 }

@@ -6,9 +6,9 @@ use super::{
 };
 use crate::{
     DomainName, HOUR_MS, Timestamp,
-    delivery::{self, Channel},
-    launch::PhaseKind,
-    tld::{self, Policy},
+    engine::tables::TLD,
+    launch::{self, PhaseKind},
+    tld::{self, Tld, TldCache},
 };
 use storage::{Read, StorageError};
 use words::words;
@@ -62,11 +62,29 @@ pub struct TmchDuty {
     pub error: Option<String>,
 }
 
-/// The start of the first phase that needs a list and has not ended.
-pub fn needed_from(policy: &Policy, list: TmchList, now: Timestamp) -> Option<Timestamp> {
-    let needs =
-        |kind: PhaseKind| if list == TmchList::Dnl { kind == PhaseKind::Claims } else { kind.needs_mark() };
-    policy.phases.iter().filter(|it| now < it.until && it.kind.is_some_and(needs)).map(|it| it.from).min()
+/// The start of the first phase that needs a list and has not ended. Released names need the DNL now.
+fn needed_from(
+    db: &impl Read,
+    tld: &Tld,
+    list: TmchList,
+    now: Timestamp,
+) -> Result<Option<Timestamp>, StorageError> {
+    let is_dnl = list == TmchList::Dnl;
+    let needs = |kind: PhaseKind| if is_dnl { kind == PhaseKind::Claims } else { kind.needs_mark() };
+    let phases = tld.policy.phases.iter().filter(|it| now < it.until && it.kind.is_some_and(needs));
+    let release = (is_dnl && launch::has_recent_release(db, tld, now)?).then_some(now);
+    Ok(phases.map(|it| it.from).chain(release).min())
+}
+
+/// Whether any TLD needs a list, now or in a later phase.
+pub fn is_needed(db: &impl Read, list: TmchList, now: Timestamp) -> Result<bool, StorageError> {
+    let tlds = db.cached(TLD.meta(), TldCache::load)?;
+    for (_, tld) in tlds.names() {
+        if needed_from(db, tld, list, now)?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The duties of the phases that have not ended, and those for unreported allocations.
@@ -74,7 +92,7 @@ pub fn duties(db: &impl Read, now: Timestamp) -> Result<Vec<TmchDuty>, StorageEr
     let mut all = Vec::new();
     for (name, tld) in tld::all(db)? {
         for list in TmchList::ALL {
-            let Some(from) = needed_from(&tld.policy, list, now) else { continue };
+            let Some(from) = needed_from(db, &tld, list, now)? else { continue };
             let state = list_state(db, list)?;
             let outdated_at = state.current.map(|version| version.outdated_at());
             let status = match outdated_at {
@@ -93,7 +111,7 @@ pub fn duties(db: &impl Read, now: Timestamp) -> Result<Vec<TmchDuty>, StorageEr
             });
         }
         for queue in LordnQueue::both(&name) {
-            all.extend(of_queue(db, queue, &tld.policy, now)?);
+            all.extend(of_queue(db, queue, &tld, now)?);
         }
     }
     Ok(all)
@@ -102,11 +120,11 @@ pub fn duties(db: &impl Read, now: Timestamp) -> Result<Vec<TmchDuty>, StorageEr
 fn of_queue(
     db: &impl Read,
     queue: LordnQueue,
-    policy: &Policy,
+    tld: &Tld,
     now: Timestamp,
 ) -> Result<Option<TmchDuty>, StorageError> {
     let list = if queue.kind == LordnKind::Claims { TmchList::Dnl } else { TmchList::Smdrl };
-    let from = needed_from(policy, list, now);
+    let from = needed_from(db, tld, list, now)?;
     let lines = queue.lines(db)?;
     if from.is_none() && lines.is_empty() {
         return Ok(None);
@@ -116,13 +134,13 @@ fn of_queue(
     for line in &lines {
         has_held = has_held || line.is_held(db)?;
     }
-    let file = queue.newest_file(db)?;
+    let file = queue.newest_shared_file(db)?.map(|(_, file)| file);
     let is_rejected = file.as_ref().is_some_and(|file| file.state == LordnState::Rejected);
     let error = file.and_then(|file| file.error);
     let deadline = lines.first().map(|oldest| oldest.line.deadline());
 
     let status = match deadline {
-        _ if delivery::destination(db, &queue.tld, Channel::Tmdb)?.is_none() => TmchDutyStatus::Missing,
+        _ if queue.account_zone(db)?.is_none() => TmchDutyStatus::Missing,
         None => TmchDutyStatus::Current,
         Some(at) if now >= at => TmchDutyStatus::Missed,
         _ if error.is_some() => TmchDutyStatus::Failing,

@@ -9,7 +9,7 @@ mod load_list;
 pub mod lordn;
 mod trust;
 
-pub use duties::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties, needed_from};
+pub use duties::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties, is_needed};
 pub use lists::{
     ListEntry, ListState, ListVersion, TmchList, claim, is_certificate_revoked, is_smd_revoked, list_state,
     serial_key,

@@ -286,10 +286,9 @@ fn after_a_rejection_the_other_lines_go_on_and_the_bad_one_waits_for_its_correct
     assert_eq!(fixture.refused(&staff(), change(None)), invalid(TmchError::AwaitsLog));
     fixture.done(&Actor::System, record(first, log(&[bad])));
     assert_eq!(status(&fixture, "claims-lordn"), "held!");
-    assert!(!is_due());
+    assert!(is_due());
 
     fixture.advance(3 * HOUR_MS);
-    assert!(is_due());
     let (second, text) = next_file(&fixture);
     assert_eq!(text, format!("1,2026-01-01T04:00:00.000Z,1\n{header}\n{good_row}"));
     assert_eq!(fixture.refused(&Actor::System, record(first, log(&[]))), invalid(TmchError::Changed));

@@ -17,8 +17,15 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         }
     }
     let state = LordnState::Created;
-    let file =
-        LordnFile { created: Timestamp(0), lines: 1, state, receipt: None, codes: Vec::new(), error: None };
+    let file = LordnFile {
+        created: Timestamp(0),
+        lines: 1,
+        state,
+        receipt: None,
+        codes: Vec::new(),
+        error: None,
+        repeats: None,
+    };
     let _ = tmch::lordn::parse_log(input, &file);
     let _ = tmch::crl::parse_authority(input);
 });

@@ -62,6 +62,7 @@ fn a_log_counts_only_for_the_file_that_was_sent() {
         receipt: None,
         codes: Vec::new(),
         error: None,
+        repeats: None,
     };
     let log = "1,2027-03-01T00:20:00.0Z,2027-03-01T00:00:00.1Z,bG9n,accepted,warnings-present,2\n\
                roid,result-code\nD1-X,2000\nD2-X,3610\n";

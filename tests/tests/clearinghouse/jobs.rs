@@ -99,8 +99,9 @@ fn report_with_a_correction(registry: &TestCluster, mock: &ClearinghouseMock) {
     assert!(is_at_risk(registry, "sunrise-lordn"));
 
     mock.state().log_server = None;
-    let rejected = wait_for(registry, 1, LORDN, |it| it["files"][0]["status"] == "rejected");
-    assert!(rejected["lines"][0]["status"] == "held" && has(&rejected["lines"][0]["problem"], "4602"));
+    let repeated = wait_for(registry, 1, LORDN, |it| it["files"][0]["status"] == "accepted");
+    assert_eq!(repeated["files"][1]["status"], "rejected");
+    assert!(repeated["lines"][0]["status"] == "held" && has(&repeated["lines"][0]["problem"], "4602"));
     assert_eq!(other.state().requests, 0);
 
     run(registry, 1, "registrar update beta --iana-id 9994", &[]);

@@ -1,8 +1,9 @@
 //! A mock of the Clearinghouse's servers. It was written from RFC 9361, not from the real ones.
 
 use base64::{Engine, prelude::BASE64_STANDARD};
+use registry::{HOUR_MS, Timestamp};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     io::{self, BufRead, BufReader, Read, Write},
     net::{SocketAddr, TcpListener, TcpStream},
     sync::{Arc, Mutex, MutexGuard},
@@ -10,6 +11,11 @@ use std::{
 };
 
 pub const PASSWORD: &str = "mock-password";
+
+/// The warnings and the errors of RFC 9361 section 6.3.1.1. The other codes are 2000 and 2001.
+pub const WARNINGS: [u16; 17] =
+    [3601, 3602, 3603, 3604, 3605, 3606, 3609, 3610, 3611, 3612, 3613, 3614, 3615, 3616, 3617, 3618, 3619];
+pub const ERRORS: [u16; 10] = [4501, 4601, 4602, 4603, 4606, 4607, 4608, 4609, 4610, 4611];
 
 /// It runs until the test's process ends.
 #[derive(Clone)]
@@ -28,6 +34,10 @@ pub struct State {
     pub accepted: Vec<Vec<String>>,
     /// Lines with this IANA ID get the error 4602.
     pub unknown_registrar: &'static str,
+    /// The code for a domain's line, where it would follow from data that only the Clearinghouse has.
+    pub codes: BTreeMap<String, u16>,
+    /// The time at which the test is; `None`: logs don't wait for it.
+    pub now: Option<Timestamp>,
     /// Every upload gets HTTP 400.
     pub refuses_uploads: bool,
     /// Uploads are processed, but not answered.
@@ -35,13 +45,25 @@ pub struct State {
     /// Another server that responses name for the log.
     pub log_server: Option<SocketAddr>,
     pub requests: usize,
-    logs: Vec<Log>,
+    pub logs: Vec<Log>,
 }
 
-struct Log {
-    created: String,
+pub struct Log {
+    /// The creation time of its file.
+    pub created: Timestamp,
+    pub domains: Vec<String>,
+    pub is_accepted: bool,
+    /// Whether the registry has downloaded it.
+    pub is_read: bool,
     text: String,
-    is_ready: bool,
+    is_requested: bool,
+}
+
+impl Log {
+    /// It takes the 30 minutes that the RFC allows.
+    pub fn ready_at(&self) -> Timestamp {
+        self.created.plus_ms(HOUR_MS / 2)
+    }
 }
 
 impl ClearinghouseMock {
@@ -91,8 +113,13 @@ impl ClearinghouseMock {
                 }
             }
             ["", "LORDN", "brand", _, id, "result"] => {
+                let now = state.now;
                 let log = &mut state.logs[id.parse::<usize>().unwrap() - 1];
-                if std::mem::replace(&mut log.is_ready, true) {
+                // The first request is always too early.
+                if std::mem::replace(&mut log.is_requested, true)
+                    && now.is_none_or(|now| now >= log.ready_at())
+                {
+                    log.is_read = true;
                     (200, log.text.clone().into_bytes())
                 } else {
                     (204, Vec::new())
@@ -145,22 +172,60 @@ impl State {
         {
             return None;
         }
-        if let Some(known) = self.logs.iter().position(|log| log.created == *created) {
+        let time = Timestamp::parse(created)?;
+        if let Some(known) = self.logs.iter().position(|log| log.created == time) {
             return Some(known + 1);
         }
 
-        let is_rejected = rows.iter().any(|row| row[3] == self.unknown_registrar);
-        let status = if is_rejected { "rejected" } else { "accepted" };
-        let mut text =
-            format!("1,{created},{created},bW9jaw==,{status},no-warnings,{count}\nroid,result-code\n");
-        for row in rows {
-            let code = if row[3] == self.unknown_registrar { 4602 } else { 2000 + u16::from(is_rejected) };
+        let codes = self.codes_of(rows, time);
+        let is_accepted = codes.iter().all(|code| !ERRORS.contains(code));
+        let status = if is_accepted { "accepted" } else { "rejected" };
+        let flag =
+            if codes.iter().any(|code| WARNINGS.contains(code)) { "warnings-present" } else { "no-warnings" };
+        let mut text = format!("1,{created},{created},bW9jaw==,{status},{flag},{count}\nroid,result-code\n");
+        for (row, code) in rows.iter().zip(codes) {
             text += &format!("{},{code}\n", row[0]);
         }
-        if !is_rejected {
+        if is_accepted {
             self.accepted.extend_from_slice(rows);
         }
-        self.logs.push(Log { created: created.clone(), text, is_ready: false });
+
+        let domains = rows.iter().map(|row| row[1].clone()).collect();
+        self.logs.push(Log {
+            created: time,
+            domains,
+            is_accepted,
+            is_read: false,
+            text,
+            is_requested: false,
+        });
         Some(self.logs.len())
+    }
+
+    /// The code of each line. An error of syntax hides the other errors, since 2001 confirms only a line's syntax.
+    fn codes_of(&self, rows: &[Vec<String>], created: Timestamp) -> Vec<u16> {
+        let earlier: BTreeSet<&str> = self.accepted.iter().map(|row| row[0].as_str()).collect();
+        let mut seen = BTreeSet::new();
+        let mut codes = Vec::new();
+        for row in rows {
+            let is_duplicate = !seen.insert(row);
+            codes.push(match (self.codes.get(&row[1]), Timestamp::parse(&row[4])) {
+                (Some(code), _) => *code,
+                (None, None) => 4501,
+                _ if !row[1].ends_with(".brand") => 4601,
+                _ if row[3] == self.unknown_registrar => 4602,
+                (None, Some(registered)) if registered > created => 4603,
+                _ if is_duplicate => 3602,
+                _ if earlier.contains(row[0].as_str()) => 3603,
+                (None, Some(registered)) if created > registered.plus_ms(26 * HOUR_MS) => 3610,
+                _ => 2000,
+            });
+        }
+
+        let Some(class) = codes.iter().filter(|code| ERRORS.contains(code)).map(|code| code / 100).min()
+        else {
+            return codes;
+        };
+        codes.into_iter().map(|code| if code / 100 == class { code } else { 2001 }).collect()
     }
 }

@@ -1,5 +1,6 @@
 //! The Trademark Clearinghouse: its published files, and launches against a mock of its servers.
 
+mod bad_lines;
 mod failover;
 mod files;
 mod jobs;

@@ -346,6 +346,10 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
                 sum.done += changed.done;
                 sum.registered.extend(changed.registered);
                 sum.rejected.extend(changed.rejected);
+                // each batch has the same ones
+                if sum.warnings.is_empty() {
+                    sum.warnings = changed.warnings;
+                }
             }
             // each batch is an approval of its own
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => {
@@ -377,6 +381,7 @@ fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<Comma
     let rejected = changed.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
     write_truncated(&mut text, registered, "registered");
     write_truncated(&mut text, rejected, "refused");
+    text += &policy::render_warnings(&changed.warnings);
     Ok(CommandOutput::new(changed, text)?.with_success(changed.rejected.is_empty()))
 }
 

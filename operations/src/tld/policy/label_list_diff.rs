@@ -137,6 +137,10 @@ impl ListDiff {
         Ok(summary)
     }
 
+    pub fn frees_names(&self) -> bool {
+        self.freed.count > 0
+    }
+
     /// What is easy to overlook.
     pub fn warnings(&self) -> Vec<String> {
         let warnings = [

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
-    context::scan, migration::import_dry_run::adoption_hint, read_policy,
+    context::scan, migration::import_dry_run::adoption_hint, read_policy, tld::release_warnings,
 };
 use data_encoding::HEXLOWER;
 use registry::{
@@ -321,23 +321,27 @@ fn contacts_notice(data: DataModel) -> &'static str {
     }
 }
 
-/// Describes what a command would do to a TLD's policy and lists. For other commands this is empty.
+/// Describes what a command would do to a TLD's policy and lists. A release of labels has only warnings, and other commands
+/// nothing.
 pub(crate) fn describe(
     context: &Context,
     view: &View,
     command: &Command,
 ) -> Result<PolicyDescription, ApiError> {
+    let at = context.services().backend.now();
     let ((name, policy), labels) = match command {
         Command::TldCreate(create) => ((&*create.name, &create.policy), ListDiff::default()),
         Command::PolicySet(set) => ((&*set.tld, &set.policy), ListDiff::default()),
         Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
-        _ => return Ok(PolicyDescription::default()),
+        other => {
+            let warnings = release_warnings::for_command(view, other, at)?;
+            return Ok(PolicyDescription { changes: Vec::new(), warnings });
+        }
     };
     // a draft may name a table that was never uploaded
     let stored: Vec<_> =
         policy.idn.iter().filter(|it| idn::is_stored(view, it).unwrap_or(false)).cloned().collect();
     let tables = idn::table_set(view, &stored).unwrap_or_default();
-    let at = context.services().backend.now();
     let mut description = describe_policy(view, name, policy, labels, &tables, at)?;
     description.warnings.extend(icann_test_warnings::warnings(
         view,
@@ -374,8 +378,10 @@ fn describe_policy(
     let before = tld::by_name(view, &zone)?.map(|old| old.policy);
     let old = before.as_ref();
 
+    let releases = labels.frees_names() || old.is_some_and(|old| new.releases_names(old, &zone));
     let warnings = [
         labels.warnings(),
+        if releases { release_warnings::for_tld(view, zone.as_str(), Some(new), at)? } else { Vec::new() },
         old.map(|old| change_warnings::general(old, new)).unwrap_or_default(),
         old.map(|old| change_warnings::hidden_price_increases(view, old, new, at))
             .transpose()?

@@ -68,16 +68,6 @@ impl PolicyValue for Vec<LaunchPhase> {
     }
 }
 
-/// The shortest period that ICANN's requirements for rights protection mechanisms allow.
-fn icann_days_min(kind: PhaseKind) -> u16 {
-    match kind {
-        PhaseKind::StartDateSunrise => 30,
-        PhaseKind::EndDateSunrise => 60,
-        PhaseKind::Claims => 90,
-        PhaseKind::Landrush | PhaseKind::FirstCome | PhaseKind::Token | PhaseKind::Closed => 0,
-    }
-}
-
 impl Policy {
     /// All errors in the launch fields of phases.
     pub(super) fn launch_errors(&self) -> Vec<PolicyError> {
@@ -87,7 +77,7 @@ impl Policy {
             errors.extend(broken.map(|(_, must)| PolicyError::new("phases", Some(n), must.into())));
 
             if let Some(kind) = row.kind.filter(|_| self.icann) {
-                let days = icann_days_min(kind);
+                let days = kind.icann_days_min();
                 let earliest = row.from.plus_days(days);
                 if row.until < earliest {
                     let must = format!(

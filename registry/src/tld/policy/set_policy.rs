@@ -90,6 +90,7 @@ impl Rule for PolicySet {
         }
 
         write(ctx, &name, Some(&old), &mut Tld { policy: self.policy.clone(), ..old.clone() })?;
+        crate::launch::record_policy_change(ctx, &name, &old, &self.policy)?;
         crate::zone::recheck_after_policy_change(ctx, &name, &old.policy, &self.policy)?;
         idn::change_tables(ctx, &name, old.id, &old.policy.idn, &self.policy.idn)?;
         if self.policy.verify.is_empty() && !old.policy.verify.is_empty() {

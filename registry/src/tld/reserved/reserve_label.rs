@@ -197,6 +197,9 @@ pub(super) fn store(
         return Ok(false);
     }
     record_history(ctx, at, index, key, old)?;
+    if old.is_some_and(|old| old.kind.is_some()) && new.kind.is_none() {
+        crate::launch::record_release(ctx, key.0, &key.1, at)?;
+    }
     match old {
         None => ctx.insert(&LABEL_ENTRY, key, new)?,
         Some(old) if new.is_empty() => ctx.remove(&LABEL_ENTRY, key, old)?,

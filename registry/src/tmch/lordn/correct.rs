@@ -60,8 +60,8 @@ impl Rule for LordnCorrect {
                 self.queue.write_line(ctx, &old, None)?;
             }
             LineCorrection::ReleaseAll => {
-                for old in self.queue.lines(ctx)? {
-                    self.queue.write_line(ctx, &old, Some(&released(&old)))?;
+                for (zone, old) in self.queue.shared_lines(ctx)? {
+                    zone.write_line(ctx, &old, Some(&released(&old)))?;
                 }
             }
         }

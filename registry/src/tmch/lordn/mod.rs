@@ -7,10 +7,14 @@
 mod correct;
 mod create_file;
 mod record_step;
+mod schedule;
+mod zones;
 
 pub use correct::{LineCorrection, LordnCorrect};
-pub use create_file::{LINES_MAX, LordnCreate, is_due};
+pub use create_file::{LINES_MAX, LordnCreate};
 pub use record_step::{LordnRecord, LordnStep};
+pub use schedule::is_due;
+pub use zones::real_tld;
 
 use crate::{
     DomainName, HOUR_MS, RegistrarId, Timestamp,
@@ -165,11 +169,21 @@ pub struct LordnFile {
     pub codes: Vec<(DomainName, u16)>,
     /// Why the last try failed.
     pub error: Option<String>,
+    /// If it repeats the lines of a rejected file: the creation time of the first file that had them.
+    #[serde(with = "storage::Since::<5>")]
+    pub repeats: Option<Timestamp>,
 }
 
 impl Record for LordnFile {}
 
-/// The lines and files of one kind in one TLD. Only its newest file can be open.
+impl LordnFile {
+    /// When its lines were first sent.
+    fn first_created(&self) -> Timestamp {
+        self.repeats.unwrap_or(self.created)
+    }
+}
+
+/// The lines and files of one kind in one zone. Only its newest file can be open.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LordnQueue {
     pub tld: DomainName,
@@ -249,4 +263,19 @@ pub fn unreported(db: &impl Read, tld: &DomainName) -> Result<Vec<LordnLine>, St
         all.extend(queue.lines(db)?.into_iter().map(|it| it.line));
     }
     Ok(all)
+}
+
+/// The first `max` lines of all TLDs that wait for staff.
+pub fn held_lines(db: &impl Read, max: usize) -> Result<Vec<QueuedLine>, StorageError> {
+    let mut held = Vec::new();
+    for row in db.range(&LORDN_LINE, ..) {
+        if held.len() == max {
+            break;
+        }
+        let (_, queued) = row?;
+        if !queued.is_in_file && queued.is_held(db)? {
+            held.push(queued);
+        }
+    }
+    Ok(held)
 }

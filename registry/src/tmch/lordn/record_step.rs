@@ -85,14 +85,23 @@ impl LordnRecord {
         is_accepted: bool,
         codes: &BTreeMap<String, u16>,
     ) -> Result<Vec<(DomainName, u16)>, StorageError> {
+        let mut sent = Vec::new();
+        for zone in self.queue.sharing(ctx)? {
+            // Before zones shared their files, each could have an open one.
+            if zone == self.queue || !zone.newest_file(ctx)?.is_some_and(|file| file.state.is_open()) {
+                let lines = zone.lines(ctx)?.into_iter().filter(|line| line.is_in_file);
+                sent.extend(lines.map(|line| (zone.clone(), line)));
+            }
+        }
+
         let mut by_domain = Vec::new();
-        for old in self.queue.lines(ctx)?.into_iter().filter(|line| line.is_in_file) {
+        for (zone, old) in sent {
             let code = codes.get(&old.line.roid).copied();
             by_domain.extend(code.map(|code| (old.line.domain.clone(), code)));
 
             let code = code.filter(|code| *code >= FIRST_ERROR);
             let waiting = QueuedLine { is_in_file: false, code, ..old.clone() };
-            self.queue.write_line(ctx, &old, (!is_accepted || code.is_some()).then_some(&waiting))?;
+            zone.write_line(ctx, &old, (!is_accepted || code.is_some()).then_some(&waiting))?;
         }
         Ok(by_domain)
     }

@@ -212,6 +212,42 @@ fn a_variant_of_a_listed_label_needs_its_notice() {
         let accepted = ClaimsNotice { id: ClaimsNotice::id_for(listed, day(1), 1), ..notice() };
         fixture.done(&ALPHA, register(variant, with_notice(accepted)));
     }
-    assert_eq!(reported(&fixture).len(), 3);
+    assert!(reported(&fixture).is_empty(), "the Clearinghouse doesn't know these labels");
     assert_eq!(key("cafe"), None);
+}
+
+#[test]
+fn a_listed_label_needs_its_own_notice() {
+    const CREME: &str = "xn--crme-6oa";
+    assert_eq!(name("crème"), name(CREME));
+    let fixture = launched(&claims(), "");
+    set_tables(&fixture, "example", &["fr"], |_| {});
+    load_list(&fixture, TmchList::Dnl, &format!("creme {CREME}"), day(-9));
+
+    for (label, other) in [("creme", CREME), (CREME, "creme")] {
+        assert_eq!(
+            fixture.refused(&ALPHA, register(label, notice_for(&fixture, other))),
+            Refusal::NoticeInvalid { name: name(label), fault: NoticeError::Checksum }
+        );
+    }
+    fixture.done(&ALPHA, register("creme", notice_for(&fixture, "creme")));
+    // The list at the time of the registration counts.
+    load_list(&fixture, TmchList::Dnl, "other", day(-9));
+    assert_eq!(Vec::from_iter(reported(&fixture).iter().map(|it| it.domain.as_str())), ["creme.example"]);
+}
+
+#[test]
+fn a_variant_is_not_reported_however_it_is_registered() {
+    let rows = [row("landrush", "landrush", 0, 10), row("claims", "claims", 0, 90)];
+    let fixture = launched(&rows, "");
+    set_tables(&fixture, "example", &["fr"], |_| {});
+    load_list(&fixture, TmchList::Dnl, "cafe", day(-9));
+    // Without a report, gamma needs no IANA id.
+    let id = submit(&fixture, &GAMMA, register("café", notice_for(&fixture, "cafe")));
+    go_to(&fixture, 10);
+    assert_eq!(status(&fixture, id), ApplicationStatus::Allocated);
+
+    load_list(&fixture, TmchList::Dnl, "creme", fixture.now());
+    fixture.done(&ALPHA, create(domain(&name("crème"))));
+    assert!(reported(&fixture).is_empty());
 }

@@ -4,6 +4,8 @@ mod applications;
 mod marks_and_claims;
 mod phases;
 pub mod random;
+mod release;
+mod reports;
 mod secrecy_and_rounds;
 
 use crate::{
@@ -16,6 +18,7 @@ use registry::{
     Actor, Command, DomainName, Reply, Timestamp,
     billing::{self, Currency, Money, Reconciliation},
     crypto::document::Document,
+    delivery::Channel,
     domain::{DomainCreate, DomainUpdate},
     engine::feature_level::{self, LevelRaise},
     launch::{
@@ -59,8 +62,10 @@ fn set_phases(fixture: &Fixture, rows: &[String], keys: &str) -> Command {
     set_policy(fixture, "example", with_phases(stored_tld(fixture, "example").policy, rows, keys))
 }
 
-fn load_list(fixture: &Fixture, list: TmchList, key: &str, inserted: Timestamp) {
-    let entries = [(key.to_owned(), ListEntry { lookup_key: KEY.into(), inserted })].into();
+/// `keys` has spaces between them.
+fn load_list(fixture: &Fixture, list: TmchList, keys: &str, inserted: Timestamp) {
+    let entry = |key: &str| (key.to_owned(), ListEntry { lookup_key: KEY.into(), inserted });
+    let entries = keys.split(' ').map(entry).collect();
     let content = ListContent { list, created: fixture.now(), next_update: None, entries };
     for command in tmch::load_commands(&fixture.view(), &content).unwrap() {
         fixture.done(&operator(), command);
@@ -178,6 +183,25 @@ fn notice() -> ClaimsNotice {
 
 fn with_notice(notice: ClaimsNotice) -> LaunchCreate {
     LaunchCreate { notice: Some(notice), ..in_phase("claims") }
+}
+
+/// A notice for a label, which was accepted just now.
+fn notice_for(fixture: &Fixture, label: &str) -> LaunchCreate {
+    let accepted = fixture.now();
+    let not_after = accepted.plus_days(1);
+    with_notice(ClaimsNotice {
+        id: ClaimsNotice::id_for(label, not_after, 1),
+        validator: None,
+        not_after,
+        accepted,
+    })
+}
+
+/// Gives a TLD an account at the Clearinghouse.
+fn account(tld: &str) -> Command {
+    let Command::DestinationSet(mut set) = crate::deliveries::set(Channel::Tmdb) else { unreachable!() };
+    set.tld = DomainName::parse(tld).unwrap();
+    Command::DestinationSet(set)
 }
 
 /// The id of the application that a create must become.
