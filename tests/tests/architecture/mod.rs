@@ -11,6 +11,7 @@ mod named_feature_levels;
 mod no_orphaned_test_files;
 mod repeatable_tests;
 mod source_scanner;
+mod stored_texts;
 mod typed_errors;
 mod words_of_enums;
 
