@@ -141,7 +141,7 @@ impl<'a> ReadSource<'a> {
         Ok((table.map_or(Location::Memory(None), Location::File), cache))
     }
 
-    fn look_up<T>(
+    pub(crate) fn look_up<T>(
         &self,
         meta: TableMeta,
         key: &impl Key,
@@ -162,7 +162,7 @@ impl<'a> ReadSource<'a> {
 
 type Row<K, V> = Result<(K, V), StorageError>;
 
-fn rows<'a, K: Key, T>(
+pub(crate) fn rows<'a, K: Key, T>(
     source: ReadSource<'a>,
     meta: TableMeta,
     bounds: Bounds,

@@ -39,6 +39,11 @@ pub(crate) fn hash_row(table: u8, key: &[u8], value: &[u8]) -> u128 {
 /// # Errors
 /// Any error while reading.
 pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
+    sum_rows(view, &mut || true).map(Option::unwrap_or_default)
+}
+
+/// `None` if `proceed`, which is called for each row, has returned `false`.
+fn sum_rows(view: &View, proceed: &mut dyn FnMut() -> bool) -> Result<Option<u128>, StorageError> {
     let source: ReadSource<'_> = view.source();
     let report = |error: &StorageError| source.catalog().report_damage(error);
     let mut sum = 0u128;
@@ -48,10 +53,13 @@ pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
             let mut rows = MergedRows::new(&source, meta, all, Direction::Ascending).inspect_err(report)?;
             while let Some((key, value)) = rows.next_row().inspect_err(report)? {
                 sum = sum.wrapping_add(hash_row(meta.id, key, value));
+                if !proceed() {
+                    return Ok(None);
+                }
             }
         }
     }
-    Ok(sum)
+    Ok(Some(sum))
 }
 
 /// The digest in a view's header, minus that of its rows: 0 if they match.
@@ -68,6 +76,19 @@ pub fn digest_offset(view: &View) -> Result<u128, StorageError> {
 /// `StorageError::DigestMismatch` if it doesn't, and any error while reading.
 pub fn verify_digest(view: &View) -> Result<(), StorageError> {
     view.source().catalog().digest.ensure_matches(compute_digest(view)?, view.header()).map(drop)
+}
+
+/// Like [`verify_digest`], and returns the offset: 0, or the accepted one. `proceed` is called for each row. It may sleep,
+/// and cancels the work with `false`: the result is then `None`.
+///
+/// # Errors
+/// As [`verify_digest`].
+pub fn verify_digest_paced(
+    view: &View,
+    proceed: &mut dyn FnMut() -> bool,
+) -> Result<Option<u128>, StorageError> {
+    let rows = sum_rows(view, proceed)?;
+    rows.map(|rows| view.source().catalog().digest.ensure_matches(rows, view.header())).transpose()
 }
 
 /// What a store knows about the offset of its digest.

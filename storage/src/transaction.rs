@@ -180,7 +180,7 @@ impl Tx {
         self.in_storage.get()
     }
 
-    fn write(
+    pub(crate) fn write(
         &mut self,
         meta: TableMeta,
         parts: impl FnOnce() -> (Vec<u8>, Option<Vec<u8>>, Option<Vec<u8>>),

@@ -48,6 +48,7 @@ will-seller-set = Rechnungsangaben ändern
 will-subject-erase = Personenbezogene Daten von { $name } löschen
 will-tld-create = TLD .{ $name } anlegen
 will-tld-delete = TLD .{ $name } löschen
+will-data-repair = Befunde der Datenprüfung reparieren
 will-token-create = Allocation-Token für .{ $name } erstellen
 will-unmark-name = { $name } zur Registrierung freigeben
 will-user-email-set = E-Mail-Adresse von { $name } ändern

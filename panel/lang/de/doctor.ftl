@@ -25,6 +25,7 @@ doctor-check-clocks = Uhren
 doctor-check-authority-key = Schlüssel der Zertifizierungsstelle
 doctor-check-imports = Importe
 doctor-check-values = Gespeicherte Werte
+doctor-check-integrity = Verweise, Indizes und Zähler
 doctor-check-backup = Sicherungen
 doctor-check-escrow = Escrow
 doctor-check-serials = Veröffentlichung der Zonen

@@ -25,6 +25,7 @@ doctor-check-clocks = Clocks
 doctor-check-authority-key = Key of the certificate authority
 doctor-check-imports = Imports
 doctor-check-values = Stored values
+doctor-check-integrity = Links, indexes and counters
 doctor-check-backup = Backups
 doctor-check-escrow = Escrow
 doctor-check-serials = Zone publication

@@ -25,6 +25,7 @@ doctor-check-clocks = Klokken
 doctor-check-authority-key = Sleutel van de certificaatautoriteit
 doctor-check-imports = Imports
 doctor-check-values = Opgeslagen waarden
+doctor-check-integrity = Verwijzingen, indexen en tellers
 doctor-check-backup = Back-ups
 doctor-check-escrow = Escrow
 doctor-check-serials = Publicatie van zones

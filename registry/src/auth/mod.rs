@@ -106,14 +106,14 @@ impl User {
     }
 
     /// The keys in [`USER_CREDENTIAL`] that identify the user at the operator's API.
-    fn credential_keys(&self) -> Vec<String> {
+    pub(crate) fn credential_keys(&self) -> Vec<String> {
         let certificates = self.certificates.iter().map(|c| certificate_key(&c.fingerprint));
         certificates.chain(self.unix_users.iter().map(|user| unix_user_key(user))).collect()
     }
 }
 
 /// The prefix of a certificate's key in [`USER_CREDENTIAL`].
-const CERTIFICATE: &str = "certificate ";
+pub(crate) const CERTIFICATE: &str = "certificate ";
 
 fn certificate_key(fingerprint: &[u8; 32]) -> String {
     format!("{CERTIFICATE}{}", HEXUPPER.encode(fingerprint))

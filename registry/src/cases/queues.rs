@@ -33,7 +33,7 @@ impl DomainCase {
         }
     }
 
-    pub(super) fn queue_keys(&self, number: u64) -> Vec<(u8, i64, u64)> {
+    pub(crate) fn queue_keys(&self, number: u64) -> Vec<(u8, i64, u64)> {
         let Some(main) = self.queue() else { return Vec::new() };
         let is_report = self.source == CaseSource::Public && self.state == CaseState::New;
         let is_order = self.category == super::Category::Urs && main == CaseQueue::Staff;

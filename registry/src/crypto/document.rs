@@ -29,7 +29,7 @@ pub struct Person {
     pub language: String,
 }
 
-fn key(id: u64) -> SealedKey {
+pub(crate) fn key(id: u64) -> SealedKey {
     ("case_document".into(), id.to_string())
 }
 

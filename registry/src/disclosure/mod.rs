@@ -83,7 +83,7 @@ pub enum Requester {
 
 impl Requester {
     /// The key in [`DISCLOSURE_BY_REQUESTER`].
-    fn key(&self) -> String {
+    pub(crate) fn key(&self) -> String {
         match self {
             Requester::Individual(hash) => HEXUPPER.encode(hash),
             Requester::Account(name) => format!("account {name}"),

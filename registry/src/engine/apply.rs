@@ -113,6 +113,10 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
                 let subject = subject.unwrap_or_else(|| JournalSubject::from_request(request));
                 if matches!(outcome, Outcome::Done(_)) {
                     defect::resolve(&*tx, &subject.command, &subject.object);
+                    // Its rule can't do this, because previews run that too.
+                    if &*subject.command == "data_repair" {
+                        defect::resolve_all(&*tx);
+                    }
                 }
                 if needs_no_row(tx, command, &outcome, &events)? {
                     tx.keep();

@@ -347,6 +347,7 @@ commands! {
     SandboxBalance(crate::sandbox::SandboxBalance) "sandbox_balance" since 4, approval always, locks unrelated;
     NumbersSkip(crate::cluster::skipped_numbers::NumbersSkip) "numbers_skip" since 5, approval never, locks unrelated;
     WebhookSealUrl(Box<crate::webhook::WebhookSealUrl>) "webhook_seal_url" since 5, approval never, locks unrelated;
+    DataRepair(Box<crate::integrity::DataRepair>) "data_repair" since 5, approval always, locks ignored;
 }
 
 impl Command {

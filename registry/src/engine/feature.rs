@@ -179,6 +179,7 @@ features! {
         "With `icann = true`, a name that is released after the start of the claims period gets 90 days of claims.";
     LordnRepeats = 5, "The other lines of a rejected LORDN file are sent again at once, also if newer lines wait.";
     LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
+    LostRegistrantReplaced = 5, "A domain whose registrant is missing, as `data check` reports it, can be given another.";
 }
 
 impl Feature {

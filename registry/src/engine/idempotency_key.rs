@@ -40,7 +40,7 @@ struct RequestDigest {
 pub struct KeyUse {
     request: RequestDigest,
     pub row: JournalKey,
-    until: Timestamp,
+    pub(crate) until: Timestamp,
 }
 
 impl Record for KeyUse {}

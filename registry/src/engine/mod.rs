@@ -18,5 +18,6 @@ pub mod refusal;
 pub mod request_envelope;
 pub mod rule_and_context;
 pub mod scheduler;
+pub(crate) mod table_declarations;
 pub mod tables;
 pub mod trace_spans;

@@ -68,12 +68,14 @@ pub enum TaskTarget {
     Maintenance(u64),
     /// An application for a name, by its id.
     Application(DomainName, u64),
+    /// The rest of a long `data repair`.
+    DataRepair,
 }
 
 impl TaskTarget {
     /// Whether nothing has to wait for its tasks.
     fn is_invisible(&self) -> bool {
-        matches!(self, TaskTarget::ListChange(_) | TaskTarget::IdnIndex(_))
+        matches!(self, TaskTarget::ListChange(_) | TaskTarget::IdnIndex(_) | TaskTarget::DataRepair)
     }
 }
 
@@ -120,6 +122,7 @@ impl Key for TaskTarget {
             }
             TaskTarget::Maintenance(id) => (20u8, *id).encode(out),
             TaskTarget::Application(name, id) => (21u8, name.clone(), *id).encode(out),
+            TaskTarget::DataRepair => 22u8.encode(out),
             TaskTarget::IdnIndex(tld) => (9u8, *tld).encode(out),
             TaskTarget::DomainCase(number) => (10u8, *number).encode(out),
             TaskTarget::RegistryLock(name) => {
@@ -146,6 +149,7 @@ impl Key for TaskTarget {
             11 => DomainName::decode(b).map(TaskTarget::RegistryLock),
             20 => u64::decode(b).map(TaskTarget::Maintenance),
             21 => Ok(TaskTarget::Application(DomainName::decode(b)?, u64::decode(b)?)),
+            22 => Ok(TaskTarget::DataRepair),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }
     }
@@ -170,6 +174,7 @@ impl fmt::Display for TaskTarget {
             TaskTarget::DomainCase(number) => write!(f, "case {number}"),
             TaskTarget::RegistryLock(name) | TaskTarget::Application(name, _) => name.fmt(f),
             TaskTarget::ListChange(number) => write!(f, "list change {number}"),
+            TaskTarget::DataRepair => f.write_str("data"),
         }
     }
 }
@@ -202,12 +207,12 @@ impl ScheduledTask {
 }
 
 /// The key of a due row: instant in ms, kind, object.
-type TaskKey = (i64, u8, TaskTarget);
+pub(crate) type TaskKey = (i64, u8, TaskTarget);
 
 /// No due row is before this one. Searches begin here: after a long downtime they would otherwise step over every row
 /// that was removed since the last write to the state file, again and again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QueueHead(TaskKey);
+pub struct QueueHead(pub(crate) TaskKey);
 
 impl Record for QueueHead {}
 
@@ -248,7 +253,8 @@ fn set_head(tx: &mut Tx, row: TaskKey) -> Result<(), StorageError> {
     Ok(())
 }
 
-fn add(tx: &mut Tx, row: &TaskKey) -> Result<(), StorageError> {
+/// Adds a due row that doesn't exist yet.
+pub(crate) fn add(tx: &mut Tx, row: &TaskKey) -> Result<(), StorageError> {
     tx.add(&DUE, row)?;
     // the head is never later than the state's time
     if row.0 <= tx.header().state_time
@@ -312,7 +318,7 @@ pub fn postponed(
 }
 
 /// This runs outside any rule, so it must follow no link: a missing row means that there is no task.
-fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask>, StorageError> {
+pub(crate) fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(match object {
         TaskTarget::Domain(name) => db.get(&DOMAIN, name)?.and_then(|domain| domain.next_task()),
         TaskTarget::Contact(handle) => {
@@ -332,6 +338,7 @@ fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask
         TaskTarget::DomainCase(number) => crate::cases::next_task(db, *number)?,
         TaskTarget::RegistryLock(name) => crate::registry_lock::next_task(db, name)?,
         TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
+        TaskTarget::DataRepair => crate::integrity::RepairState::load(db)?.next_task(),
     })
 }
 
@@ -484,6 +491,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
         TaskTarget::DomainCase(number) => crate::cases::run_task(ctx, *number),
         TaskTarget::RegistryLock(name) => crate::registry_lock::run_task(ctx, name),
         TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
+        TaskTarget::DataRepair => crate::integrity::run_task(ctx),
     }
 }
 

@@ -19,14 +19,14 @@ pub struct IdnLabel {
     /// The last table that allowed it; `None`: none ever did.
     table: Option<IdnTableRef>,
     /// The index labels under which it is listed: two during and after a change of tables.
-    indexes: BTreeSet<String>,
+    pub(crate) indexes: BTreeSet<String>,
 }
 
 impl Record for IdnLabel {}
 
 /// The A-labels that have an index label, or had it under earlier tables.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct VariantSet(BTreeSet<String>);
+pub struct VariantSet(pub(crate) BTreeSet<String>);
 
 impl Record for VariantSet {}
 

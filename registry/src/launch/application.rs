@@ -37,7 +37,7 @@ pub struct Application {
     pub price: Option<Money>,
     /// When it is allocated, or handed to staff.
     pub due: Option<Timestamp>,
-    pub(super) tld: TldId,
+    pub(crate) tld: TldId,
     /// The label that it shares with its variants.
     pub index_label: String,
     pub(super) idn_table: Option<String>,
@@ -150,7 +150,7 @@ impl Application {
     }
 
     /// The ids of its contacts and hosts.
-    fn linked_ids(&self) -> Vec<u64> {
+    pub(crate) fn linked_ids(&self) -> Vec<u64> {
         let Domain { registrant, contacts, hosts, .. } = &self.domain;
         let contacts = registrant.iter().chain(contacts.iter().map(|(_, id)| id));
         contacts.map(|id| id.0).chain(hosts.iter().map(|id| id.0)).collect()

@@ -77,7 +77,7 @@ pub struct RegistrantMessage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredMessage {
     received: Timestamp,
-    document: u64,
+    pub(crate) document: u64,
 }
 
 impl Record for StoredMessage {}

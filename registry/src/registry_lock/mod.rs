@@ -115,7 +115,7 @@ impl RegistryLock {
     }
 
     /// All documents that it refers to.
-    fn documents(&self) -> Vec<u64> {
+    pub(crate) fn documents(&self) -> Vec<u64> {
         let proposed = match self.request.as_ref().map(|request| &request.change) {
             Some(LockChange::Contacts(ids)) => ids.as_slice(),
             _ => &[],

@@ -100,7 +100,7 @@ pub struct Restrictions {
     /// The registrar's name servers, while they are replaced.
     pub saved: Option<NameServerSet>,
     /// The ids of the hosts and the contact that are in [`RESTRICTION_COVER`].
-    covered: Vec<u64>,
+    pub(crate) covered: Vec<u64>,
 }
 
 impl Record for Restrictions {}
@@ -242,7 +242,8 @@ pub(crate) fn yield_at_expiry(
     Ok(true)
 }
 
-fn write(
+/// The only function that writes the row and its index.
+pub(crate) fn write(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     old: Option<&Restrictions>,

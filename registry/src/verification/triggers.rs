@@ -8,7 +8,7 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, DAY_MS, ObjectId, RegistrarId, contact,
+    ContactId, DAY_MS, Feature, ObjectId, RegistrarId, contact,
     contact::Contact,
     domain,
     domain::Domain,
@@ -17,7 +17,7 @@ use crate::{
         rule_and_context::RuleContext,
         scheduler,
         scheduler::{TaskKind, TaskTarget},
-        tables::DOMAIN_CONTACT,
+        tables::{CONTACT, DOMAIN_CONTACT},
     },
     mail::MailNoticeKind,
     registrar,
@@ -221,7 +221,11 @@ pub(crate) fn on_registrant_change(
     new: &mut Domain,
 ) -> Result<(), RuleError> {
     new.verification = None;
-    let Some((before, tld_name)) = old.registrant.zip(name.parent()) else {
+    let is_lost = match old.registrant {
+        Some(id) => !ctx.has(&CONTACT, &id)? && Feature::LostRegistrantReplaced.is_on(&*ctx)?,
+        None => false,
+    };
+    let Some((before, tld_name)) = old.registrant.filter(|_| !is_lost).zip(name.parent()) else {
         return request_verification(ctx, name, tld, new, &Trigger::RegistrantChanged { before: None });
     };
 

@@ -214,7 +214,7 @@ impl Rule for DelegationReport {
     }
 }
 
-fn write(
+pub(crate) fn write(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     old: Option<&DomainFindings>,

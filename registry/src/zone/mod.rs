@@ -11,6 +11,7 @@
 mod affected_names;
 mod cds;
 mod cds_retry;
+mod compare_with_domains;
 mod dns_provider;
 mod dnssec_notices;
 mod findings;
@@ -31,16 +32,17 @@ pub mod soa_serial;
 pub(crate) use cds::on_manual_update;
 pub use cds::{CdsApply, CdsOptOut, CdsRequest, CdsState, CdsVerdict, has_opted_out};
 pub use cds_retry::{CdsRetry, due_retries};
+pub(crate) use compare_with_domains::{count_delegations, delegated_name, is_misdelegated};
 pub use dns_provider::{
     DnsProvider, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm, open_secret,
     providers, reseal_secret, seal_secret,
 };
 pub use dnssec_notices::{DnssecAlert, DnssecNotice};
-pub(crate) use findings::on_domain_change;
 pub use findings::{
     CheckedDomain, DelegationReport, DomainFindings, FINDINGS_MAX, Finding, FindingKind, REPORT_MAX,
     ScanProgress, faulty_domains, findings, scan_progress,
 };
+pub(crate) use findings::{on_domain_change, write as write_findings};
 pub(crate) use freeze_and_approve::recheck_after_policy_change;
 pub use freeze_and_approve::{ZoneDecide, ZoneDecision};
 pub use journal_follower::{FollowerStep, ZoneFollower};

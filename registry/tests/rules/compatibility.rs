@@ -13,6 +13,7 @@ use registry::{
         apply::{CommittedEntry, apply_batch},
         tables,
     },
+    integrity,
 };
 use serde::{Deserialize, Serialize};
 use std::{
@@ -51,6 +52,20 @@ fn all() -> Vec<(String, ReleaseData)> {
     let files = fs::read_dir(folder()).into_iter().flatten().map(|file| file.unwrap());
     let read = |file: &fs::DirEntry| codec::decode_record(&fs::read(file.path()).unwrap()).unwrap();
     files.map(|file| (file.file_name().into_string().unwrap(), read(&file))).collect()
+}
+
+/// The logs of all histories. Together they write every table of a released version.
+pub fn logs() -> Vec<Vec<CommittedEntry>> {
+    let log_of = |history: History| -> Vec<CommittedEntry> {
+        let entries = history.commands.into_iter().map(|(bytes, _)| codec::decode_record(&bytes).unwrap());
+        let numbered = entries.zip(1..);
+        numbered
+            .map(|(entry, index)| CommittedEntry { index, meta: [].as_slice().into(), entry: Some(entry) })
+            .collect()
+    };
+    let mut versions = all();
+    versions.sort_by(|one, other| other.0.cmp(&one.0));
+    versions.into_iter().flat_map(|(_, kept)| kept.histories).map(log_of).collect()
 }
 
 /// Enums and variants that have another name than in a released version: `("Old", "New")` or
@@ -244,6 +259,8 @@ fn histories_of_released_versions_lead_to_the_same_states() {
             let (outcome, now) = apply(&store, entry);
             assert_eq!(now, digest, "{}: {shown} leaves another state; its outcome is {outcome:?}", at());
         }
+        let findings = integrity::check_view(&store.view()).unwrap().findings;
+        assert_eq!(findings, [], "version {version}, {test}");
     }
 }
 

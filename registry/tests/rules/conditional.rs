@@ -1,6 +1,6 @@
 //! Tests idempotency keys, revisions and implicit hosts.
 
-use crate::fixture::*;
+use crate::{determinism::assert_consistent, fixture::*};
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal,
     audit::history::ObjectKind,
@@ -8,10 +8,10 @@ use registry::{
     engine::{
         conditional::{Conditional, Revision},
         idempotency_key::IdempotencyKey,
-        tables::{HOST_NAME, IDEMPOTENCY_KEY, IDEMPOTENCY_UNTIL},
+        tables::{HOST_NAME, IDEMPOTENCY_KEY},
     },
 };
-use storage::{Read, View};
+use storage::Read;
 
 fn key(text: &str) -> IdempotencyKey {
     IdempotencyKey::new(&keys(), text, b"request").unwrap()
@@ -31,14 +31,6 @@ pub fn keyed(text: &str, command: Command) -> Command {
 pub fn sometimes_keyed(number: u64, by: &Actor, command: Command) -> Command {
     let is_keyed = matches!(by, Actor::Registrar(_)) && number.is_multiple_of(3);
     if is_keyed { keyed(&(number % 14).to_string(), command) } else { command }
-}
-
-pub fn assert_consistent(view: &View) {
-    let rows: Vec<_> = view.row_keys(&IDEMPOTENCY_KEY, ..).map(Result::unwrap).collect();
-    let mut indexed: Vec<_> =
-        view.keys(&IDEMPOTENCY_UNTIL, ..).map(Result::unwrap).map(|key| (key.1, key.2)).collect();
-    indexed.sort();
-    assert_eq!(rows, indexed);
 }
 
 #[test]

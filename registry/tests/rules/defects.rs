@@ -36,7 +36,7 @@ const HOST_BELOW: &str = "ns1.hoster.example";
 const EXTERNAL: &str = "ns.x.invalid";
 
 /// Changes rows as no rule would.
-fn tamper(fixture: &Fixture, change: impl FnOnce(&mut Tx)) {
+pub fn tamper(fixture: &Fixture, change: impl FnOnce(&mut Tx)) {
     let mut tx = fixture.backend.store().begin();
     change(&mut tx);
     let header = tx.header().clone();

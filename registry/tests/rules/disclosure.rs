@@ -16,10 +16,7 @@ use registry::{
         CollectionCode, DisclosureCollect, DisclosureConfirm, DisclosureObjection, DisclosureRequest,
         DisclosureReveal, DisclosureState,
     },
-    engine::{
-        scheduler::TaskTarget,
-        tables::{DISCLOSURE, DISCLOSURE_BY_REGISTRANT, DISCLOSURE_BY_REQUESTER, DISCLOSURE_OPEN},
-    },
+    engine::tables::DISCLOSURE,
     tld,
     tld::{DataModel, LegalBasis, NotifyWhen, Policy, RequesterKind, TldCreate},
     verification::{Claim, Claims},
@@ -143,25 +140,9 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     (Actor::System, command)
 }
 
-/// The rows that requests must have in the table of deadlines.
-pub fn steps(view: &View) -> Vec<(i64, u8, TaskTarget)> {
-    view.range(&DISCLOSURE, ..)
-        .map(Result::unwrap)
-        .filter_map(|(number, request)| {
-            request.next_task().map(|next| next.key(&TaskTarget::Disclosure(number)))
-        })
-        .collect()
-}
-
 /// Checks what must be true in every state.
 pub fn assert_consistent(view: &View) {
     let requests: Vec<_> = view.range(&DISCLOSURE, ..).map(Result::unwrap).collect();
-    let open = requests.iter().filter(|(_, request)| request.decision.is_none());
-    assert_eq!(view.keys(&DISCLOSURE_BY_REQUESTER, ..).count(), open.clone().count());
-    let received = open.filter(|(_, request)| request.received.is_some()).count();
-    assert_eq!(view.keys(&DISCLOSURE_OPEN, ..).count(), received);
-    let held = requests.iter().filter(|(_, request)| request.registrant().is_some()).count();
-    assert_eq!(view.keys(&DISCLOSURE_BY_REGISTRANT, ..).count(), held);
     // nothing is given that was not asked for, allowed, and decided by as many users as the policy wants
     for (number, request) in &requests {
         let Some(answer) = &request.decision else { continue };

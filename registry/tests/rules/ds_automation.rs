@@ -162,9 +162,6 @@ pub fn assert_consistent(view: &View) {
         let records = saved.map_or(domain.ds, |saved| saved.ds);
         assert_eq!(records.is_empty(), state == CdsState::Suspended, "{name}");
     }
-    for (name, _) in view.range(&CDS_RETRY, ..).map(Result::unwrap) {
-        assert!(view.get(&DOMAIN, &name).unwrap().is_some(), "{name} is gone, but is retried");
-    }
 }
 
 #[test]

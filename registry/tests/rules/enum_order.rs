@@ -351,6 +351,7 @@ pinned! { commands Command {
     SandboxBalance = crate::sandbox::set_balance("1.00 EUR"),
     NumbersSkip = crate::skipped_numbers::skip(NumberSeries::Cases, 7),
     WebhookSealUrl = crate::webhooks::seal_url(1, 2),
+    DataRepair = crate::integrity::random(0),
 } }
 
 pinned! { number_series NumberSeries {

@@ -46,18 +46,24 @@ fn table(letters: &str, pairs: &[(&str, &str)]) -> IdnTable {
     table
 }
 
+/// How a policy names the table `de` or `fr`, and the command that uploads it.
+pub fn upload_table(tag: &str) -> (IdnTableRef, Command) {
+    let file = format!("{tag}.xml");
+    let source = IdnSource(tag.into());
+    let table = match tag {
+        "de" => table("äöüß", &[("ß", "ss")]),
+        _ => table("çéèü", &[("é", "e"), ("è", "e"), ("ü", "u")]),
+    };
+    (IdnTableRef::new(&file, &source.0), Command::IdnTableAdd(Box::new(IdnTableAdd { file, source, table })))
+}
+
 /// Uploads the tables `de` or `fr`, and changes a TLD's policy to have them.
 pub fn set_tables(fixture: &Fixture, zone: &str, tags: &[&str], change: impl FnOnce(&mut Policy)) {
     let mut policy = Policy { idn: Vec::new(), ..stored_tld(fixture, zone).policy };
     for tag in tags {
-        let file = format!("{tag}.xml");
-        let source = IdnSource((*tag).into());
-        let table = match *tag {
-            "de" => table("äöüß", &[("ß", "ss")]),
-            _ => table("çéèü", &[("é", "e"), ("è", "e"), ("ü", "u")]),
-        };
-        policy.idn.push(IdnTableRef::new(&file, &source.0));
-        fixture.done(&operator(), Command::IdnTableAdd(Box::new(IdnTableAdd { file, source, table })));
+        let (reference, add) = upload_table(tag);
+        policy.idn.push(reference);
+        fixture.done(&operator(), add);
     }
     change(&mut policy);
     fixture.done(&operator(), set_policy(fixture, zone, policy));

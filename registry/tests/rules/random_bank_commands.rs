@@ -8,7 +8,7 @@ use registry::{
         NewBankTransaction, Payer, SellerSet,
     },
     crypto::sealed_values,
-    engine::tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, INVOICE, SELLER},
+    engine::tables::{INVOICE, SELLER},
     registrar::RegistrarUpdate,
     types::time::Month,
 };
@@ -82,19 +82,4 @@ pub fn towards_reminder(view: &View) -> Vec<Command> {
         }),
         Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: None }),
     ]
-}
-
-/// Each transaction has one reference. Only one that waits is on staff's list, and has the payer's text.
-pub fn assert_consistent(view: &View) {
-    let mut waiting = Vec::new();
-    for (number, one) in view.range(&BANK_TRANSACTION, ..).map(Result::unwrap) {
-        assert_eq!(view.get(&BANK_REFERENCE, &one.booking.key()).unwrap(), Some(number));
-        assert_eq!(
-            sealed_values::get(view, &one.booking.sealed_key()).unwrap().is_some(),
-            one.state.is_unassigned()
-        );
-        waiting.extend(one.state.is_unassigned().then_some(number));
-    }
-    assert_eq!(Vec::from_iter(view.keys(&BANK_UNASSIGNED, ..).map(Result::unwrap)), waiting);
-    assert_eq!(view.range(&BANK_REFERENCE, ..).count(), view.range(&BANK_TRANSACTION, ..).count());
 }

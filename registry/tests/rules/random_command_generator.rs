@@ -93,7 +93,7 @@ fn sponsor(object: usize, view: &View) -> Actor {
 }
 
 /// How many kinds of commands [`command`] can create.
-const COMMAND_KINDS: usize = 38;
+const COMMAND_KINDS: usize = 39;
 /// Where the numbers of the other modules' commands begin.
 const FIRST_VERIFICATION: usize = COMMAND_KINDS + users_and_sessions::COMMAND_KINDS;
 const FIRST_LAUNCH: usize = FIRST_VERIFICATION + random_verification_commands::COMMAND_KINDS;
@@ -186,6 +186,7 @@ fn command(number: usize, object: usize, view: &View) -> Command {
         33..36 => crate::contact_transfer::random_transfer(object, view),
         36 => move_all(["alpha", "beta"][object % 2], ["beta", "gamma"][object / 4]),
         37 => crate::import::random(object, view),
+        38 => crate::integrity::random(object),
         29 => {
             Command::ContactDelete(ContactDelete { handle: ["reg-1", "other-1", "adm-1"][object % 3].into() })
         }
@@ -384,8 +385,8 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
         }
         COMMAND_KINDS.. => users_and_sessions::random(kind - COMMAND_KINDS, object, view),
         _ if author < 5 => (actor(author), command(kind, object, view)),
-        // reserved labels, TLDs, moves, policies and imports are commands of the operator
-        10..=12 | 19 | 26 | 36 | 37 => (operator(), command(kind, object, view)),
+        // reserved labels, TLDs, moves, policies, imports and repairs are commands of the operator
+        10..=12 | 19 | 26 | 36..=38 => (operator(), command(kind, object, view)),
         _ => (sponsor(object, view), command(kind, object, view)),
     }
 }

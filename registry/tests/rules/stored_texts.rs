@@ -124,6 +124,7 @@ fn task_targets_keep_their_text() {
         (TaskTarget::DomainCase(4), "case 4"),
         (TaskTarget::ListChange(5), "list change 5"),
         (TaskTarget::Maintenance(5), "maintenance 5"),
+        (TaskTarget::DataRepair, "data"),
     ]);
 }
 

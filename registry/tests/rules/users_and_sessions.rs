@@ -19,7 +19,6 @@ use registry::{
     tld,
     tld::{DraftDrop, DraftKey, DraftSave, Policy, PolicySet},
 };
-use std::collections::BTreeSet;
 use storage::{Read, View, codec};
 
 const MINUTE: i64 = 60 * SECOND;
@@ -570,21 +569,4 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         },
     };
     (staff(own), command)
-}
-
-/// Checks what must be true in every state.
-pub fn assert_consistent(view: &View) {
-    let people: Vec<_> = view.range(&USER, ..).map(|row| row.unwrap().1).collect();
-    let there = people.iter().filter(|user| user.removed.is_none());
-    let of: BTreeSet<_> = there.map(|p| (p.registrar.unwrap_or(RegistrarId(0)), p.name.clone())).collect();
-    assert_eq!(view.keys(&USER_BY_TENANT, ..).map(Result::unwrap).collect::<BTreeSet<_>>(), of);
-    let users: usize = people.iter().map(|p| p.unix_users.len()).sum();
-    let evidence_items =
-        view.range(&USER_CREDENTIAL, ..).filter(|row| row.as_ref().unwrap().0.starts_with("user "));
-    assert_eq!(evidence_items.count(), users);
-    let sessions: Vec<_> = view.range(&SESSION, ..).map(Result::unwrap).collect();
-    let of: BTreeSet<_> = sessions.iter().map(|(token, s)| (s.user.clone(), *token)).collect();
-    let ends: BTreeSet<_> = sessions.iter().map(|(token, s)| (s.until.0, *token)).collect();
-    assert_eq!(view.keys(&SESSION_BY_USER, ..).map(Result::unwrap).collect::<BTreeSet<_>>(), of);
-    assert_eq!(view.keys(&SESSION_END, ..).map(Result::unwrap).collect::<BTreeSet<_>>(), ends);
 }

@@ -42,6 +42,12 @@ pub fn add(document: u64) -> Command {
     add_url("https://hooks.example/in".into(), document)
 }
 
+/// It uses the next document too.
+pub fn add_sealed(document: u64) -> Command {
+    let endpoint = endpoint("https://hooks.example/in".into(), document);
+    Command::WebhookCreate(Box::new(endpoint.with_sealed_url(secret(document + 1))))
+}
+
 pub fn delete(id: u64) -> Command {
     Command::WebhookDelete(WebhookDelete { id })
 }

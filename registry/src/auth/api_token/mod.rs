@@ -78,8 +78,8 @@ impl ApiToken {
 /// Where the token with a hash is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiTokenKey {
-    registrar: RegistrarId,
-    id: u64,
+    pub(crate) registrar: RegistrarId,
+    pub(crate) id: u64,
 }
 
 impl Record for ApiTokenKey {}

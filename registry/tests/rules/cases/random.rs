@@ -3,12 +3,9 @@
 use super::*;
 use crate::users_and_sessions::staff;
 use registry::{
-    DomainName, HostId, Timestamp,
-    cases::{CaseQueue, CaseState, MeasureKind},
-    engine::{
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
-        tables::{DOMAIN_CASE, DOMAIN_CASE_QUEUE, REGISTRY_LOCK, RESTRICTION},
-    },
+    Timestamp,
+    cases::{CaseState, MeasureKind},
+    engine::tables::{DOMAIN_CASE, REGISTRY_LOCK},
 };
 use storage::{Read, View};
 
@@ -87,42 +84,4 @@ fn random_lock(object: usize, view: &View) -> (Actor, Command) {
         (None, 2) => request(NewLockChange::Contacts(people(2))),
         (None, _) => request(NewLockChange::Unlock { minutes: 60 }),
     }
-}
-
-/// The rows that cases without a reporter, and locks, must have in the table of deadlines.
-pub fn deadlines(view: &View) -> Vec<(i64, u8, TaskTarget)> {
-    let cases = view.range(&DOMAIN_CASE, ..).map(Result::unwrap).map(|(number, case)| {
-        let erasure = case.closed().filter(|_| !case.attachments.is_empty()).map(|(at, _)| at.plus_days(365));
-        (
-            if case.state == CaseState::Referred { case.due } else { case.alert.or(erasure) },
-            TaskTarget::DomainCase(number),
-        )
-    });
-    let locks = view.range(&REGISTRY_LOCK, ..).map(Result::unwrap).map(|(name, lock)| {
-        let all = [lock.unlocked_until, lock.renews, lock.request.map(|request| request.until)];
-        (all.into_iter().flatten().min(), TaskTarget::RegistryLock(name))
-    });
-    let key = |at, target| ScheduledTask { at, kind: TaskKind::Lifecycle }.key(&target);
-    cases.chain(locks).filter_map(|(at, target)| Some(key(at?, target))).collect()
-}
-
-/// The hosts that stay linked to a domain while a redirect is in force.
-pub fn redirect_links(view: &View) -> Vec<(HostId, DomainName)> {
-    let mut links = Vec::new();
-    for (name, row) in view.range(&RESTRICTION, ..).map(Result::unwrap) {
-        let wanted = row.all.iter().filter_map(|(_, restriction)| restriction.name_servers.as_ref());
-        links.extend(wanted.chain(&row.saved).flat_map(|set| &set.hosts).map(|id| (*id, name.clone())));
-    }
-    links
-}
-
-/// Checks what must be true in every state.
-pub fn assert_consistent(view: &View) {
-    let cases = view.range(&DOMAIN_CASE, ..).map(Result::unwrap);
-    let open = cases.filter(|(_, case)| case.state != CaseState::Closed).map(|(number, _)| number);
-    // the later queues repeat some cases of the first three
-    let keys = view.keys(&DOMAIN_CASE_QUEUE, ..(CaseQueue::Reports as u8, i64::MIN, 0));
-    let mut queued: Vec<u64> = keys.map(|key| key.unwrap().2).collect();
-    queued.sort_unstable();
-    assert_eq!(queued, open.collect::<Vec<_>>());
 }

@@ -9,10 +9,7 @@ use proptest::{collection::vec, prelude::*};
 use registry::{
     Outcome,
     domain::DomainAddRem,
-    engine::{
-        scheduler::{ScheduledTask, TaskKind, TaskTarget},
-        tables::{APPLICATION_LINK, APPLICATION_SPONSOR, DOMAIN, LAUNCH_REGISTRATION},
-    },
+    engine::tables::DOMAIN,
     launch::Application,
     tld::{self, DataModel},
 };
@@ -52,31 +49,11 @@ fn all(view: &View) -> Vec<Application> {
     launch::all(view, 0).map(Result::unwrap).collect()
 }
 
-pub fn deadlines(view: &View) -> Vec<(i64, u8, TaskTarget)> {
-    let key = |it: &Application| {
-        let task = ScheduledTask { at: it.due?, kind: TaskKind::Lifecycle };
-        Some(task.key(&TaskTarget::Application(it.name.clone(), it.id())))
-    };
-    all(view).iter().filter_map(key).collect()
-}
-
-/// The indexes have exactly the undecided applications, and no name of those is registered.
+/// No name of an undecided application is registered.
 pub fn assert_consistent(view: &View) {
     let mut open = all(view);
     open.retain(|it| !it.status.is_final());
-    let mut indexed: Vec<_> = launch::undecided(view).map(Result::unwrap).collect();
-    indexed.sort_by_key(Application::id);
-    assert_eq!(indexed, open);
-
-    let pending = open.iter().filter(|it| it.status == ApplicationStatus::PendingAllocation);
-    assert!(launch::awaiting_staff(view).map(Result::unwrap).eq(pending.map(Application::id)));
-    assert_eq!(view.keys(&APPLICATION_SPONSOR, ..).count(), open.len());
-    assert_eq!(
-        view.keys(&APPLICATION_LINK, ..).count(),
-        open.iter().map(|it| it.domain.hosts.len()).sum::<usize>()
-    );
     assert!(open.iter().all(|it| !view.has(&DOMAIN, &it.name).unwrap()));
-    assert!(view.row_keys(&LAUNCH_REGISTRATION, ..).all(|name| view.has(&DOMAIN, &name.unwrap()).unwrap()));
 }
 
 /// Runs one step a day through two landrushes and beyond. Returns all that a registrar could observe, without ids.
@@ -107,7 +84,7 @@ fn history(steps: &[(usize, usize)], ticks_daily: bool) -> Vec<String> {
             Outcome::Refused(refusal) => refusal.reason().to_owned(),
             other => panic!("day {today}: {other:?}"),
         });
-        assert_consistent(&fixture.view());
+        crate::determinism::assert_consistent(&fixture.view());
         assert!(stored(&fixture, "maße.example").is_none() || stored(&fixture, "masse.example").is_none());
     }
 

@@ -1,0 +1,360 @@
+//! What each table links to, and what it is derived from. `data check` tests these statements, and `data repair` makes
+//! them true again. A store has only the tables of this list, so none can go without a declaration.
+//!
+//! `integrity/declaration.rs` explains each statement. The order of the tables is that of snapshots.
+
+use super::{scheduler::TaskTarget, tables::*};
+use crate::{
+    Feature, RegistrarId,
+    auth::{Role, api_token::ApiTokenKey},
+    contact,
+    crypto::document,
+    delivery::{Channel, DeliveryState},
+    disclosure::Requester,
+    integrity::{
+        Check, Stage,
+        declaration::Declare,
+        ledger_totals,
+        queues_and_counters::{
+            contact_transfer_keys, contacts_of, count_messages, count_subordinates, has_credential,
+            has_token_hash, inspect_delegation, inspect_due_head, inspect_due_row, inspect_key_expiry,
+            inspect_refunds, inspect_subordinate, inspect_unused, inspect_zone_node, inspect_zone_size,
+            is_host_linked, is_payment, is_suspended, parties, restore_keys, restricted_links, sets_without,
+            task_of, task_of_case, task_of_contact, transfer_keys, variants, was_always_on,
+        },
+        repair_links,
+    },
+    launch::ApplicationStatus,
+    registrar, registry_lock, restriction, zone,
+};
+use storage::{Read, TableMeta};
+
+macro_rules! declare {
+    ($($table:ident: $($statement:ident($($argument:expr),*)).+;)*) => {
+        /// All tables, for [`storage::Store::open`].
+        pub const ALL: &[TableMeta] = &[$($table.meta()),*];
+
+        pub(crate) const DECLARATIONS: &[fn() -> Vec<Check>] =
+            &[$(|| $table.declare()$(.$statement($($argument),*))+.checks),*];
+    };
+}
+
+const NO_AMOUNT: &str = "amounts are never guessed; `namingo-admin billing reconcile` shows more";
+
+/// One key or none, as a list.
+fn when<T>(condition: bool, key: T) -> Vec<T> {
+    condition.then_some(key).into_iter().collect()
+}
+
+fn list<T>(keys: impl IntoIterator<Item = T>) -> Vec<T> {
+    keys.into_iter().collect()
+}
+
+declare! {
+    REPOSITORY: none();
+    BRANDING: none();
+    TLD: link("history", &JOURNAL, |_, it| vec![it.row])
+        .link("import", &IMPORT, |_, it| list(it.import))
+        .link("idn", &IDN_TABLE, |_, it| list(it.policy.idn.iter().map(|table| table.digest)));
+    LABEL_ENTRY: link_tld(|key, _| key.0);
+    FORMER_LABEL_ENTRY: none();
+    LIST_CHANGE: deadline(|db, number, _| task_of(db, &TaskTarget::ListChange(*number)));
+    LIST_PART: link("change", &LIST_CHANGE, |key, _| vec![key.0]).repair_by_removal(Stage::Link);
+    IDN_TABLE: link("source", &IDN_SOURCE, |digest, _| vec![*digest]);
+    IDN_SOURCE: link("table", &IDN_TABLE, |digest, _| vec![*digest]);
+    IDN_STATE: link_tld(|tld, _| *tld).deadline(|db, tld, _| task_of(db, &TaskTarget::IdnIndex(*tld)));
+    IDN_LABEL: rule("variant_set", VARIANT_SET.meta(), |db, key, it| {
+            Ok(sets_without(db, key, it)?.first().map(|(index, _)| format!("the variants of {index} lack it")))
+        })
+        .repair(Stage::Index, "adds the entry", repair_links::add_to_variant_sets);
+    VARIANT_SET: computed_from(IDN_LABEL.meta(), variants);
+    PENDING_CREATE: index_of(
+        &DOMAIN,
+        |name, it| list(it.pending_create().map(|pending| (pending.until.0, name.clone()))),
+        |key| key.1.clone()
+    );
+    // Its name servers may go with their superordinate domains. Decided ones have no contacts.
+    APPLICATION: link_registrars("sponsor", |_, it| vec![it.domain.sponsor])
+        .link("contacts", &CONTACT, |_, it| list(contacts_of(&it.domain).filter(|_| !it.status.is_final())))
+        .advice("reject the application")
+        .deadline(|db, id, it| task_of(db, &TaskTarget::Application(it.name.clone(), *id)));
+    APPLICATION_LABEL: index_of(
+        &APPLICATION,
+        |id, it| when(!it.status.is_final(), (it.tld, it.index_label.clone(), *id)),
+        |key| key.2
+    );
+    APPLICATION_LINK: index_of(
+        &APPLICATION,
+        |id, it| list(it.linked_ids().into_iter().filter(|_| !it.status.is_final()).map(|object| (object, *id))),
+        |key| key.1
+    );
+    APPLICATION_SPONSOR:
+        index_of(&APPLICATION, |id, it| when(!it.status.is_final(), (it.domain.sponsor, *id)), |key| key.1);
+    APPLICATION_PENDING:
+        index_of(&APPLICATION, |id, it| when(it.status == ApplicationStatus::PendingAllocation, *id), |id| *id);
+    LAUNCH_REGISTRATION: link("domain", &DOMAIN, |name, _| vec![name.clone()])
+        .repair(Stage::Link, "removes the row", |ctx, name, _| Ok(crate::launch::forget_registration(ctx, name)?));
+    // TLD numbers are never used again, so the rows of a deleted one are harmless.
+    RELEASE_CLAIMS: none();
+    LABEL_CLAIMS: none();
+    FORMER_LABEL_RULES: none();
+    REGISTRAR: link("history", &JOURNAL, |_, it| vec![it.row]);
+    REGISTRAR_HANDLE: lookup_of(&REGISTRAR, |it| Some(registrar::fold_handle(&it.handle)));
+    DOMAIN: link("tld", &TLD, |name, _| list(name.parent()))
+        .link("sponsor", &REGISTRAR, |_, it| vec![it.sponsor])
+        .link_registrars("registrars", |_, it| parties(it.creator, it.updater, it.transfer))
+        .link("registrant", &CONTACT, |_, it| list(it.registrant))
+        .advice("a registrant is never guessed; ask the sponsor, then run \
+                 `namingo-admin domain update NAME --registrant ID --reason TEXT`")
+        .link("contacts", &CONTACT, |_, it| list(it.contacts.iter().map(|(_, id)| *id)))
+        .repair(Stage::Link, "removes the contact from the domain", repair_links::remove_missing_contacts)
+        .link("hosts", &HOST, |_, it| it.hosts.clone())
+        .repair(Stage::Link, "removes the name server from the domain", repair_links::remove_missing_hosts)
+        .link("history", &JOURNAL, |_, it| vec![it.row])
+        .link("charges", &JOURNAL, |_, it| {
+            list(it.graces.iter().filter(|grace| grace.refundable.is_some()).map(|grace| grace.charge.row))
+        })
+        .advice(NO_AMOUNT)
+        .rule("delegation", ZONE_NODE.meta(), |db, name, _| inspect_delegation(db, name))
+        .repair(Stage::Link, "publishes the name again", |ctx, name, _| repair_links::republish(ctx, name))
+        .deadline(|_, name, it| Ok(it.next_task().map(|task| task.key(&TaskTarget::Domain(name.clone())))));
+    DOMAIN_SPONSOR: index_of(&DOMAIN, |name, it| vec![(it.sponsor, name.clone())], |key| key.1.clone());
+    DOMAIN_TRANSFER: index_of(&DOMAIN, transfer_keys, |key| key.2.clone());
+    CONTACT_TRANSFER: has_keys_of(&CONTACT, contact_transfer_keys)
+        .only_if(|db| was_always_on(db, Feature::ContactTransferIndex))
+        .has_only_keys_of(&CONTACT, contact_transfer_keys, |key| key.2);
+    // Its job drops the names that are gone.
+    COPY_QUEUE: none();
+    DOMAIN_CONTACT:
+        index_of(&DOMAIN, |name, it| list(contacts_of(it).map(|id| (id, name.clone()))), |key| key.1.clone());
+    DOMAIN_HOST: has_keys_of(&DOMAIN, |name, it| list(it.hosts.iter().map(|id| (*id, name.clone()))))
+        .has_entries_of(&RESTRICTION, restricted_links)
+        .has_only(DOMAIN.meta(), |db, key, _| is_host_linked(db, key.0, &key.1));
+    HOST: link_registrars("sponsor", |_, it| vec![it.sponsor])
+        .link_registrars("registrars", |_, it| parties(it.creator, it.updater, None))
+        .link("superordinate", &DOMAIN, |_, it| list(it.superordinate.clone()))
+        .advice("whoever registers that name gets the host; register it again, or rename or delete the host")
+        .rule("host_superordinate", HOST_SUPERORDINATE.meta(), |db, id, it| inspect_subordinate(db, *id, it))
+        .repair(Stage::Index, "adds the entry", repair_links::add_subordinate)
+        .link("history", &JOURNAL, |_, it| vec![it.row]);
+    HOST_NAME: lookup_of(&HOST, |it| Some(it.name.clone()));
+    // Hosts declare that they have their keys, because the repair of one also changes a count.
+    HOST_SUPERORDINATE:
+        has_only_keys_of(&HOST, |id, it| list(it.superordinate.clone().map(|domain| (domain, *id))), |key| key.1);
+    HOST_COUNT: counter_of(&HOST, |_, it| it.superordinate.clone(), |db, name, _| count_subordinates(db, name));
+    CONTACT: link("sponsor", &REGISTRAR, |_, it| vec![it.sponsor])
+        .link_registrars("registrars", |_, it| parties(it.creator, it.updater, it.transfer))
+        .link("history", &JOURNAL, |_, it| vec![it.row])
+        .deadline(|_, _, it| Ok(task_of_contact(it)));
+    CONTACT_HANDLE: lookup_of(&CONTACT, |it| Some(contact::fold_handle(&it.handle)));
+    // Of two contacts with one ROID, the first has the entry.
+    CONTACT_ROID:
+        has_entries_of(&CONTACT, |_, id, it| Ok(list(it.roid.as_ref().map(|roid| (roid.to_ascii_uppercase(), *id)))))
+        .only_if(|db| was_always_on(db, Feature::ImportedContactRoids))
+        .has_only(CONTACT.meta(), |db, roid, id| {
+            Ok(db.get(&CONTACT, id)?.and_then(|it| it.roid).is_some_and(|own| own.eq_ignore_ascii_case(roid)))
+        });
+    REGISTRANT_MESSAGE: link("document", &SEALED_VALUE, |_, it| vec![document::key(it.document)])
+        .repair_by_removal(Stage::Link);
+    DUE: rule("task", DOMAIN.meta(), |db, row, _| inspect_due_row(db, row)).repair_by_removal(Stage::Deadline);
+    POLL: link_registrars("registrar", |key, _| vec![key.0])
+        .link("event", &JOURNAL, |_, it| vec![it.row])
+        .repair(Stage::Link, "removes the message", repair_links::remove_message);
+    POLL_QUEUE: counter_of(&POLL, |key, _| Some(key.0), count_messages);
+    IDEMPOTENCY_KEY: link("outcome", &JOURNAL, |_, it| vec![it.row])
+        .advice("the key expires within a day")
+        .rule("head", IDEMPOTENCY_HEAD.meta(), |db, _, it| inspect_key_expiry(db, it))
+        .repair(Stage::Index, "resets the search", |ctx, _, _| repair_links::reset_idempotency_head(ctx));
+    IDEMPOTENCY_UNTIL: index_of(&IDEMPOTENCY_KEY, |key, it| vec![(it.until.0, key.0, key.1)], |key| (key.1, key.2));
+    // The keys declare that it is before them.
+    IDEMPOTENCY_HEAD: none();
+    REGISTRAR_IANA: lookup_of(&REGISTRAR, |it| it.profile.iana_id);
+    REGISTRAR_NAME: index_of(&REGISTRAR, |id, it| vec![(registrar::fold_name(&it.profile.name), *id)], |key| key.1);
+    REGISTRAR_SUSPENDED: has_keys_of(&REGISTRAR, |id, it| when(it.suspended.is_some(), *id))
+        .has_only(REGISTRAR.meta(), |db, id, _| is_suspended(db, *id));
+    API_TOKEN: link("registrar", &REGISTRAR, |key, _| vec![key.0]);
+    API_TOKEN_HASH:
+        has_entries_of(&API_TOKEN, |_, key, it| Ok(vec![(it.hash, ApiTokenKey { registrar: key.0, id: key.1 })]))
+        .has_only(API_TOKEN.meta(), has_token_hash);
+    API_REFUSED: link("registrar", &REGISTRAR, |id, _| vec![*id]);
+    WEBHOOK: link("registrar", &REGISTRAR, |key, _| vec![key.0])
+        .link("documents", &SEALED_VALUE, |_, it| list(it.sealed_url.into_iter().chain([it.secret]).map(document::key)))
+        .advice("delete the endpoint, and have the registrar add it again");
+    KEY_EPOCH: none();
+    NODE: none();
+    RESTORE_REPORT: link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    SEALED_VALUE: none();
+    ENDED: link("history", &JOURNAL, |key, _| vec![key.2]).repair_by_removal(Stage::Link);
+    FORMER_NAME: none();
+    USER: link_registrars("registrar", |_, it| list(it.registrar))
+        .link("role", &ROLE, |_, it| when(matches!(it.role, Role::Custom { .. }), it.role.number()))
+        .advice("give the user another role")
+        .link("history", &JOURNAL, |_, it| vec![it.row]);
+    USER_BY_TENANT: index_of(
+        &USER,
+        |name, it| when(it.removed.is_none(), (it.registrar.unwrap_or(RegistrarId::NONE), name.clone())),
+        |key| key.1.clone()
+    );
+    USER_CREDENTIAL:
+        has_entries_of(&USER, |_, name, it| Ok(list(it.credential_keys().into_iter().map(|key| (key, name.clone())))))
+        .has_only(USER.meta(), |db, credential, user| has_credential(db, credential, user));
+    USER_LAST_TOTP: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    USER_SIGN_IN: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    UNUSED: rule("object", CONTACT.meta(), |db, id, _| inspect_unused(db, *id)).repair_by_removal(Stage::Link);
+    // It outlives its contact.
+    FORMER_CONTACT: none();
+    FORMER_CONTACT_END: index_of(&FORMER_CONTACT, |key, it| vec![(it.ended.0, *key)], |key| key.1);
+    SESSION: link("user", &USER, |_, it| vec![it.user.clone()]).advice("the session can't be used, and expires");
+    SESSION_BY_USER: index_of(&SESSION, |token, it| vec![(it.user.clone(), *token)], |key| key.1);
+    SESSION_END: index_of(&SESSION, |token, it| vec![(it.until.0, *token)], |key| key.1);
+    APPROVAL: none();
+    DAILY_TOTALS: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    BULK_MOVE: link("registrars", &REGISTRAR, |from, it| vec![*from, it.to]);
+    ACCOUNT: totals(JOURNAL.meta(), ledger_totals::compare).advice(NO_AMOUNT);
+    // What was counted depends on the policy of each moment.
+    PROMOTION_USE: none();
+    REFUNDED: link("charge", &JOURNAL, |key, _| vec![(key.0, key.1)]).advice(NO_AMOUNT);
+    ADD_GRACE: rule("refunds", ADD_GRACE_DELETED.meta(), inspect_refunds)
+        .advice(NO_AMOUNT)
+        .deadline(|db, key, _| task_of(db, &TaskTarget::AddGrace(key.0, key.1, key.2)));
+    ADD_GRACE_DELETED: link("month", &ADD_GRACE, |key, _| vec![(key.0, key.1, key.2)]).advice(NO_AMOUNT);
+    TOKEN: link_tld(|_, it| it.tld).link("registrars", &REGISTRAR, |_, it| it.registrars.clone());
+    PAYMENT: link("entry", &JOURNAL, |_, it| vec![it.row]).advice(NO_AMOUNT);
+    PAYMENT_ORDER: has_keys_of(&PAYMENT, |_, it| vec![(it.row.0, it.row.1, it.n)])
+        .only_if(|db| Feature::PaymentIndex.is_on(db))
+        .has_only(PAYMENT.meta(), |db, key, _| is_payment(db, *key));
+    EXPIRY_EXEMPT: link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    MAINTENANCE: deadline(|db, id, _| task_of(db, &TaskTarget::Maintenance(*id)));
+    NOTICE: link_registrars("registrars", |_, it| list(it.registrars.iter().copied()));
+    ZONE: link("tld", &TLD, |name, _| vec![name.clone()])
+        .rule("delegations", ZONE_NODE.meta(), |db, _, it| inspect_zone_size(db, it))
+        .repair(Stage::Counter, "computes it again", repair_links::recount_delegations);
+    ZONE_NODE: rule("domain", DOMAIN.meta(), inspect_zone_node)
+        .repair(Stage::Link, "takes the name out of the zone", repair_links::republish_node);
+    ZONE_DIFFERENCE: link_tld(|key, _| key.0);
+    CATALOG_BASE: none();
+    // It may name zones that don't exist yet.
+    PROVIDER: none();
+    CDS_ACCEPTED: rule("name", DOMAIN.meta(), |db, name, _| {
+            let exists = db.has(&DOMAIN, name)? || db.has(&TLD, name)?;
+            Ok((!exists).then(|| "no domain and no TLD has this name".to_owned()))
+        })
+        .repair_by_removal(Stage::Link);
+    CDS_OPT_OUT: link_registrars("registrar", |id, _| vec![*id]);
+    DELEGATION_FINDINGS: link("domain", &DOMAIN, |name, _| vec![name.clone()])
+        .repair(Stage::Link, "removes the row", |ctx, name, it| Ok(zone::write_findings(ctx, name, Some(it), None)?));
+    DELEGATION_FINDINGS_SPONSOR:
+        index_of(&DELEGATION_FINDINGS, |name, it| vec![(it.sponsor, name.clone())], |key| key.1.clone());
+    DELEGATION_SCAN: none();
+    CDS_STATE: link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    CDS_RETRY: link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    // Statistics also count what no row keeps, such as queries.
+    USAGE: none();
+    USAGE_CURSOR: none();
+    SELLER: none();
+    INVOICE: link_registrars("registrar", |_, it| vec![it.registrar])
+        .link("corrects", &INVOICE, |_, it| list(it.corrects.map(|number| number.key())));
+    BILLED: link("invoice", &INVOICE, |_, number| vec![number.key()]);
+    LEVEL: none();
+    CASE: link("tld", &TLD, |key, _| vec![key.1.clone()])
+        .link("contact", &CONTACT, |key, _| vec![key.0])
+        .repair(Stage::Link, "removes the case", repair_links::remove_case)
+        .deadline(task_of_case);
+    RECIPIENT_QUOTA: deadline(|db, address, _| task_of(db, &TaskTarget::Mailbox(*address)));
+    SUSPENSION_LIMIT: link("tld", &TLD, |name, _| vec![name.clone()])
+        .deadline(|db, name, _| task_of(db, &TaskTarget::Tld(name.clone())));
+    DUE_HEAD: rule("first", DUE.meta(), |db, _, it| inspect_due_head(db, it)).repair_by_removal(Stage::Index);
+    PROMOTION_ENDED: none();
+    ADVANCE: link("invoice", &INVOICE, |key, _| vec![(0, key.2, key.3)]).advice(NO_AMOUNT);
+    INVOICE_PAID: link("invoice", &INVOICE, |key, _| vec![*key]).advice(NO_AMOUNT);
+    INVOICE_REMINDED: link("invoice", &INVOICE, |key, _| vec![*key]).repair_by_removal(Stage::Link);
+    RESTORE_REPORT_DUE: has_keys_of(&DOMAIN, restore_keys)
+        .only_if(|db| was_always_on(db, Feature::RestoreReportIndex))
+        .has_only_keys_of(&DOMAIN, restore_keys, |key| key.2.clone());
+    SANDBOX: link("counterparty", &REGISTRAR, |_, id| vec![*id]);
+    SANDBOX_CHECK: link("command", &JOURNAL, |_, row| vec![*row]).repair_by_removal(Stage::Link);
+    BANK_TRANSACTION:
+        link("payer", &SEALED_VALUE, |_, it| when(it.state.is_unassigned(), it.booking.sealed_key()))
+        .advice("look the payer up in the bank's statement, and assign the payment");
+    BANK_REFERENCE: lookup_of(&BANK_TRANSACTION, |it| Some(it.booking.key()));
+    BANK_UNASSIGNED: index_of(&BANK_TRANSACTION, |number, it| when(it.state.is_unassigned(), *number), |key| *key);
+    BANK_CSV_FORMAT: none();
+    // These record past months, also of TLDs and registrars that are gone.
+    FIGURES: none();
+    FIGURES_CURSOR: none();
+    NODE_COUNTS: none();
+    STAFF_FIGURES: none();
+    AGP_EXEMPTION: none();
+    OUTBOX_CURSOR: none();
+    OUTBOX: link("mail", &JOURNAL, |key, _| vec![(key.0, key.1)]).repair_by_removal(Stage::Link);
+    PROVIDER_RESULT: none();
+    IMPORT: none();
+    DESTINATION: link("tld", &TLD, |key, _| vec![key.0.clone()]);
+    DELIVERY: none();
+    REPORT_QUEUE: index_of(
+        &DELIVERY,
+        |key, it| when(key.1.channel() == Channel::IcannApi && it.state == DeliveryState::Queued, key.clone()),
+        |key| key.clone()
+    );
+    TMCH_TRUST: none();
+    TMCH_LIST: none();
+    TMCH_ENTRY: none();
+    // A line is reported even if its domain is gone.
+    LORDN_LINE: none();
+    LORDN_FILE: link("text", &LORDN_TEXT, |key, _| vec![key.clone()]);
+    LORDN_TEXT: link("file", &LORDN_FILE, |key, _| vec![key.clone()]);
+    REVOCATION: deadline(|db, registrar, _| task_of(db, &TaskTarget::Revocation(*registrar)));
+    VERIFY_COUNT: none();
+    // It outlives its domain and the registrant.
+    DISCLOSURE: link("requester", &REQUESTER, |_, it| match &it.requester {
+            Requester::Account(name) => vec![name.to_string()],
+            Requester::Individual(_) => Vec::new(),
+        })
+        .deadline(|db, number, _| task_of(db, &TaskTarget::Disclosure(*number)));
+    REQUESTER: none();
+    DISCLOSURE_BY_REQUESTER:
+        index_of(&DISCLOSURE, |number, it| when(it.decision.is_none(), (it.requester.key(), *number)), |key| key.1);
+    DISCLOSURE_OPEN: index_of(
+        &DISCLOSURE,
+        |number, it| list(it.due().filter(|_| it.decision.is_none()).map(|due| (due.0, *number))),
+        |key| key.1
+    );
+    DISCLOSURE_BY_REGISTRANT:
+        index_of(&DISCLOSURE, |number, it| list(it.registrant().map(|id| (id, *number))), |key| key.1);
+    ROLE: link("history", &JOURNAL, |_, it| vec![it.row]);
+    DRAFT: none();
+    DRILL: none();
+    ACCEPTED_FINDING: none();
+    SKIPPED_NUMBERS: none();
+    RESTRICTION: link("domain", &DOMAIN, |name, _| vec![name.clone()])
+        .repair(Stage::Link, "removes the row", |ctx, name, it| Ok(restriction::write(ctx, name, Some(it), None)?))
+        .link("hosts", &HOST, |_, it| list(it.hosts().copied()))
+        .repair(Stage::Link, "forgets the name server", repair_links::forget_missing_hosts);
+    RESTRICTION_COVER:
+        index_of(&RESTRICTION, |name, it| list(it.covered.iter().map(|id| (*id, name.clone()))), |key| key.1.clone());
+    // It outlives its domains, and its documents may be erased.
+    DOMAIN_CASE: link_registrars("registrars", |_, it| it.registrars())
+        .deadline(|db, number, _| task_of(db, &TaskTarget::DomainCase(*number)));
+    DOMAIN_CASE_NAME:
+        index_of(&DOMAIN_CASE, |number, it| list(it.domains.iter().map(|of| (of.name.clone(), *number))), |key| key.1);
+    DOMAIN_CASE_REGISTRAR:
+        index_of(&DOMAIN_CASE, |number, it| list(it.registrars().into_iter().map(|id| (id, *number))), |key| key.1);
+    DOMAIN_CASE_QUEUE: index_of(&DOMAIN_CASE, |number, it| it.queue_keys(*number), |key| key.2);
+    // It tells a registration that was reported from a later one.
+    FEED_LISTED: none();
+    LOCK_REQUEST_COUNT: link_registrars("registrar", |id, _| vec![*id]);
+    REGISTRY_LOCK: link("domain", &DOMAIN, |name, _| vec![name.clone()])
+        .repair(Stage::Link, "removes the row", |ctx, name, _| Ok(registry_lock::forget(ctx, name)?))
+        .link("contacts", &SEALED_VALUE, |_, it| list(it.documents().into_iter().map(document::key)))
+        .advice("set the lock's contacts again")
+        .deadline(|db, name, _| task_of(db, &TaskTarget::RegistryLock(name.clone())));
+    // Domains can't be found by their numbers. Those are never used again, so a stray row is harmless.
+    STAFF_STATUSES: none();
+    DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
+    // The past: it names what existed then.
+    JOURNAL: none();
+    // Each node rebuilds these at its start.
+    OUTCOME: none();
+    OUTCOME_UNTIL: none();
+    OUTCOME_HEAD: none();
+}
