@@ -17,6 +17,8 @@ pub struct FatalError {
 pub enum DamageCause {
     Disk,
     Drill,
+    /// Its pages are sound, but its digest misses its rows, and no other voter can say whether a defect did that.
+    Digest,
 }
 
 impl FatalError {
@@ -24,7 +26,7 @@ impl FatalError {
         FatalError { message: reason.to_string(), damage: None }
     }
 
-    /// Proved damage to the state file, which a node with peers repairs.
+    /// Proved damage to the state file, which the node repairs.
     pub fn damaged(cause: DamageCause, reason: impl fmt::Display) -> FatalError {
         FatalError { message: reason.to_string(), damage: Some(cause) }
     }

@@ -1,7 +1,7 @@
-//! Replaces a damaged state file with a peer's state.
+//! Replaces a damaged state file with a peer's state, or else rebuilds it from the node's own log and a backup.
 //!
 //! A node that has proved damage stops as usual, writes a marker and starts again. While the marker exists, a start
-//! first fetches a state, and the node neither serves nor votes. The marker goes last, so a crash repeats the repair.
+//! first gets a state, and the node neither serves nor votes. The marker goes last, so a crash repeats the repair.
 
 use crate::{
     data_dir::{MemoryLimits, write_durably},
@@ -9,6 +9,7 @@ use crate::{
     health_and_metrics_http::{self, plain},
     quarantine_on_divergence, raft_startup,
 };
+use backup::{Rebuild, RebuildError, RebuiltState};
 use config::{ClusterFile, ConfiguredRole, NodeBundle};
 use hyper::StatusCode;
 use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
@@ -29,6 +30,8 @@ const MARKER: &str = "repair-needed";
 const LAST_REPAIR: &str = "last-repair";
 /// The text of the marker in a drill.
 const DRILL: &str = "a drill has damaged the state file";
+/// The text of the marker if a single voter's digest misses its rows.
+const DIGEST: &str = "the digest of the state file misses its rows";
 /// The last damaged state file, for inspection.
 const DAMAGED_FILE: &str = "state.damaged";
 /// The directory in which the new state file is built.
@@ -39,6 +42,17 @@ const REPAIR_INTERVAL_MIN: Duration = Duration::from_secs(24 * 3600);
 /// The pause after all peers were asked in vain. It doubles each time.
 const RETRY_MIN: Duration = Duration::from_millis(250);
 const RETRY_MAX: Duration = Duration::from_secs(30);
+/// A peer's state is quicker to get, so a rebuild begins only after the peers were asked in vain for this long.
+const REBUILD_DELAY: Duration = Duration::from_secs(3);
+/// The pause after a rebuild has failed. Meanwhile the peers are asked.
+const REBUILD_RETRY: Duration = Duration::from_secs(600);
+
+/// Where the new state came from.
+#[derive(Clone, Copy, Debug)]
+enum Source {
+    Peer(u64),
+    OwnLog(RebuiltState),
+}
 
 pub struct SelfRepair<'a> {
     file: &'a ClusterFile,
@@ -67,12 +81,12 @@ impl<'a> SelfRepair<'a> {
     /// Makes the next start repair `damage`.
     ///
     /// # Errors
-    /// This is the second damage within a day, or the marker can't be written.
+    /// This is the second damage within a day on a node that can be replaced, or the marker can't be written.
     pub fn schedule(&self, damage: &FatalError) -> NodeResult {
-        let is_drill = damage.damage() == Some(DamageCause::Drill);
         // If the clock was set back, the last repair is in the future.
         let age = self.last_repair().map(|at| at.elapsed().unwrap_or_else(|ahead| ahead.duration()));
-        if !is_drill && age.is_some_and(|age| age < REPAIR_INTERVAL_MIN) {
+        let is_repeated = age.is_some_and(|age| age < REPAIR_INTERVAL_MIN);
+        if damage.damage() == Some(DamageCause::Disk) && is_repeated && !self.peers().is_empty() {
             let reason =
                 format!("{damage}. This is the second damage within a day, so check the disk and the memory");
             let error = quarantine_on_divergence::record(&self.bundle.dir, &reason);
@@ -82,33 +96,22 @@ impl<'a> SelfRepair<'a> {
             )));
         }
 
-        let reason = if is_drill { DRILL.to_owned() } else { damage.to_string() };
+        let reason = match damage.damage() {
+            Some(DamageCause::Drill) => DRILL.to_owned(),
+            Some(DamageCause::Digest) => DIGEST.to_owned(),
+            Some(DamageCause::Disk) | None => damage.to_string(),
+        };
         let marker = self.dir.join(MARKER);
         // A full disk may still take an empty file.
         let written = write_durably(&self.dir, &marker, &reason).or_else(|_| fs::write(&marker, ""));
-        written.map_err(|e| {
-            FatalError::with_context(format!("{damage}; can't write {}", marker.display()), e)
-        })?;
-        self.ensure_peers(&reason)
+        written
+            .map_err(|e| FatalError::with_context(format!("{damage}; can't write {}", marker.display()), e))
     }
 
-    fn ensure_peers(&self, reason: &str) -> NodeResult {
-        if !self.peers().is_empty() {
-            return Ok(());
-        }
-        Err(FatalError::new(format!(
-            "{reason}. {} lists no other voter or standby to repair it from. Restore a backup: \
-             `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`. If you have put back the \
-             sound state file of this log instead, delete {}",
-            self.file.path.display(),
-            self.dir.join(MARKER).display()
-        )))
-    }
-
-    /// Repairs the state if the marker exists. Waits until a peer has a sound one.
+    /// Repairs the state if the marker exists. A node with peers waits until it can.
     ///
     /// # Errors
-    /// The node has no peers, its log is damaged or lost too, or the disk failed.
+    /// The node has no peers and can't rebuild its state, its log is damaged or lost too, or the disk failed.
     pub async fn run_if_scheduled(&self) -> NodeResult {
         let marker = self.dir.join(MARKER);
         if !marker.exists() {
@@ -116,24 +119,66 @@ impl<'a> SelfRepair<'a> {
         }
         let reason = fs::read_to_string(&marker).ok().filter(|text| !text.is_empty());
         let reason = reason.unwrap_or_else(|| "the state file is damaged".to_owned());
-        self.ensure_peers(&reason)?;
 
         let disk = Arc::new(DirDisk::open(&self.dir)?);
-        let log = Log::open_with(disk.clone(), LogOptions { records_end: true, ..LogOptions::default() })?;
+        let options = LogOptions { records_end: true, ..LogOptions::default() };
+        let log = Arc::new(Log::open_with(disk.clone(), options)?);
         if log.get_meta(LogMetaKey::Incarnation).is_none() {
             return Err(StartError::LogLost { id: self.bundle.node, known_by: None }.into());
         }
 
-        tracing::error!(reason, "this node repairs its state from a peer");
         let began = Instant::now();
         let mut status = self.serve_status().await?;
-        let from = self.fetch_from_any_peer(&disk, &log).await;
-        self.replace_state_file(&disk, &reason)
+        let source = if self.peers().is_empty() {
+            tracing::error!(reason, "this node rebuilds its state from its log");
+            Source::OwnLog(self.rebuild(&disk, &log).await.map_err(|error| self.explain(&reason, &error))?)
+        } else if reason == DIGEST
+            && let Ok(state) = self.rebuild(&disk, &log).await
+        {
+            Source::OwnLog(state)
+        } else {
+            tracing::error!(reason, "this node repairs its state from a peer");
+            self.fetch_or_rebuild(&disk, &log).await
+        };
+
+        // If the rules lead to an offset again, the file was sound.
+        let is_defect =
+            reason == DIGEST && matches!(source, Source::OwnLog(state) if state.digest_offset != 0);
+        self.replace_state_file(&disk, reason != DRILL && !is_defect)
             .map_err(|e| FatalError::with_context(self.dir.display(), e))?;
         status.shutdown().await;
 
-        tracing::warn!(from, took_ms = began.elapsed().as_millis(), "the state is repaired");
+        let from = match source {
+            Source::Peer(id) => format!("node {id}"),
+            Source::OwnLog(RebuiltState { backup: None, .. }) => "its whole log".to_owned(),
+            Source::OwnLog(RebuiltState { backup: Some(index), .. }) => {
+                format!("the backup of entry {index}")
+            }
+        };
+        tracing::warn!(%from, took_ms = began.elapsed().as_millis(), "the state is repaired");
         Ok(())
+    }
+
+    /// Says why a node without peers stops, and what the operator can do.
+    fn explain(&self, reason: &str, error: &RebuildError) -> FatalError {
+        let remedy = if reason == DIGEST {
+            format!(
+                "To go on with the rows as they are instead: `namingo-admin cluster recover --from {} --config NEW_FILE`",
+                self.bundle.dir.display()
+            )
+        } else {
+            let marker = self.dir.join(MARKER);
+            format!(
+                "If you have put back the sound state file of this log instead, delete {}",
+                marker.display()
+            )
+        };
+        FatalError::new(format!(
+            "{reason}. {} lists no other voter or standby to repair it from, and a rebuild has failed: {error}. Remove \
+             the cause and start again, or restore: \
+             `namingo-admin backup restore --from LOCATION --keys FILE --config NEW_FILE`. {remedy}",
+            self.file.path.display()
+        ))
     }
 
     /// Answers `/healthz`, so that no supervisor interrupts a long repair.
@@ -143,25 +188,54 @@ impl<'a> SelfRepair<'a> {
             let mut registry = Registry::default();
             let metrics = net::Metrics::register(&mut registry);
             registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
-            let text = "the state file is damaged: this node is fetching the state from a peer\n";
+            let text = "the state file is damaged: this node is getting a new one\n";
             let pages = Box::new(move |_: &str| plain(StatusCode::SERVICE_UNAVAILABLE, text));
             tasks.spawn(health_and_metrics_http::open(address, registry, metrics, pages).await?);
         }
         Ok(tasks)
     }
 
-    async fn fetch_from_any_peer(&self, disk: &DirDisk, log: &Log) -> u64 {
+    /// An edge only waits: it can't serve without a voter anyway, and can't read backups.
+    async fn fetch_or_rebuild(&self, disk: &DirDisk, log: &Arc<Log>) -> Source {
+        let may_rebuild = self.file.nodes[&self.bundle.node].role != ConfiguredRole::Edge;
+        let mut next_rebuild = Instant::now() + REBUILD_DELAY;
         let mut pause = RETRY_MIN;
         loop {
             for (peer, address) in self.peers() {
                 match self.fetch(peer, address, disk, log).await {
-                    Ok(()) => return peer,
+                    Ok(()) => return Source::Peer(peer),
                     Err(error) => tracing::warn!(peer, %error, "the repair got no state from this peer"),
                 }
+            }
+            if may_rebuild && Instant::now() >= next_rebuild {
+                match self.rebuild(disk, log).await {
+                    Ok(state) => return Source::OwnLog(state),
+                    Err(error) => {
+                        tracing::error!(%error, "the state can't be rebuilt; this node waits for a peer");
+                    }
+                }
+                next_rebuild = Instant::now() + REBUILD_RETRY;
             }
             sleep(pause).await;
             pause = (2 * pause).min(RETRY_MAX);
         }
+    }
+
+    /// The damaged file stays until there is a new one, because it may be all that is left.
+    async fn rebuild(&self, disk: &DirDisk, log: &Arc<Log>) -> Result<RebuiltState, RebuildError> {
+        if disk.has_room_for_copy(DAMAGED_FILE).is_ok_and(|has_room| !has_room) {
+            drop(disk.remove(DAMAGED_FILE));
+        }
+        let staging = self.dir.join(STAGING);
+        let rebuild = Rebuild {
+            log: log.clone(),
+            location: self.file.backup_location(),
+            cluster_id: self.bundle.cluster_id(),
+            nodes: self.file.nodes.keys().copied().collect(),
+            staging: &staging,
+            cache_bytes: MemoryLimits::from_config(self.file).cache_bytes,
+        };
+        Box::pin(rebuild.run()).await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))
     }
 
     async fn fetch(&self, peer: u64, address: String, disk: &DirDisk, log: &Log) -> Result<(), RepairError> {
@@ -184,9 +258,10 @@ impl<'a> SelfRepair<'a> {
         download.finish(Store::open(Arc::new(DirDisk::open(&staging)?), tables::ALL, options)?, log).await
     }
 
-    fn replace_state_file(&self, disk: &DirDisk, reason: &str) -> io::Result<()> {
+    /// `is_fault`: the damage was real, so the old file is kept and the repair is recorded.
+    fn replace_state_file(&self, disk: &DirDisk, is_fault: bool) -> io::Result<()> {
         let staging = self.dir.join(STAGING);
-        if reason != DRILL {
+        if is_fault {
             ignore_missing(disk.rename(STATE_FILE, DAMAGED_FILE))?;
         }
         fs::rename(staging.join(STATE_FILE), self.dir.join(STATE_FILE))?;
@@ -198,11 +273,11 @@ impl<'a> SelfRepair<'a> {
             ignore_missing(disk.remove(DAMAGED_FILE))?;
         }
 
-        if reason == DRILL {
-            disk.remove(MARKER)?;
-        } else {
+        if is_fault {
             fs::File::open(self.dir.join(MARKER))?.set_modified(SystemTime::now())?;
             disk.rename(MARKER, LAST_REPAIR)?;
+        } else {
+            disk.remove(MARKER)?;
         }
         disk.sync_dir()
     }

@@ -1,7 +1,7 @@
 //! Waits for a reason to stop: a signal or a failure.
 
 use crate::{
-    fatal_error::{FatalError, NodeResult},
+    fatal_error::{DamageCause, FatalError, NodeResult},
     quarantine_on_divergence,
     raft_startup::RaftNode,
 };
@@ -50,6 +50,7 @@ pub async fn wait_for_stop(
             let error = quarantine_on_divergence::record(dir, &reason);
             Err(FatalError::new(format!("{error}; replace it: `namingo-admin cluster replace-node {}`", cluster.id())))
         }
+        () = cluster.rebuild_requested() => Err(FatalError::damaged(DamageCause::Digest, "the digest misses the rows")),
         reason = cluster.removed() => Err(FatalError::new(reason)),
         reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
         failure = wait_for_panic(tasks) => Err(failure),

@@ -5,10 +5,12 @@ use crate::{
     bootstrap::InitialMember,
     clock_trust::ClockState,
     config::RaftConfig,
+    digest_offset::{OffsetCheck, OffsetVerdict},
     fast_failover::FastFailover,
     leader_eligibility::{self, Eligibility, LeaderTransferError},
     leader_peer_tracking::LeaderState,
     linearizable_read_queue::ReadQueue,
+    log_retention::BackupRetention,
     log_store::{LogStore, LoggedEntry, read_commands},
     membership::{Members, MembershipError},
     midnight_view::MidnightView,
@@ -55,6 +57,7 @@ pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) backpressure: Backpressure,
     pub(crate) reads: ReadQueue<C>,
     pub(crate) digests: DigestChecker<C, N>,
+    pub(crate) offsets: OffsetCheck<C, N>,
     pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
     pub(crate) repairs: Arc<RepairSource<C, N>>,
     pub(crate) svtrids: OnceLock<Arc<registry::SvTridGenerator>>,
@@ -125,6 +128,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             backpressure: Backpressure::new(config.bounds),
             reads: ReadQueue::new(),
             digests: DigestChecker::new(node.clone(), config.work),
+            offsets: OffsetCheck::new(node.clone(), config.work),
             inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
             repairs: Arc::new(RepairSource::new(node.clone(), config.work)),
             svtrids: OnceLock::new(),
@@ -367,7 +371,15 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// # Errors
     /// The log can't be read, or consensus has stopped.
     pub async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
-        self.inner.node.purge_log(keep_bytes).await
+        self.inner.node.purge_log(keep_bytes, None).await.map(drop)
+    }
+
+    /// Like [`Cluster::purge_log`], but keeps what follows a backup. Returns whether that has held the purge back.
+    ///
+    /// # Errors
+    /// As [`Cluster::purge_log`].
+    pub async fn purge_log_until(&self, keep_bytes: u64, backup: BackupRetention) -> io::Result<bool> {
+        self.inner.node.purge_log(keep_bytes, Some(backup)).await
     }
 
     /// Serves linearizable reads until the node is gone. Without it no such read is answered. Run it on the readers'
@@ -402,6 +414,21 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// Resolves when this node was removed from the cluster. Returns a message that says so.
     pub async fn removed(&self) -> String {
         self.inner.members.removed().await
+    }
+
+    /// Compares the offset by which this node's digest misses its rows with those of the voters. They all hash their rows.
+    pub async fn compare_digest_offset(&self, offset: u128) -> OffsetVerdict {
+        self.inner.offsets.verdict(offset).await
+    }
+
+    /// Asks the process to rebuild this node's state: see [`Cluster::rebuild_requested`].
+    pub fn request_rebuild(&self) {
+        self.inner.offsets.rebuild.notify_one();
+    }
+
+    /// Resolves after [`Cluster::request_rebuild`].
+    pub async fn rebuild_requested(&self) {
+        self.inner.offsets.rebuild.notified().await;
     }
 
     /// Withdraws this node, because its rows don't match its own digest.

@@ -13,8 +13,8 @@
 //! join, member_address_change ──► membership ──► bootstrap      who belongs to the cluster
 //! fast_failover                                                 elections when the leader's process is gone
 //! leader_eligibility ──► node_status ──► clock_trust            who may lead
-//! repair_download ──► repair_source                             a new state for a node with a damaged one
-//! state_digest_check, peer_client ──► snapshot_transfer
+//! state_rebuild ──► repair_download ──► repair_source           a new state for a node with a damaged one
+//! state_digest_check, digest_offset, peer_client ──► snapshot_transfer
 //! linearizable_read_queue ──► read_index
 //! non_consensus_requests   log_retention   lost_acknowledgements   recover_lost_cluster
 //! shared_node_state                                             identity, consensus, state, log, requests to peers
@@ -32,6 +32,7 @@ mod certificate_revocation;
 mod clock_trust;
 mod cluster_handle;
 mod config;
+mod digest_offset;
 mod fast_failover;
 mod inbound_reachability;
 mod join;
@@ -65,6 +66,7 @@ mod snapshot_transfer;
 mod startup_checks;
 mod state_digest_check;
 mod state_machine;
+mod state_rebuild;
 pub mod transport;
 mod validate_peer_messages;
 mod wait_for_apply;
@@ -74,7 +76,9 @@ pub use certificate_revocation::check_certificate;
 pub use clock_trust::{ClockState, ClockTolerance};
 pub use cluster_handle::Cluster;
 pub use config::{RaftConfig, TimingProfile};
+pub use digest_offset::OffsetVerdict;
 pub use leader_eligibility::LeaderTransferError;
+pub use log_retention::BackupRetention;
 pub use log_store::{LogStore, LoggedEntry};
 pub use membership::MembershipError;
 pub use memtable_flusher::{FlushCallback, FlushErrorCallback, Flusher};
@@ -91,6 +95,7 @@ pub use snapshot_transfer::DiskWorkMode;
 pub use startup_checks::StartError;
 pub use state_digest_check::{DigestComparison, DigestReply};
 pub use state_machine::{ApplyCallback, ApplyStats, SnapshotHandle, StateMachine, rebuild_outcomes};
+pub use state_rebuild::{LogExtent, StateRebuild};
 pub use wait_for_apply::ApplyProgress;
 
 /// Add this to a log filter, so that openraft logs only errors.

@@ -101,6 +101,10 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     RepairPart {
         transfer: u64,
     },
+    /// Asks by how much the digest misses the rows, after the entry `index` or a later one.
+    DigestOffset {
+        index: u64,
+    },
 }
 
 /// Announces a snapshot.

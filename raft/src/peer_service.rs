@@ -81,6 +81,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Digest { index, recompute } => {
                 encode_result(self.digests.reply(index, recompute).await)
             }
+            PeerRequest::DigestOffset { index } => encode_result(self.offsets.reply(from, index).await),
             PeerRequest::Withdraw { index } => {
                 let inner = self.clone();
                 drop(C::spawn(async move { inner.digests.handle_withdrawal(index).await }));

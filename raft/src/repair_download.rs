@@ -29,13 +29,19 @@ const OFFER_TIMEOUT: Duration = Duration::from_secs(60);
 /// Progress is logged each time this many bytes have arrived.
 const PROGRESS_BYTES: usize = 64 << 20;
 
-/// Why a peer's state could not be used. Another attempt may succeed.
+/// Why a state from a peer or a backup could not be used. Another attempt may succeed.
 #[derive(Debug, thiserror::Error)]
 pub enum RepairError {
     #[error(transparent)]
     Call(#[from] PeerCallError),
     #[error("its state does not fit the entries that are committed here")]
     ContradictsLog,
+    #[error("the state reaches entry {reached}, but this node's log begins after entry {purged}")]
+    Gap { reached: u64, purged: u64 },
+    #[error(
+        "the cluster's members may have changed after the backup, and the archived log doesn't record them"
+    )]
+    UnknownMembers,
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
     #[error(transparent)]
@@ -82,10 +88,7 @@ impl<N: Network> StateDownload<N> {
 
         let (last, _) = replication_meta(&offer.header)?;
         let last = last.filter(|id| id.index == offer.header.index).ok_or(RepairError::ContradictsLog)?;
-        let committed = log_store::committed(log)?.unwrap_or(0).max(min_index);
-        if last.index <= committed && id_at(log, last.index)? != Some(last) {
-            return Err(RepairError::ContradictsLog);
-        }
+        ensure_fits(log, last)?;
         Ok(StateDownload { peer, offer, last })
     }
 
@@ -110,6 +113,16 @@ impl<N: Network> StateDownload<N> {
     }
 }
 
+/// Checks that `log` reaches back to `last`, and has not committed another entry in its place.
+pub(crate) fn ensure_fits(log: &Log, last: LogId) -> Result<(), RepairError> {
+    let purged = log_store::purged(log)?.map_or(0, |id| id.index);
+    let committed = log_store::committed(log)?.unwrap_or(0).max(purged);
+    if last.index <= committed && id_at(log, last.index)? != Some(last) {
+        return Err(RepairError::ContradictsLog);
+    }
+    Ok(())
+}
+
 fn id_at(log: &Log, index: u64) -> Result<Option<LogId>, RepairError> {
     match log.read(index..index.saturating_add(1))?.first() {
         Some(entry) => Ok(Some(codec::decode_record::<RaftEntry>(entry)?.log_id)),
@@ -118,7 +131,7 @@ fn id_at(log: &Log, index: u64) -> Result<Option<LogId>, RepairError> {
 }
 
 /// Does to the log what the installation of a snapshot does. A crash after any step loses no committed entry.
-fn continue_log(log: &Log, last: LogId) -> Result<(), RepairError> {
+pub(crate) fn continue_log(log: &Log, last: LogId) -> Result<(), RepairError> {
     let own = id_at(log, last.index)?;
     if own == Some(last) {
         return Ok(());

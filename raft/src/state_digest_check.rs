@@ -24,7 +24,7 @@ use std::{
     thread,
     time::Duration,
 };
-use storage::View;
+use storage::{StorageError, View};
 use tokio::sync::{Notify, OwnedMutexGuard, oneshot};
 
 /// How long a member may take to reach a checkpoint.
@@ -194,7 +194,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
             true => {
                 let guard = self.recomputing.clone().try_lock_owned();
                 let guard = guard.map_err(|_| DigestError::Busy)?;
-                Some(verify(self.node.store.view(), self.work, guard).await?)
+                Some(verify(self.node.store.view(), self.work, guard).await?.map_err(RemoteError::new))
             }
             false => None,
         };
@@ -244,8 +244,9 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
             _ => {
                 let guard = self.recomputing.clone().lock_owned().await;
                 match verify(self.node.store.view(), self.work, guard).await {
-                    Ok(Ok(())) => return,
-                    Ok(Err(mismatch)) => mismatch.to_string(),
+                    // The store has noted a mismatch, and the scrub finds out whether all nodes have it.
+                    Ok(Ok(()) | Err(StorageError::DigestMismatch { .. })) => return,
+                    Ok(Err(error)) => error.to_string(),
                     Err(reason) => {
                         return tracing::error!(
                             %reason,
@@ -276,13 +277,13 @@ async fn verify(
     view: View,
     work: DiskWorkMode,
     guard: OwnedMutexGuard<()>,
-) -> Result<Result<(), RemoteError>, DigestError> {
+) -> Result<Result<(), StorageError>, DigestError> {
     if work == DiskWorkMode::Inline {
-        return Ok(storage::verify_digest(&view).map_err(RemoteError::new));
+        return Ok(storage::verify_digest(&view));
     }
     let (sender, digest) = oneshot::channel();
     let scan = move || {
-        let found = storage::verify_digest(&view).map_err(RemoteError::new);
+        let found = storage::verify_digest(&view);
         drop((sender.send(found), guard));
     };
     let started = thread::Builder::new().name("recompute".into()).spawn(scan);

@@ -105,7 +105,7 @@ impl<C: TypeConfig> StateMachine<C> {
                 // This check precedes the write, so that the node never stores a state that it can't read.
                 self.ensure_readable(raise.to)?;
             }
-            let step = self.step(entry);
+            let step = next_step(&mut self.head, entry);
             step.entry.iter().for_each(|entry| traced.add(&entry.request));
             steps.push(step);
             responders.push(responder);
@@ -156,20 +156,6 @@ impl<C: TypeConfig> StateMachine<C> {
         steps.iter().zip(outcomes).map(defects).sum()
     }
 
-    fn step(&mut self, entry: RaftEntry) -> CommittedEntry {
-        let id = entry.log_id;
-        self.head.0 = Some(id);
-        let command = match entry.payload {
-            Payload::Blank => None,
-            Payload::Normal(entry) => Some(entry),
-            Payload::Membership(m) => {
-                self.head.1 = Membership::new(Some(id), m);
-                None
-            }
-        };
-        CommittedEntry { index: id.index, meta: codec::encode_shared_record(&self.head), entry: command }
-    }
-
     fn snapshot(&self) -> io::Result<Snapshot> {
         let snapshot = self.store.snapshot();
         let (last_log_id, last_membership) = replication_meta(snapshot.header()).map_err(io::Error::other)?;
@@ -178,6 +164,21 @@ impl<C: TypeConfig> StateMachine<C> {
             snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
         })
     }
+}
+
+/// Turns the entry that follows `head` into what the registry applies, and moves `head` to it.
+pub(crate) fn next_step(head: &mut ReplicationMeta, entry: RaftEntry) -> CommittedEntry {
+    let id = entry.log_id;
+    head.0 = Some(id);
+    let command = match entry.payload {
+        Payload::Blank => None,
+        Payload::Normal(entry) => Some(entry),
+        Payload::Membership(m) => {
+            head.1 = Membership::new(Some(id), m);
+            None
+        }
+    };
+    CommittedEntry { index: id.index, meta: codec::encode_shared_record(&*head), entry: command }
 }
 
 /// Rebuilds the remembered outcomes from the journal. They exist only in memory, so this runs at every start. The same

@@ -78,7 +78,7 @@ impl<C: TypeConfig> PeerRequest<C> {
         match role {
             RaftRole::Voter => true,
             RaftRole::Standby => !self.is_consensus(),
-            // an edge can't order a full recomputation, because it keeps a thread busy
+            // an edge can't order a full recomputation at will, because it keeps a thread busy
             RaftRole::Edge => {
                 matches!(
                     self,
@@ -88,6 +88,7 @@ impl<C: TypeConfig> PeerRequest<C> {
                         | PeerRequest::Moved { .. }
                         | PeerRequest::RepairBegin { .. }
                         | PeerRequest::RepairPart { .. }
+                        | PeerRequest::DigestOffset { .. }
                 ) || matches!(self, PeerRequest::Application { bytes } if bytes.first() == Some(&crate::EDGE_REQUEST))
             }
         }
@@ -132,6 +133,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             | PeerRequest::ReadIndex { .. }
             | PeerRequest::Follows
             | PeerRequest::Digest { .. }
+            | PeerRequest::DigestOffset { .. }
             | PeerRequest::Withdraw { .. }
             | PeerRequest::HandOver { .. }
             | PeerRequest::RepairBegin { .. }

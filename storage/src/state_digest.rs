@@ -132,6 +132,11 @@ impl Store {
         Ok(())
     }
 
+    /// 0 if no offset was accepted.
+    pub fn accepted_digest_offset(&self) -> u128 {
+        *lock(&self.catalog.digest.accepted)
+    }
+
     /// Whether a check has met a `StorageError::DigestMismatch` since the last call.
     pub fn take_digest_doubt(&self) -> bool {
         self.catalog.digest.is_in_doubt.swap(false, Ordering::AcqRel)

@@ -1,15 +1,17 @@
 //! Real nodes with wrong bits in their files.
 
+use crate::alerts::corruption::alter;
 use registry::{DomainName, Timestamp, domain::Domain, engine::tables};
-use std::{fs, os::unix::fs::FileExt, path::PathBuf, sync::Arc};
-use storage::{DirDisk, Read, STATE_FILE, Store, StoreOptions};
+use std::{fs, os::unix::fs::FileExt, path::PathBuf};
+use storage::{DirDisk, Read, STATE_FILE};
 use tests::{
     epp_session::Session,
     test_cluster::{TestCluster, das, http},
 };
 
 const NAME: &str = "quartz.example";
-const SCRUBBED: &str = "namingo_state_scrub_completed_timestamp_seconds";
+pub const SCRUBBED: &str = "namingo_state_scrub_completed_timestamp_seconds";
+pub const DIGEST_DEFECT: &str = r#"namingo_defect{action="scrub",object="digest"}"#;
 
 fn data(registry: &TestCluster, node: u64) -> PathBuf {
     registry.data_dir.join(format!("node-{node}/main"))
@@ -28,7 +30,7 @@ pub fn misspell_quartz(registry: &TestCluster, node: u64) {
 }
 
 /// Starts node 1, which must stop with this text.
-pub fn assert_stops(registry: &mut TestCluster, text: &str) {
+fn assert_stops(registry: &mut TestCluster, text: &str) {
     registry.spawn_node(1);
     registry.wait_logged(text);
     registry.wait_until("the node has ended", || DirDisk::open(data(registry, 1)).is_ok());
@@ -99,26 +101,36 @@ fn the_scrub_repeats_and_finds_damage_that_no_read_meets() {
     registry.wait_logged("doesn't match its checksum");
 }
 
-#[test]
-fn the_scrub_withdraws_a_node_whose_sound_pages_have_wrong_rows() {
-    let mut registry = TestCluster::start(1, 0);
-    assert!(registry.stop());
-    let disk = Arc::new(DirDisk::open(data(&registry, 1)).unwrap());
-    let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
-    let mut batch = store.begin();
-    let name = DomainName::parse("example.test").unwrap();
-    let domain = batch.get(&tables::DOMAIN, &name).unwrap().unwrap();
-    let never_stored = Domain { expiry: Timestamp(1), ..domain.clone() };
-    batch.replace(&tables::DOMAIN, &name, &never_stored, &domain).unwrap();
-    let header = batch.header().clone();
-    batch.commit(header.index, header.meta);
-    raft::flush_store(&store).unwrap();
-    drop(store);
+/// Makes the digest of a stopped node lose a row that was never there.
+fn miswrite(registry: &TestCluster, node: u64) {
+    alter(registry, node, |batch| {
+        let name = DomainName::parse("example.test").unwrap();
+        let domain = batch.get(&tables::DOMAIN, &name).unwrap().unwrap();
+        let never_stored = Domain { expiry: Timestamp(1), ..domain.clone() };
+        batch.replace(&tables::DOMAIN, &name, &never_stored, &domain).unwrap();
+    });
+}
 
-    registry.spawn_node(1);
-    registry.wait_logged("the scrub found rows hash to");
-    let marker = registry.data_dir.join("node-1").join(config::paths::QUARANTINE_MARKER);
-    registry.wait_until("the node stays withdrawn", || marker.exists());
+#[test]
+fn a_digest_that_misses_its_rows_stops_only_a_node_that_differs() {
+    let mut registry = TestCluster::start(3, 0);
+    assert_eq!(registry.equal_members(1).0, 3);
+    assert!(registry.stop());
+    registry.nodes().for_each(|node| miswrite(&registry, node));
+    registry.start_nodes(&[1, 2, 3].into());
+    for node in registry.nodes() {
+        registry.wait_until("the scrub has passed", || registry.metric(node, SCRUBBED) > 0.0);
+        assert!(registry.count(node, DIGEST_DEFECT) > 0.0);
+    }
+    assert_eq!(registry.session(2, "alpha").create(NAME).unwrap().code, 1000);
+    assert_eq!(registry.equal_members(1).0, 3);
+
+    registry.terminate_node(2);
+    miswrite(&registry, 2);
+    registry.spawn_node(2);
+    let marker = registry.data_dir.join("node-2").join(config::paths::QUARANTINE_MARKER);
+    registry.wait_until("node 2 stays withdrawn", || marker.exists());
+    assert!(fs::read_to_string(marker).unwrap().contains("the scrub found rows hash to"));
 }
 
 #[test]

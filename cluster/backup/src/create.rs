@@ -71,13 +71,14 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
 }
 
 fn explain(error: SnapshotError) -> BackupError {
+    let damaged = |reason: String| BackupError::damaged("this node's state", reason);
     match error {
-        SnapshotError::Storage(
-            error @ (StorageError::Corrupt { .. } | StorageError::DigestMismatch { .. }),
-        ) => BackupError::damaged(
-            "this node's state",
-            format!("{error}; run `cluster replace-node` for it, or `backup restore` if it has no peers"),
-        ),
+        SnapshotError::Storage(error @ StorageError::Corrupt { .. }) => damaged(format!(
+            "{error}; run `cluster replace-node` for it, or `backup restore` if it has no peers"
+        )),
+        SnapshotError::Storage(error @ StorageError::DigestMismatch { .. }) => {
+            damaged(format!("{error}; the scrub now finds out why, so try again when it has ended"))
+        }
         other => other.into(),
     }
 }

@@ -23,6 +23,7 @@ mod log_archive;
 mod manifest;
 mod prune;
 mod read_state;
+mod rebuild;
 mod recover_from_disk;
 mod restore;
 mod select_cluster;
@@ -40,6 +41,7 @@ pub use location::{
 pub use log_archive::LogArchiver;
 pub use manifest::{BackupManifest, BackupOwner};
 pub use prune::{PruneReport, prune};
+pub use rebuild::{Rebuild, RebuildError, RebuiltState, RestoreLoss};
 pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{restore, restore_dry_run};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};

@@ -35,6 +35,15 @@ impl BackupCatalog {
         Ok(BackupCatalog { location, backups, unfinished, damaged })
     }
 
+    /// Opens the location `name`, and reads the catalog of one cluster there.
+    ///
+    /// # Errors
+    /// The location doesn't exist, or can't be read.
+    pub async fn open(name: String, cluster_id: &str) -> Result<BackupCatalog, BackupError> {
+        let location = tokio::task::spawn_blocking(move || BackupLocation::open(&name)).await??;
+        BackupCatalog::load(location.for_cluster(cluster_id)).await
+    }
+
     /// Reads all parts of a backup, and compares them with their checksums.
     ///
     /// # Errors

@@ -1,18 +1,98 @@
-//! Purges old entries from the log. Every node does this for its own log.
+//! Purges old entries from the log. Every node does this for its own log. A voter also keeps what follows the newest
+//! backup that it can see, so that it can rebuild its state without a peer.
 
 use super::Jobs;
+use backup::BackupCatalog;
+use config::{ClusterFile, ConfiguredRole, NodeBundle};
 use job::JobSpec;
-use std::time::Duration;
+use raft::BackupRetention;
+use std::{
+    io,
+    time::{Duration, Instant},
+};
+use tokio::time::timeout;
 
+const NAME: &str = "log-purge";
 const SPEC: JobSpec = JobSpec { every: Duration::from_secs(2), ..JobSpec::DEFAULT };
+/// For a backup, the log grows to this multiple of `log_keep_mib`,
+const BACKUP_FACTOR: u64 = 4;
+/// or to this size if that is more.
+const BACKUP_BYTES_MIN: u64 = 1 << 30;
+/// How often a voter looks for a newer backup, while the one that it knows holds the purge back.
+const LIST_INTERVAL: Duration = Duration::from_secs(300);
+/// The same while it knows none.
+const FIRST_LIST_INTERVAL: Duration = Duration::from_secs(5);
+const LIST_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// How much log a node keeps.
+pub(super) struct LogRetention {
+    keep_bytes: u64,
+    /// `None` unless this is a voter with backups.
+    backups: Option<NewestBackup>,
+}
+
+struct NewestBackup {
+    location: String,
+    cluster_id: String,
+    /// Its last entry; 0 while none is known.
+    index: u64,
+    next_listing: Instant,
+}
+
+impl LogRetention {
+    pub(super) fn new(file: &ClusterFile, bundle: &NodeBundle) -> LogRetention {
+        let location =
+            file.backup_location().filter(|_| file.nodes[&bundle.node].role == ConfiguredRole::Voter);
+        let backups = location.map(|location| NewestBackup {
+            location,
+            cluster_id: bundle.cluster_id().to_owned(),
+            index: 0,
+            next_listing: Instant::now(),
+        });
+        LogRetention { keep_bytes: u64::from(file.log_keep_mib) << 20, backups }
+    }
+}
+
+impl NewestBackup {
+    /// A location that fails is the concern of the backup jobs. Here it only makes the log longer.
+    async fn refresh(&mut self) {
+        if Instant::now() < self.next_listing {
+            return;
+        }
+        match timeout(LIST_TIMEOUT, BackupCatalog::open(self.location.clone(), &self.cluster_id)).await {
+            Ok(Ok(catalog)) => self.index = catalog.backups.last().map_or(0, |newest| newest.index),
+            failed => tracing::debug!(?failed, "the newest backup is unknown, so the log is kept"),
+        }
+        self.next_listing =
+            Instant::now() + if self.index == 0 { FIRST_LIST_INTERVAL } else { LIST_INTERVAL };
+    }
+}
 
 impl Jobs {
     /// Runs until the task is dropped.
-    pub async fn purge_log(self, keep_bytes: u64) {
-        let mut job = self.job_registry.register("log-purge", SPEC);
+    pub(super) async fn purge_log(self, mut retention: LogRetention) {
+        let mut job = self.job_registry.register(NAME, SPEC);
         loop {
             job.wait().await;
-            job.run(self.cluster.purge_log(keep_bytes)).await;
+            job.run(self.purge_once(&mut retention)).await;
         }
+    }
+
+    async fn purge_once(&self, retention: &mut LogRetention) -> io::Result<()> {
+        let keep_bytes = retention.keep_bytes;
+        // On a full disk, room for writes matters more than a rebuild.
+        let Some(newest) = retention.backups.as_mut().filter(|_| !self.cluster.disk_is_full()) else {
+            return self.cluster.purge_log(keep_bytes).await;
+        };
+
+        let max_bytes = (BACKUP_FACTOR * keep_bytes).max(BACKUP_BYTES_MIN);
+        if self
+            .cluster
+            .purge_log_until(keep_bytes, BackupRetention { index: newest.index, max_bytes })
+            .await?
+        {
+            newest.refresh().await;
+        }
+        Ok(())
     }
 }

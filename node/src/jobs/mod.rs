@@ -102,7 +102,7 @@ impl Jobs {
         tasks.spawn(self.clone().log_peer_events().in_current_span());
         tasks.spawn(self.clone().count_domains().in_current_span());
         tasks.spawn(self.clone().maintain_das_index().in_current_span());
-        tasks.spawn(self.clone().purge_log(u64::from(file.log_keep_mib) << 20).in_current_span());
+        tasks.spawn(self.clone().purge_log(log_purge::LogRetention::new(file, bundle)).in_current_span());
 
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());

@@ -4,7 +4,7 @@
 
 mod cases;
 mod consensus;
-mod corruption;
+pub mod corruption;
 mod dashboard;
 mod disks;
 mod dnssec;

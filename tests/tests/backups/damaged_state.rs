@@ -25,8 +25,11 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     let backups = shell.json("namingo-admin backup list");
 
     crate::damaged_state_file::misspell_quartz(&registry, 1);
-    crate::damaged_state_file::assert_stops(&mut registry, "backup restore --from");
+    registry.spawn_node(1);
     registry.wait_logged("state.redb is damaged");
+    registry.wait_logged("the state is repaired");
+    registry.wait_node(1);
+    registry.terminate_node(1);
     assert_eq!(shell.json("namingo-admin backup verify --keys exported.keys")["sound"], backups);
 
     shell.run("truncate -s 100 $(ls backup/*/state/*/part-00001 | tail -1)");

@@ -4,6 +4,7 @@ mod alerts;
 mod clock_jump;
 mod damaged_state;
 mod local_directory;
+mod rebuild;
 mod s3;
 mod start_in_the_future;
 

@@ -71,15 +71,17 @@ fn a_damaged_node_repairs_itself_once_a_day() {
         prometheus.wait_firing("StateRepaired");
     }
 
-    // A day later, the repair waits for its peers, and survives a kill.
+    // A day later, the repair begins without peers, and survives a kill.
     let yesterday = SystemTime::now() - Duration::from_hours(25);
     fs::File::open(data_file(&registry, 1, "last-repair")).unwrap().set_modified(yesterday).unwrap();
     registry.kill_all();
     damage_domains(&registry, 1);
     registry.spawn_node(1);
     registry.wait_until("node 1 says that it repairs", || {
-        http(registry.at(1, 7090), "GET", "/readyz")
-            .is_ok_and(|(status, text)| status == 503 && text.contains("damaged"))
+        let last_repair = data_file(&registry, 1, "last-repair").metadata().unwrap().modified().unwrap();
+        let is_rebuilt = last_repair > yesterday + Duration::from_hours(1);
+        let answer = http(registry.at(1, 7090), "GET", "/readyz");
+        is_rebuilt || answer.is_ok_and(|(status, text)| status == 503 && text.contains("damaged"))
     });
     registry.kill(1);
     registry.start_nodes(&[1, 2, 3].into());
@@ -97,15 +99,34 @@ fn a_damaged_node_repairs_itself_once_a_day() {
 }
 
 #[test]
-fn a_damaged_node_without_peers_stops_and_names_the_restore() {
+fn a_voter_whose_peers_are_down_rebuilds_its_state() {
+    let mut registry = TestCluster::start(3, 0);
+    assert_eq!(registry.session(1, "alpha").create("quartz.example").unwrap().code, 1000);
+    assert!(registry.stop());
+    damage_domains(&registry, 1);
+    registry.spawn_node(1);
+    registry.wait_logged("the state is repaired");
+
+    registry.start_nodes(&[2, 3].into());
+    wait_repaired(&registry, 1);
+    assert_eq!(registry.equal_members(1).0, 3);
+}
+
+#[test]
+fn a_single_voter_without_backups_stops_if_its_log_was_purged() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());
+    registry.configure("log_keep_mib = 1024", "log_keep_mib = 0");
+    registry.start_node(1);
+    registry.wait_until("the log is purged", || registry.metric(1, "namingo_raft_purged_index") > 0.0);
+    registry.terminate_node(1);
+
     let path = data_file(&registry, 1, STATE_FILE);
     let sound = fs::read(&path).unwrap();
     damage_domains(&registry, 1);
     for _ in 0..2 {
         let message = registry.start_failing_node(1);
-        assert!(message.contains("backup restore") && message.contains("repair-needed"), "{message}");
+        assert!(message.contains("has no [backup]") && message.contains("repair-needed"), "{message}");
     }
 
     fs::write(path, sound).unwrap();

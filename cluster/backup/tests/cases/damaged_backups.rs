@@ -53,7 +53,7 @@ async fn damaged_rows_are_not_backed_up() {
     let source = BackupSource::new(store.snapshot(), owner(), [&store.view(), &store.view()]).unwrap();
 
     let error = create(&harness.location(), source).await.unwrap_err().to_string();
-    assert!(error.contains("rows hash to") && error.contains("replace-node"), "{error}");
+    assert!(error.contains("rows hash to") && error.contains("the scrub"), "{error}");
     assert!(files_below(&harness.path("backup")).is_empty());
 }
 
