@@ -2,6 +2,7 @@
 
 pub mod accepted_findings;
 pub mod drill_results;
+pub mod lost_changes;
 pub mod node;
 pub mod restore_hold;
 pub mod skipped_numbers;

@@ -15,7 +15,7 @@ use registry::{
 };
 use storage::Read;
 
-fn settings(unused_days: u16, former_contact_days: u16) -> Command {
+pub fn settings(unused_days: u16, former_contact_days: u16) -> Command {
     let retention = RetentionSettings {
         unused_contact_days: unused_days,
         unused_host_days: unused_days,
@@ -47,7 +47,7 @@ fn has_host(fixture: &Fixture, host: &str) -> bool {
     host::by_name(&fixture.view(), &name(host)).unwrap().is_some()
 }
 
-fn named(person: &str) -> ContactData {
+pub fn named(person: &str) -> ContactData {
     let mut data = contact_data();
     data.postal[0].name = person.into();
     data

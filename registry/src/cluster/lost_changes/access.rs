@@ -1,0 +1,159 @@
+//! The access that users, roles and registrars have in the restored state, but no longer in the lost one. Many commands
+//! can take it away, so the states are compared. A repetition takes away only that, and leaves out what was granted.
+
+use super::{LostChange, LostKind};
+use crate::{
+    Command,
+    auth::{self, RoleChange, SessionEnd, User, UserRemove, UserUpdate, api_token, sign_in},
+    engine::tables::{SESSION, USER},
+    registrar::{self, AcceptedCertificate, AccessChange, Registrar, RegistrarUpdate},
+    view::state_time,
+};
+use data_encoding::HEXUPPER;
+use storage::{Read, StorageError, View};
+
+pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::new();
+    for item in restored.range(&USER, ..) {
+        let (name, old) = item?;
+        let Some(new) = lost.get(&USER, &name)?.filter(|_| old.removed.is_none()) else { continue };
+        if new.removed.is_some() {
+            let object = format!("user {name}");
+            found.push(LostChange::revocation(object, Command::UserRemove(UserRemove { name })));
+        } else {
+            found.extend(of_user(restored, lost, &old, &new)?);
+            found.extend(of_sign_in(restored, lost, &name)?);
+        }
+    }
+
+    found.extend(of_roles(restored, lost)?);
+
+    for (id, old) in registrar::all(restored)? {
+        let Some(new) = registrar::by_id(lost, id)? else { continue };
+        found.extend(of_registrar(&old, &new));
+        if api_token::is_refused(lost, id)? && !api_token::is_refused(restored, id)? {
+            let refuse = api_token::ApiAccessSet { registrar: old.handle.clone(), is_refused: true };
+            let object = format!("API access of {}", old.handle);
+            found.push(LostChange::revocation(object, Command::ApiAccessSet(refuse)));
+        }
+    }
+    Ok(found)
+}
+
+fn of_user(restored: &View, lost: &View, old: &User, new: &User) -> Result<Vec<LostChange>, StorageError> {
+    let name = &old.name;
+    let revocation = |what: String, update: UserUpdate| {
+        let repeat = Command::UserUpdate(Box::new(UserUpdate { name: name.clone(), ..update }));
+        LostChange::revocation(format!("{what} of user {name}"), repeat)
+    };
+    let mut found = Vec::new();
+
+    for gone in old.certificates.iter().filter(|it| !is_among(it, &new.certificates)) {
+        let update = UserUpdate { withdraw_certificate: Some(gone.fingerprint), ..UserUpdate::default() };
+        found.push(revocation(describe(gone), update));
+    }
+    for gone in old.unix_users.iter().filter(|account| !new.unix_users.contains(account)) {
+        let update = UserUpdate { remove_unix_user: Some(gone.clone()), ..UserUpdate::default() };
+        found.push(revocation(format!("Unix user {gone}"), update));
+    }
+    if let Some(until) = new.until.filter(|until| old.until.is_none_or(|was| *until < was)) {
+        let update = UserUpdate { until: Some(Some(until)), ..UserUpdate::default() };
+        found.push(revocation(format!("access after {until}"), update));
+    }
+
+    let had = auth::permissions(restored, old.role)?;
+    let has = auth::permissions(lost, new.role)?;
+    if new.role != old.role && had.iter().any(|permission| !has.contains(permission)) {
+        let what = format!("role {}", auth::role_name(restored, old.role)?);
+        let change = revocation(what, UserUpdate { role: Some(new.role), ..UserUpdate::default() });
+        let grants =
+            auth::permissions(restored, new.role)?.iter().any(|permission| !had.contains(permission));
+        found.push(if grants { LostChange { repeat: None, ..change } } else { change });
+    }
+    Ok(found)
+}
+
+/// Sessions that would be open again, and passkeys. Only their user can remove those.
+fn of_sign_in(restored: &View, lost: &View, name: &str) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::new();
+    for (token, _) in auth::sessions(restored, name)? {
+        if !lost.has(&SESSION, &token)? && auth::session(restored, &token, state_time(lost))?.is_some() {
+            let end = Command::SessionEnd(SessionEnd { user: name.to_owned(), token: None });
+            found.push(LostChange::revocation(format!("sessions of user {name}"), end));
+            break;
+        }
+    }
+
+    let kept = sign_in::load(lost, name)?.passkeys;
+    if sign_in::load(restored, name)?.passkeys.iter().any(|old| kept.iter().all(|new| new.id != old.id)) {
+        found.push(LostChange::new(LostKind::Revocation, format!("a passkey of user {name}")));
+    }
+    Ok(found)
+}
+
+fn of_roles(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::new();
+    for (name, role) in auth::roles(restored)? {
+        let has = auth::permissions(lost, role)?;
+        let mut kept = Vec::new();
+        let mut gone = Vec::new();
+        for permission in auth::permissions(restored, role)? {
+            let list = if has.contains(&permission) { &mut kept } else { &mut gone };
+            list.push(permission.as_str().to_owned());
+        }
+        if !gone.is_empty() {
+            let object = format!("{} of role {name}", gone.join(", "));
+            let change = RoleChange { name, is_staff: role.is_staff(), permissions: Some(kept) };
+            found.push(LostChange::revocation(object, Command::RoleChange(Box::new(change))));
+        }
+    }
+    Ok(found)
+}
+
+/// An empty list of certificates or networks lets everybody in. So the last ones are replaced by their successors.
+fn of_registrar(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
+    let handle = &old.handle;
+    let revocation = |what: String, access: AccessChange| {
+        let update = RegistrarUpdate { handle: handle.clone(), access, ..RegistrarUpdate::default() };
+        let repeat = Command::RegistrarUpdate(Box::new(update));
+        LostChange::revocation(format!("{what} of registrar {handle}"), repeat)
+    };
+    let mut found = Vec::new();
+
+    if let Some(successor) = new.certificates.last() {
+        let keeps_one = old.certificates.iter().any(|it| is_among(it, &new.certificates));
+        let add =
+            AccessChange { add_certificate: (!keeps_one).then_some(*successor), ..AccessChange::default() };
+        for gone in old.certificates.iter().filter(|it| !is_among(it, &new.certificates)) {
+            let access = AccessChange { withdraw_certificate: Some(gone.fingerprint), ..add.clone() };
+            found.push(revocation(describe(gone), access));
+        }
+        if old.certificates.is_empty() {
+            found.push(revocation("login without a certificate".to_owned(), add));
+        }
+    }
+
+    let mut access = AccessChange { disallow_from: old.allow_from.clone(), ..AccessChange::default() };
+    access.disallow_from.retain(|network| !new.allow_from.contains(network));
+    if access.disallow_from.len() == old.allow_from.len() {
+        access.allow_from.clone_from(&new.allow_from);
+    }
+    if !new.allow_from.is_empty() && access != AccessChange::default() {
+        let networks: Vec<String> = access.disallow_from.iter().map(ToString::to_string).collect();
+        let from = if networks.is_empty() { "anywhere".to_owned() } else { networks.join(", ") };
+        found.push(revocation(format!("login from {from}"), access));
+    }
+
+    if old.suspended.is_none() && new.suspended.is_some() {
+        found.push(LostChange::new(LostKind::Suspension, format!("registrar {handle}")));
+    }
+    found
+}
+
+fn is_among(certificate: &AcceptedCertificate, all: &[AcceptedCertificate]) -> bool {
+    all.iter().any(|other| other.fingerprint == certificate.fingerprint)
+}
+
+fn describe(certificate: &AcceptedCertificate) -> String {
+    format!("certificate {}…", HEXUPPER.encode(&certificate.fingerprint[..8]))
+}

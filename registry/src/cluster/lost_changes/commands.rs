@@ -1,0 +1,121 @@
+//! Revocations and erasures that only their command describes: the lost state has no trace of what they removed.
+
+use super::{LostChange, LostKind};
+use crate::{
+    Actor, Command, ContactId, Outcome, Refusal,
+    engine::{
+        apply::dry_run,
+        tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN},
+    },
+    retention::data_subject::SubjectErase,
+    view::state_time,
+    webhook,
+};
+use std::collections::BTreeSet;
+use storage::{Read, StorageError, View};
+
+/// Whether [`of_command`] can find something for a command.
+pub fn is_examined(command: &Command) -> bool {
+    let command = command.unconditional();
+    matches!(command, Command::ApprovalGrant(_) | Command::SubjectErase(_)) || describe(command).is_some()
+}
+
+/// Whether the command of a log entry was carried out.
+pub fn has_succeeded(lost: &View, index: u64) -> Result<bool, StorageError> {
+    for item in lost.range(&JOURNAL, (index, 0)..=(index, u16::MAX)) {
+        let (_, row) = item?;
+        if row.due.is_none() {
+            return Ok(matches!(row.outcome, Outcome::Done(_)));
+        }
+    }
+    Ok(false)
+}
+
+/// What a lost command removes from the restored state, if it succeeds. `lost` is the state right before it.
+pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec<LostChange>, StorageError> {
+    match command.unconditional() {
+        Command::ApprovalGrant(grant) => {
+            let planned = lost.get(&APPROVAL, &grant.number)?.and_then(|approval| approval.planned);
+            match planned.as_deref() {
+                None | Some(Command::ApprovalGrant(_)) => Ok(Vec::new()),
+                Some(planned) => of_command(restored, lost, planned),
+            }
+        }
+        Command::SubjectErase(erase) => of_erasure(restored, lost, erase),
+        other => Ok(Vec::from_iter(of_removal(restored, other)?)),
+    }
+}
+
+/// What a command removes, if it can be repeated as it is.
+fn describe(command: &Command) -> Option<(LostKind, String)> {
+    let revoked = match command {
+        Command::ApiTokenRevoke(revoke) => format!("API token {} of {}", revoke.name, revoke.registrar),
+        Command::RegistrarDelete(_) => format!("registrar {}", command.object()),
+        Command::WebhookDelete(_) => format!("webhook {}", command.object()),
+        Command::DestinationRemove(_) => format!("destination {}", command.object()),
+        Command::RevokeAttestations(_) => format!("attestations of {}", command.object()),
+        Command::RequesterClose(_) | Command::ProviderRemove(_) => command.object(),
+        Command::TokenRemove(_) => "allocation token".to_owned(),
+        Command::AttachmentErase(erase) => {
+            return Some((LostKind::Erasure, format!("file {:016x} of case {}", erase.id, erase.number)));
+        }
+        _ => return None,
+    };
+    Some((LostKind::Revocation, revoked))
+}
+
+/// `None` if the restored state doesn't have the object yet.
+fn of_removal(restored: &View, command: &Command) -> Result<Option<LostChange>, StorageError> {
+    let Some((kind, object)) = describe(command) else { return Ok(None) };
+    let change = LostChange { repeat: Some(command.clone()), ..LostChange::new(kind, object) };
+    match command {
+        // Only its registrar can delete an endpoint.
+        Command::WebhookDelete(delete) => {
+            let endpoints = webhook::all(restored)?;
+            let owner = endpoints.iter().find(|it| it.id == delete.id).map(|it| it.registrar);
+            Ok(owner.is_some().then_some(LostChange { author: owner, ..change }))
+        }
+        Command::TokenRemove(remove) => {
+            let token = restored.get(&TOKEN, &remove.hash.0)?;
+            Ok(token.map(|token| LostChange { object: format!("allocation token {}", token.id), ..change }))
+        }
+        _ => {
+            let by = Actor::operator("restore").with_reason("a dry run");
+            let (outcome, _) = dry_run(restored, &by, command, state_time(restored))?;
+            Ok((!matches!(outcome, Outcome::Refused(Refusal::NotFound { .. }))).then_some(change))
+        }
+    }
+}
+
+/// One change for each record, so that a contact which is in use again doesn't keep the others from being erased.
+fn of_erasure(restored: &View, lost: &View, erase: &SubjectErase) -> Result<Vec<LostChange>, StorageError> {
+    let erasure = |object: String, repeat: SubjectErase| LostChange {
+        repeat: Some(Command::SubjectErase(Box::new(repeat))),
+        ..LostChange::new(LostKind::Erasure, object)
+    };
+    let mut found = Vec::new();
+    let mut contacts: BTreeSet<ContactId> = erase.contacts.iter().map(|(id, _)| *id).collect();
+
+    for key in &erase.versions {
+        let first_lost = (key.0, restored.header().index + 1, 0);
+        if let Some(version) = restored.get(&FORMER_CONTACT, key)? {
+            let object = format!("data of contact {} until {}", version.handle, version.ended);
+            let handles = vec![version.handle];
+            found.push(erasure(object, SubjectErase { handles, contacts: Vec::new(), versions: vec![*key] }));
+        } else if *key >= first_lost
+            && lost.row_keys(&FORMER_CONTACT, first_lost..).next().transpose()? == Some(*key)
+        {
+            // The first version that was replaced after the chosen moment is current again.
+            contacts.insert(key.0);
+        }
+    }
+
+    for id in contacts {
+        let Some(contact) = restored.get(&CONTACT, &id)? else { continue };
+        let object = format!("contact {}", contact.handle);
+        let contacts = vec![(id, contact.row)];
+        let handles = vec![contact.handle];
+        found.push(erasure(object, SubjectErase { handles, contacts, versions: Vec::new() }));
+    }
+    Ok(found)
+}

@@ -1,0 +1,171 @@
+//! The protections that a restore to an earlier moment takes back: revocations, passwords, suspensions, holds and
+//! erasures.
+//!
+//! Two states are compared. The *restored* one is that of the chosen moment. The *lost* one has the rest of the log
+//! too. Only what concerns an object of the restored state counts. No rule depends on this module.
+
+mod access;
+mod commands;
+
+pub use commands::{has_succeeded, is_examined, of_command};
+
+use crate::{
+    Command, DomainName, Outcome, RegistrarId,
+    billing::{self, InvoiceNumber},
+    engine::{
+        event::Event,
+        journal::{JournalKey, JournalRow},
+        tables::{CASE, CONTACT, DOMAIN, JOURNAL, USER},
+    },
+    types::epp_status::Status,
+};
+use std::collections::BTreeSet;
+use storage::{Read, StorageError, View};
+use words::words;
+
+/// How many holds are listed. A mistake that is worth a restore can concern every domain.
+pub const HOLDS_MAX: usize = 10_000;
+
+words! {
+    /// What kind of protection is lost.
+    pub enum LostKind {
+        Revocation = "revocation",
+        Password = "password",
+        Suspension = "suspension",
+        /// A hold or a lock of a domain.
+        Hold = "hold",
+        Erasure = "erasure",
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LostChange {
+    pub kind: LostKind,
+    /// What it concerns, in words. It has no secret and no personal data.
+    pub object: String,
+    /// What repeats a revocation or an erasure in the restored state, if a command can.
+    pub repeat: Option<Command>,
+    /// The registrar that must issue that command; `None`: the operator.
+    pub author: Option<RegistrarId>,
+}
+
+impl LostChange {
+    fn new(kind: LostKind, object: String) -> LostChange {
+        LostChange { kind, object, repeat: None, author: None }
+    }
+
+    fn revocation(object: String, repeat: Command) -> LostChange {
+        LostChange { repeat: Some(repeat), ..LostChange::new(LostKind::Revocation, object) }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LostChanges {
+    /// By kind, and then in the order in which they can be repeated.
+    pub listed: Vec<LostChange>,
+    /// The holds beyond [`HOLDS_MAX`].
+    pub unlisted_holds: usize,
+    /// The last invoice and the last credit note, if the restored state lacks them.
+    pub last_invoices: Vec<InvoiceNumber>,
+}
+
+/// All that is lost. `of_commands` has what [`of_command`] has found for the lost commands that succeeded.
+pub fn compare(
+    restored: &View,
+    lost: &View,
+    of_commands: Vec<LostChange>,
+) -> Result<LostChanges, StorageError> {
+    let mut all = LostChanges { listed: access::compare(restored, lost)?, ..LostChanges::default() };
+    for change in of_commands {
+        if !all.listed.contains(&change) {
+            all.listed.push(change);
+        }
+    }
+    all.listed.extend(suspended_registrants(restored, lost)?);
+
+    let mut passwords = BTreeSet::new();
+    let mut holds = Vec::new();
+    for item in lost.range(&JOURNAL, (restored.header().index + 1, 0)..) {
+        let (key, row) = item?;
+        passwords.extend(changed_password(restored, &row)?);
+        holds.extend(new_holds(restored, lost, key, &row)?);
+        all.unlisted_holds += holds.len().saturating_sub(HOLDS_MAX);
+        holds.truncate(HOLDS_MAX);
+    }
+    all.listed.extend(passwords.into_iter().map(|object| LostChange::new(LostKind::Password, object)));
+    all.listed.extend(holds);
+    all.listed.sort_by_key(|change| change.kind);
+
+    for is_credit in [false, true] {
+        if let Some(last) = billing::invoices(lost, is_credit, None).next().transpose()?
+            && billing::invoice(restored, last.number)?.is_none()
+        {
+            all.last_invoices.push(last.number);
+        }
+    }
+    Ok(all)
+}
+
+/// Goes by the command, because a new sealing key changes every stored password too.
+fn changed_password(restored: &View, row: &JournalRow) -> Result<Option<String>, StorageError> {
+    if !matches!(row.outcome, Outcome::Done(_)) {
+        return Ok(None);
+    }
+    let object = &*row.object;
+    Ok(match &*row.command {
+        "registrar_password" => Some(format!("password of registrar {object}")),
+        "person_secrets" | "credentials_update" | "user_invite" | "user_link_use" | "user_email_set" => {
+            restored.has(&USER, &object.to_owned())?.then(|| format!("credentials of user {object}"))
+        }
+        "webhook_rotate" => Some(format!("secret of webhook {object}")),
+        "requester_token" => Some(format!("token of {object}")),
+        "provider_set" => Some(format!("key and addresses of {object}")),
+        _ => None,
+    })
+}
+
+/// The holds and the registry's locks that a domain has in the end, but not in the restored state. They are reported
+/// with the row of its last change.
+fn new_holds(
+    restored: &View,
+    lost: &View,
+    key: JournalKey,
+    row: &JournalRow,
+) -> Result<Vec<LostChange>, StorageError> {
+    let changed = row.events.iter().filter_map(|event| match event {
+        Event::Domain { name, .. } => Some(name),
+        _ => None,
+    });
+    let names: BTreeSet<&DomainName> = changed.collect();
+
+    let mut found = Vec::new();
+    for name in names {
+        let Some(old) = restored.get(&DOMAIN, name)? else { continue };
+        let Some(new) = lost.get(&DOMAIN, name)?.filter(|new| new.id == old.id && new.row == key) else {
+            continue;
+        };
+        let protects = |status: &Status| *status == Status::ClientHold || !status.is_client_status();
+        let added = new.statuses.iter().filter(|status| protects(status) && !old.statuses.has(*status));
+        let added: Vec<&str> = added.map(Status::as_str).collect();
+        if !added.is_empty() {
+            found.push(LostChange::new(LostKind::Hold, format!("{name}: {}", added.join(", "))));
+        }
+    }
+    Ok(found)
+}
+
+/// Registrants whose domains a verification case has taken out of the zone.
+fn suspended_registrants(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::new();
+    for item in lost.range(&CASE, ..) {
+        let (key, case) = item?;
+        if !case.is_suspended() || restored.get(&CASE, &key)?.is_some_and(|old| old.is_suspended()) {
+            continue;
+        }
+        if let Some(contact) = restored.get(&CONTACT, &key.0)? {
+            let object = format!("domains of registrant {} in {}", contact.handle, key.1);
+            found.push(LostChange::new(LostKind::Suspension, object));
+        }
+    }
+    Ok(found)
+}

@@ -1,0 +1,191 @@
+//! What a restore to an earlier moment takes back, and the commands that repeat it.
+
+use crate::{
+    fixture::*,
+    refusals::domain_lifecycle::statuses,
+    retention::{named, settings},
+    users_and_sessions::{add, begin, grant, new_password, remove_user, request_as_ada, staff, update},
+};
+use registry::{
+    Actor, Command, Outcome,
+    auth::{
+        self, Role, UserUpdate,
+        api_token::{self, ApiTokenCreate, ApiTokenRevoke},
+    },
+    cluster::lost_changes::{self, LostChange},
+    contact,
+    engine::tables::FORMER_CONTACT,
+    registrar::{self, AcceptedCertificate, AccessChange, RegistrarPassword, RegistrarUpdate},
+    retention::data_subject::SubjectErase,
+};
+use storage::Read;
+
+/// The same registry twice. Only the lost one gets further commands.
+struct Restore {
+    restored: Fixture,
+    lost: Fixture,
+    of_commands: Vec<LostChange>,
+}
+
+impl Restore {
+    fn after(history: impl Fn(&Fixture)) -> Restore {
+        let [restored, lost] = [(); 2].map(|()| Fixture::new().with_contacts());
+        history(&restored);
+        history(&lost);
+        Restore { restored, lost, of_commands: Vec::new() }
+    }
+
+    fn lose(&mut self, by: &Actor, command: Command) -> Outcome {
+        let found = lost_changes::of_command(&self.restored.view(), &self.lost.view(), &command).unwrap();
+        assert!(found.is_empty() || lost_changes::is_examined(&command));
+        let outcome = self.lost.run(by, command);
+        let view = self.lost.view();
+        if lost_changes::has_succeeded(&view, view.header().index).unwrap() {
+            self.of_commands.extend(found);
+        }
+        outcome
+    }
+
+    fn lose_all(&mut self, commands: impl IntoIterator<Item = Command>) {
+        for command in commands {
+            let outcome = self.lose(&operator().with_reason("ticket 9"), command);
+            assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
+        }
+    }
+
+    /// Repeats what can be repeated. Returns a line for each change.
+    fn repeat(&self) -> Vec<String> {
+        let lost = lost_changes::compare(&self.restored.view(), &self.lost.view(), self.of_commands.clone());
+        let line = |change: LostChange| {
+            let by = operator().with_reason("restored");
+            let result = match change.repeat.map(|command| self.restored.run(&by, command)) {
+                None => "listed",
+                Some(Outcome::Done(_)) => "repeated",
+                Some(_) => "refused",
+            };
+            format!("{result} {}: {}", change.kind, change.object)
+        };
+        lost.unwrap().listed.into_iter().map(line).collect()
+    }
+}
+
+fn token(name: &str, hash: u8) -> Command {
+    let create = ApiTokenCreate { registrar: "alpha".into(), name: name.into(), ..Default::default() };
+    Command::ApiTokenCreate(Box::new(ApiTokenCreate { hash: [hash; 32], ..create }))
+}
+
+fn revoke(name: &str) -> Command {
+    Command::ApiTokenRevoke(ApiTokenRevoke { registrar: "alpha".into(), name: name.into() })
+}
+
+fn certificate(byte: u8) -> AcceptedCertificate {
+    AcceptedCertificate { fingerprint: [byte; 32], until: None }
+}
+
+fn access(access: AccessChange) -> Command {
+    update_registrar(RegistrarUpdate { handle: "alpha".into(), access, ..Default::default() })
+}
+
+#[test]
+fn lost_protections_are_listed_and_only_revocations_are_repeated() {
+    let mut restore = Restore::after(|fixture| {
+        for command in [
+            token("shop", 1),
+            token("kept", 2),
+            add("ada", Role::Administrator),
+            add("bob", Role::Administrator),
+            add("eve", Role::Auditor),
+            access(AccessChange { add_certificate: Some(certificate(1)), ..Default::default() }),
+        ] {
+            fixture.done(&operator(), command);
+        }
+        fixture.done(&staff("ada"), begin("ada", 1, 1));
+        for name in ["held.example", "released.example"] {
+            fixture.done(&ALPHA, create(domain(name)));
+        }
+    });
+
+    assert!(matches!(restore.lose(&BETA, revoke("kept")), Outcome::Refused(_)));
+    restore.lose_all([
+        revoke("shop"),
+        token("later", 3),
+        revoke("later"),
+        remove_user("eve"),
+        new_password("ada"),
+        update("bob", UserUpdate { role: Some(Role::Auditor), ..Default::default() }),
+        access(AccessChange { add_certificate: Some(certificate(2)), ..Default::default() }),
+        access(AccessChange { withdraw_certificate: Some([1; 32]), ..Default::default() }),
+        access(AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..Default::default() }),
+        Command::RegistrarPassword(Box::new(RegistrarPassword {
+            handle: "gamma".into(),
+            password: password("gamma"),
+        })),
+        suspend("beta", ""),
+        suspend("gamma", ""),
+        resume("gamma"),
+        statuses("held.example", &["serverHold"], &[]),
+        statuses("held.example", &["serverDeleteProhibited"], &[]),
+        statuses("released.example", &["serverHold"], &[]),
+        statuses("released.example", &[], &["serverHold"]),
+    ]);
+
+    assert_eq!(
+        restore.repeat(),
+        [
+            "repeated revocation: sessions of user ada",
+            "repeated revocation: role administrator of user bob",
+            "repeated revocation: user eve",
+            "repeated revocation: certificate 0101010101010101… of registrar alpha",
+            "repeated revocation: login from anywhere of registrar alpha",
+            "repeated revocation: API token shop of alpha",
+            "listed password: credentials of user ada",
+            "listed password: password of registrar gamma",
+            "listed suspension: registrar beta",
+            "listed hold: held.example: serverDeleteProhibited, serverHold",
+        ]
+    );
+    let view = restore.restored.view();
+    let (id, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
+    assert_eq!((alpha.certificates, alpha.allow_from.len()), (vec![certificate(2)], 1));
+    let tokens = api_token::of_registrar(&view, id).unwrap();
+    assert_eq!(Vec::from_iter(tokens.iter().map(|token| token.name.as_str())), ["kept"]);
+    assert!(auth::sessions(&view, "ada").unwrap().is_empty());
+}
+
+/// Erases a contact with all its former versions.
+fn erase(fixture: &Fixture, handle: &str) -> SubjectErase {
+    let view = fixture.view();
+    let (id, found) = contact::by_handle(&view, handle).unwrap().unwrap();
+    let versions = view.row_keys(&FORMER_CONTACT, ..).map(Result::unwrap).filter(|key| key.0 == id).collect();
+    SubjectErase { handles: vec![handle.into()], contacts: vec![(id, found.row)], versions }
+}
+
+#[test]
+fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
+    let change = |fixture: &Fixture, handle: &str| {
+        fixture.done(&ALPHA, update_contact(fixture, handle, &named("Somebody else")));
+    };
+    let mut restore = Restore::after(|fixture| {
+        fixture.done(&operator(), settings(0, 100));
+        for name in ["ada", "bob"] {
+            fixture.done(&operator(), add(name, Role::Administrator));
+        }
+        fixture.done(&ALPHA, create(thick("a.test")));
+        fixture.done(&ALPHA, create_contact(contact("idle")));
+    });
+
+    // The contact's row and data are no longer those of the restored state.
+    change(&restore.lost, "idle");
+    let command = Command::SubjectErase(Box::new(erase(&restore.lost, "idle")));
+    let number = request_as_ada(&restore.lost, command);
+    assert!(matches!(restore.lose(&staff("bob"), grant(number)), Outcome::Done(_)));
+
+    change(&restore.lost, "reg-1");
+    let former = SubjectErase { contacts: Vec::new(), ..erase(&restore.lost, "reg-1") };
+    restore.lose_all([Command::SubjectErase(Box::new(former))]);
+
+    assert_eq!(restore.repeat(), ["repeated erasure: contact idle", "refused erasure: contact reg-1"]);
+    let view = restore.restored.view();
+    assert!(contact::by_handle(&view, "idle").unwrap().is_none());
+    assert_eq!(view.row_keys(&FORMER_CONTACT, ..).count(), 0);
+}
