@@ -43,7 +43,10 @@ fn readable(registry: &TestCluster) -> BTreeSet<(String, u32)> {
     admin(registry, "backup create");
     let is_part = |path: &PathBuf| path.file_name().unwrap().to_string_lossy().starts_with("part-");
     let parts = files(&location).into_iter().filter(|path| is_part(path) && !before.contains(path));
-    let bytes: Vec<u8> = parts.flat_map(|path| fs::read(path).unwrap()).collect();
+    let mut bytes = Vec::new();
+    for path in parts {
+        std::io::copy(&mut flate2::read::GzDecoder::new(fs::File::open(path).unwrap()), &mut bytes).unwrap();
+    }
     assert!(!bytes.is_empty() && !String::from_utf8_lossy(&bytes).contains("@person.example"));
     let keys = Keys::new(SealingKeys::load_for_node(&registry.data_dir.join("node-1")).unwrap().by_epoch());
     let mut found = BTreeSet::new();

@@ -1,7 +1,7 @@
 //! `namingo-admin backup …`
 
 use crate::{
-    commands::cluster::recover,
+    commands::{cluster::recover, restore_loss::RestoreLossReport},
     output,
     output::{
         Progress,
@@ -10,7 +10,9 @@ use crate::{
     },
     target_node::{CONFIG_HELP, TargetNode},
 };
-use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
+use backup::{
+    BackupLocation, BackupManifest, ClusterSelector, RestoreOptions, RestoredCluster, SelectedCluster,
+};
 use clap::{Args, Subcommand};
 use config::{ClusterFile, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
@@ -46,13 +48,18 @@ pub enum BackupCommand {
     /// Try to restore every backup with the archived log, and name what is damaged (works without a node).
     ///
     /// The temporary directory (TMPDIR) needs room for one state file.
-    #[command(after_long_help = "Example:\n  namingo-admin backup verify --from /media/backup")]
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin backup verify --from /media/backup\n  \
+        namingo-admin backup verify --newest")]
     Verify {
         #[command(flatten)]
         source: BackupSourceArgs,
         /// What `keys export` wrote; checks that it has every key that a restore needs
         #[arg(long, value_name = "FILE")]
         keys: Option<PathBuf>,
+        /// Check only the newest backup, and the log after it
+        #[arg(long)]
+        newest: bool,
     },
     /// Remove old backups and their part of the log. The two newest verified backups always stay (works without a node).
     ///
@@ -70,7 +77,8 @@ pub enum BackupCommand {
     ///
     /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
     /// numbers, which are written to that file. Zones are not published until you run `namingo-admin restore-hold
-    /// resume`.
+    /// resume`. With --at, it lists the revocations, passwords, suspensions, holds and erasures that are taken back,
+    /// and writes a file of lost events for each registrar.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
@@ -104,6 +112,9 @@ pub struct RestoreBackupArgs {
     /// Restore the state of this instant, such as 2027-03-01T12:00:00Z [default: the newest]
     #[arg(long, value_name = "TIME")]
     at: Option<DateTime>,
+    /// Repeat the revocations and erasures that came after --at, before any node starts
+    #[arg(long, requires = "at")]
+    repeat_revocations: bool,
     /// Try the whole restore in a temporary directory, and change nothing
     #[arg(long)]
     dry_run: bool,
@@ -124,6 +135,8 @@ struct RestoreReport<'a> {
     /// The new number of each node section in the configuration file, by its old number.
     renumbered: &'a BTreeMap<u64, u64>,
     warnings: &'a [String],
+    /// What `--at` takes back.
+    lost: Option<RestoreLossReport<'a>>,
 }
 
 /// The result of `verify`, as JSON.
@@ -145,7 +158,9 @@ impl BackupCommand {
                 let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
                 CommandOutput::new(&all, notice + &render_table(&all))
             }
-            BackupCommand::Verify { source, keys } => verify(target, &source, keys.as_deref()).await,
+            BackupCommand::Verify { source, keys, newest } => {
+                verify(target, &source, keys.as_deref(), newest).await
+            }
             BackupCommand::Prune { source, keep_days } => {
                 let (SelectedCluster { catalog, notice }, own_id) = source.select_with_own_id(target).await?;
                 let is_own =
@@ -172,27 +187,26 @@ impl BackupCommand {
                     format!("{notice}removed {backups} backups and {files} files of the archived log"),
                 )
             }
-            BackupCommand::Restore(restore) => {
-                let location = open_location(&restore.from)?;
-                let at = restore.at.map(|at| at.0);
-                let selector = ClusterSelector { cluster: restore.cluster.as_deref(), configured: None, at };
-                let SelectedCluster { catalog, notice } = backup::select(&location, selector).await?;
-
-                if restore.dry_run {
-                    let dry_run =
-                        backup::restore_dry_run(&catalog, at, &restore.keys, &restore.config).await?;
-                    let output = recover::render_dry_run(&dry_run)?;
-                    return Ok(CommandOutput { text: notice + &output.text, ..output });
-                }
-
-                let bootstrapped = backup::restore(&catalog, at, &restore.keys, &restore.config).await?;
-                render_bootstrap(
-                    &bootstrapped,
-                    &restore.config,
-                    &(notice + &recover::render_skipped(&bootstrapped)),
-                )
-            }
+            BackupCommand::Restore(restore) => restore.run().await,
         }
+    }
+}
+
+impl RestoreBackupArgs {
+    async fn run(self) -> Result<CommandOutput, CliError> {
+        let location = open_location(&self.from)?;
+        let at = self.at.map(|at| at.0);
+        let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
+        let SelectedCluster { catalog, notice } = backup::select(&location, selector).await?;
+
+        let options =
+            RestoreOptions { at, is_dry_run: self.dry_run, repeats_revocations: self.repeat_revocations };
+        let restored = Box::pin(backup::restore_with(&catalog, options, &self.keys, &self.config)).await?;
+        if self.dry_run {
+            let output = recover::render_dry_run(&restored)?;
+            return Ok(CommandOutput { text: notice + &output.text, ..output });
+        }
+        render_bootstrap(&restored, &self.config, &(notice + &recover::render_skipped(&restored)))
     }
 }
 
@@ -281,8 +295,12 @@ async fn verify(
     target: &TargetNode,
     source: &BackupSourceArgs,
     keys: Option<&Path>,
+    only_newest: bool,
 ) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { catalog, notice } = source.select(target).await?;
+    let SelectedCluster { mut catalog, notice } = source.select(target).await?;
+    if only_newest {
+        catalog.keep_newest();
+    }
     if output::is_interactive() {
         let mib = catalog.backups.iter().map(BackupManifest::bytes).sum::<u64>().div_ceil(1 << 20);
         output::note(&format!(
@@ -324,13 +342,15 @@ pub fn render_bootstrap(
     config: &Path,
     before: &str,
 ) -> Result<CommandOutput, CliError> {
-    let RestoredCluster { cluster, first, renumbered, index, time, digest, warnings } = bootstrapped;
+    let RestoredCluster { cluster, first, renumbered, index, time, digest, warnings, .. } = bootstrapped;
+    let lost = RestoreLossReport::new(bootstrapped, false);
+    let loss = lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
     let changes: Vec<String> =
         renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
     let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
 
     let mut text = format!(
-        "{before}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
+        "{before}{loss}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
          Updated {}: {}.\n\
          Start node {first}, which has the data:\n{}",
         cluster.cluster_id,
@@ -368,6 +388,7 @@ pub fn render_bootstrap(
         nodes: &cluster.nodes,
         renumbered,
         warnings,
+        lost,
     };
     CommandOutput::new(&restored, text)
 }

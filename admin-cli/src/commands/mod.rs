@@ -37,6 +37,7 @@ pub(crate) mod privacy;
 pub(crate) mod registrar;
 pub(crate) mod registry_lock;
 pub(crate) mod restore_hold;
+pub(crate) mod restore_loss;
 pub(crate) mod tld;
 pub(crate) mod user;
 pub(crate) mod verification;

@@ -1,14 +1,18 @@
 //! Bootstraps a new cluster on a loaded state: runs the first commands, and allocates its nodes.
 
-use crate::BackupError;
+use crate::{
+    BackupError, Repetition, TakenBack, fresh_identifiers::Counters, trial_restore::store_options,
+};
 use config::{ConfiguredRole, InitializedCluster, Rebootstrap, SealingKeys};
 use data_encoding::HEXLOWER;
 use registry::{
-    Actor, Command, Outcome, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
+    Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     cluster::{
+        lost_changes::LostChange,
         node,
         node::{NodeAllocate, NodeRole},
         restore_hold::RestoreHold,
+        skipped_numbers::{NumberSeries, NumbersSkip},
     },
     crypto::keys,
     engine::{
@@ -17,8 +21,8 @@ use registry::{
     },
 };
 use ring::rand::{SecureRandom, SystemRandom};
-use std::{collections::BTreeMap, path::Path, sync::Arc};
-use storage::{DirDisk, Log, Read, StorageError, Store, StoreOptions, View};
+use std::{collections::BTreeMap, path::Path, sync::Arc, time::UNIX_EPOCH};
+use storage::{DirDisk, Log, Read, StorageError, Store, View};
 
 /// A new cluster that continues with another cluster's data.
 #[derive(Clone, Debug)]
@@ -35,13 +39,29 @@ pub struct RestoredCluster {
     pub digest: String,
     /// The damaged backups that a restore passed over, and what it used instead. Each is a sentence.
     pub warnings: Vec<String>,
+    /// What a restore to an earlier moment takes back; `None` if the archive has nothing later.
+    pub loss: Option<TakenBack>,
+}
+
+/// What is known about the old cluster, besides its state.
+#[derive(Default)]
+pub(crate) struct Predecessor {
+    /// Its highest known node number.
+    pub(crate) highest: u64,
+    /// Where the state is from, for the journal.
+    pub(crate) reason: String,
+    /// The counters that it, or another cluster of the registry, had beyond this state.
+    pub(crate) seen: Vec<Counters>,
+    pub(crate) loss: Option<TakenBack>,
+    /// Whether the lost revocations and erasures are repeated.
+    pub(crate) repeats_revocations: bool,
 }
 
 /// The files of the first node while they are being built.
 pub(crate) struct RestoreTarget {
     pub(crate) store: Arc<Store>,
     log: Log,
-    staging: Rebootstrap,
+    pub(crate) staging: Rebootstrap,
 }
 
 impl RestoreTarget {
@@ -54,21 +74,20 @@ impl RestoreTarget {
         }
         let disk = Arc::new(DirDisk::open(staging.data())?);
         let log = Log::open(disk.clone())?;
-        let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?);
+        let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, store_options())?);
         Ok(RestoreTarget { store, log, staging })
     }
 
-    /// Creates the cluster. `highest`: the highest known node number of the old cluster. `reason`: the reason for the
-    /// journal.
+    /// Creates the cluster.
     ///
     /// # Errors
     /// A key is missing, or the file system reports an error.
     pub(crate) fn bootstrap(
         self,
         keys: &SealingKeys,
-        highest: u64,
-        reason: &str,
+        predecessor: Predecessor,
     ) -> Result<RestoredCluster, BackupError> {
+        let Predecessor { highest, reason, mut seen, mut loss, repeats_revocations } = predecessor;
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
         let digest_offset = verify_state(&view, Some(keys))?;
@@ -80,13 +99,21 @@ impl RestoreTarget {
         }
         staging.skip_removed(&removed)?;
         let header = view.header().clone();
+        seen.push(Counters::of_state(&view)?);
         drop(view);
         let warnings = correct_digest(&store, digest_offset).into_iter().collect();
 
-        let mut commands = BootstrapCommands::new(&store, reason)?;
+        let mut commands = BootstrapCommands::new(&store, &reason)?;
+        commands.skip_identifiers(Counters::after(&seen, wall_clock())?)?;
 
         // The restored state may be outdated, so zones, mail and backups wait for the operator.
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
+
+        if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
+            for (change, repetition) in &mut loss.changes {
+                *repetition = commands.repeat(change)?;
+            }
+        }
 
         // Every node gets a new ID, so that none is mistaken for a node of the old cluster.
         let mut numbers = BTreeMap::new();
@@ -117,6 +144,7 @@ impl RestoreTarget {
             time: Timestamp(header.state_time),
             digest: format!("{:032x}", header.digest),
             warnings,
+            loss,
         })
     }
 }
@@ -143,6 +171,10 @@ fn role_of(role: ConfiguredRole) -> NodeRole {
         ConfiguredRole::Standby => NodeRole::Standby,
         ConfiguredRole::Edge => NodeRole::Edge,
     }
+}
+
+fn wall_clock() -> Timestamp {
+    Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
 }
 
 fn random() -> Result<u128, BackupError> {
@@ -206,17 +238,55 @@ impl BootstrapCommands<'_> {
         Ok(BootstrapCommands { store, svtrids, by: Actor::operator("restore").with_reason(reason) })
     }
 
-    /// Uses the old state time. The new cluster runs the scheduled tasks that have become due since.
+    /// Moves the counters to `start`. The log index and the object numbers are in no row, so that works at every
+    /// feature level.
+    fn skip_identifiers(&mut self, start: Counters) -> Result<(), BackupError> {
+        let mut batch = self.store.begin();
+        batch.skip_ids(start.next_id);
+        let meta = batch.header().meta.clone();
+        batch.commit(start.index, meta);
+
+        // A cluster whose level is too low for the command refuses it, and then these numbers go on as they are.
+        for series in [NumberSeries::Cases, NumberSeries::Notices] {
+            self.run(self.by.clone(), Command::NumbersSkip(NumbersSkip { series, next: start.next_number }))?;
+        }
+        Ok(())
+    }
+
+    fn repeat(&mut self, change: &LostChange) -> Result<Repetition, BackupError> {
+        let Some(command) = change.repeat.clone() else { return Ok(Repetition::NotTried) };
+        let by = change.author.map_or_else(|| self.by.clone(), Actor::Registrar);
+        Ok(match self.run(by, command)? {
+            // An earlier repetition may have removed the object already.
+            Outcome::Done(_) | Outcome::Refused(Refusal::NotFound { .. }) => Repetition::Done,
+            Outcome::Refused(refusal) => Repetition::Failed(refusal.to_string()),
+            // Only an erasure ends like this.
+            Outcome::Superseded => {
+                Repetition::Failed("a domain, a case or a lock needs the contact".to_owned())
+            }
+            Outcome::Internal | Outcome::Expired => Repetition::Failed("an internal error".to_owned()),
+        })
+    }
+
+    /// Runs a command that must succeed.
     fn execute(&mut self, command: Command) -> Result<Reply, BackupError> {
-        let header = self.store.view().header().clone();
-        let at = Timestamp(header.state_time);
         let name = command.name();
-        let request = Request { svtrid: self.svtrids.next(), issued: at, by: self.by.clone(), command };
-        let entry = Some(StampedRequest { at, request });
-        let step = CommittedEntry { index: header.index + 1, meta: header.meta, entry };
-        match apply_batch(self.store, &[step])?.pop().flatten() {
-            Some(Outcome::Done(reply)) => Ok(reply),
+        match self.run(self.by.clone(), command)? {
+            Outcome::Done(reply) => Ok(reply),
             other => Err(BackupError::state(format!("{name} came to {other:?}"))),
         }
+    }
+
+    /// Uses the old state time. The new cluster runs the scheduled tasks that have become due since.
+    fn run(&mut self, by: Actor, command: Command) -> Result<Outcome, BackupError> {
+        let header = self.store.view().header().clone();
+        let at = Timestamp(header.state_time);
+        let request = Request { svtrid: self.svtrids.next(), issued: at, by, command };
+        if let Some(refusal) = feature_level::refusal_for(&self.store.view(), &request)? {
+            return Ok(Outcome::Refused(refusal));
+        }
+        let entry = Some(StampedRequest { at, request });
+        let step = CommittedEntry { index: header.index + 1, meta: header.meta, entry };
+        Ok(apply_batch(self.store, &[step])?.pop().flatten().unwrap_or(Outcome::Internal))
     }
 }

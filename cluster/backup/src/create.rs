@@ -1,7 +1,11 @@
 //! Writes a state to a location, part by part. Only a few parts are in memory, and the registry doesn't have to wait.
 
-use crate::{BackupError, BackupLocation, BackupManifest, BackupOwner, checksum, manifest::PartInfo};
-use registry::crypto::keys;
+use crate::{
+    BackupError, BackupLocation, BackupManifest, BackupOwner, checksum,
+    compression::{self, PART_BYTES},
+    manifest::PartInfo,
+};
+use registry::{Feature, crypto::keys};
 use std::{
     collections::BTreeMap,
     io, thread,
@@ -10,8 +14,6 @@ use std::{
 use storage::{Snapshot, SnapshotError, StorageError, View};
 use tokio::sync::mpsc;
 
-/// Size of a part in bytes.
-const PART_BYTES: usize = 8 << 20;
 /// How many parts can wait between the reading thread and the upload.
 const PARTS_AHEAD: usize = 2;
 /// After each part, the reader pauses for as long as the part took, but at most this long. Writes of the registry need
@@ -23,6 +25,7 @@ pub struct BackupSource {
     pub snapshot: Snapshot,
     pub owner: BackupOwner,
     pub keys: BTreeMap<u32, String>,
+    is_compressed: bool,
 }
 
 impl BackupSource {
@@ -37,7 +40,9 @@ impl BackupSource {
             let epochs = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
             needed.extend(epochs.map(|(number, epoch)| (number, epoch.fingerprint.to_string())));
         }
-        Ok(BackupSource { snapshot, owner, keys: needed })
+        // The level never falls, so the snapshot has at least that of the first view.
+        let is_compressed = Feature::CompressedBackups.is_on(views[0])?;
+        Ok(BackupSource { snapshot, owner, keys: needed, is_compressed })
     }
 }
 
@@ -47,8 +52,8 @@ impl BackupSource {
 /// The location can't be written, another snapshot is being written, or the state file has an error. If the rows
 /// don't match the digest, the backup gets no manifest.
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
-    let BackupSource { snapshot, owner, keys } = source;
-    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys);
+    let BackupSource { snapshot, owner, keys, is_compressed } = source;
+    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed);
     if let Some(existing) = manifest.existing(location).await? {
         return Ok(existing);
     }
@@ -56,12 +61,13 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let permit = snapshot.reserve()?;
     let reading = tokio::task::spawn_blocking(move || {
-        let mut sink = PartWriter { parts, part: Vec::with_capacity(PART_BYTES), began: Instant::now() };
+        let mut sink =
+            PartWriter { parts, part: Vec::with_capacity(PART_BYTES), is_compressed, began: Instant::now() };
         snapshot.write_with_permit(permit, &mut sink)?;
         sink.send().map_err(SnapshotError::Stream)
     });
-    while let Some(part) = queue.recv().await {
-        manifest.parts.push(PartInfo { octets: part.len() as u64, sha256: checksum::sha256_hex(&part) });
+    while let Some((info, part)) = queue.recv().await {
+        manifest.parts.push(info);
         location.put(&manifest.part_file(manifest.parts.len()), part).await?;
     }
     reading.await?.map_err(explain)?;
@@ -85,16 +91,22 @@ fn explain(error: SnapshotError) -> BackupError {
 
 /// Cuts a stream into parts.
 struct PartWriter {
-    parts: mpsc::Sender<Vec<u8>>,
+    parts: mpsc::Sender<(PartInfo, Vec<u8>)>,
     part: Vec<u8>,
+    is_compressed: bool,
     began: Instant,
 }
 
 impl PartWriter {
     fn send(&mut self) -> io::Result<()> {
         let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART_BYTES));
+        let unpacked_octets = self.is_compressed.then_some(part.len() as u64);
+        let stored = if self.is_compressed { compression::compress(&part)? } else { part };
+        let info =
+            PartInfo { octets: stored.len() as u64, sha256: checksum::sha256_hex(&stored), unpacked_octets };
+
         thread::sleep(self.began.elapsed().min(PAUSE_MAX));
-        let sent = self.parts.blocking_send(part);
+        let sent = self.parts.blocking_send((info, stored));
         self.began = Instant::now();
         sent.map_err(|_| io::Error::other("the backup was given up"))
     }

@@ -14,18 +14,22 @@
 
 mod bootstrap_new_cluster;
 mod checksum;
+mod compression;
 mod create;
 mod error;
+mod fresh_identifiers;
 mod list_backups;
 mod live_or_copy_marker;
 mod location;
 mod log_archive;
+mod lost_events;
 mod manifest;
 mod prune;
 mod read_state;
 mod rebuild;
 mod recover_from_disk;
 mod restore;
+mod restore_loss;
 mod select_cluster;
 mod trial_restore;
 mod verify;
@@ -38,12 +42,13 @@ pub use live_or_copy_marker::ClusterMarker;
 pub use location::{
     BackupLocation, CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError, S3Settings,
 };
-pub use log_archive::LogArchiver;
+pub use log_archive::{ArchiveCheck, LogArchiver};
 pub use manifest::{BackupManifest, BackupOwner};
 pub use prune::{PruneReport, prune};
 pub use rebuild::{Rebuild, RebuildError, RebuiltState, RestoreLoss};
 pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
-pub use restore::{restore, restore_dry_run};
+pub use restore::{RestoreOptions, restore, restore_with};
+pub use restore_loss::{Repetition, TakenBack};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};
 pub use trial_restore::test_restore;
 pub use verify::{BackupVerification, verify};

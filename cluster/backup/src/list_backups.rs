@@ -44,6 +44,14 @@ impl BackupCatalog {
         BackupCatalog::load(location.for_cluster(cluster_id)).await
     }
 
+    /// Leaves out all backups but the newest. The damage of newer manifests stays.
+    pub fn keep_newest(&mut self) {
+        let Some(newest) = self.backups.pop() else { return };
+        let own = format!("{}/{}", self.location, newest.file());
+        self.damaged.retain(|damage| matches!(damage, BackupError::Damaged { file, .. } if *file > own));
+        self.backups = vec![newest];
+    }
+
     /// Reads all parts of a backup, and compares them with their checksums.
     ///
     /// # Errors

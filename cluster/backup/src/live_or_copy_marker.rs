@@ -53,6 +53,14 @@ impl ClusterMarker {
         Ok(())
     }
 
+    /// Whether a cluster's folder has a marker. It comes before the first backup, and pruning never removes it.
+    ///
+    /// # Errors
+    /// The location can't be read.
+    pub async fn exists(location: &BackupLocation) -> Result<bool, BackupError> {
+        Ok(location.exists(LIVE).await? || location.exists(HELD).await?)
+    }
+
     /// `None` if there is none, or it is damaged.
     pub(crate) async fn read(location: &BackupLocation) -> Result<Option<ClusterMarker>, BackupError> {
         for (file, is_held) in [(LIVE, false), (HELD, true)] {

@@ -10,6 +10,8 @@ use storage::{StateHeader, codec};
 
 /// The format. It changes with every incompatible change.
 const FORMAT: &str = "namingo backup 1";
+/// The same with compressed parts.
+const COMPRESSED_FORMAT: &str = "namingo backup 2";
 /// The name of the states' folder in a cluster's folder.
 pub(crate) const STATES: &str = "state";
 const FILE: &str = "backup.json";
@@ -48,6 +50,9 @@ pub struct BackupOwner {
 pub(crate) struct PartInfo {
     pub(crate) octets: u64,
     pub(crate) sha256: String,
+    /// Its size once it is unpacked; `None`: it is not compressed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) unpacked_octets: Option<u64>,
 }
 
 /// The content of the file: a manifest, and the hash of its text.
@@ -66,9 +71,11 @@ impl BackupManifest {
         header: &StateHeader,
         owner: BackupOwner,
         keys: BTreeMap<u32, String>,
+        is_compressed: bool,
     ) -> BackupManifest {
+        let format = if is_compressed { COMPRESSED_FORMAT } else { FORMAT };
         BackupManifest {
-            format: FORMAT.to_owned(),
+            format: format.to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             owner,
             index: header.index,
@@ -88,6 +95,11 @@ impl BackupManifest {
     /// The size of all parts together, in bytes.
     pub fn bytes(&self) -> u64 {
         self.parts.iter().map(|part| part.octets).sum()
+    }
+
+    /// The same once they are unpacked.
+    pub fn unpacked_bytes(&self) -> u64 {
+        self.parts.iter().map(|part| part.unpacked_octets.unwrap_or(part.octets)).sum()
     }
 
     /// Whether its writer checked the rows against the digest. This is no field, because older versions would take a
@@ -141,8 +153,9 @@ impl BackupManifest {
         let signed: ManifestFile =
             serde_json::from_slice(&text).map_err(|e| BackupError::damaged(&named, e))?;
         let ManifestFile { sha256, backup } = signed;
-        if backup.format != FORMAT {
-            let reason = format!("its format is \"{}\", this version reads \"{FORMAT}\"", backup.format);
+        if backup.format != FORMAT && backup.format != COMPRESSED_FORMAT {
+            let reason =
+                format!("its format is \"{}\", this version reads \"{COMPRESSED_FORMAT}\"", backup.format);
             return Err(BackupError::damaged(&named, reason));
         }
         let own = serde_json::to_vec(&backup).map_err(BackupError::state)?;

@@ -1,6 +1,6 @@
 //! Reads a state from a backup. Every part is checked before it is used.
 
-use crate::{BackupError, BackupLocation, BackupManifest, checksum, manifest};
+use crate::{BackupError, BackupLocation, BackupManifest, checksum, compression, manifest};
 use bytes::{Buf, Bytes};
 use std::{io, sync::Arc};
 use storage::{SnapshotError, Store};
@@ -63,7 +63,8 @@ pub(crate) async fn into_store(
 
     let read = async {
         for number in 1..=manifest.parts.len() {
-            if parts.send(read_part(location, manifest, number).await?).await.is_err() {
+            let stored = read_part(location, manifest, number).await?;
+            if parts.send((stored, manifest.parts[number - 1].unpacked_octets)).await.is_err() {
                 // the import has stopped, and returns the reason
                 break;
             }
@@ -87,15 +88,19 @@ pub(crate) async fn into_store(
 
 /// The parts as one stream.
 struct PartReader {
-    queue: mpsc::Receiver<Bytes>,
+    /// Each part as it is stored, with its unpacked size if it is compressed.
+    queue: mpsc::Receiver<(Bytes, Option<u64>)>,
     current: Bytes,
 }
 
 impl io::Read for PartReader {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         while self.current.is_empty() {
-            let Some(next) = self.queue.blocking_recv() else { return Ok(0) };
-            self.current = next;
+            self.current = match self.queue.blocking_recv() {
+                None => return Ok(0),
+                Some((stored, None)) => stored,
+                Some((stored, Some(size))) => compression::decompress(&stored, size)?,
+            };
         }
         let taken = out.len().min(self.current.len());
         self.current.copy_to_slice(&mut out[..taken]);

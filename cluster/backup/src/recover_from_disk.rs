@@ -4,12 +4,17 @@
 //! are kept, and each of these commands is listed. Commands that only the other nodes had are lost, and can't be
 //! listed.
 
-use crate::{BackupError, RestoredCluster, bootstrap_new_cluster::RestoreTarget, restore::replay};
+use crate::{
+    BackupError, RestoredCluster,
+    bootstrap_new_cluster::{Predecessor, RestoreTarget},
+    restore::replay,
+    trial_restore::store_options,
+};
 use config::{NodeBundle, SealingKeys, load_keys, paths};
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
 use std::{fs, io, path::Path, sync::Arc, thread};
-use storage::{Log, Read, Store, StoreOptions, View};
+use storage::{Log, Read, Store, View};
 use upgrade::{CheckedDataDir, OverlayDisk};
 
 /// What a recovery from a disk would lose, as far as the disk shows.
@@ -101,7 +106,7 @@ impl StoppedNode {
         // Opening repairs the files and adds this version's tables. The overlay keeps that in memory.
         let disk = Arc::new(OverlayDisk::open_dir(&data).map_err(BackupError::state)?);
         let log = Log::open(disk.clone())?;
-        let store = Store::open(disk, tables::ALL, StoreOptions::default())?;
+        let store = Store::open(disk, tables::ALL, store_options())?;
         Ok(StoppedNode { bundle, store, log, _lock: lock })
     }
 
@@ -183,7 +188,8 @@ pub fn recover(
 
     let highest = raft::highest_member(old.store.view().header())?;
     let highest = highest.max(old.bundle.manifest.node.keys().copied().max().unwrap_or(0));
-    let bootstrapped = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
+    let reason = format!("recovered from {}", dir.display());
+    let bootstrapped = target.bootstrap(&keys, Predecessor { highest, reason, ..Predecessor::default() })?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);
@@ -194,7 +200,7 @@ pub fn recover(
 }
 
 /// Streams a state from one store to another.
-fn copy(from: &Store, to: &Store) -> Result<(), BackupError> {
+pub(crate) fn copy(from: &Store, to: &Store) -> Result<(), BackupError> {
     let snapshot = from.snapshot();
     let header = snapshot.header().clone();
     let (mut reader, mut writer) = io::pipe().map_err(BackupError::state)?;

@@ -2,9 +2,10 @@
 
 use crate::{
     BackupCatalog, BackupError, BackupManifest, RestoredCluster,
-    bootstrap_new_cluster::{RestoreTarget, ensure_keys_present},
+    bootstrap_new_cluster::{Predecessor, RestoreTarget, ensure_keys_present},
+    fresh_identifiers::Counters,
     log_archive::ArchiveReader,
-    read_state,
+    read_state, restore_loss,
 };
 use config::load_keys;
 use raft::LoggedEntry;
@@ -18,41 +19,42 @@ use storage::{Read, Store};
 /// How many entries are applied in one transaction.
 const BATCH: usize = 1024;
 
-/// Bootstraps the cluster that the file `config` describes, with the state at an instant, or with the newest state.
-/// `keys` is a file written by `keys export`. If a backup is damaged, an older one is used with the archived log, and
-/// the result has warnings.
+/// What to restore, and how.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RestoreOptions {
+    /// The instant to restore; `None`: the newest state.
+    pub at: Option<Timestamp>,
+    /// Does all the work in a temporary directory, and then deletes it.
+    pub is_dry_run: bool,
+    /// Repeats the revocations and erasures that came after `at`.
+    pub repeats_revocations: bool,
+}
+
+/// [`restore_with`] an instant, and no other option.
 ///
 /// # Errors
-/// Data or a key is damaged or missing. In this case, no new files are left behind.
+/// As [`restore_with`].
 pub async fn restore(
     catalog: &BackupCatalog,
     at: Option<Timestamp>,
     keys: &Path,
     config: &Path,
 ) -> Result<RestoredCluster, BackupError> {
-    run(catalog, at, keys, config, false).await
+    restore_with(catalog, RestoreOptions { at, ..RestoreOptions::default() }, keys, config).await
 }
 
-/// Does all the work of [`restore`] in a temporary directory, and then deletes it.
+/// Bootstraps the cluster that the file `config` describes. `keys` is a file written by `keys export`. If a backup is
+/// damaged, an older one is used with the archived log, and the result has warnings.
 ///
 /// # Errors
-/// As [`restore`].
-pub async fn restore_dry_run(
+/// Data or a key is damaged or missing. In this case, no new files are left behind.
+pub async fn restore_with(
     catalog: &BackupCatalog,
-    at: Option<Timestamp>,
+    options: RestoreOptions,
     keys: &Path,
     config: &Path,
 ) -> Result<RestoredCluster, BackupError> {
-    run(catalog, at, keys, config, true).await
-}
-
-async fn run(
-    catalog: &BackupCatalog,
-    at: Option<Timestamp>,
-    keys: &Path,
-    config: &Path,
-    is_dry_run: bool,
-) -> Result<RestoredCluster, BackupError> {
+    let RestoreOptions { at, is_dry_run, .. } = options;
     let newest = catalog.newest(at)?;
     let keys = load_keys(keys)?;
     ensure_keys_present(&newest.keys, &keys)?;
@@ -76,18 +78,62 @@ async fn run(
             replayed => replayed?,
         }
 
-        // The newest manifest knows the latest members, even if its parts are damaged.
-        let highest = raft::highest_member(&newest.header(&catalog.location)?)?;
-        let reason = format!("restored from {}", catalog.location);
-        let restored =
-            tokio::task::spawn_blocking(move || target.bootstrap(&keys, highest, &reason)).await??;
-        let mut warnings = fallback_warnings(&damage, backup, newest, restored.index);
+        let mut warnings = fallback_warnings(&damage, backup, newest, target.store.applied());
+        let predecessor = examine(catalog, newest, &target, options, &mut warnings).await?;
+        let restored = tokio::task::spawn_blocking(move || target.bootstrap(&keys, predecessor)).await??;
         warnings.extend_from_slice(&restored.warnings);
         return Ok(RestoredCluster { warnings, ..restored });
     }
 
     let reasons: Vec<String> = damage.iter().map(ToString::to_string).collect();
     Err(BackupError::Refused(reasons.join("; ")))
+}
+
+/// Finds out how the registry went on after the state in `target`. `newest` is the last backup before that moment.
+async fn examine(
+    catalog: &BackupCatalog,
+    newest: &BackupManifest,
+    target: &RestoreTarget,
+    options: RestoreOptions,
+    warnings: &mut Vec<String>,
+) -> Result<Predecessor, BackupError> {
+    let location = &catalog.location;
+    let restored = target.store.view().header().clone();
+    let mut seen = Counters::of_backups(catalog).await?;
+    let end = seen.iter().map(|counters| counters.index).max().unwrap_or(0);
+
+    let mut loss = None;
+    if options.at.is_some() && end > restored.index {
+        let events_dir = target.staging.lost_events();
+        let scratch = target.staging.scratch();
+        match restore_loss::find(location, target.store.clone(), &scratch, events_dir).await {
+            Ok((mut found, counters)) => {
+                if found.index < end {
+                    found
+                        .incomplete
+                        .get_or_insert_with(|| format!("the archived log ends before entry {end}"));
+                }
+                seen.push(counters);
+                loss = Some(found);
+            }
+            Err(error) if options.repeats_revocations => return Err(error),
+            Err(error) => warnings.push(format!("What this restore takes back is not known: {error}.")),
+        }
+    }
+
+    let relatives = Counters::of_relatives(catalog, newest).await;
+    let latest = relatives.iter().map(|counters| counters.time).max();
+    if let Some(latest) = latest.filter(|latest| latest.0 > restored.state_time) {
+        warnings.push(format!(
+            "Another cluster of this registry has backups up to {latest}. What changed there is not listed."
+        ));
+    }
+    seen.extend(relatives);
+
+    // The newest manifest knows the latest members, even if its parts are damaged.
+    let highest = raft::highest_member(&newest.header(location)?)?;
+    let reason = format!("restored from {location}");
+    Ok(Predecessor { highest, reason, seen, loss, repeats_revocations: options.repeats_revocations })
 }
 
 /// `reached`: the last entry that was restored.

@@ -155,8 +155,8 @@ impl Candidate {
             .as_ref()
             .map(|marker| Timestamp(marker.since_ms))
             .or(backups.first().map(BackupManifest::at));
-        let logged =
-            log_archive::last_time(location, backups.last().map_or(0, |newest| newest.index)).await?;
+        let near = backups.last().map_or(0, |newest| newest.index);
+        let logged = log_archive::last_command(location, near).await?.map(|(_, at)| at);
         let until = logged.max(backups.last().map(BackupManifest::at)).max(since);
         let mut keys = marker.as_ref().map(|marker| marker.keys.clone()).unwrap_or_default();
         for backup in backups {

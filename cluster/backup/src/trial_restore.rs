@@ -5,6 +5,9 @@ use crate::{BackupCatalog, BackupError, read_state, restore::replay_archive};
 use std::{path::Path, sync::Arc};
 use storage::{DirDisk, Store, StoreOptions};
 
+/// The size of a state's page cache, and that of its unwritten rows.
+const CACHE_BYTES: usize = 64 << 20;
+
 /// Builds the newest state in a directory and reads all its rows. The caller deletes the directory.
 ///
 /// # Errors
@@ -18,7 +21,12 @@ pub async fn test_restore(catalog: &BackupCatalog, dir: &Path) -> Result<(), Bac
     Ok(())
 }
 
+/// A restore reads and writes nearly everything in the order of the keys, so a node's large cache would only take memory.
+pub(crate) fn store_options() -> StoreOptions {
+    StoreOptions { cache_bytes: CACHE_BYTES, freeze_bytes: CACHE_BYTES, ..StoreOptions::default() }
+}
+
 pub(crate) fn open_store(dir: &Path) -> Result<Arc<Store>, BackupError> {
     let disk = Arc::new(DirDisk::open(dir)?);
-    Ok(Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?))
+    Ok(Arc::new(Store::open(disk, registry::engine::tables::ALL, store_options())?))
 }

@@ -17,7 +17,10 @@ use registry::{
         restore_hold,
     },
     crypto::keys::{KeyActivate, KeyFingerprint, KeyPropose},
-    engine::tables,
+    engine::{
+        feature_level::{LevelRaise, NEWEST},
+        tables,
+    },
     tld::repository_settings::RepositoryCreate,
 };
 use std::{fs, path::PathBuf, sync::Arc};
@@ -51,6 +54,12 @@ fn owner() -> BackupOwner {
 impl Harness {
     fn new() -> Harness {
         Harness::bootstrapped_by(|repository| vec![Command::RepositoryCreate(repository)])
+    }
+
+    fn at_newest_level() -> Harness {
+        Harness::bootstrapped_by(|repository| {
+            vec![Command::RepositoryCreate(repository), Command::LevelRaise(LevelRaise { to: NEWEST })]
+        })
     }
 
     fn bootstrapped_by(first_commands: fn(RepositoryCreate) -> Vec<Command>) -> Harness {

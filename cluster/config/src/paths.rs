@@ -28,6 +28,10 @@ pub const KEYS: &str = "keys";
 pub const DEPOSITS: &str = "deposits";
 /// The commands that registrars sent to the node.
 pub const COMMAND_LOG: &str = "activity";
+/// Names the backup location in which the node has seen its cluster's files.
+pub const BACKUP_LOCATION: &str = "backup-location.txt";
+/// In the data directory of a restored cluster: a file for each registrar with the events that were taken back.
+pub const LOST_EVENTS: &str = "lost-events";
 pub const ADMIN_SOCKET: &str = "admin.sock";
 pub const ADMIN_CERTIFICATE: &str = "admin.crt";
 pub const ADMIN_KEY: &str = "admin.key";

@@ -19,8 +19,8 @@ const FAULT_MS: u64 = 5_000;
 const JUMP_MS: u64 = registry::HOUR_MS.unsigned_abs();
 /// How long any step may take, such as a start on a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(120);
-/// The free disk space that a test restore needs, as a multiple of the backup's size. The restored state is larger than
-/// the backup, and the node that runs there needs space, too.
+/// The free disk space that a test restore needs, as a multiple of the backup's unpacked size. The restored state is
+/// larger, and the node that runs there needs space, too.
 const FREE_SPACE_FACTOR: u64 = 4;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -127,8 +127,8 @@ impl DrillRunner {
     async fn restore(&self, probe: &WriteProbe) -> Result<(), DrillError> {
         let catalog = self.backups.catalog().await?;
         self.record_milestone(BACKUP_READ, probe);
-        let needed =
-            FREE_SPACE_FACTOR.saturating_mul(catalog.backups.last().map_or(0, BackupManifest::bytes));
+        let needed = FREE_SPACE_FACTOR
+            .saturating_mul(catalog.backups.last().map_or(0, BackupManifest::unpacked_bytes));
         ensure_free_space(self.folder.parent().unwrap_or(&self.folder), needed)?;
         let restored = backup::test_restore(&catalog, &self.folder).await;
         self.clean_up().map_err(DrillError::CleanUp)?;

@@ -180,6 +180,7 @@ features! {
     LordnRepeats = 5, "The other lines of a rejected LORDN file are sent again at once, also if newer lines wait.";
     LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
     LostRegistrantReplaced = 5, "A domain whose registrant is missing, as `data check` reports it, can be given another.";
+    CompressedBackups = 5, "Full backups are compressed. Earlier versions can't restore them.";
 }
 
 impl Feature {

@@ -1,7 +1,7 @@
 //! `namingo-admin cluster recover`
 
 use crate::{
-    commands::backup::render_bootstrap,
+    commands::{backup::render_bootstrap, restore_loss::RestoreLossReport},
     output::{
         columns::{columns, or_dash},
         output_and_error::{CliError, CommandOutput},
@@ -83,12 +83,14 @@ pub fn render_skipped(bootstrapped: &RestoredCluster) -> String {
 /// The result of a restore with `--dry-run`.
 pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, CliError> {
     let RestoredCluster { index, time, digest, cluster, warnings, .. } = bootstrapped;
+    let lost = RestoreLossReport::new(bootstrapped, true);
+    let loss = lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
     let json = serde_json::json!({
         "index": index, "time": time.to_string(), "digest": digest, "nodes": cluster.nodes, "dry_run": true,
-        "warnings": warnings,
+        "warnings": warnings, "lost": lost,
     });
     let text = format!(
-        "{}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",
+        "{}{loss}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",
         render_skipped(bootstrapped)
     );
     CommandOutput::new(&json, text)

@@ -109,6 +109,14 @@ impl BackupLocation {
         BackupLocation { name: format!("{}/{cluster_id}", self.name), folder, ..self.clone() }
     }
 
+    /// The location that has this cluster's folder.
+    pub(crate) fn parent(&self) -> BackupLocation {
+        let depth = self.folder.parts().count().saturating_sub(1);
+        let folder = self.folder.parts().take(depth).collect();
+        let name = self.name.rsplit_once('/').map_or("", |(parent, _)| parent).to_owned();
+        BackupLocation { name, folder, ..self.clone() }
+    }
+
     /// Calls `progress` after each successful call.
     #[must_use]
     pub fn with_progress(self, progress: impl Fn() + Send + Sync + 'static) -> BackupLocation {

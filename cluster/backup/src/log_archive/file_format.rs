@@ -42,8 +42,16 @@ pub(super) async fn read(
     location: &BackupLocation,
     name: LogFileName,
 ) -> Result<Vec<LoggedEntry>, BackupError> {
-    let bytes = location.get(&name.file()).await?;
-    decode(&bytes, name.first)
+    parse(location, name, &location.get(&name.file()).await?)
+}
+
+/// The entries in the content of a file.
+pub(super) fn parse(
+    location: &BackupLocation,
+    name: LogFileName,
+    bytes: &[u8],
+) -> Result<Vec<LoggedEntry>, BackupError> {
+    decode(bytes, name.first)
         .map_err(|reason| BackupError::damaged(&format!("{location}/{}", name.file()), reason))
 }
 

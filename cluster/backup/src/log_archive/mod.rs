@@ -2,10 +2,12 @@
 //! leaders never write the same one. Files of two leaders may overlap; then their entries are equal, because only
 //! committed entries are archived.
 
+mod check;
 mod file_format;
 mod reader;
 mod writer;
 
+pub use check::ArchiveCheck;
 pub(crate) use reader::ArchiveReader;
 pub use writer::LogArchiver;
 
@@ -69,18 +71,19 @@ pub(crate) async fn files_before(location: &BackupLocation, wanted: u64) -> Resu
     Ok(begun.iter().filter(|name| name.first < needed).map(|name| name.file()).collect())
 }
 
-/// The time of the last entry that can be read. `near` is an entry near the end.
-pub(crate) async fn last_time(
+/// The index and the time of the last command that can be read. `near` is an entry near the end.
+pub(crate) async fn last_command(
     location: &BackupLocation,
     near: u64,
-) -> Result<Option<Timestamp>, BackupError> {
+) -> Result<Option<(u64, Timestamp)>, BackupError> {
     for name in names_from(location, near).await?.iter().rev().take(OVERLAP) {
         let entries = match file_format::read(location, *name).await {
             Err(BackupError::Damaged { .. }) => continue,
             read => read?,
         };
-        if let Some(last) = entries.iter().rev().find_map(|(_, entry)| entry.as_ref()) {
-            return Ok(Some(last.at));
+        if let Some(last) = entries.iter().rev().find_map(|(index, entry)| Some((*index, entry.as_ref()?.at)))
+        {
+            return Ok(Some(last));
         }
     }
     Ok(None)

@@ -2,6 +2,7 @@
 
 use super::{LogFileName, OVERLAP, file_format, names_from};
 use crate::{BackupError, BackupLocation};
+use bytes::Bytes;
 use futures_util::future::join_all;
 use raft::LoggedEntry;
 use std::collections::BTreeMap;
@@ -12,11 +13,14 @@ const READ_AHEAD: usize = 16;
 /// Consecutive entries, one file at a time.
 pub(crate) struct ArchiveReader<'a> {
     location: &'a BackupLocation,
-    names: Vec<LogFileName>,
+    pub(super) names: Vec<LogFileName>,
     /// The next entry to read.
     pub(crate) next: u64,
-    /// Downloaded files, by their position in `names`. An error counts only once its file is needed.
-    ahead: BTreeMap<usize, Result<Vec<LoggedEntry>, BackupError>>,
+    /// The size of the files whose entries were returned.
+    pub(super) bytes_read: u64,
+    /// Downloaded files, by their position in `names`. An error counts only once its file is needed. They are decoded
+    /// only then too, because their entries take several times the memory.
+    ahead: BTreeMap<usize, Result<Bytes, BackupError>>,
 }
 
 impl<'a> ArchiveReader<'a> {
@@ -30,6 +34,7 @@ impl<'a> ArchiveReader<'a> {
             location,
             names: names_from(location, first).await?,
             next: first,
+            bytes_read: 0,
             ahead: BTreeMap::new(),
         })
     }
@@ -44,7 +49,10 @@ impl<'a> ArchiveReader<'a> {
 
         // Usually the file that begins last has the next entry. Where two leaders overlap, an earlier one may have it.
         for at in (end.saturating_sub(OVERLAP)..end).rev() {
-            let mut entries = match self.file(at).await {
+            let content = self.file(at).await;
+            let size = content.as_ref().map_or(0, Bytes::len);
+            let parsed = content.and_then(|bytes| file_format::parse(self.location, self.names[at], &bytes));
+            let mut entries = match parsed {
                 Err(found @ BackupError::Damaged { .. }) => {
                     if self.names[at].first == self.names[end - 1].first {
                         damage = Some(found);
@@ -57,6 +65,7 @@ impl<'a> ArchiveReader<'a> {
             entries.retain(|(index, _)| *index >= self.next);
             if let Some((last, _)) = entries.last() {
                 self.next = last + 1;
+                self.bytes_read += size as u64;
                 return Ok(entries);
             }
         }
@@ -70,20 +79,20 @@ impl<'a> ArchiveReader<'a> {
         damage.or(gap).map_or(Ok(Vec::new()), Err)
     }
 
-    async fn file(&mut self, at: usize) -> Result<Vec<LoggedEntry>, BackupError> {
+    async fn file(&mut self, at: usize) -> Result<Bytes, BackupError> {
         if let Some(read) = self.ahead.remove(&at) {
             return read;
         }
-        let name = self.names[at];
-        if name.first < self.next {
-            return file_format::read(self.location, name).await;
-        }
+        let count = if self.names[at].first < self.next { 1 } else { READ_AHEAD };
+        let paths: Vec<String> = self.names[at..].iter().take(count).map(|name| name.file()).collect();
         let mut reads = Vec::new();
-        for name in self.names[at..].iter().take(READ_AHEAD) {
-            reads.push(file_format::read(self.location, *name));
+        for path in &paths {
+            reads.push(self.location.get(path));
         }
         let mut files = join_all(reads).await;
-        self.ahead = (at + 1..).zip(files.split_off(1)).collect();
+        if count == READ_AHEAD {
+            self.ahead = (at + 1..).zip(files.split_off(1)).collect();
+        }
         files.remove(0)
     }
 }

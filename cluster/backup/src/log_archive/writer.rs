@@ -15,6 +15,8 @@ pub struct LogArchiver {
     next: u64,
     /// Whether the last entry that this value archived is a heartbeat.
     ends_idle: bool,
+    /// The file that has the entry before `next`, if there is one.
+    last_file: Option<LogFileName>,
 }
 
 impl LogArchiver {
@@ -34,17 +36,26 @@ impl LogArchiver {
         for name in &names[names.partition_point(|name| name.first < last.first)..] {
             next = next.max(name.first + file_format::read(location, *name).await?.len() as u64);
         }
-        Ok(Some(LogArchiver::begin(location, node, next)))
+        Ok(Some(LogArchiver { last_file: Some(*last), ..LogArchiver::begin(location, node, next) }))
     }
 
     /// Starts a new archive with the entry `first`.
     pub fn begin(location: &BackupLocation, node: u64, first: u64) -> LogArchiver {
-        LogArchiver { location: location.clone(), node, next: first, ends_idle: false }
+        LogArchiver { location: location.clone(), node, next: first, ends_idle: false, last_file: None }
     }
 
     /// The next entry to archive.
     pub fn next(&self) -> u64 {
         self.next
+    }
+
+    /// Whether the file that the next one would follow is gone, as when another disk was mounted in the meantime.
+    ///
+    /// # Errors
+    /// The location can't be read.
+    pub async fn has_lost_last_file(&self) -> Result<bool, BackupError> {
+        let Some(name) = self.last_file else { return Ok(false) };
+        Ok(!self.location.exists(&name.file()).await?)
     }
 
     /// Whether these next entries can wait for more, because losing them would lose no data. The first heartbeat after
@@ -83,6 +94,7 @@ impl LogArchiver {
             }
 
             self.next += count as u64;
+            self.last_file = Some(name);
             self.ends_idle = count == entries.len() && is_heartbeat(last);
             entries = entries.get(count..).unwrap_or_default();
         }

@@ -1,7 +1,7 @@
 //! The archived log: what is uploaded, what overlapping leaders leave, and what pruning keeps.
 
-use crate::{Harness, START};
-use backup::{LogArchiver, prune, verify};
+use crate::{Harness, START, flipped};
+use backup::{ArchiveCheck, LogArchiver, prune, verify};
 use raft::LoggedEntry;
 use registry::{Command, Timestamp};
 use std::{collections::BTreeMap, fs, path::PathBuf};
@@ -146,4 +146,39 @@ async fn pruning_keeps_the_first_second_of_the_window() {
     harness.assert_restores(25).await;
     let verified = verify(&harness.catalog().await, None).await.unwrap();
     assert_eq!((verified.intact.len(), verified.damage.len(), verified.until), (2, 0, Some(time(63))));
+}
+
+#[tokio::test]
+async fn the_check_reads_each_file_once_and_finds_one_that_is_lost_later() {
+    let mut harness = Harness::new();
+    let index = harness.back_up().await.index;
+    let catalog = harness.catalog().await;
+    let mut archive = LogArchiver::begin(&harness.location(), 1, index + 1);
+    let mut check = ArchiveCheck::default();
+    assert_eq!(check.run(&catalog, index).await.unwrap(), index);
+    for count in 1..=12 {
+        harness.work(1);
+        harness.step(&mut archive).await;
+        assert_eq!(check.run(&catalog, index).await.unwrap(), index + count);
+    }
+
+    let (first, sound) = harness.log_files().pop_first().unwrap();
+    fs::write(&first, flipped(&sound)).unwrap();
+    assert!(check.run(&catalog, index).await.is_ok(), "it was read before");
+    check.reset_if_small();
+    assert!(check.run(&catalog, index).await.unwrap_err().to_string().contains("its content was changed"));
+    fs::write(&first, sound).unwrap();
+    assert_eq!(check.run(&catalog, index).await.unwrap(), index + 12);
+
+    fs::remove_file(first).unwrap();
+    for _ in 0..2 {
+        let hole = check.run(&catalog, index).await.unwrap_err().to_string();
+        assert!(hole.contains("entries 4 to 4 of the archived log are missing"), "{hole}");
+    }
+    let later = harness.back_up().await.index;
+    assert_eq!(check.run(&catalog, later).await.unwrap(), later);
+
+    assert!(!archive.has_lost_last_file().await.unwrap());
+    fs::remove_file(harness.log_files().pop_last().unwrap().0).unwrap();
+    assert!(archive.has_lost_last_file().await.unwrap());
 }

@@ -1,6 +1,8 @@
 //! More tests with the same harness.
 
+mod compression;
 mod damaged_backups;
+mod identifiers_and_loss;
 mod log_archive;
 mod s3;
 mod sandbox;

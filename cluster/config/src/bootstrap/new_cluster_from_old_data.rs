@@ -94,6 +94,16 @@ impl Rebootstrap {
         self.staging.dir().join(DATA)
     }
 
+    /// A directory for temporary files, on the disk that gets the data.
+    pub fn scratch(&self) -> PathBuf {
+        self.staging.dir().to_owned()
+    }
+
+    /// Where the caller may create the directory [`paths::LOST_EVENTS`]. It moves into place with the others.
+    pub fn lost_events(&self) -> PathBuf {
+        self.staging.dir().join(paths::LOST_EVENTS)
+    }
+
     /// The nodes with their numbers in the file.
     pub fn nodes(&self) -> impl Iterator<Item = (u64, ConfiguredRole)> {
         self.file.nodes.iter().map(|(id, node)| (*id, node.role))
@@ -128,6 +138,7 @@ impl Rebootstrap {
         let names: Vec<String> = ["ca".to_owned(), "admin".to_owned()]
             .into_iter()
             .chain(file.nodes.keys().map(|id| format!("node-{id}")))
+            .chain(self.lost_events().exists().then(|| paths::LOST_EVENTS.to_owned()))
             .collect();
         ensure_absent(&file.data_dir(), names.iter())?;
 

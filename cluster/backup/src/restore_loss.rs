@@ -1,0 +1,153 @@
+//! Finds out what a restore to an earlier moment takes back. The archive has commands but no outcomes, so the rest of
+//! it is replayed on a copy of the restored state.
+
+use crate::{
+    BackupError, BackupLocation, fresh_identifiers::Counters, log_archive::ArchiveReader, lost_events,
+    recover_from_disk::copy, restore::replay, trial_restore::open_store,
+};
+use raft::LoggedEntry;
+use registry::{
+    Command, Timestamp,
+    billing::InvoiceNumber,
+    cluster::lost_changes::{self, LostChange},
+};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+use storage::{Read, Store};
+use tokio::task::spawn_blocking;
+
+/// What the archive has after the restored moment.
+#[derive(Clone, Debug)]
+pub struct TakenBack {
+    /// The last entry that was examined, and its time.
+    pub index: u64,
+    pub time: Timestamp,
+    /// Why later entries could not be examined.
+    pub incomplete: Option<String>,
+    pub changes: Vec<(LostChange, Repetition)>,
+    /// The holds that are too many to be listed.
+    pub unlisted_holds: usize,
+    /// The last invoice and the last credit note, if they are lost.
+    pub last_invoices: Vec<InvoiceNumber>,
+    /// How many events each registrar loses, by clID.
+    pub events: BTreeMap<String, usize>,
+}
+
+/// Whether a lost change was repeated in the restored state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Repetition {
+    NotTried,
+    Done,
+    /// With the reason.
+    Failed(String),
+}
+
+/// Replays the log after `restored`, as far as it can be read. The copy is made in `scratch`, and deleted again. The
+/// registrars' files go to `events_dir`. Also returns the counters at the end.
+///
+/// # Errors
+/// The location can't be read, or there is no room for the copy.
+pub(crate) async fn find(
+    location: &BackupLocation,
+    restored: Arc<Store>,
+    scratch: &Path,
+    events_dir: PathBuf,
+) -> Result<(TakenBack, Counters), BackupError> {
+    let dir = tempfile::tempdir_in(scratch).map_err(BackupError::state)?;
+    let states = Arc::new(States { lost: open_store(dir.path())?, restored });
+    let shared = states.clone();
+    spawn_blocking(move || shared.fill_copy()).await??;
+
+    let mut reader = ArchiveReader::open(location, states.restored.applied() + 1).await?;
+    let mut of_commands = Vec::new();
+    let incomplete = loop {
+        let entries = match reader.read().await {
+            Err(damage @ BackupError::Damaged { .. }) => break Some(damage.to_string()),
+            read => read?,
+        };
+        if entries.is_empty() {
+            break None;
+        }
+        let shared = states.clone();
+        let replaying = spawn_blocking(move || {
+            let mut found = Vec::new();
+            let replayed = shared.replay(&entries, &mut found);
+            (found, replayed)
+        });
+        let (found, replayed) = replaying.await?;
+        of_commands.extend(found);
+        // An entry that can't be applied may be the reason for this restore.
+        if let Err(error) = replayed {
+            break Some(error.to_string());
+        }
+    };
+
+    spawn_blocking(move || states.compare(of_commands, incomplete, &events_dir)).await?
+}
+
+struct States {
+    restored: Arc<Store>,
+    /// Begins as a copy, and gets the rest of the log.
+    lost: Arc<Store>,
+}
+
+impl States {
+    fn fill_copy(&self) -> Result<(), BackupError> {
+        raft::flush_store(&self.restored)?;
+        if let Err(error) = copy(&self.restored, &self.lost) {
+            // A defect in the replayed log may have made the digest miss its rows. The restore corrects that later.
+            match storage::digest_offset(&self.restored.view())? {
+                0 => return Err(error),
+                offset => self.restored.accept_digest_offset(offset)?,
+            }
+            copy(&self.restored, &self.lost)?;
+        }
+        Ok(raft::rebuild_outcomes(&self.lost)?)
+    }
+
+    /// Adds to `all` what the commands among the entries have revoked or erased.
+    fn replay(&self, entries: &[LoggedEntry], all: &mut Vec<LostChange>) -> Result<(), BackupError> {
+        // Such a command begins a batch, because it is examined in the state right before it.
+        for batch in entries.chunk_by(|_, next| examined_command(next).is_none()) {
+            let found = match examined_command(&batch[0]) {
+                Some(command) => lost_changes::of_command(&self.restored.view(), &self.lost.view(), command)?,
+                None => Vec::new(),
+            };
+            replay(&self.lost, batch.to_vec(), None)?;
+            if lost_changes::has_succeeded(&self.lost.view(), batch[0].0)? {
+                all.extend(found);
+            }
+        }
+        Ok(())
+    }
+
+    fn compare(
+        &self,
+        of_commands: Vec<LostChange>,
+        incomplete: Option<String>,
+        events_dir: &Path,
+    ) -> Result<(TakenBack, Counters), BackupError> {
+        let restored = self.restored.view();
+        let lost = self.lost.view();
+        let changes = lost_changes::compare(&restored, &lost, of_commands)?;
+        let end = Counters::of_state(&lost)?;
+        let loss = TakenBack {
+            index: end.index,
+            time: end.time,
+            incomplete,
+            changes: changes.listed.into_iter().map(|change| (change, Repetition::NotTried)).collect(),
+            unlisted_holds: changes.unlisted_holds,
+            last_invoices: changes.last_invoices,
+            events: lost_events::write(&lost, restored.header().index, events_dir)?,
+        };
+        Ok((loss, end))
+    }
+}
+
+fn examined_command(logged: &LoggedEntry) -> Option<&Command> {
+    let command = &logged.1.as_ref()?.request.command;
+    lost_changes::is_examined(command).then_some(command)
+}
