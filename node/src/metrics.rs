@@ -40,6 +40,7 @@ pub struct NodeMetrics {
     backups: Family<Label, Gauge>,
     backups_failing: Family<Label, Gauge>,
     backup_interval: Gauge,
+    backup_gap: Gauge,
 }
 
 /// A name and its value.
@@ -68,6 +69,7 @@ impl NodeMetrics {
             backups: Family::default(),
             backups_failing: Family::default(),
             backup_interval: Gauge::default(),
+            backup_gap: Gauge::default(),
         };
         metrics.describe(registry);
         metrics
@@ -137,7 +139,7 @@ impl NodeMetrics {
         );
         registry.register(
             "namingo_backup_failing",
-            "Whether the last try to back up the whole state or the log, or to prune old backups, failed (1) or not (0); only the leader reports it",
+            "Whether the last try to back up the whole state or the log, to prune old backups, or to check them, failed (1) or not (0); only the leader reports it",
             self.backups_failing.clone(),
         );
         registry.register_with_unit(
@@ -145,6 +147,12 @@ impl NodeMetrics {
             "The configured time between two backups of the whole state; 0 without backups",
             Unit::Seconds,
             self.backup_interval.clone(),
+        );
+        registry.register_with_unit(
+            "namingo_backup_last_gap",
+            "When this node, as the leader, last found a hole in the archived log or lost its end, as Unix time; 0 if never",
+            Unit::Seconds,
+            self.backup_gap.clone(),
         );
 
         registry.register(
@@ -178,9 +186,15 @@ impl NodeMetrics {
         self.backups.get_or_create(&[("what", what.to_owned())]).set(until.0 / 1000);
     }
 
-    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::set_backup_time`], or `prune`.
+    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::set_backup_time`], `prune`
+    /// or `check`.
     pub fn set_backup_failing(&self, what: &'static str, fails: bool) {
         self.backups_failing.get_or_create(&[("what", what.to_owned())]).set(fails.into());
+    }
+
+    /// Uses the machine's clock, because Prometheus compares the value with its own.
+    pub fn set_backup_gap_found(&self) {
+        self.backup_gap.set(std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed());
     }
 
     pub fn set_backup_interval(&self, hours: u32) {

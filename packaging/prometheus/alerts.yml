@@ -381,6 +381,13 @@ groups:
           summary: If all nodes were lost now, the last {{ $value | humanizeDuration }} would be lost with them.
           docs: No new backup
 
+      - alert: BackupLogGap
+        expr: time() - max by (job) (namingo_backup_last_gap_seconds) < 3600
+        labels: { severity: ticket }
+        annotations:
+          summary: The archived log has lost files, so the leader makes a full backup. `namingo-admin backup verify` shows what can be restored.
+          docs: No new backup
+
       - alert: FullBackupOld
         expr: >-
           time() - max by (job) (namingo_backup_time_seconds{what="state"})

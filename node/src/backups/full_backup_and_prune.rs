@@ -49,14 +49,14 @@ impl BackupService {
         }
         if !is_due(*newest) {
             // The backups may be those of a version without markers.
-            return Ok(self.write_marker(&location).await.inspect_err(|_| *newest = None)?);
+            return Ok(self.write_marker(&location, false).await.inspect_err(|_| *newest = None)?);
         }
 
         let Some(running) = self.try_start() else { return Ok(()) };
 
         // Read the count first: this backup may not cover a gap that appears while it runs.
         let gaps = self.state().gaps;
-        let at = running.create(&location).await?.at();
+        let at = running.create(&location, false).await?.at();
         self.state().gaps_covered = gaps;
         self.metrics.set_backup_time("state", at);
         *newest = Some(at);

@@ -45,7 +45,7 @@ impl BackupService {
         let status = self.cluster.status();
         // In another term, another node may have been the leader, and may have saved log entries.
         let ArchiveCursor { location, mut archive, term, lagging: were_lagging } =
-            match cursor.filter(|cursor| cursor.term == status.term) {
+            match self.if_still_valid(cursor.filter(|cursor| cursor.term == status.term)).await? {
                 Some(cursor) => cursor,
                 None => {
                     let location = self.location_with_progress(progress).await?;
@@ -77,7 +77,7 @@ impl BackupService {
                     to = first - 1,
                     "entries left the log before they were archived"
                 );
-                self.state().gaps += 1;
+                self.note_gap();
                 archive = LogArchiver::begin(&location, status.id, *first);
             }
 
@@ -90,6 +90,22 @@ impl BackupService {
 
         self.metrics.set_backup_time("log", Timestamp(state_time));
         Ok(ArchiveCursor { location, archive, term, lagging })
+    }
+
+    /// Drops the cursor if the archive no longer ends where this node left it, as after a late mount. The node then goes
+    /// on from the real end, so its own log fills what would be a hole.
+    async fn if_still_valid(
+        &self,
+        cursor: Option<ArchiveCursor>,
+    ) -> Result<Option<ArchiveCursor>, BackupError> {
+        let must_resume = std::mem::take(&mut self.state().must_resume);
+        let Some(cursor) = cursor.filter(|_| !must_resume) else { return Ok(None) };
+        if self.is_directory() && cursor.archive.has_lost_last_file().await? {
+            tracing::error!(location = %cursor.location, "the end of the archived log is gone; a full backup follows");
+            self.note_gap();
+            return Ok(None);
+        }
+        Ok(Some(cursor))
     }
 
     /// The first entry from `index` on that was not purged. The log of a restored cluster begins far from 0.
@@ -118,13 +134,15 @@ impl BackupService {
                 );
                 let first = self.cluster.read_entries(start, 0)?.first().map_or(start, |(first, _)| *first);
 
-                self.state().gaps += u64::from(needed.is_some_and(|needed| needed < first));
+                if needed.is_some_and(|needed| needed < first) {
+                    self.note_gap();
+                }
                 Ok(LogArchiver::begin(location, node, first))
             }
             Err(damage @ BackupError::Damaged { .. }) => {
                 tracing::error!(%damage, "the archived log is damaged; archiving continues with a new backup");
                 let archive = LogArchiver::begin(location, node, store.applied());
-                self.state().gaps += 1;
+                self.note_gap();
                 Ok(archive)
             }
             Err(other) => Err(other.into()),

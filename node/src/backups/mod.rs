@@ -4,19 +4,22 @@
 //! Every node can make a backup on request. Only the leader makes them automatically, and not while the cluster is a
 //! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
+mod check;
 mod full_backup_and_prune;
 mod log_archive;
 mod newest;
 
 use crate::{jobs::Jobs, metrics::NodeMetrics, raft_startup::RaftNode};
 use backup::{
-    BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource, ClusterMarker,
+    ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
+    ClusterMarker,
 };
-use config::{BackupConfig, ClusterFile, NodeBundle};
+use config::{BackupConfig, ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime, Probe};
-use registry::tld::repository_settings;
+use registry::{Timestamp, tld::repository_settings};
 use std::{
+    path::PathBuf,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
@@ -27,6 +30,8 @@ use tokio::{
 
 /// The timing of the jobs. The deadline starts again with each request that succeeds.
 const SPEC: JobSpec = JobSpec { deadline: Duration::from_secs(600), ..JobSpec::DEFAULT };
+/// How often the leader checks that a directory still has the earlier files.
+const CHECK_EVERY: Duration = Duration::from_secs(5);
 /// How long an operator waits for the list of backups.
 const LIST_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -43,6 +48,17 @@ pub enum BackupServiceError {
     ListTimeout(String),
     #[error("entry {0} is no longer in this node's log")]
     Purged(u64),
+    #[error(
+        "{0} has lost this cluster's earlier files; mount its disk, or if they are gone for good, run \
+         `namingo-admin backup create`"
+    )]
+    LostFiles(String),
+    #[error("the log after the newest backup can't be restored: {0}")]
+    Hole(BackupError),
+    #[error("the archived log ends at entry {end}, and lacks the changes since {since}")]
+    NotArchived { end: u64, since: Timestamp },
+    #[error("reading the archived log has timed out")]
+    ReadTimeout,
     #[error(transparent)]
     Backup(#[from] BackupError),
     #[error(transparent)]
@@ -64,6 +80,10 @@ pub struct BackupService {
     state: Mutex<BackupState>,
     /// The index of the backup that this node read last, and the result. Locked while it reads one.
     last_verified: Arc<tokio::sync::Mutex<Option<(u64, Probe)>>>,
+    /// How far this node has read the archived log. Locked while it reads.
+    archive_check: Arc<tokio::sync::Mutex<ArchiveCheck>>,
+    /// Names the location in which this node has seen the cluster's files.
+    location_file: PathBuf,
 }
 
 #[derive(Debug, Default)]
@@ -75,6 +95,12 @@ struct BackupState {
     gaps: u64,
     /// How many of them were known when the last automatic backup began.
     gaps_covered: u64,
+    /// The backup after which a hole was found last.
+    hole_after: Option<u64>,
+    /// Whether the archiver must look for the end of the archived log again.
+    must_resume: bool,
+    /// Whether the last check found that the location has lost the cluster's earlier files.
+    has_lost_files: bool,
     /// Whether this node has made a backup since it last began to prune.
     needs_prune: bool,
 }
@@ -95,8 +121,12 @@ impl Drop for RunningBackup {
 }
 
 impl RunningBackup {
-    async fn create(mut self, location: &BackupLocation) -> Result<BackupManifest, BackupError> {
-        let created = self.backups.create(location).await;
+    async fn create(
+        mut self,
+        location: &BackupLocation,
+        is_requested: bool,
+    ) -> Result<BackupManifest, BackupError> {
+        let created = self.backups.create(location, is_requested).await;
         self.failure = created.as_ref().err().map(ToString::to_string);
         created
     }
@@ -123,6 +153,8 @@ impl BackupService {
             metrics: jobs.metrics.clone(),
             state: Mutex::default(),
             last_verified: Arc::default(),
+            archive_check: Arc::default(),
+            location_file: bundle.dir.join(paths::BACKUP_LOCATION),
         });
 
         if let Some(config) = &file.backup {
@@ -140,6 +172,9 @@ impl BackupService {
                 backups.clone().run_full_backups(register_job(jobs, "backup-state", slow), config.every_h),
             );
             tasks.spawn(backups.clone().prune(register_job(jobs, "backup-prune", slow), config.keep_days));
+            let checks = register_job(jobs, "backup-check", JobSpec { every: CHECK_EVERY, ..slow });
+            let log_every = jobs.job_registry.scale("backup-check", check::LOG_EVERY);
+            tasks.spawn(backups.clone().run_checks(checks, log_every));
         }
 
         backups
@@ -147,6 +182,16 @@ impl BackupService {
 
     fn state(&self) -> MutexGuard<'_, BackupState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn is_directory(&self) -> bool {
+        self.config.as_ref().is_some_and(|(_, config)| config.is_directory())
+    }
+
+    /// Records that the archived log lacks entries, which raises an alert and starts a full backup.
+    fn note_gap(&self) {
+        self.state().gaps += 1;
+        self.metrics.set_backup_gap_found();
     }
 
     /// Returns this cluster's prefix at the backup location.
@@ -177,7 +222,7 @@ impl BackupService {
         let location = self.open_location().await?;
         if let Some(running) = self.try_start() {
             tokio::spawn(async move {
-                if let Err(reason) = running.create(&location).await {
+                if let Err(reason) = running.create(&location, true).await {
                     tracing::error!(%reason, "no backup was made");
                 }
             });
@@ -216,13 +261,24 @@ impl BackupService {
         Some(RunningBackup { backups: self.clone(), failure: Some("it timed out".to_owned()) })
     }
 
-    async fn write_marker(&self, location: &BackupLocation) -> Result<(), BackupError> {
+    /// Automatic backups go on in a location that has lost its files, but write no new marker there. So every node
+    /// reports the loss until the files are back, or an operator accepts it by asking for a backup.
+    async fn write_marker(&self, location: &BackupLocation, is_requested: bool) -> Result<(), BackupError> {
+        if !is_requested && self.has_lost_files(location).await? {
+            return Ok(());
+        }
         let marker = ClusterMarker::new(&self.cluster.store().view(), &self.keys)?;
-        marker.write(location).await
+        marker.write(location).await?;
+        // This makes the node remember the location at once.
+        self.has_lost_files(location).await.map(drop)
     }
 
-    async fn create(&self, location: &BackupLocation) -> Result<BackupManifest, BackupError> {
-        self.write_marker(location).await?;
+    async fn create(
+        &self,
+        location: &BackupLocation,
+        is_requested: bool,
+    ) -> Result<BackupManifest, BackupError> {
+        self.write_marker(location, is_requested).await?;
         let store = self.cluster.store();
         let before = store.view();
         let snapshot = self.cluster.snapshot().await.map_err(|e| BackupError::State(e.to_string()))?;

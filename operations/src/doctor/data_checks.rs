@@ -118,9 +118,24 @@ fn newest_backup(id: u64, backup: &BackupObservation, now: Timestamp) -> Option<
         Probe::Failed(reason) => format!("Node {id} can't verify the newest backup: {reason}."),
         _ if is_old => format!("The newest backup is from {}.", backup.at),
         Probe::Unknown(reason) => return Some(unverified(id, reason)),
-        Probe::Passed(()) => return None,
+        Probe::Passed(()) => return archived_log(id, backup.log.as_ref()?),
     };
     Some(Backup.failure(&node_subject(id), message).with_command(CREATE_BACKUP))
+}
+
+fn archived_log(id: u64, log: &Probe) -> Option<DoctorFinding> {
+    let subject = node_subject(id);
+    match log {
+        Probe::Passed(()) => None,
+        Probe::Failed(reason) => {
+            let message = format!("Node {id} finds that {reason}.");
+            Some(Backup.failure(&subject, message).with_command(CREATE_BACKUP))
+        }
+        Probe::Unknown(reason) => {
+            let finding = Backup.unknown(&subject, format!("Node {id} has not read the archived log yet."));
+            Some(finding.with_step(format!("Check again in a few minutes: {reason}.")))
+        }
+    }
 }
 
 fn unverified(id: u64, reason: &str) -> DoctorFinding {

@@ -67,6 +67,9 @@ pub struct BackupObservation {
     pub at: Timestamp,
     pub every_h: u32,
     pub verified: Probe,
+    /// Whether the archived log leads from it up to now; `None` from a version that doesn't check that.
+    #[serde(default)]
+    pub log: Option<Probe>,
 }
 
 /// Name servers in lower case, each with its glue.

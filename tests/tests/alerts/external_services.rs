@@ -90,7 +90,10 @@ fn external_faults_fire_alerts() {
         !prometheus.query("namingo_backup_time_seconds{what=\"log\"}").is_empty(),
         "the log is not backed up"
     );
-    fs::remove_dir_all(&location).unwrap();
+    let cluster = fs::read_dir(&location).unwrap().next().unwrap().unwrap().path();
+    fs::rename(cluster.join("log"), location.with_extension("log-files")).unwrap();
+    prometheus.wait_firing("BackupLogGap");
+    fs::rename(&location, location.with_extension("gone")).unwrap();
     fs::write(&location, "no directory").unwrap();
     // an idle node uploads nothing for minutes
     admin_args(&registry, &["tld", "create", "unsaved", "--minimum-data"]);

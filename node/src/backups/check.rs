@@ -1,0 +1,131 @@
+//! Checks that the location can restore the present: it still has the cluster's earlier files, and the archived log
+//! leads from the newest backup up to now. The leader does so in a job, and every voter for `doctor`.
+
+use super::{BackupService, BackupServiceError, newest::READ_TIMEOUT};
+use backup::{ArchiveCheck, BackupCatalog, BackupError, BackupLocation, ClusterMarker};
+use job::{Job, JobProgress};
+use registry::{Timestamp, view};
+use std::{fs, path, sync::Arc, time::Duration};
+use tokio::{
+    task::spawn_blocking,
+    time::{Instant, sleep, timeout},
+};
+
+/// How often the job checks the archived log. It checks a directory for its earlier files in every run.
+pub(super) const LOG_EVERY: Duration = Duration::from_secs(300);
+/// How much later than `log_every_s` a change may reach the archive.
+const DELAY_MAX: Duration = Duration::from_secs(60);
+/// The longest wait for the leader's next upload, before a change counts as missing.
+const UPLOAD_WAIT_MAX: Duration = Duration::from_secs(6);
+
+impl BackupService {
+    /// Runs until the task is dropped.
+    pub(super) async fn run_checks(self: Arc<Self>, mut job: Job, log_every: Duration) {
+        let progress = job.progress();
+        let mut due = Instant::now();
+        loop {
+            job.wait().await;
+            let includes_log = Instant::now() >= due;
+            let passed = job.run(self.check(includes_log, &progress)).await.is_some();
+            if passed && includes_log {
+                due = Instant::now() + log_every;
+            }
+            self.metrics.set_backup_failing("check", !passed);
+        }
+    }
+
+    async fn check(&self, includes_log: bool, progress: &JobProgress) -> Result<(), BackupServiceError> {
+        // A bucket is not mounted, and its requests cost money.
+        if !includes_log && !self.is_directory() && !self.state().has_lost_files {
+            return Ok(());
+        }
+        let location = self.location_with_progress(progress).await?;
+        let has_lost_files = self.has_lost_files(&location).await?;
+        self.state().has_lost_files = has_lost_files;
+        if has_lost_files {
+            return Err(BackupServiceError::LostFiles(location.to_string()));
+        }
+        if !includes_log {
+            return Ok(());
+        }
+
+        let catalog = BackupCatalog::load(location).await?;
+        let mut read = self.archive_check.lock().await;
+        self.check_log(&mut read, &catalog).await
+    }
+
+    /// Whether the cluster's marker is missing from a location in which this node has seen it. An empty directory
+    /// looks like a first start, so the node remembers that in its own directory.
+    pub(super) async fn has_lost_files(&self, location: &BackupLocation) -> Result<bool, BackupError> {
+        let mut name = location.to_string();
+        if self.is_directory()
+            && let Ok(absolute) = path::absolute(&name)
+        {
+            name = absolute.display().to_string();
+        }
+        let file = self.location_file.clone();
+        let remembered = spawn_blocking(move || config::bounded_read::read_text(&file)).await?;
+        let is_known = remembered.is_ok_and(|known| known == name);
+
+        let has_marker = ClusterMarker::exists(location).await?;
+        if has_marker && !is_known {
+            let file = self.location_file.clone();
+            if let Err(error) = spawn_blocking(move || fs::write(file, name)).await? {
+                tracing::warn!(%error, "the backup location can't be noted; its loss may go unnoticed");
+            }
+        }
+        Ok(is_known && !has_marker)
+    }
+
+    /// Reads what `progress` has not read of the log after the newest backup. If that has a hole, the leader begins a
+    /// full backup.
+    pub(super) async fn check_log(
+        &self,
+        progress: &mut ArchiveCheck,
+        catalog: &BackupCatalog,
+    ) -> Result<(), BackupServiceError> {
+        let Some(newest) = catalog.backups.last() else { return Ok(()) };
+        let log_every = Duration::from_secs(self.config.as_ref().map_or(0, |(_, it)| it.log_every_s.into()));
+
+        let mut end = self.read_log(progress, catalog, newest.index).await?;
+        if self.overdue_change(end, log_every)?.is_some() {
+            // The registry's time jumps after a stop, and then every change that waits seems to be late.
+            sleep((log_every + Duration::from_secs(1)).min(UPLOAD_WAIT_MAX)).await;
+            end = self.read_log(progress, catalog, newest.index).await?;
+        }
+        match self.overdue_change(end, log_every)? {
+            Some(since) => Err(BackupServiceError::NotArchived { end, since }),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the last entry that can be restored with the backup of the entry `index`.
+    async fn read_log(
+        &self,
+        progress: &mut ArchiveCheck,
+        catalog: &BackupCatalog,
+        index: u64,
+    ) -> Result<u64, BackupServiceError> {
+        let read = timeout(READ_TIMEOUT, progress.run(catalog, index)).await;
+        match read.map_err(|_| BackupServiceError::ReadTimeout)? {
+            Err(hole @ BackupError::Damaged { .. }) => {
+                // One new backup is enough, however often the hole is found before that is complete.
+                if self.cluster.is_leader() && self.state().hole_after.replace(index) != Some(index) {
+                    tracing::error!(%hole, "the archived log can't be restored; a full backup follows");
+                    self.note_gap();
+                    self.state().must_resume = true;
+                }
+                Err(BackupServiceError::Hole(hole))
+            }
+            end => Ok(end?),
+        }
+    }
+
+    /// The time of the first change after the entry `end`, if it should be in the archive by now.
+    fn overdue_change(&self, end: u64, log_every: Duration) -> Result<Option<Timestamp>, BackupError> {
+        let state = self.cluster.store().view();
+        let first = view::journal_after(&state, end).next().transpose()?;
+        let allowed_ms = i64::try_from((log_every + DELAY_MAX).as_millis()).unwrap_or(i64::MAX);
+        Ok(first.map(|row| row.at).filter(|at| at.plus_ms(allowed_ms) < view::state_time(&state)))
+    }
+}
