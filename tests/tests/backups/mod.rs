@@ -4,9 +4,11 @@ mod alerts;
 mod clock_jump;
 mod damaged_state;
 mod local_directory;
+mod lost_files;
 mod rebuild;
 mod s3;
 mod start_in_the_future;
+mod two_restores;
 
 use serde_json::Value;
 use std::{fs, process::Command};
