@@ -1,7 +1,7 @@
 //! What `backup restore --at` takes back, as text and as JSON.
 
 use crate::output::columns::columns;
-use backup::{Repetition, TakenBack, RestoredCluster};
+use backup::{Repetition, RestoredCluster, TakenBack};
 use config::paths;
 use registry::{
     billing::InvoiceNumber,

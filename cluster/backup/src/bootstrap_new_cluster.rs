@@ -1,8 +1,6 @@
 //! Bootstraps a new cluster on a loaded state: runs the first commands, and allocates its nodes.
 
-use crate::{
-    BackupError, Repetition, TakenBack, fresh_identifiers::Counters, trial_restore::store_options,
-};
+use crate::{BackupError, Repetition, TakenBack, fresh_identifiers::Counters, trial_restore::store_options};
 use config::{ConfiguredRole, InitializedCluster, Rebootstrap, SealingKeys};
 use data_encoding::HEXLOWER;
 use registry::{
