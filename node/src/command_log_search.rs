@@ -58,7 +58,7 @@ async fn search_command_log(
     query: CommandQuery,
 ) -> Result<CommandMatches, SearchError> {
     let command_log = command_log.ok_or(SearchError::NoLog)?;
-    Ok(tokio::task::spawn_blocking(move || command_log.search(&query)).await??)
+    Ok(net::blocking(move || command_log.search(&query)).await??)
 }
 
 /// Handles another node's command log query.

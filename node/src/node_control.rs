@@ -200,7 +200,7 @@ impl NodeControl for NodeController {
     async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
         let file = self.file.clone();
         let node = self.cluster.id();
-        tokio::task::spawn_blocking(move || crate::epp_connections::endpoint(&file, node)).await.ok()?
+        net::blocking(move || crate::epp_connections::endpoint(&file, node)).await.ok()?
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {

@@ -393,7 +393,7 @@ fn epp_context(
         authinfo_throttle: epp::AuthInfoThrottle::default(),
         sessions: sessions.clone(),
         frame_budget: epp::FrameBudget::new((limits.frames_mib as usize) << 20),
-        scheduler: net::FairScheduler::new(cores),
+        scheduler: deps.services.scheduler.clone(),
         clock: Arc::new(move || cluster.now()),
         metrics: deps.metrics.clone(),
         command_log: deps.command_log.clone(),

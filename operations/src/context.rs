@@ -191,9 +191,7 @@ pub(crate) async fn scan<T: Send + 'static>(
     view: View,
     work: impl FnOnce(&View) -> Result<T, ApiError> + Send + 'static,
 ) -> Result<T, ApiError> {
-    // boxed, so that the runtime's task code is compiled once for each result type, not for each caller
-    let work: Box<dyn FnOnce() -> Result<T, ApiError> + Send> = Box::new(move || work(&view));
-    tokio::task::spawn_blocking(work).await.unwrap_or_else(|_| {
+    net::blocking(move || work(&view)).await.unwrap_or_else(|_| {
         let message = "the operation hit an internal error; see the node's log";
         Err(ApiError::new(ApiErrorKind::Internal, "internal", message))
     })

@@ -54,7 +54,7 @@ impl PasswordHasher {
         let repository = self.repository.clone();
         let salt = random()?;
         let nonce = random()?;
-        tokio::task::spawn_blocking(move || seal(&keys, &repository, &owner, salt, nonce, password.expose()))
+        net::blocking(move || seal(&keys, &repository, &owner, salt, nonce, password.expose()))
             .await
             .map_err(|_| internal_error())?
             .map_err(|_| no_keys())

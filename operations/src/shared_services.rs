@@ -4,11 +4,12 @@ use crate::{
     NodeControl, audit::search_journal_and_outcome::SearchLimiter, contact_search::ContactIndex,
     password_hasher::PasswordHasher,
 };
+use net::FairScheduler;
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, RegistrarId, SvTrid, SvTridGenerator, Timestamp,
     Unavailable, crypto::seal::Keys, reports::Counter,
 };
-use std::{future::Future, pin::Pin, sync::Arc};
+use std::{future::Future, pin::Pin, sync::Arc, thread::available_parallelism};
 use storage::View;
 
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
@@ -93,6 +94,8 @@ pub struct Services {
     /// The repository's name. Sealed records are bound to it.
     pub repository: String,
     pub svtrids: Arc<SvTridGenerator>,
+    /// Shares the processor between registrars, by their numbers. The panel, EPP and the registrars' API use the same.
+    pub scheduler: FairScheduler<Option<u64>>,
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,
@@ -119,6 +122,7 @@ impl Services {
             keys,
             repository,
             svtrids,
+            scheduler: FairScheduler::new(available_parallelism().map_or(1, usize::from)),
             hasher,
             contact_index: ContactIndex::default(),
             used_tokens: std::sync::Mutex::default(),

@@ -7,22 +7,55 @@ use crate::{
     request_context::RequestContext,
 };
 use axum::body::{Body, Bytes};
-use registry::{Command, audit::record_list_export::ListExport};
-use std::{borrow::Cow, convert::Infallible, sync::Arc};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use net::StreamThread;
+use registry::{Command, RegistrarId, audit::record_list_export::ListExport};
+use std::{
+    borrow::Cow,
+    convert::Infallible,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+use tokio::sync::mpsc;
 
 /// Exports at a time. Each keeps an old view alive, which costs memory.
 const EXPORTS_MAX: usize = 4;
+/// How many of them one registrar can have, so that its slow downloads leave room for others.
+const EXPORTS_PER_REGISTRAR_MAX: usize = 2;
 /// Chunks that are buffered for a slow client.
 const CHUNKS_MAX: usize = 4;
 const CHUNK_BYTES: usize = 64 << 10;
 
-/// Limits concurrent exports.
-pub struct ExportSlots(Arc<Semaphore>);
+/// The registrar of each export in progress; `None` for staff.
+#[derive(Clone, Default)]
+pub struct ExportSlots(Arc<Mutex<Vec<Option<RegistrarId>>>>);
 
-impl Default for ExportSlots {
-    fn default() -> ExportSlots {
-        ExportSlots(Arc::new(Semaphore::new(EXPORTS_MAX)))
+/// Counts an export until it is dropped.
+pub struct ExportSlot {
+    slots: ExportSlots,
+    registrar: Option<RegistrarId>,
+}
+
+impl ExportSlots {
+    fn lock(&self) -> MutexGuard<'_, Vec<Option<RegistrarId>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn acquire(&self, registrar: Option<RegistrarId>) -> Option<ExportSlot> {
+        let mut all = self.lock();
+        let own = all.iter().filter(|other| other.is_some() && **other == registrar).count();
+        if all.len() >= EXPORTS_MAX || own >= EXPORTS_PER_REGISTRAR_MAX {
+            return None;
+        }
+        all.push(registrar);
+        Some(ExportSlot { slots: self.clone(), registrar })
+    }
+}
+
+impl Drop for ExportSlot {
+    fn drop(&mut self) {
+        let mut all = self.slots.lock();
+        if let Some(index) = all.iter().position(|other| *other == self.registrar) {
+            all.swap_remove(index);
+        }
     }
 }
 
@@ -32,6 +65,7 @@ pub type CsvRow = Vec<Cow<'static, str>>;
 pub struct RowWriter {
     text: String,
     chunks: mpsc::Sender<Bytes>,
+    thread: StreamThread,
 }
 
 impl RowWriter {
@@ -44,7 +78,7 @@ impl RowWriter {
 
     fn flush(&mut self) -> bool {
         let text = std::mem::take(&mut self.text);
-        text.is_empty() || self.chunks.blocking_send(text.into()).is_ok()
+        text.is_empty() || self.thread.idle(|| self.chunks.blocking_send(text.into())).is_ok()
     }
 }
 
@@ -85,21 +119,20 @@ pub fn stream_unaudited(
 }
 
 /// Permission to read a whole list.
-pub fn acquire_slot(ctx: &RequestContext) -> Result<OwnedSemaphorePermit, PageError> {
-    ctx.panel.memory.exports.0.clone().try_acquire_owned().map_err(|_| PageError::Busy)
+pub fn acquire_slot(ctx: &RequestContext) -> Result<ExportSlot, PageError> {
+    ctx.panel.memory.exports.acquire(ctx.registrar()).ok_or(PageError::Busy)
 }
 
 fn spawn_stream(
     ctx: RequestContext,
-    permit: OwnedSemaphorePermit,
+    permit: ExportSlot,
     name: &str,
     header: &'static [&'static str],
     read: impl FnOnce(&RequestContext, &mut RowWriter) -> Result<(), PageError> + Send + 'static,
 ) -> PageResponse {
     let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
-    tokio::task::spawn_blocking(move || {
-        let _permit = permit;
-        let mut rows = RowWriter { text: String::with_capacity(CHUNK_BYTES + 1024), chunks };
+    net::blocking_stream(move |thread| {
+        let mut rows = RowWriter { text: String::with_capacity(CHUNK_BYTES + 1024), chunks, thread };
         let header = header.iter().map(|title| Cow::Borrowed(*title)).collect();
         let read = if rows.add(header) { read(&ctx, &mut rows) } else { Ok(()) };
         if let Err(problem) = read {
@@ -112,10 +145,28 @@ fn spawn_stream(
             let _ = rows.add(vec![message.into()]);
         }
         rows.flush();
+        // Before the client sees the end of the file, and asks for the next.
+        drop(permit);
     });
 
     let chunks = futures_util::stream::poll_fn(move |context| {
         receiver.poll_recv(context).map(|chunk| chunk.map(Ok::<Bytes, Infallible>))
     });
     PageResponse::CsvStream { name: name.to_owned(), body: Body::from_stream(chunks) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_registrar_cannot_take_all_exports() {
+        let slots = ExportSlots::default();
+        let alpha = Some(RegistrarId(1));
+        let beta = Some(RegistrarId(2));
+        let held = [alpha, alpha, alpha, beta, None, beta].map(|registrar| slots.acquire(registrar));
+        assert_eq!(held.each_ref().map(Option::is_some), [true, true, false, true, true, false]);
+        drop(held);
+        assert!(slots.acquire(alpha).is_some());
+    }
 }

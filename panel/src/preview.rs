@@ -463,7 +463,7 @@ pub async fn find_outcomes(
     if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
         return Ok(found);
     }
-    let search = tokio::task::spawn_blocking(move || view::journal_outcomes(&view, ids, since));
+    let search = net::blocking(move || view::journal_outcomes(&view, ids, since));
     found.extend(search.await.map_err(PageError::internal)??);
     Ok(found)
 }

@@ -168,15 +168,13 @@ impl RequestContext {
         }
     }
 
-    /// Does work that reads many rows on a thread where it may block.
+    /// Does work that reads many rows on a thread where it may block. It counts towards a registrar's fair share.
     pub async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce(&RequestContext) -> Result<T, PageError> + Send + 'static,
     ) -> Result<T, PageError> {
         let ctx = self.clone();
-        tokio::task::spawn_blocking(move || ctx.texts.sync_scope(|| work(&ctx)))
-            .await
-            .map_err(PageError::internal)?
+        net::blocking(move || ctx.texts.sync_scope(|| work(&ctx))).await.map_err(PageError::internal)?
     }
 
     /// Executes a command without a preview.

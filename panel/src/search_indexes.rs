@@ -1,5 +1,6 @@
 //! Keeps the indexes of ROIDs and of contacts up to date in the background. Building them takes seconds in a large registry,
-//! so no page waits for that. They are updated only while people use the panel.
+//! so no page waits for that. They are updated only while people use the panel. They serve everybody, so building them
+//! counts towards nobody's fair share.
 
 use crate::{page_error::PageError, pages::contacts, request_context::RequestContext};
 use operations::update_contact_index;
@@ -48,8 +49,8 @@ pub async fn are_people_pending(ctx: &RequestContext, text: &str) -> bool {
     if text.is_empty() || !may_search_people(ctx) {
         return false;
     }
-    let is_late =
-        timeout(WAIT_MAX, update_contact_index(&ctx.panel.services, ctx.view.clone())).await.is_err();
+    let update = net::uncounted(update_contact_index(&ctx.panel.services, ctx.view.clone()));
+    let is_late = timeout(WAIT_MAX, update).await.is_err();
     is_late && paged_lists::contact_matches(&ctx.view, None, "", "").nth(FEW_CONTACTS).is_some()
 }
 
@@ -65,7 +66,7 @@ pub async fn find_roid(ctx: &RequestContext, text: &str) -> Result<RoidLookup, P
     }
 
     // The blocking thread goes on after the timeout, and finishes the index.
-    match timeout(WAIT_MAX, search).await {
+    match timeout(WAIT_MAX, net::uncounted(search)).await {
         Ok(found) => found.map(RoidLookup::Done),
         Err(_) => Ok(RoidLookup::Pending),
     }

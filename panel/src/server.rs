@@ -188,7 +188,11 @@ async fn handle(
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
 
-    let answer = async {
+    let scheduler = ctx.panel.services.scheduler.clone();
+    let registrar = ctx.registrar();
+    let is_staff = ctx.is_staff();
+    let texts = ctx.texts;
+    let answer = async move {
         let answer = match route {
             _ if !is_trusted => Err(PageError::CrossSite),
 
@@ -203,7 +207,22 @@ async fn handle(
         count_lookup(&ctx, route, &answer);
         respond(&ctx, answer)
     };
-    Ok(ctx.texts.scope(answer).await)
+    let answer: BoxFuture<'static, Response<Body>> = Box::pin(texts.scope(answer));
+
+    Ok(match registrar {
+        // A page can compute for long without saying so. All of it counts as the registrar's blocking work.
+        Some(id) => {
+            scheduler.register(Some(id.0)).run(net::poll_blocking(answer)).await.unwrap_or_else(|_| {
+                text_response(
+                    StatusCode::INTERNAL_SERVER_ERROR,
+                    "this node hit an internal error; see its log",
+                )
+            })
+        }
+        None if is_staff => answer.await,
+        // Visitors count as one, together with EPP clients before their login.
+        None => scheduler.register(None).run(answer).await,
+    })
 }
 
 /// For the monthly activity report, a registrar that opens the page of an object has sent an `info` command.

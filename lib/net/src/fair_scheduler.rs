@@ -3,9 +3,10 @@
 //! alone never waits.
 //!
 //! A poll is the code between two awaits. Nothing interrupts it, so long work must yield by itself
-//! ([`tokio::task::yield_now`]).
+//! ([`tokio::task::yield_now`]), or run as [`blocking`](crate::blocking) work.
 
 use std::{
+    collections::BTreeMap,
     future::{Future, poll_fn},
     pin::{Pin, pin},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -15,7 +16,7 @@ use std::{
 
 use tokio::sync::oneshot;
 
-use crate::fair_queue::FairQueue;
+use crate::{blocking_work::ThreadShare, fair_queue::FairQueue};
 
 /// The state that all members share. Clones share it too.
 #[derive(Debug)]
@@ -26,6 +27,10 @@ struct State<K> {
     /// How many more polls may start now. It is 0 while anybody waits.
     free: usize,
     waiting: FairQueue<K, oneshot::Sender<()>>,
+    /// How many threads each key can keep busy with blocking work.
+    threads: usize,
+    /// They stay when their last member leaves, because blocking work can outlive it.
+    shares: BTreeMap<K, Arc<ThreadShare>>,
 }
 
 /// One participant, such as a session. Members with the same key share that key's turns.
@@ -33,6 +38,7 @@ struct State<K> {
 pub struct SchedulerHandle<K: Ord + Copy> {
     scheduler: FairScheduler<K>,
     key: K,
+    share: Arc<ThreadShare>,
 }
 
 impl<K> Clone for FairScheduler<K> {
@@ -49,15 +55,24 @@ impl<K> FairScheduler<K> {
 }
 
 impl<K: Ord + Copy> FairScheduler<K> {
-    /// Lets at most `max` polls run at a time, but at least one.
+    /// Lets at most `max` polls run at a time, but at least one. Each key gets half as many threads for blocking work.
     pub fn new(max: usize) -> FairScheduler<K> {
-        FairScheduler(Arc::new(Mutex::new(State { free: max.max(1), waiting: FairQueue::default() })))
+        let state = State {
+            free: max.max(1),
+            waiting: FairQueue::default(),
+            threads: (max / 2).max(1),
+            shares: BTreeMap::new(),
+        };
+        FairScheduler(Arc::new(Mutex::new(state)))
     }
 
     /// Adds a member with this key.
     pub fn register(&self, key: K) -> SchedulerHandle<K> {
-        self.lock().waiting.enter(key);
-        SchedulerHandle { scheduler: self.clone(), key }
+        let mut state = self.lock();
+        state.waiting.enter(key);
+        let threads = state.threads;
+        let share = state.shares.entry(key).or_insert_with(|| Arc::new(ThreadShare::new(threads)));
+        SchedulerHandle { scheduler: self.clone(), key, share: Arc::clone(share) }
     }
 }
 
@@ -69,13 +84,13 @@ impl<K: Ord + Copy> SchedulerHandle<K> {
         }
     }
 
-    /// Runs a future and takes a turn for each of its polls.
+    /// Runs a future and takes a turn for each of its polls. Its blocking work counts for this member's key.
     pub async fn run<F: Future>(&self, work: F) -> F::Output {
         let mut work = pin!(work);
         let mut waiter = None;
         poll_fn(|cx| {
             let _turn = ready!(self.poll_turn(&mut waiter, cx));
-            work.as_mut().poll(cx)
+            Arc::clone(&self.share).enter(|| work.as_mut().poll(cx))
         })
         .await
     }
@@ -160,7 +175,7 @@ impl<'m, K: Ord + Copy> Turn<'m, K> {
 impl<K: Ord + Copy> Drop for Turn<'_, K> {
     fn drop(&mut self) {
         let nanos = u64::try_from(self.started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-        self.member.pass_on(nanos);
+        self.member.pass_on(nanos.saturating_add(self.member.share.take_used_ns()));
     }
 }
 

@@ -4,6 +4,7 @@
 //! Not here: EPP, WHOIS, RDAP and DAS themselves (see the crates next to this one), mutual TLS between the nodes of a
 //! cluster (`raft`), and configuration files (`node`).
 
+mod blocking_work;
 mod client_cert_fingerprint;
 mod connection_deadline;
 mod connections_per_source;
@@ -23,6 +24,7 @@ mod shutdown;
 pub mod tls;
 mod write_timeout;
 
+pub use blocking_work::{StreamThread, blocking, blocking_stream, poll_blocking, uncounted};
 pub use client_cert_fingerprint::Fingerprint;
 pub use connection_deadline::{ConnectionDeadline, Interrupted};
 pub use connections_per_source::{SourceLimiter, SourcePermit, neighbourhood_of, source_block};

@@ -101,7 +101,7 @@ impl Workflow for SendImportBatch {
         let view = context.view().await?;
         let importer = Importer::new(&services.keys, &view, self.watermark)?;
         let convert = move || refuse_early(&view, importer.convert_batch(self));
-        let sealed = tokio::task::spawn_blocking(convert).await;
+        let sealed = net::blocking(convert).await;
         let (items, positions, mut refused) = sealed.map_err(|_| internal_error())??;
 
         let epoch = items.iter().find_map(import::ImportItem::epoch);

@@ -190,7 +190,7 @@ async fn check_password<T: Send + 'static>(
     let ctx = ctx.clone();
     let name = name.to_owned();
     let password = password.to_owned();
-    let verified = tokio::task::spawn_blocking(move || {
+    let verified = net::blocking(move || {
         // The task holds the permit, because it keeps running if the request is cancelled.
         let _permit = permit;
         let services = &ctx.panel.services;

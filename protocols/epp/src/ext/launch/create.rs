@@ -147,8 +147,7 @@ pub async fn verify_mark(
     // Without the CA there is no CRL either.
     let ca = ca.ok_or_else(|| EppError::refused(&Refusal::TmchListMissing { list: TmchList::Crl }))?;
 
-    // A session has one command at a time, so the limit on sessions bounds these tasks.
-    let verified = tokio::task::spawn_blocking(move || signed_mark::verify(&encoded, &ca)).await;
+    let verified = net::blocking(move || signed_mark::verify(&encoded, &ca)).await;
     let verified = verified.map_err(|_| {
         EppError::new(ResultCode::Failed, "the mark could not be verified; nothing was changed")
     })?;
