@@ -19,6 +19,10 @@ pub trait DynBackend: Send + Sync {
     /// See [`Backend::count`]. Submitted commands are counted by themselves.
     fn count(&self, _view: &View, _counter: Counter, _by: RegistrarId, _names: &[&str]) {}
     fn now(&self) -> Timestamp;
+    /// See [`Backend::is_clock_wrong`].
+    fn is_clock_wrong(&self) -> bool {
+        false
+    }
 
     fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>>;
 
@@ -45,6 +49,10 @@ impl<B: Backend> DynBackend for B {
 
     fn now(&self) -> Timestamp {
         Backend::now(self)
+    }
+
+    fn is_clock_wrong(&self) -> bool {
+        Backend::is_clock_wrong(self)
     }
 
     fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>> {

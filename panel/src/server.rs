@@ -156,6 +156,12 @@ async fn handle(
     path: Params,
     request: Request,
 ) -> Result<Response<Body>, Infallible> {
+    // Sessions, codes and links would seem to have expired. The browser keeps its cookie for another node.
+    if panel.services.backend.is_clock_wrong() {
+        let text = "this node's clock is wrong; try again later, or use another node";
+        return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, text));
+    }
+
     let (parts, body) = request.into_parts();
     // browsers send no token by themselves, so no other site can use one
     let is_api = route.is_some_and(|route| route.access == RouteAccess::Token);

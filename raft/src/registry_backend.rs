@@ -53,6 +53,10 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         self.inner.node.time()
     }
 
+    fn is_clock_wrong(&self) -> bool {
+        self.check_clock().is_wrong()
+    }
+
     async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
         let is_fresh = match freshness {
             Freshness::Local => true,

@@ -1,17 +1,30 @@
 //! An authenticated request, as its handler sees it.
 
-use crate::{activity::Activity, problem::Problem, route::Route, server::Connection, write::RequestKey};
+use crate::{
+    activity::Activity,
+    entity_tag::IF_NONE_MATCH,
+    problem::Problem,
+    request::{Input, header},
+    route::{Answer, Route},
+    server::Connection,
+    write::RequestKey,
+};
 use axum::http::HeaderMap;
 use epp::EppService;
 use operations::Services;
 use registry::{
-    Actor, Freshness, RegistrarId,
+    Actor, DomainName, Freshness, RegistrarId,
+    audit::history::ObjectKind,
     auth::{Permission, api_token::ApiCaller},
+    domain::info::subordinate_ids,
     reports::Counter,
     view::ViewCache,
 };
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use storage::View;
+
+/// Showing a domain with more subordinate hosts is blocking work.
+const BRIEF_HOSTS_MAX: usize = 32;
 
 pub(crate) struct Call {
     pub connection: Arc<Connection>,
@@ -30,6 +43,36 @@ pub(crate) struct Call {
 }
 
 impl Call {
+    /// Runs the route's handler, and finishes its answer.
+    pub async fn run_handler(self: &Arc<Self>, input: Input) -> Answer<Vec<u8>> {
+        let is_brief = self.route.is_brief() && !self.has_many_hosts().await?;
+        let handler = (self.route.handler)(self.clone(), input);
+        let answer = if is_brief {
+            handler.await
+        } else {
+            net::poll_blocking(handler).await.unwrap_or_else(|_| Err(Problem::interrupted()))
+        };
+        self.throttle(&answer).await;
+
+        let mut success = self.or_receipt(answer)?;
+        if let Some(tag) = success.tag.as_ref().filter(|_| !self.route.is_write)
+            && header(&self.headers, IF_NONE_MATCH)?.is_some_and(|tags| tag.is_known(tags))
+        {
+            self.activity().status = 304;
+            success.body.clear();
+        }
+        Ok(success)
+    }
+
+    async fn has_many_hosts(&self) -> Result<bool, Problem> {
+        if self.route.object_kind() != Some(ObjectKind::Domain) {
+            return Ok(false);
+        }
+        let Ok(name) = DomainName::parse(&self.object) else { return Ok(false) };
+        let view = self.services().backend.view(Freshness::Local).await?;
+        Ok(subordinate_ids(&view, &name)?.len() > BRIEF_HOSTS_MAX)
+    }
+
     pub fn services(&self) -> &Services {
         &self.connection.api.services
     }

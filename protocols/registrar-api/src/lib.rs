@@ -8,14 +8,18 @@
 mod activity;
 mod auth_info;
 mod call;
+mod client_schemas;
+mod entity_tag;
 mod merge_patch;
 mod openapi;
 mod paging;
 mod problem;
+mod reference_page;
 mod request;
 mod resources;
 mod route;
 mod server;
+mod update_mask;
 mod values;
 mod write;
 

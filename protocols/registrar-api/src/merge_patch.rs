@@ -39,6 +39,11 @@ pub(crate) fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) ->
     from.deserialize_any(ObjectVisitor(PhantomData))
 }
 
+/// Reads a list, or `null` as an empty one.
+pub(crate) fn list<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Vec<T>, D::Error> {
+    Option::<Vec<T>>::deserialize(from).map(Option::unwrap_or_default)
+}
+
 struct ObjectVisitor<T>(PhantomData<T>);
 
 impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
@@ -142,16 +147,6 @@ pub(crate) fn merge(target: &mut Value, patch: &Map<String, Value>) {
             Value::Object(inner) => merge(members.entry(name.as_str()).or_insert(Value::Null), inner),
             Value::Null if members.contains_key(name) => drop(members.remove(name)),
             _ => drop(members.insert(name.clone(), value.clone())),
-        }
-    }
-}
-
-/// Makes the schema of an object that of its patch. A generated client would send a default, and so erase the value.
-pub(crate) fn without_required_members(schema: &mut Schema) {
-    schema.remove("required");
-    if let Some(Value::Object(members)) = schema.get_mut("properties") {
-        for member in members.values_mut().filter_map(Value::as_object_mut) {
-            member.remove("default");
         }
     }
 }

@@ -2,17 +2,20 @@
 
 use crate::{
     auth_info::{AUTH_INFO, AUTH_INFO_ROID},
+    client_schemas::{self, referenced_name},
+    entity_tag::{IF_MATCH, IF_NONE_MATCH},
     paging::{LIMIT_DEFAULT, LIMIT_MAX},
     problem::{self, ProblemDocument},
     request::{IDEMPOTENCY_KEY, KEY_BYTES_MAX},
     resources::ROUTES,
     route::{JSON, Route},
     server::PREFIX,
-    values::Receipt,
+    update_mask::UPDATE_MASK,
 };
+use axum::http::Method;
 use registry::audit::history::ObjectKind;
 use schemars::SchemaGenerator;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::sync::LazyLock;
 
 const INTRODUCTION: &str = "Registrars manage their domains, hosts and contacts here, under the same rules as over EPP. \
@@ -25,17 +28,50 @@ pub fn openapi_json() -> &'static str {
     &TEXT
 }
 
-fn document() -> Value {
+pub(crate) fn document() -> &'static Value {
+    static DOCUMENT: LazyLock<Value> = LazyLock::new(generate);
+    &DOCUMENT
+}
+
+/// The schema of a route's body.
+pub(crate) fn request_schema(route: &Route) -> &'static Value {
+    let operation = &document()["paths"][route.path][route.method.as_str().to_lowercase()];
+    &operation["requestBody"]["content"][JSON]["schema"]
+}
+
+/// The members of the object that a schema refers to.
+pub(crate) fn members(schema: &Value) -> Option<&'static Map<String, Value>> {
+    document()["components"]["schemas"][referenced_name(schema)?]["properties"].as_object()
+}
+
+fn generate() -> Value {
     let mut generator = operations::schema_generator();
     let mut paths = json!({});
+    let mut results = Vec::new();
+    let mut patches = Vec::new();
     for route in ROUTES.iter() {
         paths[route.path][route.method.as_str().to_lowercase()] = operation(route, &mut generator);
+        if route.is_write {
+            results.push((route.output_schema)(&mut generator).to_value());
+        }
+        if route.method == Method::PATCH {
+            patches.push((route.input_schema)(&mut generator).to_value());
+        }
     }
 
     let problem = json!({
         "description": "The request failed and changed nothing. Only after 504 is its outcome unknown.",
         "content": { problem::MEDIA_TYPE: { "schema": generator.subschema_for::<ProblemDocument>() } },
     });
+
+    let mut schemas = generator.take_definitions(true);
+    for object in results.iter().filter_map(referenced_name) {
+        client_schemas::add_result(&mut schemas, object);
+    }
+    for patch in patches.iter().filter_map(referenced_name) {
+        client_schemas::make_patch(&mut schemas, patch);
+    }
+
     let mut document = json!({
         "openapi": "3.1.0",
         "info": { "title": "Namingo registrar API", "version": "1", "description": INTRODUCTION },
@@ -43,7 +79,7 @@ fn document() -> Value {
         "security": [{ "token": [] }],
         "paths": paths,
         "components": {
-            "schemas": generator.take_definitions(true),
+            "schemas": schemas,
             "responses": { "Problem": problem },
             "securitySchemes": { "token": { "type": "http", "scheme": "bearer", "description": "An API token." } },
         },
@@ -129,10 +165,30 @@ fn parameters(route: &Route, fields: &Value) -> Vec<Value> {
             "For 24 hours, repeating the request with this key has no further effect.",
         );
         if route.object_kind().is_some() {
-            add("header", "If-Match", &text, "The `ETag` that the object must still have.");
+            add("header", IF_MATCH, &text, "The `ETag` that the object must still have.");
         }
     }
+
+    // Generated clients take parameters by position, so new ones come last.
+    if route.method == Method::PATCH {
+        let description = "The members to change, with commas between them, such as `statuses,contacts.tech`. The others \
+            are ignored. One that the body lacks is removed.";
+        add("query", UPDATE_MASK, &text, description);
+    }
+    if gets_object(route) {
+        add(
+            "header",
+            IF_NONE_MATCH,
+            &text,
+            "An `ETag` that you have. If it is still current, the status is 304.",
+        );
+    }
     all
+}
+
+/// Whether it is the `GET` of a domain, a host or a contact.
+fn gets_object(route: &Route) -> bool {
+    route.method == Method::GET && route.object_kind().is_some() && route.path.ends_with('}')
 }
 
 fn responses(route: &Route, generator: &mut SchemaGenerator) -> Value {
@@ -142,25 +198,22 @@ fn responses(route: &Route, generator: &mut SchemaGenerator) -> Value {
     };
     let header = |description: &str| json!({ "description": description, "schema": { "type": "string" } });
     let mut headers = json!({ "Request-Id": header("The svTRID of the request.") });
-    if ["Domain", "Host", "Contact"]
-        .iter()
-        .any(|name| schema["$ref"] == format!("#/components/schemas/{name}"))
-    {
-        headers["ETag"] = header("The revision of the object.");
+    if matches!(referenced_name(&schema), Some("Domain" | "Host" | "Contact")) {
+        headers["ETag"] = header("It changes whenever the object does.");
     }
     if route.statuses.contains(&201) {
         headers["Location"] = header("The path of the new object.");
     }
 
     let mut all = json!({ "default": { "$ref": "#/components/responses/Problem" } });
+    if gets_object(route) {
+        all["304"] = json!({ "description": "Not modified.", "headers": headers });
+    }
     if route.is_write {
-        let receipt = generator.subschema_for::<Receipt>().to_value();
+        schema = client_schemas::result_of(referenced_name(&schema).unwrap_or_default());
         all["200"] =
-            json!({ "description": "The result of a dry run.", "content": { JSON: { "schema": receipt } } });
+            json!({ "description": "The result of a dry run.", "content": { JSON: { "schema": schema } } });
         headers["Idempotent-Replayed"] = header("`true` if an earlier request with this key had the effect.");
-        if schema != receipt {
-            schema = json!({ "anyOf": [schema, receipt] });
-        }
     }
 
     for status in route.statuses {

@@ -69,6 +69,12 @@ impl Problem {
         Problem::new(2400, "superseded", "the object changed meanwhile; nothing was done, try again")
     }
 
+    /// The handler panicked, perhaps after its write.
+    pub fn interrupted() -> Problem {
+        let detail = "the request was interrupted; repeat it only with the same Idempotency-Key";
+        Problem::new(2500, "unknown_outcome", detail)
+    }
+
     /// The cause goes to the node's log, not to the client.
     pub fn internal(cause: &dyn fmt::Display) -> Problem {
         tracing::error!(%cause, "a request of the registrar API failed");
@@ -122,7 +128,7 @@ impl From<Refusal> for Problem {
             }
             Refusal::MarkRequired { name } => format!("{name} needs a signed_mark during sunrise"),
             Refusal::HostAttributesUnsupported => {
-                "this TLD takes no glue on a domain; create a host with the addresses".to_owned()
+                "glue can't create hosts here; once the domain is registered, create them, and add them to name_servers".to_owned()
             }
             other => other.to_string(),
         };

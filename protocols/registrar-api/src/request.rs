@@ -4,14 +4,18 @@ use crate::{
     paging::{LIMIT_DEFAULT, LIMIT_MAX},
     problem::Problem,
     route::{JSON, Route},
+    update_mask::UPDATE_MASK,
     values::{NAME_MAX, stored_name},
 };
-use axum::{body::Body, http::HeaderMap};
+use axum::{
+    body::Body,
+    http::{HeaderMap, Method},
+};
 use percent_encoding::percent_decode_str;
 use registry::types::unsafe_chars::is_xml_char;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
-use std::{fmt, time::Duration};
+use std::{collections::BTreeSet, fmt, time::Duration};
 
 const BODY_BYTES_MAX: usize = 256 << 10;
 pub(crate) const KEY_BYTES_MAX: usize = 255;
@@ -87,13 +91,21 @@ pub(crate) struct Query {
     pub is_dry_run: bool,
     pub limit: usize,
     pub after: Option<String>,
+    /// Empty: the request has no mask.
+    pub update_mask: BTreeSet<String>,
     /// The handler's own, still encoded.
     pub rest: String,
 }
 
 impl Query {
     pub fn parse(route: &Route, text: &str) -> Result<Query, Problem> {
-        let mut query = Query { is_dry_run: false, limit: LIMIT_DEFAULT, after: None, rest: String::new() };
+        let mut query = Query {
+            is_dry_run: false,
+            limit: LIMIT_DEFAULT,
+            after: None,
+            update_mask: BTreeSet::new(),
+            rest: String::new(),
+        };
         let mut rest = form_urlencoded::Serializer::new(String::new());
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
             let expected = |what: &str| Problem::invalid(&name, format!("{name} must be {what}"));
@@ -107,6 +119,9 @@ impl Query {
                         limit.ok_or_else(|| expected(&format!("a number from 1 to {LIMIT_MAX}")))?;
                 }
                 "after" if route.is_paged => query.after = Some(value.into_owned()),
+                UPDATE_MASK if route.method == Method::PATCH => {
+                    query.update_mask.extend(value.split(',').map(|member| member.trim().to_owned()));
+                }
                 _ if route.has_body() => {
                     return Err(malformed(format!("unknown query parameter {name:?}")).at(&name));
                 }

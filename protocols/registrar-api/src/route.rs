@@ -1,12 +1,13 @@
 //! How a route is declared, and what its handler returns.
 
-use crate::{call::Call, problem::Problem, request::Input, server::PREFIX};
+use crate::{call::Call, entity_tag::EntityTag, problem::Problem, request::Input, server::PREFIX};
 use axum::http::Method;
 use operations::BoxFuture;
-use registry::{audit::history::ObjectKind, auth::Permission, engine::journal::JournalKey};
+use registry::{RegistrarId, audit::history::ObjectKind, auth::Permission, engine::journal::JournalKey};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::sync::Arc;
+use storage::View;
 
 pub(crate) const JSON: &str = "application/json";
 
@@ -138,6 +139,12 @@ impl Route {
         self.method == Method::POST || self.method == Method::PATCH
     }
 
+    /// Whether it does as little as one EPP command. Any other route is blocking work as a whole, so a new one can't forget
+    /// the fair share.
+    pub fn is_brief(&self) -> bool {
+        self.verb != self.id && !self.is_paged
+    }
+
     pub fn parameter(&self) -> Option<&'static str> {
         Some(self.path.split_once('{')?.1.split_once('}')?.0)
     }
@@ -171,12 +178,14 @@ pub(crate) struct Success<O> {
     pub body: O,
     /// The path of a new object.
     pub location: Option<String>,
-    pub revision: Option<JournalKey>,
+    /// Both are set if the body is a domain, a host or a contact.
+    pub tag: Option<EntityTag>,
+    pub sponsor: Option<RegistrarId>,
 }
 
 impl<O> Success<O> {
     pub fn ok(body: O) -> Success<O> {
-        Success { body, location: None, revision: None }
+        Success { body, location: None, tag: None, sponsor: None }
     }
 
     pub fn created(body: O, path: &str) -> Success<O> {
@@ -186,22 +195,19 @@ impl<O> Success<O> {
     pub fn located_at(self, path: &str) -> Success<O> {
         Success { location: Some(format!("{PREFIX}{path}")), ..self }
     }
-
-    pub fn with_revision(self, revision: JournalKey) -> Success<O> {
-        Success { revision: Some(revision), ..self }
-    }
 }
 
 impl<O: Serialize> Success<O> {
+    /// A domain, a host or a contact. What only this response has, such as a charge, is added to the body afterwards.
+    pub fn object(view: &View, body: O, row: JournalKey, sponsor: RegistrarId) -> Answer<O> {
+        let tag = EntityTag::new(view, row, &body)?;
+        Ok(Success { body, location: None, tag: Some(tag), sponsor: Some(sponsor) })
+    }
+
     pub fn encode(self) -> Answer<Vec<u8>> {
         let mut body = Vec::with_capacity(1024);
         serde_json::to_writer(&mut body, &self.body).map_err(|error| Problem::internal(&error))?;
         body.push(b'\n');
-        Ok(Success { body, location: self.location, revision: self.revision })
+        Ok(Success { body, location: self.location, tag: self.tag, sponsor: self.sponsor })
     }
-}
-
-/// The `ETag` of an object (RFC 9110 section 8.8.3).
-pub(crate) fn entity_tag(revision: JournalKey) -> String {
-    format!("\"{}.{}\"", revision.0, revision.1)
 }

@@ -5,9 +5,11 @@ use crate::{
     call::Call,
     openapi::openapi_json,
     problem::{self, Problem},
+    reference_page,
     request::{self, Input, Query},
     resources::ROUTES,
-    route::{Answer, JSON, Route, Success, entity_tag},
+    route::{Answer, JSON, Route, Success},
+    update_mask,
     write::RequestKey,
 };
 use axum::{
@@ -117,10 +119,8 @@ impl Connection {
         let svtrid = self.api.services.svtrids.next();
         // This future is dropped when the client hangs up, but its command may still be applied. In a task of its own,
         // the request keeps its permit until it ends, and is logged and counted.
-        tokio::spawn(self.serve(request, svtrid)).await.unwrap_or_else(|_| {
-            let detail = "the request was interrupted; repeat it only with the same Idempotency-Key";
-            respond(Err(Problem::new(2500, "unknown_outcome", detail)), &Activity::new(svtrid), "")
-        })
+        let served = tokio::spawn(self.serve(request, svtrid)).await;
+        served.unwrap_or_else(|_| respond(Err(Problem::interrupted()), &Activity::new(svtrid), ""))
     }
 
     async fn serve(self: Arc<Self>, request: Request<Body>, svtrid: SvTrid) -> Response<Body> {
@@ -157,6 +157,22 @@ impl Connection {
         )?)
     }
 
+    /// Finds the route and the sender. The text is the parameter of the path.
+    async fn admit<'p>(
+        &self,
+        method: &Method,
+        path: &'p str,
+        headers: &HeaderMap,
+    ) -> Result<(&'static Route, &'p str, ApiCaller), Problem> {
+        let (route, object) = find_route(method, path)?;
+        // A 401 would make the client drop a token that other nodes accept.
+        if self.api.services.backend.is_clock_wrong() {
+            return Err(Problem::new(2400, "unavailable", "this node's clock is wrong; use another node"));
+        }
+        let caller = self.api.check(|view| self.authenticate(view, headers)).await?;
+        Ok((route, object, caller))
+    }
+
     async fn answer(
         self: &Arc<Self>,
         head: &mut Parts,
@@ -165,14 +181,23 @@ impl Connection {
     ) -> Answer<Vec<u8>> {
         let api = &self.api;
         let method = if head.method == Method::HEAD { Method::GET } else { head.method.clone() };
-        if method == Method::GET && head.uri.path().strip_prefix(PREFIX) == Some("/openapi.json") {
+        let path = head.uri.path();
+        if let Some((media_type, text)) = description_at(&method, path) {
             api.check(|view| api.ensure_on(view)).await?;
-            return Ok(Success::ok(openapi_json().into()));
+            activity.media_type = media_type;
+            return Ok(Success::ok(text.into()));
         }
 
         let headers = std::mem::take(&mut head.headers);
-        let (route, object) = find_route(&method, head.uri.path())?;
-        let caller = api.check(|view| self.authenticate(view, &headers)).await?;
+        let (route, object, caller) = match self.admit(&method, path, &headers).await {
+            Ok(admitted) => admitted,
+            Err(problem) => {
+                let route = find_route(&method, path).ok().map(|(route, _)| route);
+                let request = format!("{method} {path}");
+                activity.record_not_admitted(self, route, &request, &headers, &problem).await;
+                return Err(problem);
+            }
+        };
         activity.begin(route, &caller);
         api.services.note_token_use(&caller.token);
         caller.ensure_scope(route.scope)?;
@@ -182,12 +207,14 @@ impl Connection {
         let work = async {
             let object = request::path_object(route, object)?;
             activity.object.clone_from(&object);
-            let Query { is_dry_run, limit, after, rest } =
+            let Query { is_dry_run, limit, after, update_mask, rest } =
                 Query::parse(route, head.uri.query().unwrap_or_default())?;
             activity.is_dry_run = is_dry_run;
 
             let content = request::read_body(&headers, body, api.epp.limits.transfer).await?;
-            let input = if route.has_body() {
+            let input = if !update_mask.is_empty() {
+                Input::Body(update_mask::apply(route, &update_mask, &content)?)
+            } else if route.has_body() {
                 Input::Body(content)
             } else {
                 // Ignoring a member such as `dry_run` would do what the client doesn't want.
@@ -215,13 +242,21 @@ impl Connection {
                 key,
                 activity: Mutex::new(activity.take()),
             });
-            let answer = (route.handler)(call.clone(), input).await;
-            call.throttle(&answer).await;
-            let answer = call.or_receipt(answer);
+            let answer = call.run_handler(input).await;
             *activity = call.activity().take();
             answer
         };
         scheduler.run(Box::pin(work)).await
+    }
+}
+
+/// The descriptions of the API, with their media types. They need no token.
+fn description_at(method: &Method, path: &str) -> Option<(&'static str, &'static str)> {
+    match path.strip_prefix(PREFIX).filter(|_| *method == Method::GET)? {
+        "/openapi.json" => Some((JSON, openapi_json())),
+        "/docs" => Some((reference_page::MEDIA_TYPE, reference_page::html())),
+        "/docs.css" => Some(("text/css", reference_page::STYLE)),
+        _ => None,
     }
 }
 
@@ -233,12 +268,8 @@ fn routes_at(path: &str) -> impl Iterator<Item = (&'static Route, &str)> {
 fn find_route<'p>(method: &Method, path: &'p str) -> Result<(&'static Route, &'p str), Problem> {
     routes_at(path).find(|(route, _)| route.method == *method).ok_or_else(|| {
         match allowed_methods(path).as_str() {
-            "" => Problem::new(
-                2000,
-                "no_such_route",
-                format!("there is no such route; see {PREFIX}/openapi.json"),
-            )
-            .with_status(404),
+            "" => Problem::new(2000, "no_such_route", format!("there is no such route; see {PREFIX}/docs"))
+                .with_status(404),
             allowed => Problem::new(2000, "method_not_allowed", format!("this path takes {allowed}"))
                 .with_status(405),
         }
@@ -262,12 +293,15 @@ fn respond(answer: Answer<Vec<u8>>, activity: &Activity, path: &str) -> Response
 
     let (status, body) = match answer {
         Ok(success) => {
-            add("content-type", activity.route.map_or(JSON, |route| route.media_type));
+            add("content-type", activity.media_type);
+            if activity.media_type == reference_page::MEDIA_TYPE {
+                add("content-security-policy", reference_page::CONTENT_SECURITY_POLICY);
+            }
             if let Some(location) = &success.location {
                 add("location", location);
             }
-            if let Some(revision) = success.revision {
-                add("etag", &entity_tag(revision));
+            if let Some(tag) = &success.tag {
+                add("etag", &tag.to_string());
             }
             if activity.is_replay {
                 add("idempotent-replayed", "true");

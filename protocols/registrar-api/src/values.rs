@@ -51,10 +51,6 @@ impl Serialize for Time {
     }
 }
 
-/// A time is accepted too, so that a client can send back `expires_at`.
-pub(crate) struct Date(pub Timestamp);
-string_value!(Date, { "type": "string", "format": "date" }, "a date such as 2027-03-01", parse_time);
-
 /// The name of a domain or a host, in its stored form.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Name(pub String);

@@ -6,14 +6,16 @@
 
 use crate::{
     call::Call,
+    entity_tag::{EntityTag, IF_MATCH, IF_NONE_MATCH},
     problem::Problem,
     request::{IDEMPOTENCY_KEY, header},
-    route::{Answer, Success, entity_tag},
+    resources,
+    route::{Answer, Success},
     values::{Cost, Receipt},
 };
 use epp::write_command::skips_dry_run;
 use registry::{
-    Command, Freshness, Outcome, Reply, SvTrid,
+    Command, Freshness, Outcome, RegistrarId, Reply, SvTrid,
     audit::history::ObjectKind,
     contact::{self, IdentityCheck},
     crypto::seal::Keys,
@@ -22,6 +24,7 @@ use registry::{
         apply,
         conditional::{Conditional, Revision},
         idempotency_key::IdempotencyKey,
+        journal::JournalKey,
     },
     host, view,
 };
@@ -171,28 +174,57 @@ impl Call {
         Ok(Some(reply))
     }
 
-    /// Evaluates `If-Match` (RFC 9110 section 13.1.1), and returns the revision that the command must find.
+    /// Evaluates the request's preconditions (RFC 9110 section 13.1), and returns the revision that the command must find.
     fn expected_revision(&self, view: &View, basis: Basis) -> Result<Option<Revision>, Problem> {
-        let tags = header(&self.headers, "If-Match")?.filter(|tags| tags.trim() != "*");
-        if tags.is_none() && basis != Basis::Revision {
+        let kind = self.route.object_kind();
+        let wanted = header(&self.headers, IF_MATCH)?.filter(|tags| tags.trim() != "*");
+        let unwanted = header(&self.headers, IF_NONE_MATCH)?.filter(|_| kind.is_some());
+        let has_condition = wanted.is_some() || unwanted.is_some();
+        if !has_condition && basis != Basis::Revision {
             return Ok(None);
         }
-        let Some(kind) = self.route.object_kind() else {
-            return Err(Problem::invalid("If-Match", "only an existing domain, host or contact has an ETag"));
+        let Some(kind) = kind else {
+            return Err(Problem::invalid(IF_MATCH, "only an existing domain, host or contact has an ETag"));
         };
 
-        let row = match kind {
-            ObjectKind::Domain => domain::info::find(view, &self.actor, &self.object)?.1.row,
-            ObjectKind::Host => host::info::info(view, &self.object)?.host.row,
-            _ => contact::info::find(view, &self.actor, &self.object)?.1.row,
-        };
-        let current = entity_tag(row);
-        if tags.is_some_and(|tags| tags.split(',').all(|tag| tag.trim() != current)) {
-            let detail =
-                format!("{} has another ETag; get it again, and send its ETag with the quotes", self.object);
-            return Err(Problem::new(2002, "precondition_failed", detail).at("If-Match").with_status(412));
+        let (row, sponsor) = self.row_and_sponsor(view, kind)?;
+        if has_condition {
+            // What another registrar has seen depends on the authInfo that it sent then, so only its revision is compared.
+            let shown =
+                if sponsor == self.registrar { resources::entity_tag(self, view, kind)? } else { None };
+            let current = shown.unwrap_or_else(|| EntityTag::of_revision(row));
+            let failed = |header: &str, reason: &str| {
+                let detail = format!("{} {reason}", self.object);
+                Problem::new(2002, "precondition_failed", detail).at(header).with_status(412)
+            };
+            if wanted.is_some_and(|tags| !current.matches(tags)) {
+                return Err(failed(
+                    IF_MATCH,
+                    "has another ETag; get it again, and send its ETag with the quotes",
+                ));
+            }
+            if unwanted.is_some_and(|tags| current.is_known(tags)) {
+                return Err(failed(IF_NONE_MATCH, "has an ETag that If-None-Match excludes"));
+            }
         }
-        Ok(Some(Revision { kind, row }))
+        Ok(Some(Revision::new(view, kind, &self.object, row)?))
+    }
+
+    fn row_and_sponsor(&self, view: &View, kind: ObjectKind) -> Result<(JournalKey, RegistrarId), Problem> {
+        Ok(match kind {
+            ObjectKind::Domain => {
+                let (_, found, _) = domain::info::find(view, &self.actor, &self.object)?;
+                (found.row, found.sponsor)
+            }
+            ObjectKind::Host => {
+                let found = host::info::info(view, &self.object)?.host;
+                (found.row, found.sponsor)
+            }
+            _ => {
+                let (_, found, _) = contact::info::find(view, &self.actor, &self.object)?;
+                (found.row, found.sponsor)
+            }
+        })
     }
 
     /// Like an EPP session, a connection whose writes keep succeeding skips the early check of its creates.
@@ -237,12 +269,11 @@ impl Call {
     /// A write that has succeeded is reported so, even if its object is gone, has another sponsor, or can't be read now.
     pub fn or_receipt(&self, answer: Answer<Vec<u8>>) -> Answer<Vec<u8>> {
         let has_succeeded = self.activity().cost.is_some();
-        match answer {
-            Err(problem) if has_succeeded && matches!(problem.status, 403 | 404 | 503) => {
-                self.receipt().encode()
-            }
-            other => other,
-        }
+        let has_no_object = match &answer {
+            Ok(success) => success.sponsor.is_some_and(|sponsor| sponsor != self.registrar),
+            Err(problem) => matches!(problem.status, 403 | 404 | 503),
+        };
+        if has_succeeded && has_no_object { self.receipt().encode() } else { answer }
     }
 }
 

@@ -79,6 +79,11 @@ pub trait Backend: Clone + Send + Sync + 'static {
     /// The registry's time as this node knows it: the wall clock, or a test clock that stands still.
     fn now(&self) -> Timestamp;
 
+    /// Whether [`Backend::now`] is known to be wrong, or waits for the operator. It then can't tell what has expired.
+    fn is_clock_wrong(&self) -> bool {
+        false
+    }
+
     /// What this process has answered, for the monthly reports. `None`: nothing is counted.
     fn counters(&self) -> Option<&QueryCounters> {
         None

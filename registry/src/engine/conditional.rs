@@ -4,22 +4,21 @@
 //! state, and replays the first result, builds the command again, or reports the failed precondition.
 
 use crate::{
-    Command, DomainName, Refusal, Reply, RuleError,
+    Command, DomainName, Feature, HostId, ObjectId, Refusal, Reply, RuleError,
     audit::history::ObjectKind,
-    billing::Purchase,
-    contact,
-    domain::{self, NameServers},
+    contact, domain,
     engine::{
         idempotency_key::IdempotencyKey,
+        implicit_hosts,
         journal::JournalKey,
         rule_and_context::{Rule, RuleContext},
-        tables::HOST_NAME,
+        tables::{DOMAIN_CONTACT, DOMAIN_HOST, HOST_SUPERORDINATE},
     },
-    host::{self, HostCreate},
-    tld::{self, HOSTS_MAX, NameLocation},
+    host,
 };
+use ring::digest::{Context, SHA256};
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// Permissions, approvals and the journal see only the inner command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +27,7 @@ pub struct Conditional {
     pub command: Box<Command>,
     pub key: Option<IdempotencyKey>,
     pub revision: Option<Revision>,
-    /// Whether external name servers that don't exist yet are created first.
+    /// Whether name servers that don't exist yet are created first: external ones, and those with glue.
     pub creates_hosts: bool,
 }
 
@@ -37,6 +36,30 @@ pub struct Conditional {
 pub struct Revision {
     pub kind: ObjectKind,
     pub row: JournalKey,
+    /// A hash of what the object shows of other rows, such as the names of its name servers.
+    #[serde(with = "storage::Since::<5>")]
+    pub related: Option<u64>,
+}
+
+impl Revision {
+    /// The revision of an object that was last changed in `row`.
+    pub fn new(
+        db: &impl Read,
+        kind: ObjectKind,
+        object: &str,
+        row: JournalKey,
+    ) -> Result<Revision, StorageError> {
+        let is_covered = Feature::EntityTagsCoverBodies.is_on(db)?;
+        let related = is_covered.then(|| related_rows(db, kind, object)).transpose()?;
+        Ok(Revision { kind, row, related })
+    }
+
+    fn is_current(&self, ctx: &RuleContext<'_>, object: &str) -> Result<bool, RuleError> {
+        if current_row(ctx, self.kind, object)? != Some(self.row) {
+            return Ok(false);
+        }
+        Ok(self.related.is_none() || self.related == Some(related_rows(ctx, self.kind, object)?))
+    }
 }
 
 impl Command {
@@ -71,17 +94,12 @@ impl Rule for Conditional {
             key.claim(ctx, registrar)?;
         }
         if let Some(revision) = self.revision
-            && current_row(ctx, revision.kind, &rule.object())? != Some(revision.row)
+            && !revision.is_current(ctx, &rule.object())?
         {
             return Err(RuleError::Superseded);
         }
 
-        if let Some(NameServers::Objects(names)) =
-            added_name_servers(&self.command).filter(|_| self.creates_hosts)
-        {
-            create_external_hosts(ctx, names)?;
-        }
-        rule.apply(ctx)
+        if self.creates_hosts { implicit_hosts::apply(ctx, &self.command) } else { rule.apply(ctx) }
     }
 }
 
@@ -98,28 +116,37 @@ fn current_row(
     })
 }
 
-fn added_name_servers(command: &Command) -> Option<&NameServers> {
-    match command {
-        Command::DomainCreate(create) => Some(&create.name_servers),
-        Command::DomainUpdate(update) => Some(&update.add.hosts),
-        Command::CommandWithTerms(with_terms) => match &with_terms.command {
-            Purchase::Create(create) => Some(&create.name_servers),
-            Purchase::Update(update) => Some(&update.add.hosts),
-            _ => None,
-        },
-        _ => None,
-    }
-}
-
-/// A name that can't become an external host is left to the domain's rule, whose refusal names the field.
-fn create_external_hosts(ctx: &mut RuleContext<'_>, names: &[String]) -> Result<(), RuleError> {
-    for name in names.iter().take(HOSTS_MAX.into()).filter_map(|text| DomainName::parse(text).ok()) {
-        if !ctx.has(&HOST_NAME, &name)?
-            && !name.is_single_label()
-            && matches!(tld::locate(ctx, &name)?, NameLocation::Foreign)
-        {
-            HostCreate { name: name.to_string(), addresses: Vec::new(), sponsor: None }.apply(ctx)?;
+/// A hash of what an object shows of other rows: a domain's name servers and subordinate hosts, or whether a host or a
+/// contact is linked. Statuses that come from time or from a lock are left out, because the rules check those themselves.
+///
+/// It takes the rows as they are stored, without overdue tasks, so that a view and a rule agree about the same state.
+fn related_rows(db: &impl Read, kind: ObjectKind, object: &str) -> Result<u64, StorageError> {
+    let mut hash = Context::new(&SHA256);
+    match (kind, DomainName::parse(object)) {
+        (ObjectKind::Contact, _) => {
+            if let Some((id, _)) = contact::by_handle(db, object)? {
+                let link = db.keys(&DOMAIN_CONTACT, id.name_keys()).next().transpose()?;
+                hash.update(&[u8::from(link.is_some())]);
+            }
         }
+        (ObjectKind::Host, Ok(name)) => {
+            if let Some((id, _)) = host::by_name(db, &name)? {
+                let link = db.keys(&DOMAIN_HOST, id.name_keys()).next().transpose()?;
+                hash.update(&[u8::from(link.is_some())]);
+            }
+        }
+        (ObjectKind::Domain, Ok(name)) => {
+            for id in domain::by_name(db, &name)?.map(|domain| domain.hosts).unwrap_or_default() {
+                hash.update(host::name_of(db, id)?.as_str().as_bytes());
+                hash.update(b" ");
+            }
+            // Only their numbers: reading a thousand names would slow down every write to this domain.
+            for key in db.keys(&HOST_SUPERORDINATE, (name.clone(), HostId::NONE)..=(name, HostId::MAX)) {
+                let (_, id) = key?;
+                hash.update(&id.0.to_be_bytes());
+            }
+        }
+        _ => {}
     }
-    Ok(())
+    Ok(u64::from_be_bytes(hash.finish().as_ref().first_chunk().copied().unwrap_or_default()))
 }

@@ -181,6 +181,10 @@ features! {
     LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
     LostRegistrantReplaced = 5, "A domain whose registrant is missing, as `data check` reports it, can be given another.";
     CompressedBackups = 5, "Full backups are compressed. Earlier versions can't restore them.";
+    EntityTagsCoverBodies = 5,
+        "An `ETag` of the registrars' API changes with everything in the body, and `If-None-Match` works. Earlier tags no \
+         longer match.";
+    GlueCreatesHosts = 5, "In a TLD with host objects, `glue` in the registrars' API creates the hosts with their domain.";
 }
 
 impl Feature {

@@ -10,6 +10,7 @@ pub mod event;
 pub mod feature;
 pub mod feature_level;
 pub mod idempotency_key;
+mod implicit_hosts;
 pub mod journal;
 pub mod locks;
 pub mod outcome;

@@ -41,7 +41,7 @@ fn tab_page(ctx: &RequestContext, tab: &'static str, action: Button) -> Result<P
     if !is_usable(ctx)? {
         return Ok(page.alert(Alert::new(Severity::Info, ctx.t("refusal-api-refused"))));
     }
-    let reference = Button::new(format!("{}/openapi.json", api_url(ctx)), ctx.t("dev-api-reference"));
+    let reference = Button::new(format!("{}/docs", api_url(ctx)), ctx.t("dev-api-reference"));
     Ok(page.button(reference).button(action.icon("plus").primary()))
 }
 

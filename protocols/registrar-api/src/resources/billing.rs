@@ -217,15 +217,9 @@ async fn invoice(call: Arc<Call>, _: Empty) -> Answer<Invoice> {
 }
 
 async fn pdf(call: Arc<Call>) -> Answer<Vec<u8>> {
-    // Rendering is outside the fair scheduler, so all of it together gets one thread.
-    static RENDERER: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
     let invoice = own_invoice(&call, &call.view().await?)?;
-    let turn = RENDERER.lock().await;
-    let rendered = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        finance::invoice_pdf(&invoice).map_err(|error| Problem::internal(&error))
-    });
+    let rendered =
+        net::blocking(move || finance::invoice_pdf(&invoice).map_err(|error| Problem::internal(&error)));
     rendered.await.map_err(|error| Problem::internal(&error))?.map(Success::ok)
 }
 

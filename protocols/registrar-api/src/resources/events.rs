@@ -54,7 +54,7 @@ async fn list(call: Arc<Call>, filter: Filter) -> Answer<EventPage> {
     };
 
     let scan = move || event::scan(&view, after, call.limit, |event| event.registrar == call.registrar);
-    let found = tokio::task::spawn_blocking(scan).await.map_err(|error| Problem::internal(&error))??;
+    let found = net::blocking(scan).await.map_err(|error| Problem::internal(&error))??;
     let cursor = event::id_text(found.cursor);
     let items = found.events.iter().map(EventPayload::from).collect();
     Ok(Success::ok(EventPage { items, next: found.has_more.then(|| cursor.clone()), cursor }))

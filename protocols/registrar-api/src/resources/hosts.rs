@@ -2,6 +2,7 @@
 
 use crate::{
     call::Call,
+    entity_tag::EntityTag,
     merge_patch::{Difference, Patch, status_difference},
     paging::{Page, SCAN_STEP},
     problem::Problem,
@@ -78,7 +79,11 @@ fn render(view: &View, name: &str) -> Answer<Host> {
         updated_by: found.updater,
         updated_at: found.host.updated.map(Time),
     };
-    Ok(Success::ok(body).with_revision(found.host.row))
+    Success::object(view, body, found.host.row, found.host.sponsor)
+}
+
+pub(super) fn entity_tag(call: &Call, view: &View) -> Result<Option<EntityTag>, Problem> {
+    Ok(render(view, &call.object)?.tag)
 }
 
 #[derive(Deserialize, JsonSchema)]

@@ -13,8 +13,10 @@ mod tlds;
 mod transfers;
 mod webhooks;
 
-use crate::route::Route;
+use crate::{call::Call, entity_tag::EntityTag, problem::Problem, route::Route};
+use registry::audit::history::ObjectKind;
 use std::sync::LazyLock;
+use storage::View;
 
 pub(crate) static ROUTES: LazyLock<Vec<Route>> = LazyLock::new(|| {
     let resources = [
@@ -33,3 +35,12 @@ pub(crate) static ROUTES: LazyLock<Vec<Route>> = LazyLock::new(|| {
     ];
     resources.into_iter().flatten().collect()
 });
+
+/// The tag that a `GET` of the object in the path would have.
+pub(crate) fn entity_tag(call: &Call, view: &View, kind: ObjectKind) -> Result<Option<EntityTag>, Problem> {
+    match kind {
+        ObjectKind::Domain => domains::entity_tag(call, view),
+        ObjectKind::Host => hosts::entity_tag(call, view),
+        _ => contacts::entity_tag(call, view),
+    }
+}

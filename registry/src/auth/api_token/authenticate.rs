@@ -8,7 +8,7 @@ use crate::{
     registrar::AccessRules,
 };
 use std::{net::IpAddr, sync::Arc};
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// The sender of an authenticated request.
 #[derive(Clone, Debug)]
@@ -66,6 +66,12 @@ pub fn authenticate(
         token,
         scopes,
     })
+}
+
+/// The token with this secret, also if it can't be used now.
+pub fn by_secret(db: &impl Read, bearer: &str) -> Result<Option<ApiToken>, StorageError> {
+    let Some(key) = db.get(&API_TOKEN_HASH, &hash(bearer))? else { return Ok(None) };
+    db.get(&API_TOKEN, &(key.registrar, key.id))
 }
 
 /// The scopes of a token when its command is applied. So a revocation also stops a command that is on its way.

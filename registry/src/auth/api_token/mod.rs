@@ -8,7 +8,7 @@ mod record_use;
 mod revoke;
 
 pub(super) use authenticate::current_scopes;
-pub use authenticate::{ApiCaller, authenticate};
+pub use authenticate::{ApiCaller, authenticate, by_secret};
 pub use create::{ApiTokenCreate, LIFETIME_DEFAULT_DAYS, NAME_MAX, TOKENS_MAX};
 pub use record_use::ApiTokensUsed;
 pub(crate) use revoke::remove_all;

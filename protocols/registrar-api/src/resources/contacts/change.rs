@@ -45,7 +45,7 @@ pub(super) struct NewContact {
 
 /// A merge patch (RFC 7396): a member replaces the value, and `null` removes it.
 #[derive(Deserialize, JsonSchema)]
-#[schemars(deny_unknown_fields, transform = crate::merge_patch::without_required_members)]
+#[schemars(deny_unknown_fields)]
 pub(super) struct ContactPatch {
     /// Replaces the client statuses. The others stay as they are.
     #[serde(default)]
@@ -53,7 +53,7 @@ pub(super) struct ContactPatch {
     /// The code that allows a transfer. It is never returned.
     #[serde(default)]
     auth_info: Patch<String>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::merge_patch::list")]
     evidence: Vec<Evidence>,
     #[serde(flatten)]
     #[schemars(with = "PersonalData")]

@@ -4,8 +4,9 @@ mod change;
 mod personal_data;
 mod show;
 
-use crate::route::Route;
+use crate::{call::Call, entity_tag::EntityTag, problem::Problem, route::Route};
 use registry::auth::Permission::{ContactRead, ContactWrite};
+use storage::View;
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
@@ -33,4 +34,8 @@ pub(super) fn routes() -> Vec<Route> {
             .verb("contact:delete")
             .summary("Deletes a contact that no domain uses."),
     ]
+}
+
+pub(super) fn entity_tag(call: &Call, view: &View) -> Result<Option<EntityTag>, Problem> {
+    Ok(show::render(call, view, &call.object)?.tag)
 }

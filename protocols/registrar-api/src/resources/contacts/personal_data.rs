@@ -48,7 +48,7 @@ pub(super) struct PersonalData {
 struct Address {
     name: String,
     organization: Option<String>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::merge_patch::list")]
     street: Vec<String>,
     city: String,
     state: Option<String>,

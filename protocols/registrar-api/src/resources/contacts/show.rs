@@ -3,6 +3,7 @@
 use super::personal_data::PersonalData;
 use crate::{
     call::Call,
+    entity_tag::EntityTag,
     paging::{Page, SCAN_STEP},
     route::{Answer, Empty, Success},
     values::Time,
@@ -61,7 +62,7 @@ pub(super) fn render(call: &Call, view: &View, handle: &str) -> Answer<Contact> 
         id: stored.handle.clone(),
         roid: roid::valid_form(&found.roid).to_string(),
         statuses: found.statuses,
-        data: data.as_ref().map(PersonalData::new),
+        data: None,
         verification: claims.into_iter().map(|(claim, state)| (claim.as_str(), state.as_str())).collect(),
         registrar: found.sponsor,
         created_by: found.creator,
@@ -71,7 +72,12 @@ pub(super) fn render(call: &Call, view: &View, handle: &str) -> Answer<Contact> 
         transferred_at: stored.transferred.map(Time),
         warning: None,
     };
-    Ok(Success::ok(body).with_revision(stored.row))
+    let mut success = Success::object(view, body, stored.row, stored.sponsor)?;
+    if let Some(data) = data {
+        success.body.data = Some(PersonalData::new(&data));
+        success.tag = success.tag.map(EntityTag::with_personal_data);
+    }
+    Ok(success)
 }
 
 pub(super) async fn get(call: Arc<Call>, _: Empty) -> Answer<Contact> {

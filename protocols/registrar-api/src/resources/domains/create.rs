@@ -36,7 +36,7 @@ pub(super) struct NewDomain {
     /// External hosts that don't exist yet are created.
     #[serde(default)]
     name_servers: Vec<Name>,
-    /// In a TLD without host objects: the addresses of the name servers below the domain.
+    /// The addresses of the name servers below the domain. In a TLD with host objects, these hosts are created.
     #[serde(default)]
     #[schemars(with = "BTreeMap<String, Vec<IpAddr>>")]
     glue: BTreeMap<Name, Vec<IpAddr>>,
@@ -80,8 +80,9 @@ pub(super) async fn create(call: Arc<Call>, new: NewDomain) -> Answer<Domain> {
     // A replay is recognized before the mark is refused: the trusted authority may have changed since.
     let done = call.create(|view| new.command(&call, view, mark.clone().transpose()?)).await?;
 
-    // A new domain has no subordinate hosts to look for.
-    let hosts = if done.is_replay { HostsFilter::All } else { HostsFilter::Delegated };
+    // Without glue, a new domain has no subordinate hosts to look for.
+    let hosts =
+        if done.is_replay || !new.glue.is_empty() { HostsFilter::All } else { HostsFilter::Delegated };
     let mut success = render(&call, &done.view, name, hosts)?.located_at(&format!("/domains/{name}"));
     if let Reply::DomainCreated { weak_authinfo, .. } | Reply::DomainCreatePending { weak_authinfo, .. } =
         done.reply

@@ -41,7 +41,7 @@ pub(super) fn name_servers(
         NameLocation::Foreign => return Err(Refusal::NotServed { name: domain.to_owned() }.into()),
         _ => false,
     };
-    // In a TLD with host objects, the rule refuses glue.
+    // In a TLD with host objects, the rule turns glue into hosts.
     Ok(match has_attributes || servers.iter().any(|(_, glue)| !glue.is_empty()) {
         true => NameServers::Attributes(servers),
         false => NameServers::Objects(servers.into_iter().map(|(name, _)| name).collect()),

@@ -5,7 +5,7 @@ use crate::{
     call::Call,
     problem::Problem,
     route::{Answer, Empty},
-    values::{Amount, Date, Receipt, Time, period, terms},
+    values::{Amount, Receipt, Time, period, terms},
 };
 use epp::{domain::restore::REPORT_MAX, xml::simple_types::collapse};
 use registry::{
@@ -24,8 +24,8 @@ use std::sync::Arc;
 pub(super) struct Renewal {
     /// The default is 1.
     years: Option<u16>,
-    /// The date of `expires_at`. It keeps a repeated request from renewing twice.
-    current_expiry: Date,
+    /// The domain's `expires_at`, or only its date. It keeps a repeated request from renewing twice.
+    current_expiry: Time,
     /// The most that you will pay. A premium name needs it.
     max_price: Option<Amount>,
 }

@@ -7,8 +7,12 @@ mod list;
 mod show;
 mod update;
 
-use crate::route::Route;
-use registry::auth::Permission::{DomainRead, DomainWrite};
+use crate::{call::Call, entity_tag::EntityTag, problem::Problem, route::Route};
+use registry::{
+    auth::Permission::{DomainRead, DomainWrite},
+    domain::info::HostsFilter,
+};
+use storage::View;
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
@@ -48,4 +52,8 @@ pub(super) fn routes() -> Vec<Route> {
             .paged()
             .summary("Lists a domain's changes since you became its sponsor, newest first."),
     ]
+}
+
+pub(super) fn entity_tag(call: &Call, view: &View) -> Result<Option<EntityTag>, Problem> {
+    Ok(show::render(call, view, &call.object, HostsFilter::All)?.tag)
 }

@@ -130,7 +130,9 @@ pub(super) fn render(call: &Call, view: &View, name: &str, hosts: HostsFilter) -
         transferred_at: domain.transferred.map(Time),
         expires_at: Time(domain.expiry),
         warning: None,
-        cost: call.cost(),
+        cost: Cost::default(),
     };
-    Ok(Success::ok(body).with_revision(domain.row))
+    let mut success = Success::object(view, body, domain.row, domain.sponsor)?;
+    success.body.cost = call.cost();
+    Ok(success)
 }

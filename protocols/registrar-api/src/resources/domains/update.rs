@@ -18,6 +18,7 @@ use registry::{
         DomainAddRem, DomainUpdate, SecDns, SecDnsUpdate,
         info::{self, DomainInfo, HostsFilter, Visibility},
     },
+    host,
     reports::Counter,
     types::epp_status::Status,
 };
@@ -40,7 +41,7 @@ const SETTABLE: [Status; 5] = [
 pub(super) struct DomainPatch {
     /// External hosts that don't exist yet are created.
     name_servers: Patch<Vec<Name>>,
-    /// In a TLD without host objects: the addresses of the name servers below the domain.
+    /// The addresses of the name servers below the domain. In a TLD with host objects, missing hosts are created.
     #[schemars(with = "Option<BTreeMap<String, Option<Vec<IpAddr>>>>")]
     glue: Patch<BTreeMap<Name, Option<Vec<IpAddr>>>>,
     registrant: Patch<Word>,
@@ -73,8 +74,17 @@ struct DnssecPatch {
 
 pub(super) async fn update(call: Arc<Call>, patch: DomainPatch) -> Answer<Domain> {
     call.count(Counter::DomainUpdate);
-    let done = call.update(|view| patch.command(&call, view)).await?;
+    let done = call.update(|view| patch.command(&call, view)).await.map_err(explain_existing_host)?;
     render(&call, &done.view, &call.object, HostsFilter::All)
+}
+
+/// The only objects that a patch creates are hosts.
+fn explain_existing_host(problem: Problem) -> Problem {
+    if problem.code != "exists" {
+        return problem;
+    }
+    let detail = format!("{}, with other addresses; change them with a PATCH of the host", problem.detail);
+    Problem { detail, ..problem }.at("glue")
 }
 
 /// The contacts after a patch. One that stays keeps its spelling, since IDs are compared without case.
@@ -98,6 +108,17 @@ pub(super) fn contact_links(
     links
 }
 
+/// Whether a name server of the domain is a host that has these addresses already.
+fn is_unchanged_host(
+    view: &View,
+    domain: &DomainInfo,
+    name: &Name,
+    addresses: &[IpAddr],
+) -> Result<bool, Problem> {
+    let Some(name) = domain.hosts.iter().find(|host| host.as_str() == name.0) else { return Ok(false) };
+    Ok(host::by_name(view, name)?.is_some_and(|(_, host)| host.has_addresses(addresses)))
+}
+
 impl DomainPatch {
     fn command(&self, call: &Call, view: &View) -> Result<Option<Command>, Problem> {
         let (name, domain, visibility) = info::find(view, &call.actor, &call.object)?;
@@ -107,7 +128,7 @@ impl DomainPatch {
         }
         let old = info::info(view, call.cache(), name, domain, visibility, HostsFilter::Delegated)?;
 
-        let servers = self.server_difference(&old)?;
+        let servers = self.server_difference(view, &old)?;
         let contacts = Difference::new(&old.contacts, Some(contact_links(&self.contacts, &old.contacts)));
         let statuses = status_difference(&self.statuses, old.domain.statuses, &old.statuses, &SETTABLE)?;
         let registrant = self.registrant.replacement().map(|id| id.0);
@@ -139,7 +160,7 @@ impl DomainPatch {
         Ok(Some(Command::DomainUpdate(Box::new(DomainUpdate { name: call.object.clone(), ..changes }))))
     }
 
-    fn server_difference(&self, domain: &DomainInfo) -> Result<Difference<NameServer>, Problem> {
+    fn server_difference(&self, view: &View, domain: &DomainInfo) -> Result<Difference<NameServer>, Problem> {
         let objects = domain.hosts.iter().map(|name| (name.to_string(), Vec::new()));
         let attributes =
             domain.domain.attributes.iter().map(|host| (host.name.to_string(), host.addresses.clone()));
@@ -151,6 +172,7 @@ impl DomainPatch {
         glue.retain(|name, _| names.contains(name) && self.glue != Patch::Null);
         for (name, addresses) in self.glue.replacement().unwrap_or_default() {
             match addresses {
+                Some(addresses) if is_unchanged_host(view, domain, &name, &addresses)? => None,
                 Some(addresses) => glue.insert(name, addresses),
                 None => glue.remove(&name),
             };
