@@ -117,6 +117,22 @@ impl DevCluster {
         Ok(())
     }
 
+    /// The path that signs a user in to the control panel.
+    ///
+    /// # Errors
+    /// `dev` prints no login link.
+    pub async fn login_link(&self, user: &str) -> Result<String, Box<dyn Error>> {
+        let started = Instant::now();
+        while started.elapsed() < READY_TIMEOUT {
+            let log = std::fs::read_to_string(self.data_dir.with_extension("log"))?;
+            if let Some((key, _)) = log.split_once("&key=").and_then(|(_, rest)| rest.split_once('\n')) {
+                return Ok(panel::login_link(user, key));
+            }
+            sleep(Duration::from_millis(100)).await;
+        }
+        Err("dev has printed no login link".into())
+    }
+
     /// The nodes' processes.
     pub fn processes(&self) -> Processes {
         Processes::family(self.program.id())

@@ -106,7 +106,7 @@ enum Benchmark {
     /// Public queries, on an idle registry and during creates
     #[command(after_help = "Example:\n  bench under-write --seconds 4")]
     UnderWrite(reads_under_writes::Settings),
-    /// The effect on others when a registrar sends the most expensive commands from twenty sessions
+    /// The effect on others when a registrar sends the most expensive commands or HTTP requests from twenty sessions
     #[command(after_help = "Example:\n  bench noisy-neighbour --names 2000 --slices 1")]
     #[command(alias = "crowd")]
     NoisyNeighbour(noisy_neighbour::Settings),

@@ -1,18 +1,21 @@
-//! Measures how much others suffer when a registrar sends the most expensive commands from twenty sessions. The others
-//! are another registrar's check and public queries, a few at a time. They are measured alone and during each of these
-//! commands, in turns.
+//! Measures how much others suffer when a registrar sends the most expensive EPP commands, or requests to the API and the
+//! panel, from twenty sessions. The others are another registrar's check and list, and public queries, a few at a time. They
+//! are measured alone and during each of these loads, in turns.
 
 use crate::{
     clients::{
         PublicTarget,
         das::Das,
         epp::{self, Account, Accounts, Epp, EppWorkload, ExpensiveCommand, RepeatedCommand},
+        expensive_requests::{Credentials, ExpensiveRequest, RepeatedRequest},
         rdap::Rdap,
+        registrar_api::{ApiWorkload, RegistrarApi},
         whois::Whois,
     },
     compare::Candidate,
+    create_registrars::create_token,
     dev_cluster::{DevCluster, DevClusterArgs},
-    endpoints::{DAS, EPP, RDAP, TargetNodes, WHOIS},
+    endpoints::{DAS, EPP, PANEL, RDAP, TargetNodes, WHOIS},
     load::LoadPlan,
     load_subcommands::BenchResult,
     name_generator::Population,
@@ -20,6 +23,7 @@ use crate::{
     report::{self, ReportRow, ReportTable},
     seed_domains::{Seeds, seed},
 };
+use clap::ValueEnum;
 use std::{error::Error, sync::Arc};
 
 /// Queries per second of each of the others, over this many connections. Few enough that they don't disturb each other
@@ -28,6 +32,8 @@ const QUERY_RATE: f64 = 50.0;
 const CONNECTIONS: u32 = 8;
 /// Seconds until the registrar's sessions have logged in.
 const LOGINS: f64 = 3.0;
+/// The latency of others should stay below this many times their idle one.
+const SLOWDOWN_MAX: f64 = 10.0;
 
 #[derive(Debug, clap::Args)]
 pub struct Settings {
@@ -41,9 +47,12 @@ pub struct Settings {
     /// Sessions of the registrar that sends expensive commands
     #[arg(long, default_value_t = 20)]
     sessions: u32,
-    /// Command to send; can be repeated [default: all, one after the other]
+    /// EPP command to send; can be repeated [default: all commands and requests, one after the other]
     #[arg(long, value_enum)]
     command: Vec<ExpensiveCommand>,
+    /// Request to send to the API or the panel; can be repeated
+    #[arg(long, value_enum)]
+    request: Vec<ExpensiveRequest>,
     /// Slices of each kind
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=1000))]
     slices: u16,
@@ -99,6 +108,10 @@ impl Settings {
                 ReportTable::compared(format!("{} beside {beside}", who.name()), medians(rows))
             })
             .collect();
+        for table in &mut tables {
+            let note = verdict(table);
+            table.notes.push(note);
+        }
         tables.push(ReportTable::plain(format!("What {beside} got done"), medians(&sent)));
 
         report::print(&tables, self.json)?;
@@ -121,16 +134,19 @@ impl Settings {
         LoadPlan { connections: self.sessions, seconds, warm_up: 0.0, rate: None, threads: Some(1) }
     }
 
-    async fn others(&self, dev: &DevCluster, account: &Account) -> Result<[Candidate; 4], Box<dyn Error>> {
+    async fn others(&self, dev: &DevCluster, account: &Account) -> Result<[Candidate; 5], Box<dyn Error>> {
         let endpoints = dev.at(TargetNodes::Leader);
         let public = async |port| -> Result<PublicTarget, Box<dyn Error>> {
             Ok(PublicTarget::new(endpoints.addresses(port).await?, &self.population, epp::tld(false)))
         };
         let check = EppWorkload::Check(self.population.clone());
         let check = Epp::new(endpoints.addresses(EPP).await?, vec![account.clone()], false, &check)?;
+        let token = create_token(&dev.data_dir, account)?;
+        let list = RegistrarApi::new(endpoints.addresses(PANEL).await?, vec![token], ApiWorkload::List)?;
         let nobody = Processes::default;
         Ok([
             Candidate::new("Another's check", check, nobody()),
+            Candidate::new("Another's list", list, nobody()),
             Candidate::new("WHOIS", Whois(public(WHOIS).await?), nobody()),
             Candidate::new("RDAP", Rdap::plain(public(RDAP).await?), nobody()),
             Candidate::new("DAS", Das { public: public(DAS).await?, pipeline: 1 }, nobody()),
@@ -142,23 +158,53 @@ impl Settings {
         dev: &DevCluster,
         account: &Account,
     ) -> Result<Vec<Candidate>, Box<dyn Error>> {
-        let addresses = dev.at(TargetNodes::Leader).addresses(EPP).await?;
-        let commands = if self.command.is_empty() { &ExpensiveCommand::ALL[..] } else { &self.command };
-        let crowd = |command: &ExpensiveCommand| {
+        let sends_all = self.command.is_empty() && self.request.is_empty();
+        let commands = if sends_all { &ExpensiveCommand::ALL[..] } else { &self.command };
+        let requests = if sends_all { ExpensiveRequest::value_variants() } else { &self.request };
+        let endpoints = dev.at(TargetNodes::Leader);
+        let mut loads = Vec::new();
+
+        let addresses = endpoints.addresses(EPP).await?;
+        for command in commands {
             let again = Arc::new(RepeatedCommand::new(addresses.clone(), account.clone(), *command)?);
-            Ok(Candidate::new(command.name(), again, dev.processes()))
-        };
-        commands.iter().map(crowd).collect()
+            loads.push(Candidate::new(command.name(), again, dev.processes()));
+        }
+
+        let address = *endpoints.addresses(PANEL).await?.first().ok_or("there is no leader")?;
+        // In `dev`, the first registrar has a user of its own name.
+        let link = dev.login_link(&account.registrar).await?;
+        let credentials = Credentials::new(address, create_token(&dev.data_dir, account)?, &link).await?;
+        for request in requests {
+            let again = RepeatedRequest::new(address, &credentials, *request)?;
+            loads.push(Candidate::new(request.name(), again, dev.processes()));
+        }
+        Ok(loads)
     }
 }
 
 /// Measures one slice of all services at the same time.
 async fn measure_slice(
-    [check, whois, rdap, das]: &[Candidate; 4],
+    [check, list, whois, rdap, das]: &[Candidate; 5],
     plan: &LoadPlan,
-) -> Result<[ReportRow; 4], Box<dyn Error>> {
-    let rows = tokio::try_join!(check.slice(plan), whois.slice(plan), rdap.slice(plan), das.slice(plan))?;
+) -> Result<[ReportRow; 5], Box<dyn Error>> {
+    let rows = tokio::try_join!(
+        check.slice(plan),
+        list.slice(plan),
+        whois.slice(plan),
+        rdap.slice(plan),
+        das.slice(plan)
+    )?;
     Ok(rows.into())
+}
+
+/// Names the loads that raise the median latency too much.
+fn verdict(table: &ReportTable) -> String {
+    let slow = table.ratios.iter().filter(|ratio| ratio.p50 >= SLOWDOWN_MAX || !ratio.p50.is_normal());
+    let names: Vec<&str> = slow.map(|ratio| ratio.what.as_str()).collect();
+    match names.is_empty() {
+        true => format!("Each load leaves p50 under {SLOWDOWN_MAX} times the idle one."),
+        false => format!("NOT under {SLOWDOWN_MAX} times the idle p50: {}.", names.join(", ")),
+    }
 }
 
 /// Adds each row to the others of its kind.

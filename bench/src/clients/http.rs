@@ -43,22 +43,12 @@ impl HttpConnection {
 
     /// Sends a request, and returns the status and the body of the response.
     pub async fn send(&mut self, request: &[u8]) -> io::Result<(u16, &[u8])> {
-        match &mut self.stream {
-            Stream::Plain(stream) => stream.write_all(request).await?,
-            Stream::Tls(stream) => stream.write_all(request).await?,
-        }
+        self.write(request).await?;
 
         let mut filled = 0;
         let mut head = None;
         loop {
-            let received = match &mut self.stream {
-                Stream::Plain(stream) => stream.read(&mut self.buffer[filled..]).await?,
-                Stream::Tls(stream) => stream.read(&mut self.buffer[filled..]).await?,
-            };
-            if received == 0 {
-                return Err(io::ErrorKind::UnexpectedEof.into());
-            }
-            filled += received;
+            filled += self.read(filled).await?;
             if head.is_none() {
                 head = Head::find(&self.buffer[..filled])?;
             }
@@ -66,6 +56,44 @@ impl HttpConnection {
                 return Ok((head.status, &self.buffer[head.bytes..][..head.body]));
             }
         }
+    }
+
+    /// Sends a request, and returns the header of the response. The body can be of any size, and chunked.
+    pub async fn send_for_head(&mut self, request: &[u8]) -> io::Result<String> {
+        self.write(request).await?;
+
+        let mut response = Vec::new();
+        loop {
+            let received = self.read(0).await?;
+            response.extend_from_slice(&self.buffer[..received]);
+            let Some(end) = memmem::find(&response, b"\r\n\r\n") else { continue };
+            let head = String::from_utf8_lossy(&response[..end]);
+            let length =
+                head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse::<usize>().ok());
+            let is_complete = match length {
+                Some(length) => response.len() >= end + 4 + length,
+                None => response.ends_with(b"\r\n0\r\n\r\n"),
+            };
+            if is_complete {
+                return Ok(head.into_owned());
+            }
+        }
+    }
+
+    async fn write(&mut self, request: &[u8]) -> io::Result<()> {
+        match &mut self.stream {
+            Stream::Plain(stream) => stream.write_all(request).await,
+            Stream::Tls(stream) => stream.write_all(request).await,
+        }
+    }
+
+    /// Reads at least one byte into the buffer, from `offset` on.
+    async fn read(&mut self, offset: usize) -> io::Result<usize> {
+        let received = match &mut self.stream {
+            Stream::Plain(stream) => stream.read(&mut self.buffer[offset..]).await?,
+            Stream::Tls(stream) => stream.read(&mut self.buffer[offset..]).await?,
+        };
+        if received == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(received) }
     }
 }
 

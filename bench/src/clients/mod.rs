@@ -4,6 +4,7 @@
 pub mod das;
 pub mod epp;
 pub mod etcd;
+pub mod expensive_requests;
 mod http;
 pub mod insecure_tls;
 pub mod rdap;

@@ -3,15 +3,14 @@
 use super::{Candidate, Settings, Tables};
 use crate::{
     clients::{
-        epp::{self, Account, RealCreates},
+        epp::{Account, RealCreates},
         registrar_api::{ApiWorkload, RegistrarApi},
     },
-    create_registrars::admin,
+    create_registrars::create_token,
     dev_cluster::DevCluster,
     endpoints::{EPP, PANEL},
     real_registry,
 };
-use serde_json::Value;
 use std::error::Error;
 
 pub async fn creates(s: &Settings, dev: &DevCluster, accounts: Vec<Account>) -> Tables {
@@ -37,15 +36,8 @@ async fn candidate(
     accounts: &[Account],
     work: ApiWorkload,
 ) -> Result<Candidate, Box<dyn Error>> {
-    // The directory may have the tokens of an earlier run.
-    let name = format!("bench-{}", epp::run());
-    let mut tokens = Vec::new();
-    for account in accounts {
-        let create = ["registrar", "api-token", "create", &account.registrar, "--name", &name, "--json"];
-        let reply: Value = serde_json::from_str(&admin(&dev.data_dir, &create, "")?)?;
-        tokens.push(reply["token"].as_str().ok_or("the reply has no token")?.to_owned());
-    }
-
+    let tokens =
+        accounts.iter().map(|account| create_token(&dev.data_dir, account)).collect::<Result<_, _>>()?;
     let api = RegistrarApi::new(dev.endpoints.addresses(PANEL).await?, tokens, work)?;
     Ok(Candidate::new("HTTP API", api, dev.processes()))
 }
