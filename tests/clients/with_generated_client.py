@@ -42,7 +42,7 @@ domain = call("domains.create_domain", 201, client=alpha, body=new, idempotency_
 assert (domain.name, domain.expires_at.year) == (name, 2029), domain
 assert call("domains.create_domain", 409, client=beta, body=new).epp_code == 2302
 
-renewal = models.Renewal(years=1, current_expiry=domain.expires_at.date())
+renewal = models.Renewal(years=1, current_expiry=domain.expires_at)
 assert call("domains.renew_domain", 200, name, client=alpha, body=renewal).expires_at.year == 2030
 
 admin("clock", "advance", "70d")

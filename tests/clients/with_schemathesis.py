@@ -53,6 +53,8 @@ def before_call(context: Any, case: Any, kwargs: Any) -> None:
     # A random value of these would end the request before its body is looked at.
     for header in ["If-Match", "Idempotency-Key"]:
         case.headers.pop(header, None)
+    if case.query:
+        case.query.pop("update_mask", None)
 
 
 @schemathesis.hook

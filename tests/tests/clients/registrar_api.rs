@@ -43,6 +43,25 @@ fn a_generated_client_registers_renews_and_transfers() {
     output(&mut script(&python, "with_generated_client.py", &registry));
 }
 
+/// `programs` are those that the language needs besides Java, which runs the generator.
+fn run_openapi_generator(language: &str, programs: &[&str]) {
+    let has_tools = programs.iter().chain(&["java"]).all(|name| tool(name).is_some());
+    let Some(python) = python("openapi_generator_cli, httpx").filter(|_| has_tools) else { return };
+    let registry = TestCluster::sandbox(1);
+    output(script(&python, "with_openapi_generator.py", &registry).arg(language));
+}
+
+#[test]
+fn a_generated_java_client_loses_nothing() {
+    run_openapi_generator("java", &["javac"]);
+}
+
+#[test]
+#[ignore = "the Java client has the same cases; see docs/how-to/testing.md"]
+fn a_generated_typescript_client_loses_nothing() {
+    run_openapi_generator("typescript", &["tsc", "node"]);
+}
+
 #[test]
 fn schemathesis_gets_only_documented_responses() {
     let Some(python) = python("schemathesis, httpx") else { return };
