@@ -3,7 +3,10 @@
 
 use registry::Timestamp;
 use std::time::{SystemTime, UNIX_EPOCH};
-use tests::test_cluster::{TestCluster, faketime, http};
+use tests::{
+    api_client::ApiClient,
+    test_cluster::{TestCluster, faketime, http},
+};
 
 /// The current time in EPP's format, which sorts by time.
 fn now() -> String {
@@ -21,6 +24,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let leader = registry.leader();
     let wrong = leader % 3 + 1;
     let right = 6 - leader - wrong;
+    let api = ApiClient::new(&registry, wrong, "alpha");
     registry.kill(wrong);
     registry.spawn_with(wrong, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
     registry.wait_until("that it says that its clock is wrong", || {
@@ -28,6 +32,15 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
         ready.is_ok_and(|(code, output)| {
             code == 503 && output.contains("the clock: more than 2 s from a majority")
         })
+    });
+    // By that clock, the token has expired.
+    registry.wait_until("that its API answers", || {
+        api.try_send("GET /domains", &[], &serde_json::Value::Null).is_ok()
+    });
+    let response = api.send("GET /domains", &serde_json::Value::Null);
+    assert_eq!(response.status, 503, "{response:?}");
+    registry.wait_until("that its status still works", || {
+        registry.admin(wrong, &["cluster", "status"]).1.contains("more than 2 s from a majority")
     });
     let (handed, output) = registry.admin(right, &["cluster", "transfer-leader", &wrong.to_string()]);
     assert!(!handed && output.contains("can't lead"), "{output}");

@@ -40,7 +40,7 @@ use std::{
     net::IpAddr,
     sync::{
         Arc, OnceLock,
-        atomic::{AtomicI64, Ordering},
+        atomic::{AtomicBool, AtomicI64, Ordering},
     },
 };
 use storage::View;
@@ -65,6 +65,7 @@ pub struct Harness {
     clock: Arc<AtomicI64>,
     stale: Arc<OnceLock<View>>,
     responses_left: Arc<AtomicI64>,
+    pub is_clock_wrong: Arc<AtomicBool>,
 }
 
 /// The state of a node that can fall behind.
@@ -73,9 +74,14 @@ struct Replica {
     backend: Standalone,
     stale: Arc<OnceLock<View>>,
     responses_left: Arc<AtomicI64>,
+    is_clock_wrong: Arc<AtomicBool>,
 }
 
 impl Backend for Replica {
+    fn is_clock_wrong(&self) -> bool {
+        self.is_clock_wrong.load(Ordering::Relaxed)
+    }
+
     fn now(&self) -> Timestamp {
         Backend::now(&self.backend)
     }
@@ -171,12 +177,17 @@ impl Harness {
         let trids = Arc::new(SvTridGenerator::new(1, 7));
         let stale = Arc::new(OnceLock::new());
         let responses_left = Arc::new(AtomicI64::new(i64::MAX));
+        let is_clock_wrong = Arc::new(AtomicBool::new(false));
         let replica = Replica {
             backend: backend.clone(),
             stale: stale.clone(),
             responses_left: responses_left.clone(),
+            is_clock_wrong: is_clock_wrong.clone(),
         };
-        let services = Services::new(replica, Arc::new(node), keys.clone(), REPOSITORY.into(), trids.clone());
+        let mut services =
+            Services::new(replica, Arc::new(node), keys.clone(), REPOSITORY.into(), trids.clone());
+        // Each registrar has one thread, on any machine.
+        services.scheduler = net::FairScheduler::new(2);
         let services = Arc::new(services);
         let context = PanelContext {
             lookup_url: Some("https://lookup.test/".into()),
@@ -197,6 +208,7 @@ impl Harness {
             clock,
             stale,
             responses_left,
+            is_clock_wrong,
         };
         harness.bootstrap(options.old_domains, options.is_sandbox);
         harness

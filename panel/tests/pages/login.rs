@@ -118,6 +118,18 @@ async fn concurrent_login_attempts_are_throttled() {
 }
 
 #[tokio::test]
+async fn a_node_with_a_wrong_clock_is_unavailable_and_ends_no_session() {
+    let harness = Harness::new();
+    for (is_wrong, status) in [(true, 503), (false, 200)] {
+        harness.is_clock_wrong.store(is_wrong, std::sync::atomic::Ordering::Relaxed);
+        for (user_name, path) in [("alpha-owner", "/domains"), ("support", "/domains"), ("", "/login")] {
+            let page = harness.get(user_name, path).await;
+            assert_eq!((page.status, page.headers.get("set-cookie")), (status, None), "{user_name} {path}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn login_never_redirects_to_another_site() {
     assert_eq!(Harness::new().get("support", "/login?to=/%09/evil.example").await.location, "/");
 }

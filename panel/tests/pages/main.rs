@@ -17,6 +17,7 @@ mod developers;
 mod disclosure_requests;
 mod duties;
 mod email_confirmation_links;
+mod fair_share;
 mod frame;
 mod harness;
 mod inbox;

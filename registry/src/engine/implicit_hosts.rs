@@ -59,7 +59,7 @@ fn apply_with_glue(
     create_external_hosts(ctx, &names)?;
 
     let reply = apply_rule(ctx, &command)?;
-    // A domain that waits for a decision can't have hosts: others could link to them before it is rejected.
+    // A domain that waits for a decision can't get hosts, as with EPP.
     if is_create && !matches!(reply, Reply::DomainCreated { .. }) {
         return Err(Refusal::HostAttributesUnsupported.into());
     }

@@ -10,6 +10,7 @@ use registry::{
         idempotency_key::IdempotencyKey,
         tables::{HOST_NAME, IDEMPOTENCY_KEY},
     },
+    host::{self, HostUpdate},
 };
 use storage::Read;
 
@@ -75,19 +76,58 @@ fn new_keys_delete_expired_ones() {
     assert_eq!(counts, [1, 2, 3, 4, 5, 6, 3, 2, 3]);
 }
 
+/// Deletes `a.example` only if it stays as it is now.
+fn delete_as_it_is(fixture: &Fixture) -> Command {
+    let view = fixture.view();
+    let row = by_name(&view, &DomainName::parse("a.example").unwrap()).unwrap().unwrap().row;
+    Command::Conditional(Box::new(Conditional {
+        command: Box::new(Command::DomainDelete(DomainDelete { name: "a.example".into(), cltrid: None })),
+        key: None,
+        revision: Some(Revision::new(&view, ObjectKind::Domain, "a.example", row).unwrap()),
+        creates_hosts: false,
+    }))
+}
+
+#[test]
+fn a_renamed_name_server_or_a_new_subordinate_host_outdates_a_revision() {
+    let rename = HostUpdate {
+        name: "old.example.net".into(),
+        new_name: Some("new.example.net".into()),
+        ..Default::default()
+    };
+    for change in [Command::HostUpdate(Box::new(rename)), create_host("ns.a.example", &[])] {
+        let fixture = Fixture::new();
+        fixture.done(&ALPHA, create_host("old.example.net", &[]));
+        fixture.done(
+            &ALPHA,
+            create(DomainCreate { name_servers: name_servers(&["old.example.net"]), ..domain("a.example") }),
+        );
+
+        let delete = delete_as_it_is(&fixture);
+        fixture.done(&ALPHA, change);
+        assert_eq!(fixture.run(&ALPHA, delete), Outcome::Superseded);
+        assert_ne!(fixture.run(&ALPHA, delete_as_it_is(&fixture)), Outcome::Superseded);
+    }
+}
+
+#[test]
+fn glue_creates_hosts_with_their_domain_after_the_upgrade() {
+    let name_servers = host_attribute("ns.a.example", &["208.77.190.1"]);
+    let order = keyed("order", create(DomainCreate { name_servers, ..domain("a.example") }));
+    assert_eq!(Fixture::at_level(4).refused(&ALPHA, order.clone()), Refusal::HostAttributesUnsupported);
+
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, order);
+    let (id, created) = host::by_name(&fixture.view(), &name("ns.a.example")).unwrap().unwrap();
+    assert_eq!(created.superordinate, Some(name("a.example")));
+    assert_eq!(by_name(&fixture.view(), &name("a.example")).unwrap().unwrap().hosts, [id]);
+}
+
 #[test]
 fn an_overdue_task_outdates_a_revision() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create(domain("a.example")));
-    let delete = || {
-        let row = by_name(&fixture.view(), &DomainName::parse("a.example").unwrap()).unwrap().unwrap().row;
-        Command::Conditional(Box::new(Conditional {
-            command: Box::new(Command::DomainDelete(DomainDelete { name: "a.example".into(), cltrid: None })),
-            key: None,
-            revision: Some(Revision { kind: ObjectKind::Domain, row }),
-            creates_hosts: false,
-        }))
-    };
+    let delete = || delete_as_it_is(&fixture);
     fixture.advance(366 * DAY);
     assert_eq!(fixture.run(&ALPHA, delete()), Outcome::Superseded);
     fixture.done(&ALPHA, delete());

@@ -3,6 +3,7 @@
 //! Most checks ignore comments. This folder is not searched, because it has to name what it forbids.
 
 mod cli_prints_and_reads_in_one_place;
+mod counted_work;
 mod doc_links;
 mod layers;
 mod module_cycles;

@@ -7,6 +7,7 @@ use std::{
     thread,
 };
 use tests::{
+    admin_cli::admin,
     api_client::{ApiClient, ApiResponse},
     test_cluster::TestCluster,
 };
@@ -39,6 +40,39 @@ fn nodes_agree_on_keys_revisions_and_tokens() {
         assert_eq!(node.send("POST /domains", &json!({ "name": "late.example" })).status, 401);
         assert_eq!(node.send("GET /domains/shop.example", &Value::Null).status, 401);
     }
+}
+
+#[test]
+fn refused_calls_are_in_the_activity_log_unless_their_token_is_unknown() {
+    let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
+    let alpha = ApiClient::new(&registry, 1, "alpha");
+    let request_id = |client: &ApiClient, line: &str, status: u16| {
+        let response = client.send(line, &Value::Null);
+        assert_eq!(response.status, status, "{response:?}");
+        response.headers["request-id"].clone()
+    };
+    let stranger = ApiClient { token: "nmg_unknown".into(), ..alpha.clone() };
+    let of_stranger = request_id(&stranger, "GET /domains", 401);
+
+    let mut refused = vec![(request_id(&alpha, "GET /no-such-thing", 404), "no-such-thing")];
+    // The token's checks have this order, so each change hides the earlier ones.
+    for (change, reason) in [
+        ("registrar suspend alpha", "is suspended"),
+        ("registrar update alpha --allow-from 192.0.2.0/24", "may not connect from 127.0.0.1"),
+        ("clock advance 366d", "API token test expired at 2028-"),
+    ] {
+        admin(&registry, change);
+        refused.push((request_id(&alpha, "GET /domains", 401), reason));
+    }
+    admin(&registry, "registrar resume alpha");
+
+    let mut user = Client::new(&registry);
+    user.log_in("alpha");
+    for (id, reason) in refused {
+        registry.wait_until(reason, || user.get(&format!("/epp?q={id}")).text.contains(reason));
+    }
+    user.log_in("staff");
+    assert!(!user.get(&format!("/epp?q={of_stranger}")).text.contains("unknown, revoked or expired"));
 }
 
 /// Sends two requests to each node at once. Returns the responses by status.

@@ -88,6 +88,11 @@ impl Server {
         Server { backend, connection, epp, sessions: Mutex::default(), runtime }
     }
 
+    /// It has one thread for each registrar.
+    pub fn scheduler(&self) -> net::FairScheduler<Option<u64>> {
+        self.epp.service().scheduler.clone()
+    }
+
     pub async fn request(&self, token: &str, line: &str, headers: &[String], body: &str) -> ApiResponse {
         let (method, path) = line.split_once(' ').unwrap();
         let bearer = format!("Bearer {}", secret(token));

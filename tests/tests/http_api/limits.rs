@@ -4,8 +4,11 @@ use super::in_process::Server;
 use crate::fixture::*;
 use registry::{Backend, registrar::RegistrarUpdate, reports::Counter};
 use serde_json::{Value, json};
-use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use std::{pin::pin, sync::mpsc, time::Duration};
+use tokio::{
+    sync::oneshot,
+    time::{sleep, timeout},
+};
 
 #[test]
 fn pages_have_each_earlier_name_once_while_others_are_created() {
@@ -82,6 +85,58 @@ fn requests_are_limited_in_size_and_number() {
         server.runtime.block_on(async { tokio::join!(long("alpha"), long("alpha"), long("beta")) });
     assert_eq!([first.status, second.status, other.status, check(1)], [200, 429, 200, 200]);
     assert_eq!(second.headers["retry-after"], "1");
+}
+
+#[test]
+fn long_work_waits_for_its_registrars_thread_and_delays_nobody_else() {
+    let fixture = Fixture::new();
+    let server = Server::start(&fixture);
+    fixture.done(&ALPHA, create(domain("small.example")));
+    fixture.done(&ALPHA, create(domain("large.example")));
+    for number in 0..33 {
+        fixture.done(&ALPHA, create_host(&format!("ns{number}.large.example"), &[]));
+    }
+    let alpha = server.scheduler().register(ALPHA.registrar().map(|id| id.0));
+
+    for line in ["GET /events", "GET /domains", "GET /messages", "GET /tlds", "GET /domains/large.example"] {
+        let (start, started) = oneshot::channel();
+        let (release, released) = mpsc::channel::<()>();
+        let busy = alpha.run(net::blocking(move || start.send(()).is_ok() && released.recv().is_err()));
+        let requests = async {
+            started.await.unwrap();
+            let mut waiting = pin!(server.request("alpha", line, &[], ""));
+            let others = async {
+                for (token, line) in [("beta", line), ("alpha", "GET /domains/small.example"), ("beta", line)]
+                {
+                    assert_eq!(server.request(token, line, &[], "").await.status, 200, "{token} {line}");
+                }
+            };
+            tokio::select! {
+                biased;
+                _ = &mut waiting => panic!("{line} took a second thread"),
+                () = others => drop(release),
+            }
+            waiting.await.status
+        };
+        let (was_busy, status) = server.runtime.block_on(async { tokio::join!(busy, requests) });
+        assert_eq!((was_busy.unwrap(), status), (true, 200), "{line}");
+    }
+}
+
+#[test]
+fn before_the_upgrade_an_etag_is_the_revision_and_proves_no_body() {
+    let fixture = Fixture::at_level(4);
+    let server = Server::start(&fixture);
+    let created = server.send("alpha", "POST /domains", &json!({ "name": "a.example" }));
+    let tag = &created.headers["etag"];
+    assert_eq!(*tag, format!("\"{}.0\"", fixture.backend.store().applied()));
+
+    let send = |line: &str, header: &str, body: &str| {
+        server.runtime.block_on(server.request("alpha", line, &[format!("{header}: {tag}")], body)).status
+    };
+    assert_eq!(send("GET /domains/a.example", "If-None-Match", ""), 200);
+    let hold = || send("PATCH /domains/a.example", "If-Match", r#"{"statuses": ["clientHold"]}"#);
+    assert_eq!([hold(), hold()], [200, 412]);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 mod any_request;
 mod changed_requests;
 mod cluster;
+mod document;
 mod in_process;
 mod limits;
 mod outages;

@@ -15,6 +15,7 @@ enum Fault {
     AnswerLost,
     PanicAfterWrite,
     NoReadAfterWrite,
+    WrongClock,
 }
 
 #[derive(Clone)]
@@ -31,7 +32,11 @@ impl FaultyBackend {
 
 impl Backend for FaultyBackend {
     fn now(&self) -> Timestamp {
-        self.registry.now()
+        self.registry.now().plus_years(if self.is_clock_wrong() { 100 } else { 0 })
+    }
+
+    fn is_clock_wrong(&self) -> bool {
+        self.fault() == Some(Fault::WrongClock)
     }
 
     async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
@@ -85,5 +90,18 @@ fn a_write_that_meets_an_outage_can_be_repeated_under_its_key() {
 
         let second = create(None);
         assert_eq!((second.status, second.is_replay()), (201, is_applied), "{fault:?}: {second:?}");
+    }
+}
+
+#[test]
+fn a_node_with_a_wrong_clock_does_not_call_a_token_invalid() {
+    let fixture = Fixture::new();
+    let backend = FaultyBackend { registry: fixture.backend.clone(), fault: Arc::default() };
+    let server = Server::with_backend(&fixture, backend.clone());
+
+    for (fault, status) in [(Some(Fault::WrongClock), 503), (None, 200)] {
+        *backend.fault.lock().unwrap() = fault;
+        let response = server.send("alpha", "GET /domains", &serde_json::Value::Null);
+        assert_eq!(response.status, status, "{response:?}");
     }
 }

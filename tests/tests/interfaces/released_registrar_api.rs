@@ -92,10 +92,21 @@ pub fn record() -> Lines {
     lines
 }
 
+/// Whether a line names a schema whose place a result or a patch with all its members has taken. What is sent is the same.
+fn is_replaced(found: &Lines, line: &str) -> bool {
+    let Some((place, old)) = line.rsplit_once(' ') else { return false };
+    let members: Vec<&str> =
+        found.iter().filter_map(|other| other.strip_prefix(old)?.strip_prefix('.')).collect();
+    let has_members = |new: &str| members.iter().all(|member| found.contains(&format!("{new}.{member}")));
+    let mut successors = found.iter().filter_map(|other| other.strip_prefix(place)?.strip_prefix(' '));
+    !members.is_empty()
+        && successors.any(|new| (new.ends_with("Result") || new.ends_with("Patch")) && has_members(new))
+}
+
 #[test]
 fn registrar_api_keeps_its_operations_and_members() {
     let found = record();
-    check(FILE, |line| is_in(&found, line));
+    check(FILE, |line| if is_replaced(&found, line) { Ok(()) } else { is_in(&found, line) });
 }
 
 #[test]
