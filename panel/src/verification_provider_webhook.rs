@@ -46,6 +46,13 @@ async fn process(
     let Some(provider) = &panel.provider else {
         return Err((StatusCode::NOT_FOUND, "no verification service is configured".into()));
     };
+    // The signature would seem too old, and the provider would be blocked for it.
+    if panel.services.backend.is_clock_wrong() {
+        return Err((
+            StatusCode::SERVICE_UNAVAILABLE,
+            "this node's clock is wrong; retry the request".into(),
+        ));
+    }
     if panel.memory.link_throttle.is_blocked(peer) {
         return Err((
             StatusCode::TOO_MANY_REQUESTS,

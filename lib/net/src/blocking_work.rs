@@ -116,16 +116,14 @@ async fn run<T: Send + 'static>(work: Box<dyn FnOnce() -> T + Send>) -> Result<T
 ///
 /// # Errors
 /// As [`blocking`].
-pub async fn poll_blocking<F>(mut work: F) -> Result<F::Output, JoinError>
-where
-    F: Future + Unpin + Send + 'static,
-    F::Output: Send + 'static,
-{
+pub async fn poll_blocking<T: Send + 'static>(
+    mut work: Pin<Box<dyn Future<Output = T> + Send>>,
+) -> Result<T, JoinError> {
     let wakeup = Arc::new(Wakeup(Notify::new()));
     loop {
         let waker = Waker::from(Arc::clone(&wakeup));
         let poll = move || {
-            let polled = Pin::new(&mut work).poll(&mut Context::from_waker(&waker));
+            let polled = work.as_mut().poll(&mut Context::from_waker(&waker));
             (work, polled)
         };
         match blocking(poll).await? {

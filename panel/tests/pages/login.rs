@@ -126,6 +126,7 @@ async fn a_node_with_a_wrong_clock_is_unavailable_and_ends_no_session() {
             let page = harness.get(user_name, path).await;
             assert_eq!((page.status, page.headers.get("set-cookie")), (status, None), "{user_name} {path}");
         }
+        assert_eq!(harness.post("", "/service/answer", &[]).await.status, if is_wrong { 503 } else { 401 });
     }
 }
 
