@@ -6,7 +6,7 @@ use std::fmt::Write;
 
 const GROUPS: &[(&str, &[&str])] = &[
     ("Setup", &["init", "doctor", "move", "import", "export", "branding"]),
-    ("Cluster", &["cluster", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"]),
+    ("Cluster", &["cluster", "data", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"]),
     ("Registry", &["tld", "zone", "domain", "application", "host", "contact"]),
     ("Registrar and user", &["registrar", "billing", "token", "notice", "maintenance", "user", "approval"]),
     (

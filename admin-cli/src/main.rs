@@ -67,6 +67,9 @@ enum Command {
     /// It checks the cluster, data, DNS, services and users. The exit status is 1 if there is a failure that nobody has
     /// accepted. Ask a voter or a standby.
     Doctor(commands::doctor::DoctorArgs),
+    /// Check links, indexes, counters and deadlines against the rows, and repair them.
+    #[command(subcommand)]
+    Data(commands::data::DataCommand),
     /// Backups: create, list, check, remove and restore them.
     #[command(subcommand)]
     Backup(crate::commands::backup::BackupCommand),
@@ -236,6 +239,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Init(init) => init.run(),
         Command::Cluster(command) => command.run(target).await,
         Command::Doctor(command) => command.run(target).await,
+        Command::Data(command) => command.run(target).await,
         Command::Backup(command) => command.run(target).await,
         Command::RestoreHold(command) => command.run(target).await,
         Command::Jobs(command) => command.run(target).await,

@@ -7,6 +7,7 @@ mod child_process;
 mod clients;
 mod compare;
 mod create_registrars;
+mod data_check;
 mod deposit;
 mod dev_cluster;
 mod dns_client;
@@ -116,6 +117,9 @@ enum Benchmark {
     /// How long a scrub of the state file takes, and the repair of a damaged one
     #[command(after_help = "Example:\n  bench scrub --names 1000000")]
     Scrub(scrub_and_repair::Settings),
+    /// The time and memory of `data check`
+    #[command(after_help = "Example:\n  bench data-check --names 1000000")]
+    DataCheck(data_check::Settings),
     /// A follower that returns by snapshot during creates
     #[command(after_help = "Example:\n  bench catch-up --names 1000000 --seconds 240")]
     CatchUp(snapshot_catch_up::Settings),
@@ -171,6 +175,7 @@ fn main() -> ExitCode {
         Benchmark::NoisyNeighbour(settings) => on_one_thread(settings.run()),
         Benchmark::Start(settings) => on_one_thread(settings.run()),
         Benchmark::Scrub(settings) => on_one_thread(settings.run()),
+        Benchmark::DataCheck(settings) => on_one_thread(settings.run()),
         Benchmark::CatchUp(settings) => on_one_thread(settings.run()),
         Benchmark::Failover(settings) => on_one_thread(settings.run()),
         Benchmark::Referral(settings) => on_one_thread(settings.run()),

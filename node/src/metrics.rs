@@ -30,6 +30,8 @@ pub struct NodeMetrics {
     differing: Gauge,
     repaired: Gauge,
     scrubbed: Gauge,
+    data_checked: Gauge,
+    data_findings: Gauge,
     internal: Counter,
     invoices_waiting: Gauge,
     invoices_overdue: Gauge,
@@ -59,6 +61,8 @@ impl NodeMetrics {
             differing: Gauge::default(),
             repaired: Gauge::default(),
             scrubbed: Gauge::default(),
+            data_checked: Gauge::default(),
+            data_findings: Gauge::default(),
             internal: Counter::default(),
             invoices_waiting: Gauge::default(),
             invoices_overdue: Gauge::default(),
@@ -112,6 +116,7 @@ impl NodeMetrics {
             Unit::Seconds,
             self.scrubbed.clone(),
         );
+        self.register_data_check(registry);
 
         registry.register_with_unit(
             "namingo_certificate_expiry",
@@ -204,6 +209,25 @@ impl NodeMetrics {
     /// Uses the machine's clock, because Prometheus compares the value with its own.
     pub fn set_scrub_completed(&self) {
         self.scrubbed.set(std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed());
+    }
+
+    fn register_data_check(&self, registry: &mut Registry) {
+        registry.register_with_unit(
+            "namingo_data_check_completed_timestamp",
+            "When the newest data check of any node ended, as Unix time; 0 until this node knows of one",
+            Unit::Seconds,
+            self.data_checked.clone(),
+        );
+        registry.register(
+            "namingo_data_check_findings",
+            "How many findings the newest data check of any node had",
+            self.data_findings.clone(),
+        );
+    }
+
+    pub fn set_data_check(&self, ended: Timestamp, findings: u64) {
+        self.data_checked.set(ended.0 / 1000);
+        self.data_findings.set(i64::try_from(findings).unwrap_or(i64::MAX));
     }
 
     pub fn set_differing_nodes(&self, count: usize) {

@@ -42,6 +42,7 @@ pub struct NodeController {
     pub mail: Option<mail::MailSettings>,
     pub watch: Arc<dns::SecondaryMonitor>,
     pub dns_checks: Arc<crate::jobs::DnsChecks>,
+    pub data_checker: Arc<crate::jobs::DataChecker>,
     pub metrics: NodeMetrics,
     pub job_registry: job::JobRegistry,
     pub elections: Elections,
@@ -263,6 +264,15 @@ impl NodeControl for NodeController {
 
     async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
         Ok(self.backups.status().await?)
+    }
+
+    fn start_data_check(&self) -> Result<(), ControlError> {
+        self.data_checker.request();
+        Ok(())
+    }
+
+    fn data_check(&self) -> operations::DataCheckState {
+        self.data_checker.state()
     }
 
     fn allows_drills(&self) -> bool {

@@ -355,6 +355,7 @@ fn build_jobs(
     let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
     Ok(Jobs {
         dns_checks: Arc::new(crate::jobs::DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
+        data_checker: Arc::new(crate::jobs::DataChecker::new(metrics)),
         job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
         elections: crate::jobs::Elections::default(),
         epp_sessions: epp::OpenSessions::default(),
@@ -397,6 +398,7 @@ fn build_services(
         mail: observer.mail.clone(),
         watch: watch.clone(),
         dns_checks: jobs.dns_checks.clone(),
+        data_checker: jobs.data_checker.clone(),
         metrics,
         job_registry,
         elections,

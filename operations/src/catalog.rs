@@ -16,6 +16,9 @@ catalog! {
     Query "doctor/run" => RunDoctor -> DoctorReport, [ClusterRead];
     Mutation "doctor/accept" => AcceptFinding -> Receipt, [ClusterOperate];
     Mutation "doctor/reopen" => ReopenFinding -> Receipt, [ClusterOperate];
+    Workflow "data/check" => CheckData -> DataStatus, [ClusterRead];
+    Query "data/status" => ShowDataStatus -> DataStatus, [ClusterRead];
+    Mutation "data/repair" => RepairData -> Receipt, [ClusterOperate];
     Query "clock/show" => ShowClock -> ClockView, [ClusterRead];
     Workflow "clock/advance" => AdvanceClock -> ClockView, [ClusterOperate];
     Workflow "clock/accept" => AcceptClock -> ClockAccepted, [ClusterOperate];

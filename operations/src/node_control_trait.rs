@@ -143,6 +143,15 @@ pub trait NodeControl: Send + Sync {
         Err("this node makes no backups".into())
     }
 
+    /// Starts a check of this node's state, after the one that is running.
+    fn start_data_check(&self) -> Result<(), ControlError> {
+        Err("this node checks no data".into())
+    }
+
+    fn data_check(&self) -> crate::DataCheckState {
+        crate::DataCheckState::default()
+    }
+
     /// Whether `cluster.toml` allows drills.
     fn allows_drills(&self) -> bool {
         false

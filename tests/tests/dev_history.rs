@@ -100,6 +100,7 @@ fn three_voters_agree_on_the_history() {
     assert_history_then_present(&cluster);
     let (members, report) = cluster.equal_members(1);
     assert_eq!(members, 3, "{report}");
+    crate::data_repair::assert_sound(&cluster);
 }
 
 #[test]

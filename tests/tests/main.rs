@@ -15,6 +15,7 @@ mod cluster_replication;
 mod contact_copies_after_transfer;
 mod crash_recovery;
 mod damaged_state_file;
+mod data_repair;
 mod debian_package;
 mod dev_command_hints;
 mod dev_history;

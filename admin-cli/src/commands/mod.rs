@@ -12,6 +12,7 @@ pub(crate) mod clearinghouse;
 pub(crate) mod clock;
 pub(crate) mod cluster;
 pub(crate) mod contact;
+pub(crate) mod data;
 pub(crate) mod disclosure;
 pub(crate) mod doctor;
 pub(crate) mod domain;

@@ -54,7 +54,8 @@ impl Observer {
             Box::pin(self.zones()),
         );
         let rdap = Box::pin(self.rdap(&nodes)).await;
-        Observations { nodes, ports, rdap, signing, zones }
+        let data_check = Some(Box::pin(self.jobs.observe_data(&nodes, is_requested)).await);
+        Observations { nodes, ports, rdap, signing, zones, data_check }
     }
 
     /// The response to [`OBSERVATION_REQUEST`].
@@ -108,6 +109,8 @@ impl Observer {
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
             recent_registrars: self.command_log.iter().flat_map(CommandLog::counted_registrars).collect(),
+            data_check: self.jobs.data_checker.newest(),
+            is_checking_data: self.jobs.data_checker.state().progress.is_some(),
         }
     }
 

@@ -6,6 +6,7 @@ mod abuse_feeds;
 mod api_token_use;
 mod contact_copy;
 mod das_index;
+mod data_check;
 
 pub mod cluster_job_status;
 mod compare_state_digests;
@@ -26,6 +27,7 @@ mod usage_statistics;
 mod webhooks;
 mod zone_publish;
 
+pub use data_check::DataChecker;
 pub use dns_checks::DnsChecks;
 pub use error::JobError;
 pub use log_leader_and_peer_changes::Elections;
@@ -78,6 +80,7 @@ pub struct Jobs {
     /// The public URL of RDAP, which deposits name for the IDN tables.
     pub rdap_url: Option<String>,
     pub dns_checks: Arc<DnsChecks>,
+    pub data_checker: Arc<DataChecker>,
 }
 
 impl Jobs {
@@ -99,6 +102,7 @@ impl Jobs {
         tasks.spawn(self.clone().check_readiness().in_current_span());
         tasks.spawn(self.clone().compare_digests().in_current_span());
         tasks.spawn(self.clone().scrub_state().in_current_span());
+        tasks.spawn(self.clone().check_data().in_current_span());
         tasks.spawn(self.clone().log_peer_events().in_current_span());
         tasks.spawn(self.clone().count_domains().in_current_span());
         tasks.spawn(self.clone().maintain_das_index().in_current_span());

@@ -1,8 +1,8 @@
-//! Checks imports, backups and escrow.
+//! Checks imports, the result of `data check`, backups and escrow.
 
 use super::{
     BackupObservation,
-    DoctorCheck::{Backup, Escrow, Imports},
+    DoctorCheck::{Backup, Escrow, Imports, Integrity},
     DoctorFinding, FindingStatus, Observations, Probe,
     finding::node_subject,
 };
@@ -23,8 +23,29 @@ const SHARE_LOCATION: &str = "In [backup] of cluster.toml, set `to` to a bucket 
     Then restart them one after the other.";
 
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
-    Ok([imports(view)?, backups(seen, state_time(view)), escrow(view)?, super::tmch_check::check(view)?]
-        .concat())
+    let mut found =
+        [imports(view)?, backups(seen, state_time(view)), escrow(view)?, super::tmch_check::check(view)?]
+            .concat();
+    found.extend(integrity(seen));
+    Ok(found)
+}
+
+fn integrity(seen: &Observations) -> Option<DoctorFinding> {
+    match seen.data_check.as_ref()? {
+        Probe::Passed(last) if last.findings() == 0 => None,
+        Probe::Passed(last) => {
+            let message = format!(
+                "Some rows contradict each other. Repairable: {}. For a person to decide: {}.",
+                last.repairable, last.reported
+            );
+            Some(Integrity.failure("", message).with_command("namingo-admin data repair"))
+        }
+        Probe::Failed(reason) | Probe::Unknown(reason) => {
+            let finding =
+                Integrity.unknown("", format!("No data check of the last week has a result: {reason}."));
+            Some(finding.with_command("namingo-admin data check"))
+        }
+    }
 }
 
 /// Checks the newest import of each TLD, which has replaced the earlier ones.

@@ -33,6 +33,7 @@ checks! {
     AuthorityKey "authority-key" "cluster" "No node's data directory has the certificate authority's key.",
     Imports "imports" "data" "No import is open, incomplete or without a comparison.",
     Values "values" "data" "All stored values are within the limits of EPP and escrow.",
+    Integrity "integrity" "data" "The last data check found all links, indexes, counters and deadlines right.",
     Backup "backup" "data" "Every voter has verified a recent backup, and the archived log from there up to now.",
     Escrow "escrow" "data" "The escrow agent has a recent deposit of every zone.",
     Tmch "tmch" "data" "No launch lacks a fresh trademark list, or is late with its reports.",

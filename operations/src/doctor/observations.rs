@@ -1,5 +1,6 @@
 //! What the nodes have seen outside the replicated state.
 
+use crate::DataCheckSummary;
 use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -26,6 +27,8 @@ pub struct Observations {
     pub rdap: BTreeMap<String, Probe>,
     pub signing: Vec<SigningStatus>,
     pub zones: BTreeMap<DomainName, ZoneObservation>,
+    /// The newest `data check` of any node. `None`: nothing runs one.
+    pub data_check: Option<Probe<DataCheckSummary>>,
 }
 
 /// What only a node itself can see. Nodes exchange it as JSON, so that later versions can add fields.
@@ -49,6 +52,9 @@ pub struct NodeObservation {
     pub rdap_url: Option<String>,
     /// Registrars whose EPP commands are not in the replicated counts yet.
     pub recent_registrars: BTreeSet<u64>,
+    /// The newest `data check` that it knows of.
+    pub data_check: Option<DataCheckSummary>,
+    pub is_checking_data: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

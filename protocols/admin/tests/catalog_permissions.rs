@@ -29,13 +29,21 @@ use std::{
 use storage::View;
 
 /// Operations that act on the node and submit no command.
-const WITHOUT_COMMAND: [&str; 6] =
-    ["clock/accept", "cluster/transfer-leader", "backup/create", "drill/start", "mail/test", "zone/export"];
+const WITHOUT_COMMAND: [&str; 7] = [
+    "data/check",
+    "clock/accept",
+    "cluster/transfer-leader",
+    "backup/create",
+    "drill/start",
+    "mail/test",
+    "zone/export",
+];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
-/// that all answer, a published delegation, a confirmed registry lock, or a bank statement. `duty/set-sftp` needs OpenPGP
+/// that all answer, a published delegation, a confirmed registry lock, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
 /// keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 9] = [
+const NOT_REACHED: [&str; 10] = [
+    "data/repair",
     "delegation/check",
     "registry-lock/override",
     "report/send",

@@ -12,6 +12,7 @@ use registry::{
         apply::{CommittedEntry, apply_batch},
         tables,
     },
+    integrity,
 };
 use std::{collections::BTreeMap, sync::Arc};
 use storage::{Log, Read, StateHeader, Store, codec};
@@ -84,7 +85,8 @@ impl Invariants {
     }
 
     /// Applies the whole log again in one store, with batches chosen by `size` and some flushes between them. The
-    /// digests must equal those of the nodes, and the ledger must balance after each batch.
+    /// digests must equal those of the nodes, the ledger must balance after each batch, and `data check` must
+    /// find nothing at the end.
     pub fn replay(&mut self, mut size: impl FnMut() -> u64) -> Result<Arc<Store>, String> {
         let store = Arc::new(Store::memory(tables::ALL));
         let mut steps = Vec::new();
@@ -108,6 +110,11 @@ impl Invariants {
                 store.flush(Some(u64::MAX)).map_err(|error| format!("replay: {error}"))?;
             }
             rest = after;
+        }
+        let findings =
+            integrity::check_view(&store.view()).map_err(|error| format!("replay: {error}"))?.findings;
+        if !findings.is_empty() {
+            return Err(format!("the data check has findings: {findings:?}"));
         }
         Ok(store)
     }

@@ -63,9 +63,10 @@ impl RepairState {
         Ok(db.get(&DATA_REPAIR, &0)?.unwrap_or_default())
     }
 
-    /// The check whose findings are being repaired; `None` if the repair is complete.
-    pub fn running_check(&self) -> Option<&str> {
-        self.spans.first().map(|span| span.check.as_str())
+    /// The check whose findings are being repaired; `None` if the repair is complete, or has failed and is postponed.
+    pub fn running_check(db: &impl Read) -> Result<Option<String>, StorageError> {
+        let is_postponed = scheduler::is_postponed(db, &TaskTarget::DataRepair)?;
+        Ok(RepairState::load(db)?.spans.into_iter().next().filter(|_| !is_postponed).map(|span| span.check))
     }
 
     pub(crate) fn next_task(&self) -> Option<ScheduledTask> {

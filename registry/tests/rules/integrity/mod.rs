@@ -181,7 +181,10 @@ fn more_findings_than_are_listed_are_repaired_in_steps() {
     assert_eq!((report.repairable, report.findings.len() as u64), (600, LISTED_MAX));
 
     fixture.done(&operator(), plan(&fixture));
-    assert_eq!(RepairState::load(&fixture.view()).unwrap().running_check(), Some("domain.domain_sponsor"));
+    assert_eq!(
+        RepairState::running_check(&fixture.view()).unwrap().as_deref(),
+        Some("domain.domain_sponsor")
+    );
     assert_eq!(check(&fixture).repairable, 100);
 
     // The repair's own deadline is checked like any other.
@@ -193,7 +196,7 @@ fn more_findings_than_are_listed_are_repaired_in_steps() {
     assert!(findings.iter().any(|finding| finding.check == "data_repair.deadline"));
 
     while fixture.tick(TICK_MAX).1 {}
-    assert_eq!(RepairState::load(&fixture.view()).unwrap().running_check(), None);
+    assert_eq!(RepairState::running_check(&fixture.view()).unwrap().as_deref(), None);
     assert_eq!(check(&fixture).findings, []);
 }
 

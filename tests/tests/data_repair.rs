@@ -1,0 +1,75 @@
+//! `data check` and `data repair` on real nodes that all have the same wrong rows.
+
+use crate::doctor::expect;
+use operations::DataStatus;
+use registry::{DomainName, engine::tables};
+use std::sync::Arc;
+use storage::{DirDisk, RawKey, Read, Store, StoreOptions};
+use tests::test_cluster::{TestCluster, whois};
+
+const FINDINGS: &str = "namingo_data_check_findings";
+const LOST: &str = "ns.lost.invalid";
+
+/// Whether the command succeeded, and its result.
+fn data(registry: &TestCluster, node: u64, line: &str) -> (bool, DataStatus) {
+    let arguments: Vec<_> = ["data"].into_iter().chain(line.split(' ')).chain(["--json"]).collect();
+    let (succeeded, output) = registry.admin(node, &arguments);
+    (succeeded, serde_json::from_str(&output).unwrap_or_else(|error| panic!("{line}: {error}: {output}")))
+}
+
+pub fn assert_sound(registry: &TestCluster) {
+    let (succeeded, status) = data(registry, 1, "check");
+    assert_eq!(status.findings, []);
+    assert!(succeeded && status.last.is_some_and(|last| last.rows > 0), "{status:?}");
+}
+
+fn run(registry: &TestCluster, line: &str) {
+    let (succeeded, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
+    assert!(succeeded, "{line}: {output}");
+}
+
+/// Removes a host's row from a stopped node, as a defect would.
+fn lose_host(registry: &TestCluster, node: u64) {
+    let disk = Arc::new(DirDisk::open(registry.data_dir.join(format!("node-{node}/main"))).unwrap());
+    let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
+    let mut batch = store.begin();
+    let id = batch.get(&tables::HOST_NAME, &DomainName::parse(LOST).unwrap()).unwrap().unwrap();
+    batch.set_raw(tables::HOST.meta(), &RawKey::of(&id), None).unwrap();
+    let header = batch.header().clone();
+    batch.commit(header.index, header.meta);
+    raft::flush_store(&store).unwrap();
+}
+
+#[test]
+fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
+    let mut registry = TestCluster::start(3, 0);
+    run(&registry, &format!("host create {LOST} --registrar alpha --reason test"));
+    run(&registry, &format!("domain create shop.example --registrar alpha --ns {LOST}"));
+    assert_sound(&registry);
+    assert_eq!(registry.equal_members(1).0, 3);
+    assert!(registry.stop());
+    for node in registry.nodes() {
+        lose_host(&registry, node);
+    }
+    registry.restart(3, 0);
+
+    let (succeeded, found) = data(&registry, 2, "check");
+    let rows: Vec<_> = found.findings.iter().map(|it| (it.check.as_str(), it.row.as_str())).collect();
+    assert!(!succeeded && rows.contains(&("domain.hosts", "shop.example")), "{rows:?}");
+    assert!(registry.metric(2, FINDINGS) > 0.0);
+    expect(&registry, &["failure integrity: contradict"]);
+
+    let (_, planned) = data(&registry, 2, "repair");
+    assert_eq!(planned.findings, found.findings, "a plan changes nothing");
+    let (succeeded, output) = registry.admin(2, &["data", "repair", "--plan", "0000", "--reason", "test"]);
+    assert!(!succeeded && output.contains("no such plan"), "{output}");
+    let (succeeded, after) =
+        data(&registry, 2, &format!("repair --plan {} --reason test", planned.plan.unwrap()));
+    assert!(succeeded, "{after:?}");
+
+    expect(&registry, &["ok integrity"]);
+    assert!(registry.metric(1, FINDINGS) < 1.0);
+    let (equal, output) = registry.equal_members(1);
+    assert_eq!(equal, 3, "{output}");
+    assert!(whois(registry.at(3, 7043), "shop.example").unwrap().contains("inactive"));
+}
