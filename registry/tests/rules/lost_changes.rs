@@ -152,6 +152,21 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
     assert!(auth::sessions(&view, "ada").unwrap().is_empty());
 }
 
+#[test]
+fn an_earlier_end_of_a_certificate_is_repeated() {
+    let accept =
+        |certificate| access(AccessChange { add_certificate: Some(certificate), ..Default::default() });
+    let mut restore = Restore::after(|fixture| drop(fixture.done(&operator(), accept(certificate(1)))));
+    let until = restore.lost.now().plus_days(7);
+    let ending = AcceptedCertificate { until: Some(until), ..certificate(1) };
+    restore.lose_all([accept(ending)]);
+
+    let line = format!("repeated revocation: certificate 0101010101010101… after {until} of registrar alpha");
+    assert_eq!(restore.repeat(), [line]);
+    let (_, alpha) = registrar::by_handle(&restore.restored.view(), "alpha").unwrap().unwrap();
+    assert_eq!(alpha.certificates, [ending]);
+}
+
 /// Erases a contact with all its former versions.
 fn erase(fixture: &Fixture, handle: &str) -> SubjectErase {
     let view = fixture.view();

@@ -133,6 +133,17 @@ fn of_registrar(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
         }
     }
 
+    for kept in &new.certificates {
+        let Some(until) = kept.until else { continue };
+        let ends_later = |it: &AcceptedCertificate| {
+            it.fingerprint == kept.fingerprint && it.until.is_none_or(|was| until < was)
+        };
+        if old.certificates.iter().any(ends_later) {
+            let access = AccessChange { add_certificate: Some(*kept), ..AccessChange::default() };
+            found.push(revocation(format!("{} after {until}", describe(kept)), access));
+        }
+    }
+
     let mut access = AccessChange { disallow_from: old.allow_from.clone(), ..AccessChange::default() };
     access.disallow_from.retain(|network| !new.allow_from.contains(network));
     if access.disallow_from.len() == old.allow_from.len() {
