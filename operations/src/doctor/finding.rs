@@ -34,6 +34,7 @@ checks! {
     Imports "imports" "data" "No import is open, incomplete or without a comparison.",
     Values "values" "data" "All stored values are within the limits of EPP and escrow.",
     Integrity "integrity" "data" "The last data check found all links, indexes, counters and deadlines right.",
+    Retention "retention" "data" "Unused contacts and hosts have a retention period, or need none yet.",
     Backup "backup" "data" "Every voter has verified a recent backup, and the archived log from there up to now.",
     Escrow "escrow" "data" "The escrow agent has a recent deposit of every zone.",
     Tmch "tmch" "data" "No launch lacks a fresh trademark list, or is late with its reports.",
@@ -47,8 +48,10 @@ checks! {
     Mail "mail" "services" "The mail server accepts a session from every voter.",
     Administrators "administrators" "users" "At least two administrators can sign in.",
     Credentials "credentials" "users" "Every registrar has an EPP password.",
+    ClientCertificates "client-certificates" "users" "No registrar's client certificate expires soon.",
     Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",
     Login "login" "users" "Every registrar has logged in.",
+    Poll "poll" "users" "Every registrar reads its poll messages.",
 }
 
 impl DoctorCheck {

@@ -6,6 +6,7 @@ mod cluster_checks;
 mod data_checks;
 mod dns_checks;
 mod finding;
+mod growth_checks;
 mod observations;
 mod run_and_accept;
 mod service_checks;

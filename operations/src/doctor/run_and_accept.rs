@@ -2,7 +2,7 @@
 
 use super::{
     DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, cluster_checks, data_checks,
-    dns_checks, service_checks, user_checks,
+    dns_checks, growth_checks, service_checks, user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Mutation, Prepared, Query, Services, context::scan,
@@ -63,6 +63,7 @@ pub async fn run_doctor(services: &Services, is_requested: bool) -> Result<Docto
         let mut found = cluster_checks::check(&status, &seen);
         found.extend(data_checks::check(view, &seen)?);
         found.extend(values);
+        found.extend(growth_checks::retention(view)?);
         found.extend(dns_checks::check(view, &seen, &secondaries)?);
         found.extend(service_checks::check(&status, &seen));
         found.extend(user_checks::check(view, &seen)?);

@@ -2,7 +2,7 @@
 
 use super::{
     DoctorCheck::{Account, Administrators, Credentials, Login},
-    DoctorFinding, Observations,
+    DoctorFinding, Observations, growth_checks,
 };
 use crate::{ApiError, registrar_onboarding::has_password};
 use registry::{
@@ -32,6 +32,8 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     for (id, registrar) in registrars {
         let handle = &registrar.handle;
         found.extend(credentials(view, &registrar)?);
+        found.extend(growth_checks::client_certificate(&registrar, state_time(view)));
+        found.extend(growth_checks::poll_queue(view, id, handle)?);
 
         // TLDs with the same currency share an account, and so its finding.
         let mut accounts = BTreeMap::new();

@@ -144,10 +144,10 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
         path.display().to_string()
     });
     admin(&registry, 1, &format!("registrar update alpha --certificate {expiring}"));
-    expect(&registry, &["ok credentials"]);
+    expect(&registry, &["ok credentials", "warning client-certificates:alpha: expires at 2026-03-02"]);
     admin(&registry, 1, "clock advance 2d");
     apply_remedy(&registry, "failure credentials:alpha: has expired", &[("FILE", &lasting)]);
-    expect(&registry, &["ok credentials", "ok backup"]);
+    expect(&registry, &["ok credentials", "ok client-certificates", "ok backup"]);
 
     // The leader has made today's backup, and doesn't notice its loss.
     fs::remove_dir_all(last_in(last_in(registry.data_dir.join("backups")).join("state"))).unwrap();

@@ -116,6 +116,30 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
 }
 
 #[test]
+fn findings_about_growth_go_with_their_remedies() {
+    let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
+    let contact =
+        "contact create role-1 --registrar alpha --name Hostmaster --street Quay --city Riga --country LV";
+    admin(&registry, 1, &format!("{contact} --email role@alpha.example --reason test"));
+    admin(&registry, 1, "domain create first.test --registrar alpha --registrant role-1 --reason test");
+    admin(&registry, 1, "domain delete first.test --reason test");
+    admin(&registry, 1, "clock advance 29d");
+    expect(&registry, &["ok retention", "ok poll"]);
+
+    admin(&registry, 1, "clock advance 2d");
+    expect(&registry, &["warning poll:alpha: the oldest from 2026-03-01"]);
+    apply_remedy(&registry, "warning retention:contacts", &[("DAYS", "365")]);
+    let mut session = registry.session(1, "alpha");
+    loop {
+        let response = session.command("<poll op=\"req\"/>").unwrap();
+        let Some((_, rest)) = response.xml.split_once("<msgQ ") else { break };
+        let id = rest.split("id=\"").nth(1).unwrap().split('"').next().unwrap();
+        assert_eq!(session.command(&format!("<poll op=\"ack\" msgID=\"{id}\"/>")).unwrap().code, 1000);
+    }
+    expect(&registry, &["no retention:contacts", "no poll:alpha"]);
+}
+
+#[test]
 fn a_zone_inside_another_needs_its_own_escrow() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
