@@ -4,6 +4,7 @@
 pub(crate) mod columns;
 pub(crate) mod generated_secrets;
 pub(crate) mod output_and_error;
+pub(crate) mod streamed_list;
 
 use registry::types::unsafe_chars::is_unprintable;
 use serde_json::Value;

@@ -132,3 +132,20 @@ async fn the_entries_of_a_statement_name_their_currency() {
         "{entries}"
     );
 }
+
+#[tokio::test]
+async fn a_statement_has_only_the_entries_of_its_period() {
+    let node = start().await;
+    for reference in ["January", "February", "March"] {
+        run_line(&node, &format!("billing pay alpha 5.00_EUR --reference {reference}")).await;
+        node.advance_ms(31 * 86_400_000);
+    }
+    let period = "billing statement alpha EUR --since 2027-02-01 --before 2027-03-01";
+    let text = run_line(&node, period).await;
+    assert!(text.lines().count() == 2 && text.contains("February"), "{text}");
+
+    for (line, count) in [(period, 1), ("billing statement alpha EUR --since 2030-01-01", 0)] {
+        let json = run_line(&node, &format!("{line} --json")).await;
+        assert_eq!(serde_json::from_str::<Vec<serde_json::Value>>(&json).unwrap().len(), count);
+    }
+}

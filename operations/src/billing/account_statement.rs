@@ -6,6 +6,7 @@ use super::{
 use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use clap::Args;
 use registry::{
+    Timestamp,
     audit::history::field_text,
     billing::{self, InvoiceFinder, LedgerEntryKind, entries},
 };
@@ -15,8 +16,10 @@ use storage::View;
 
 /// How many entries a page has.
 const PAGE: usize = 500;
+/// How many entries a page examines on its way to the period.
+const EXAMINED_MAX: usize = 20_000;
 
-/// Lists the entries of an account, newest first.
+/// Lists the entries of an account, newest first. With a period, a page can be empty and still have a `next`.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowStatement {
@@ -24,6 +27,14 @@ pub struct ShowStatement {
     pub registrar: String,
     /// The currency of the account
     pub currency: String,
+    /// Only entries from this day or time on, such as 2027-03-01
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "TIME")]
+    pub since: Option<String>,
+    /// Only entries before this day or time
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "TIME")]
+    pub before: Option<String>,
     /// The value of `next` in the previous page.
     #[serde(default)]
     #[arg(skip)]
@@ -36,20 +47,43 @@ impl Query for ShowStatement {
             let registrar = registrar_id(view, &self.registrar)?;
             let currency = parse_currency(&self.currency)?;
             let from = self.from.as_deref().map(parse_entry_key).transpose()?;
+            let since = parse_bound("since", self.since.as_deref())?.unwrap_or(Timestamp(i64::MIN));
+            let before = parse_bound("before", self.before.as_deref())?.unwrap_or(Timestamp(i64::MAX));
+            if before <= since {
+                return Err(ApiError::bad_request("before", "the period must end after it begins"));
+            }
+
             let mut page = StatementPage { entries: Vec::new(), next: None };
             let mut invoices = InvoiceFinder::default();
-            for booked in entries(view, registrar, currency, from).take(PAGE) {
+            for booked in entries(view, registrar, currency, from).take(EXAMINED_MAX) {
                 let booked = booked?;
                 if booked.entry.registrar != registrar || booked.entry.money.currency != currency {
                     return Err(ApiError::bad_request("entry", "the cursor belongs to another account"));
                 }
+
+                // Entries are in the order in which they were written, and none takes effect later than that.
+                if booked.row.at < since {
+                    page.next = None;
+                    break;
+                }
                 page.next = booked.entry.previous.map(|key| key.to_string());
-                page.entries.push(entry_view(view, &mut invoices, booked)?);
+                if (since..before).contains(&booked.at()) {
+                    page.entries.push(entry_view(view, &mut invoices, booked)?);
+                }
+                if page.entries.len() == PAGE {
+                    break;
+                }
             }
             Ok(page)
         })
         .await
     }
+}
+
+fn parse_bound(field: &'static str, text: Option<&str>) -> Result<Option<Timestamp>, ApiError> {
+    let invalid =
+        || ApiError::bad_request(field, format!("{field}: write 2027-03-01 or 2027-03-01T12:00:00Z"));
+    text.map(|text| Timestamp::parse(text).ok_or_else(invalid)).transpose()
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -9,6 +9,7 @@ use crate::{
     output::{
         columns::{columns, or_dash},
         output_and_error::{CliError, CommandOutput},
+        streamed_list::StreamedList,
     },
     target_node::TargetNode,
 };
@@ -94,7 +95,9 @@ pub enum BillingCommand {
     /// The price rule "price 3" means the third row of the TLD's price list at that time. Rows can change later. To
     /// see the list as it was, run `tld export TLD --at TIME` with the time of the entry. For a transfer, use the time
     /// of its request.
-    #[command(after_long_help = "Example:\n  namingo-admin billing statement alpha EUR > alpha.csv")]
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin billing statement alpha EUR > alpha.csv\n  \
+        namingo-admin billing statement alpha EUR --since 2027-03-01 --before 2027-04-01")]
     Statement(ShowStatement),
     /// Show or change the seller's details for invoices.
     ///
@@ -353,22 +356,20 @@ impl PayArgs {
     }
 }
 
+/// Prints each page when it arrives, because an account can have millions of entries.
 async fn statement(client: &Client, mut request: ShowStatement) -> Result<CommandOutput, CliError> {
-    let mut all: Vec<EntryView> = Vec::new();
-    loop {
-        let page = client.call(&request).await?;
-        all.extend(page.entries);
-        request.from = page.next;
-        if request.from.is_none() {
-            break;
-        }
-    }
     let heading = "entry,at,account,currency,kind,object,years,from,until,amount,balance,price rule,list price,charge,\
                    reference,invoice,reason,svTRID\n";
-    let text = all.iter().fold(heading.to_owned(), |text, entry| {
-        text + &statement_line(&request.registrar, &request.currency, entry)
-    });
-    CommandOutput::data(&all, text)
+    let mut list = StreamedList::new(heading);
+    loop {
+        let page = client.call(&request).await?;
+        let line = |entry: &EntryView| statement_line(&request.registrar, &request.currency, entry);
+        let is_read = list.print(&page.entries, line)?;
+        request.from = page.next;
+        if request.from.is_none() || !is_read {
+            return Ok(list.finish());
+        }
+    }
 }
 
 fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
