@@ -9,7 +9,7 @@ use crate::{
     },
     types::time::Timestamp,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map::Entry};
 use storage::{Read, StorageError};
 
 /// The totals from the journal so far.
@@ -18,6 +18,7 @@ pub struct Reconciliation {
     /// The first row that was not read yet.
     next: JournalKey,
     accounts: BTreeMap<AccountKey, Sum>,
+    /// Only the charges with a refund or a later entry. The others are read from the journal when they are needed.
     charges: BTreeMap<(u64, u16, u16), Charge>,
     /// Charges that were partly refunded since the last call.
     touched: Vec<(u64, u16, u16)>,
@@ -41,6 +42,25 @@ pub(super) fn key(charge: EventKey) -> (u64, u16, u16) {
     (charge.row.0, charge.row.1, charge.n)
 }
 
+fn is_paying(entry: &LedgerEntry) -> bool {
+    entry.money.units <= 0 && entry.kind != LedgerEntryKind::Manual
+}
+
+/// A charge as the entries of its own row made it.
+fn original_charge(db: &impl Read, charge: EventKey) -> Result<Charge, StorageError> {
+    let mut paid = 0;
+    let Some(row) = db.get(&JOURNAL, &charge.row)? else { return Ok(Charge::default()) };
+    for (n, event) in (0..).zip(&row.events) {
+        if let Event::LedgerEntry(entry) = event
+            && is_paying(entry)
+            && entry.charge_at(EventKey { row: charge.row, n }) == Some(charge)
+        {
+            paid -= entry.money.units;
+        }
+    }
+    Ok(Charge { paid, back: 0 })
+}
+
 impl Reconciliation {
     /// Reads the rows written since the last call, and returns every mismatch.
     pub fn advance(&mut self, db: &impl Read) -> Result<Vec<String>, StorageError> {
@@ -50,7 +70,7 @@ impl Reconciliation {
             self.next = (row.0, row.1 + 1);
             for (n, event) in (0..).zip(&found.events) {
                 if let Event::LedgerEntry(entry) = event {
-                    self.add(EventKey { row, n }, entry, &mut mismatches);
+                    self.add(db, EventKey { row, n }, entry, &mut mismatches)?;
                 }
             }
         }
@@ -59,7 +79,13 @@ impl Reconciliation {
         Ok(mismatches)
     }
 
-    fn add(&mut self, at: EventKey, entry: &LedgerEntry, mismatches: &mut Vec<String>) {
+    fn add(
+        &mut self,
+        db: &impl Read,
+        at: EventKey,
+        entry: &LedgerEntry,
+        mismatches: &mut Vec<String>,
+    ) -> Result<(), StorageError> {
         let Money { units, currency } = entry.money;
         let registrar_sum =
             self.accounts.entry(AccountOwner::Registrar(entry.registrar).key(currency)).or_default();
@@ -72,9 +98,15 @@ impl Reconciliation {
 
         self.accounts.entry(entry.counterparty().key(currency)).or_default().balance -= units;
 
-        let Some(charge) = entry.charge_at(at) else { return };
-        let known = self.charges.entry(key(charge)).or_default();
-        if units <= 0 && entry.kind != LedgerEntryKind::Manual {
+        let Some(charge) = entry.charge_at(at) else { return Ok(()) };
+        if charge.row == at.row && is_paying(entry) {
+            return Ok(());
+        }
+        let known = match self.charges.entry(key(charge)) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => place.insert(original_charge(db, charge)?),
+        };
+        if is_paying(entry) {
             known.paid -= units;
         } else {
             known.back += units;
@@ -87,6 +119,7 @@ impl Reconciliation {
         if known.back > known.paid {
             mismatches.push(format!("more was given back of the charge {charge:?} than was paid"));
         }
+        Ok(())
     }
 
     fn compare_accounts(&self, db: &impl Read, mismatches: &mut Vec<String>) -> Result<(), StorageError> {
@@ -132,7 +165,10 @@ impl Reconciliation {
 
             for grace in domain.open_graces(now) {
                 let Some(refundable) = grace.refundable else { continue };
-                let charge = self.charges.get(&key(grace.charge)).copied().unwrap_or_default();
+                let charge = match self.charges.get(&key(grace.charge)) {
+                    Some(known) => *known,
+                    None => original_charge(db, grace.charge)?,
+                };
                 if charge.paid - charge.back != refundable.units {
                     mismatches.push(format!("{name} would give back {refundable}, left are {charge:?}"));
                 }
