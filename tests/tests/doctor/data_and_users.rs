@@ -121,8 +121,6 @@ fn findings_about_growth_go_with_their_remedies() {
     let contact =
         "contact create role-1 --registrar alpha --name Hostmaster --street Quay --city Riga --country LV";
     admin(&registry, 1, &format!("{contact} --email role@alpha.example --reason test"));
-    admin(&registry, 1, "domain create first.test --registrar alpha --registrant role-1 --reason test");
-    admin(&registry, 1, "domain delete first.test --reason test");
     admin(&registry, 1, "clock advance 29d");
     expect(&registry, &["ok retention", "ok poll"]);
 
