@@ -157,7 +157,10 @@ impl<'v> Exporter<'v> {
         for row in self.view.range(&CONTACT, ..) {
             let (id, found) = row?;
             let (is_exported, is_linked) = self.is_exported(&DOMAIN_CONTACT, id)?;
-            if !is_exported {
+
+            // Beside other TLDs, an unused contact may be theirs, and this TLD's escrow agent has no right to it.
+            let is_foreign = self.deposit.is_some() && !self.is_complete && !is_linked;
+            if !is_exported || is_foreign {
                 continue;
             }
 

@@ -469,7 +469,7 @@ pub fn provider() -> mail::VerificationProvider {
     }
 }
 
-fn domain(name: &str, sponsor: &str, owner: Option<String>) -> Command {
+pub fn domain(name: &str, sponsor: &str, owner: Option<String>) -> Command {
     Command::DomainCreate(Box::new(DomainCreate {
         name: name.into(),
         period: None,

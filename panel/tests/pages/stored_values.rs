@@ -2,7 +2,7 @@
 
 use crate::{
     bulk_drafts_and_exports::confirm,
-    harness::{Harness, REPOSITORY, contact_data, empty_authinfo},
+    harness::{Harness, REPOSITORY, contact_data, domain, empty_authinfo},
 };
 use operations::{DepositScope, DepositServices, DoctorFinding, FindingStatus};
 use registry::{
@@ -73,6 +73,8 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     let list = operations::invalid_values(&view(), &harness.keys, REPOSITORY).unwrap();
     assert!(list.total == 4 && list.values.iter().all(|value| value.name == "old"), "{list:?}");
 
+    // A deposit has only the contacts that its TLD uses.
+    harness.run_ok(&Actor::operator("test"), domain("old.test", "alpha", Some("old".into())));
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("deposit-{}.xml", process::id()));
     let tld = DomainName::parse("test").unwrap();
     let header = operations::deposit_header(

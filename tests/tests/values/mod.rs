@@ -57,8 +57,23 @@ fn invalid_responses(registry: &TestCluster, stored: &[Object]) -> Vec<String> {
 }
 
 fn check_deposit(registry: &TestCluster, stored: &[Object]) {
+    // The deposit has only the contacts that its TLD uses.
+    let mut session = registry.session(1, "alpha");
+    let mut send = |verb: &str, id: &str, content: &str| {
+        let name = format!("<name>uses-{id}.test</name>");
+        let command = format!("<{verb} xmlns=\"urn:ietf:params:xml:ns:domain-1.0\">{name}{content}</{verb}>");
+        let response = session.command(&format!("<{verb}>{command}</{verb}>")).unwrap();
+        assert!(response.code < 2000, "{}", response.xml);
+    };
+    let contacts = || stored.iter().filter(|object| object.kind == Kind::Contact).map(|object| &object.id);
+    for id in contacts() {
+        let roles = ["admin", "tech"].map(|role| format!("<contact type=\"{role}\">{id}</contact>")).concat();
+        send("create", id, &format!("<registrant>{id}</registrant>{roles}<authInfo><pw/></authInfo>"));
+    }
+
     let folder = registry.data_dir.join("deposit");
     run(registry, 1, "export --format deposit --tld test --reason test", &[folder.to_str().unwrap()]);
+    contacts().for_each(|id| send("delete", id, ""));
     let mut files = fs::read_dir(folder).unwrap().map(|file| file.unwrap().path());
     let deposit =
         valid_xml(&files.find(|path| path.extension().is_some_and(|ending| ending == "xml")).unwrap());
