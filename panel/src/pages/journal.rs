@@ -2,7 +2,7 @@
 
 use super::domains::{actor_label, link_if_visible};
 use crate::{
-    components::{Button, Cell, Column, Inline, Line, List, Page, Severity, Table},
+    components::{Button, Card, Cell, Column, Inline, Line, List, Page, Severity, Table},
     csv_export, field_changes, history,
     list_query::ListQuery,
     page_error::PageError,
@@ -11,11 +11,16 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Actor, Outcome,
-    audit::history::field_text,
-    engine::journal::{JournalKey, JournalRow},
+    Actor, Outcome, RuleError,
+    audit::history::{self as changes, ObjectKind, field_text},
+    engine::{
+        journal::{JournalKey, JournalRow},
+        tables::JOURNAL,
+    },
     view::{self, paged_lists},
 };
+use std::collections::BTreeSet;
+use storage::Read;
 
 /// How many rows a page examines. The filters have no index.
 const SCANNED_MAX: usize = 10_000;
@@ -127,26 +132,60 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let page =
         Page::new("journal", ctx.t("menu-journal")).button(Button::export(query.url(&[("as", "csv")])));
-    Ok(page.block(ctx.blocking(move |ctx| entries(ctx, &query)).await?).into())
+    let (list, earlier) = ctx.blocking(move |ctx| entries(ctx, &query)).await?;
+    Ok(earlier.into_iter().fold(page.block(list), |page, card| page.block(card)).into())
 }
 
-fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<List, PageError> {
+/// The latest changes of the object that the search names, from its own history, which needs no scan.
+fn object_changes(ctx: &RequestContext, query: &ListQuery) -> Result<BTreeSet<JournalKey>, PageError> {
+    let name = view::pasted_name(query.get("q").trim());
+    let mut keys = BTreeSet::new();
+    for kind in [ObjectKind::Domain, ObjectKind::Host, ObjectKind::Contact, ObjectKind::Registrar] {
+        match changes::history(&ctx.view, kind, &name, None, changes::PAGE_MAX) {
+            Ok(page) => keys.extend(page.entries.iter().map(|entry| entry.row)),
+            Err(RuleError::Storage(error)) => return Err(error.into()),
+            // No object of this kind has had the name.
+            Err(_) => {}
+        }
+    }
+    Ok(keys)
+}
+
+/// The list, and the changes of a named object that its scan has not reached.
+fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card>), PageError> {
     let is_match = filter(ctx, query);
     let from = query.from.as_deref().and_then(parse_key);
     let rows = paged_lists::journal_rows(&ctx.view, from, query.get("sort") == "time");
     let found = query.scan(rows, SCANNED_MAX, |(_, row)| is_match(row), |(key, _)| key_text(*key))?;
 
-    let columns = vec![
-        Column::key(ctx.t("what")),
-        Column::new(ctx.t("list-subject")).secondary(),
-        Column::new(ctx.t("who")).secondary(),
-        Column::number(ctx.t("time")).sortable(query, "time", "-time"),
-        Column::number(ctx.t("log-entry")).tertiary(),
-    ];
-    let mut table = Table::new(ctx.t("menu-journal"), columns);
+    let columns = |time: Column| {
+        vec![
+            Column::key(ctx.t("what")),
+            Column::new(ctx.t("list-subject")).secondary(),
+            Column::new(ctx.t("who")).secondary(),
+            time,
+            Column::number(ctx.t("log-entry")).tertiary(),
+        ]
+    };
+    let time = Column::number(ctx.t("time")).sortable(query, "time", "-time");
+    let mut table = Table::new(ctx.t("menu-journal"), columns(time));
     for (key, row) in &found.items {
         table.push(cells(ctx, *key, row)?);
     }
+
+    let mut earlier = Vec::new();
+    if !found.is_exact && from.is_none() && !query.get("q").trim().is_empty() {
+        for key in object_changes(ctx, query)?.into_iter().rev() {
+            let is_listed = found.items.iter().any(|(listed, _)| *listed == key);
+            if let Some(row) = ctx.view.get(&JOURNAL, &key)?.filter(|row| !is_listed && is_match(row)) {
+                earlier.push(cells(ctx, key, &row)?);
+            }
+        }
+    }
+    let earlier = (!earlier.is_empty()).then(|| {
+        let table = Table::new(ctx.t("history"), columns(Column::number(ctx.t("time"))));
+        Card::new("history", ctx.t("history")).section(table.with_rows(earlier))
+    });
 
     let empty = format!("{} {}", ctx.t("journal-none"), ctx.t("journal-filter-hint"));
     let mut list = List::new(query, &found, table, empty);
@@ -160,7 +199,7 @@ fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<List, PageError> {
     let actors = actors.iter().map(|word| ((*word).to_owned(), ctx.t(&format!("list-actor-{word}"))));
     list.chip("actor", ctx.t("who"), actors.collect());
     list.note(ctx.t("journal-lede"));
-    Ok(list)
+    Ok((list, earlier))
 }
 
 fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<Cell>, PageError> {
