@@ -73,6 +73,20 @@ impl DevCluster {
         port_offset: u16,
         partitions: Option<u16>,
     ) -> Result<DevCluster, Box<dyn Error>> {
+        let option = partitions.map(|count| format!("--partitions={count}"));
+        DevCluster::start_with(data_dir, nodes, port_offset, option).await
+    }
+
+    /// The same, with another option of `dev`.
+    ///
+    /// # Errors
+    /// They don't become ready.
+    pub async fn start_with(
+        data_dir: &Path,
+        nodes: u16,
+        port_offset: u16,
+        option: Option<String>,
+    ) -> Result<DevCluster, Box<dyn Error>> {
         let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
         command
             .args([
@@ -85,7 +99,7 @@ impl DevCluster {
             ])
             .arg("--data-dir")
             .arg(data_dir);
-        command.args(partitions.map(|count| format!("--partitions={count}")));
+        command.args(option);
 
         let started = Instant::now();
         let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("log"))?;

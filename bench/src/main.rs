@@ -8,7 +8,6 @@ mod clients;
 mod compare;
 mod create_registrars;
 mod data_check;
-mod deposit;
 mod dev_cluster;
 mod dns_client;
 mod dns_propagation;
@@ -19,12 +18,12 @@ mod failover_logins;
 mod growth;
 mod http_client;
 mod idn_checks;
-mod import;
 mod latency_percentiles;
 mod load;
 mod load_subcommands;
 mod log_fsync;
 mod name_generator;
+mod national;
 mod noisy_neighbour;
 mod panel;
 mod partitioned_edge;
@@ -135,12 +134,9 @@ enum Benchmark {
     /// Transfers of a large zone: time, memory, and the effect on EPP
     #[command(after_help = "Example:\n  bench zone --names 1000000 --data-dir data/bench-zone")]
     Zone(zone_transfer::Settings),
-    /// How fast domains from another registry are imported, and how queries are answered meanwhile
-    #[command(after_help = "Example:\n  bench import --names 100000")]
-    Import(import::Settings),
-    /// How long a large escrow deposit takes, how much memory it needs, and how EPP is answered meanwhile
-    #[command(after_help = "Example:\n  bench deposit --names 1000000")]
-    Deposit(deposit::Settings),
+    /// The jobs of a large, lopsided registry, with each answer checked; resumes in the same --data-dir
+    #[command(after_help = "Example:\n  bench national --names 5000000 --data-dir data/national")]
+    National(national::Settings),
     /// How long the control panel takes for each page, with many names
     #[command(after_help = "Example:\n  bench panel --names 1000000")]
     Panel(panel::Settings),
@@ -181,8 +177,7 @@ fn main() -> ExitCode {
         Benchmark::Referral(settings) => on_one_thread(settings.run()),
         Benchmark::Regions(settings) => settings.run(),
         Benchmark::Zone(settings) => on_one_thread(settings.run()),
-        Benchmark::Import(settings) => on_one_thread(settings.run()),
-        Benchmark::Deposit(settings) => on_one_thread(settings.run()),
+        Benchmark::National(settings) => settings.run(),
         Benchmark::Panel(settings) => with_all_cores(settings.run()),
         Benchmark::Prices(settings) => on_one_thread(settings.run()),
         Benchmark::Variants(settings) => settings.run(),

@@ -66,7 +66,7 @@ pub fn add_idn_tables(
 }
 
 /// Plans and applies the policy in a file, or in `input` if the path is `-`.
-fn apply(data_dir: &Path, path: &str, input: &str) -> Result<(), Box<dyn Error>> {
+pub fn apply(data_dir: &Path, path: &str, input: &str) -> Result<(), Box<dyn Error>> {
     let planned: Value = serde_json::from_str(&admin(data_dir, &["tld", "plan", path, "--json"], input)?)?;
     let plan = &planned["plan"];
     let number = plan["number"].as_str().ok_or_else(|| format!("no plan: {planned}"))?;

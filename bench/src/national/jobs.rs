@@ -1,0 +1,211 @@
+//! The jobs of the operator and of the large registrar, each with the check of its result.
+
+use super::{
+    ensure_equal,
+    population::{LARGE, MONTHS, PRICE, SMALL, SMALL_NAMES},
+    site::{Site, unique_label},
+};
+use crate::{load_subcommands::BenchResult, tld_setup};
+use serde_json::Value;
+use std::{
+    error::Error,
+    fs,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+
+/// How long a count may stay the same before it has its final value.
+const STALL_TIMEOUT: Duration = Duration::from_secs(1800);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+const ADDRESS: &str = "--street Quay --city Amsterdam --country NL";
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Waits while the node works in the background.
+fn wait_for_count(
+    what: &str,
+    expected: u64,
+    mut count: impl FnMut() -> Result<u64, Box<dyn Error>>,
+) -> BenchResult {
+    let mut last = (0, Instant::now());
+    loop {
+        let found = count()?;
+        if found >= expected || last.1.elapsed() > STALL_TIMEOUT {
+            return ensure_equal(what, found, expected);
+        }
+        if found != last.0 {
+            last = (found, Instant::now());
+        }
+        sleep(POLL_INTERVAL);
+    }
+}
+
+pub fn set_up(site: &mut Site) -> BenchResult {
+    let price = format!("\"{PRICE}.00\"");
+    let policy = format!(
+        "zone = \"land\"\nroid_suffix = \"LAND\"\ndata = \"maximum\"\ncurrencies = [\"EUR\"]\n\
+         price = [{{ currency = \"EUR\", create = {price}, renew = {price}, transfer = {price}, restore = {price} }}]\n\
+         dns = {{ servers = [\"ns1.nic.invalid\", \"ns2.nic.invalid\"] }}\n"
+    );
+    tld_setup::apply(&site.dev.data_dir, "-", &policy)?;
+    for handle in [SMALL, LARGE] {
+        site.admin(&format!("registrar update {handle} {ADDRESS}"))?;
+    }
+    Ok(())
+}
+
+pub fn import(site: &mut Site) -> BenchResult {
+    let population = site.population;
+    let folder = site.files.join("import");
+    fs::create_dir(&folder)?;
+    population.write(&folder)?;
+    let result = site.json("import run import --add-registrars --reason measurement")?;
+    ensure_equal("refused objects", result["refused"].as_u64(), Some(0))
+}
+
+pub fn zone(site: &mut Site) -> BenchResult {
+    let names = site.population.names;
+    // It fails if an interrupted run has finished the import. If it fails otherwise, the zone gets no names.
+    site.try_admin("import finish 1 --reason measurement")?;
+    wait_for_count("delegations", names, || {
+        let zones = site.json("zone status")?;
+        let zone = items(&zones).find(|zone| zone["zone"] == "land" && zone["state"] == "published");
+        Ok(zone.and_then(|zone| zone["delegations"].as_u64()).unwrap_or(0))
+    })?;
+    let records =
+        site.count_lines("zone export land", |line| line.starts_with('n') && line.contains(" NS "))?;
+    ensure_equal("NS records", records, 2 * names)
+}
+
+/// Also makes the update that the journal must find after the renewals.
+pub fn change_shared_objects(site: &mut Site) -> BenchResult {
+    let update = |kind: &str, content: String| {
+        format!("<update><update xmlns=\"urn:ietf:params:xml:ns:{kind}-1.0\">{content}</update></update>")
+    };
+    let label = unique_label();
+    let mut session = site.session(LARGE)?;
+    let change = format!("<id>tech-{LARGE}</id><chg><email>{label}@example.com</email></chg>");
+    let response = session.command(&update("contact", change))?;
+    ensure_equal("the update of the technical contact", response.code, 1000)?;
+
+    let old = format!("ns2.{LARGE}.invalid");
+    let new = format!("ns3.{LARGE}.invalid");
+    let name = format!("n{SMALL_NAMES}.land");
+    if session.info(&name)?.xml.contains(&old) {
+        let response =
+            session.command(&update("host", format!("<name>{old}</name><chg><name>{new}</name></chg>")))?;
+        ensure_equal("the rename of the host", response.code, 1000)?;
+    }
+    ensure_equal("the domain has the renamed host", session.info(&name)?.xml.contains(&new), true)?;
+
+    let mut session = site.session(SMALL)?;
+    if !session.info("n0.land")?.xml.contains("clientDeleteProhibited") {
+        let change = "<name>n0.land</name><add><status s=\"clientDeleteProhibited\"/></add>";
+        ensure_equal(
+            "the update of a domain",
+            session.command(&update("domain", change.into()))?.code,
+            1000,
+        )?;
+    }
+    Ok(())
+}
+
+pub fn delete_registrar(site: &mut Site) -> BenchResult {
+    let exists = |site: &mut Site| -> Result<bool, Box<dyn Error>> {
+        let all = site.json("registrar list")?;
+        Ok(items(&all).any(|registrar| registrar["handle"] == "brief"))
+    };
+    if !exists(site)? {
+        site.admin("registrar create brief --name Brief")?;
+    }
+    site.admin("registrar delete brief --reason measurement")?;
+    ensure_equal("the deleted registrar is listed", exists(site)?, false)
+}
+
+pub fn renewals(site: &mut Site) -> BenchResult {
+    let population = site.population;
+    for handle in population.handles() {
+        site.admin(&format!("billing account {handle} EUR --limit {}.00", population.names * PRICE))?;
+    }
+    loop {
+        let status = site.json("cluster status")?;
+        let now = status["members"][0]["state_time"].as_str().ok_or("the node has no time")?;
+        if now >= "2028-03" {
+            break;
+        }
+        eprintln!("  {now}");
+        site.admin("clock advance 1mo")?;
+    }
+
+    wait_for_count("ledger entries", population.names - SMALL_NAMES, || {
+        let accounts = site.json("billing accounts")?;
+        Ok(items(&accounts).filter_map(|account| account["entries"].as_u64()).sum())
+    })?;
+    let accounts = site.json(&format!("billing accounts {LARGE}"))?;
+    let expected = format!("-{}.00 EUR", population.large_names() * PRICE);
+    ensure_equal("the balance", accounts[0]["balance"].as_str(), Some(expected.as_str()))
+}
+
+pub fn statement(site: &mut Site) -> BenchResult {
+    let line = format!("billing statement {LARGE} EUR --since 2028-02-01 --before 2028-03-01");
+    let renewals = site.count_lines(&line, |line| line.contains("auto_renew"))?;
+    ensure_equal("renewals in the statement", renewals, site.population.large_names_of_last_month())?;
+    ensure_equal("mismatches of the ledger", site.json("billing reconcile")?, Value::Array(Vec::new()))
+}
+
+pub fn invoices(site: &mut Site) -> BenchResult {
+    site.admin(&format!(
+        "billing seller --name Registry {ADDRESS} --vat-id NL001234567B01 --rate 2027-01-01=0"
+    ))?;
+    for month in MONTHS {
+        // The node may have closed a month by itself. The sum below shows whether one is missing.
+        site.try_admin(&format!("billing close {month}"))?;
+    }
+
+    let euros = |invoice: &Value| invoice["net"].as_str()?.strip_suffix(".00 EUR")?.parse::<u64>().ok();
+    let mut sum = 0;
+    let mut line = "billing invoices".to_owned();
+    loop {
+        let page = site.json(&line)?;
+        let Some(last) = items(&page).last().and_then(|invoice| invoice["number"].as_str()) else { break };
+        line = format!("billing invoices --before {last}");
+        sum += items(&page).filter(|invoice| invoice["registrar"] == LARGE).filter_map(euros).sum::<u64>();
+    }
+    ensure_equal("the sum of the invoices", sum, site.population.large_names() * PRICE)
+}
+
+pub fn doctor(site: &mut Site) -> BenchResult {
+    // Its exit status is 1, because this registry has no backups yet.
+    let report: Value = serde_json::from_reader(site.try_admin("doctor --json")?.1)?;
+    for id in [format!("poll:{LARGE}"), "retention:contacts".into()] {
+        let finding = items(&report["findings"]).find(|finding| finding["id"] == id.as_str());
+        ensure_equal(&id, finding.and_then(|finding| finding["status"].as_str()), Some("warning"))?;
+    }
+    Ok(())
+}
+
+pub fn deposit(site: &mut Site) -> BenchResult {
+    let population = site.population;
+    let counts = site.json("export deposit --format deposit --tld land --reason measurement")?;
+    ensure_equal("deposited domains", counts["domain"].as_u64(), Some(population.names))?;
+    ensure_equal(
+        "deposited contacts",
+        counts["contact"].as_u64(),
+        Some(population.names + population.registrars),
+    )
+}
+
+pub fn backup(site: &mut Site) -> BenchResult {
+    site.admin("backup create").map(drop)
+}
+
+/// The restore itself compares the restored state with the digest of the backup.
+pub fn restore(site: &mut Site) -> BenchResult {
+    let data_dir = site.dev.data_dir.canonicalize()?;
+    std::os::unix::fs::symlink(data_dir.join("backups"), site.files.join("backups"))?;
+    fs::copy(data_dir.join("cluster.toml"), site.files.join("cluster.toml"))?;
+    site.admin("keys export keys")?;
+    site.admin("backup restore --from backups --keys keys --config cluster.toml").map(drop)
+}

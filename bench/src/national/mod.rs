@@ -1,0 +1,176 @@
+//! Builds a lopsided registry of a country's size, and does an operator's and a registrar's jobs in it while another
+//! registrar writes. Each answer is checked against what was built.
+
+mod jobs;
+mod pages;
+mod population;
+mod site;
+
+use crate::{
+    dev_cluster::DevClusterArgs,
+    latency_percentiles::{Percentiles, Samples},
+    load_subcommands::BenchResult,
+};
+use population::Population;
+use serde_json::{Value, json};
+use site::Site;
+use std::{
+    error::Error,
+    fmt::Debug,
+    fs, io,
+    sync::atomic::{AtomicBool, Ordering},
+    thread,
+    time::{Duration, Instant},
+};
+use tests::epp_session::Session;
+
+/// How long the other registrar waits between two creates.
+const WRITE_INTERVAL: Duration = Duration::from_millis(40);
+
+type Job = fn(&mut Site) -> BenchResult;
+
+/// In their order. Each can be repeated after an interruption.
+const STEPS: [(&str, Job); 13] = [
+    ("set up", jobs::set_up),
+    ("import", jobs::import),
+    ("zone", jobs::zone),
+    ("shared objects", jobs::change_shared_objects),
+    ("delete a registrar", jobs::delete_registrar),
+    ("renewals", jobs::renewals),
+    ("statement", jobs::statement),
+    ("pages", pages::check),
+    ("invoices", jobs::invoices),
+    ("doctor", jobs::doctor),
+    ("deposit", jobs::deposit),
+    ("backup", jobs::backup),
+    ("restore", jobs::restore),
+];
+
+#[derive(Debug, clap::Args)]
+pub struct Settings {
+    #[command(flatten)]
+    home: DevClusterArgs,
+    #[command(flatten)]
+    population: Population,
+    /// Print JSON instead of text
+    #[arg(long)]
+    json: bool,
+}
+
+impl Settings {
+    /// Does the steps that no earlier run with this `--data-dir` has finished, and prints the figures of all.
+    ///
+    /// # Errors
+    /// A job fails, or an answer is wrong.
+    pub fn run(self) -> BenchResult {
+        self.population.validate()?;
+        let (folder, _temporary) = self.home.folder()?;
+        let progress = folder.with_extension("national.json");
+        let shape = format!("{:?}", self.population);
+        let mut report: Value = match fs::read(&progress) {
+            Ok(bytes) => serde_json::from_slice(&bytes)?,
+            Err(_) => json!({"population": shape, "steps": {}}),
+        };
+        ensure_equal("the options of the earlier run", report["population"].as_str(), Some(shape.as_str()))?;
+
+        let mut site = Site::start(folder, self.home.port_offset, self.population)?;
+        for (name, job) in STEPS {
+            if !report["steps"][name].is_null() {
+                continue;
+            }
+            eprintln!("{name}");
+            if name == "backup" {
+                site = site.restart_with_backups()?;
+            }
+            report["steps"][name] = measure(&mut site, job).map_err(|error| format!("{name}: {error}"))?;
+            let new = progress.with_extension("new");
+            fs::write(&new, report.to_string())?;
+            fs::rename(new, &progress)?;
+        }
+
+        if self.json {
+            println!("{report:#}");
+        } else {
+            print_table(&report["steps"]);
+        }
+        site.stop()
+    }
+}
+
+fn measure(site: &mut Site, job: Job) -> Result<Value, Box<dyn Error>> {
+    site.begin_step()?;
+    let session = site.session("gamma")?;
+    let is_done = AtomicBool::new(false);
+    let started = Instant::now();
+    let (done, seconds, writes) = thread::scope(|scope| {
+        let writer = scope.spawn(|| write_until(session, &is_done));
+        let done = {
+            // A job that panics must stop the writer too, or the scope would never end.
+            let _stop = SetOnDrop(&is_done);
+            job(site)
+        };
+        (done, started.elapsed().as_secs_f64(), writer.join())
+    });
+    done?;
+    let writes = writes.map_err(|_| "the other registrar's thread failed")??;
+
+    fs::remove_dir_all(&site.files)?;
+    Ok(json!({
+        "seconds": seconds,
+        "node_mib": site.node_memory() >> 20,
+        "cli_mib": site.cli_memory >> 20,
+        "writes": writes,
+        "pages": site.pages,
+    }))
+}
+
+struct SetOnDrop<'f>(&'f AtomicBool);
+
+impl Drop for SetOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
+
+/// Creates names in another TLD.
+fn write_until(mut session: Session, is_done: &AtomicBool) -> io::Result<Percentiles> {
+    let mut samples = Samples::default();
+    while !is_done.load(Ordering::Relaxed) {
+        let sent = Instant::now();
+        let response = session.create(&format!("{}.example", site::unique_label()))?;
+        if response.code != 1000 {
+            return Err(io::Error::other(format!("the other registrar's create: {}", response.xml)));
+        }
+        samples.push(sent.elapsed());
+        thread::sleep(WRITE_INTERVAL);
+    }
+    Ok(samples.percentiles())
+}
+
+fn print_table(steps: &Value) {
+    let number = |value: &Value| value.as_f64().unwrap_or_default();
+    println!("step                  seconds  node MiB   CLI MiB    p99 ms  worst ms");
+    for (name, _) in STEPS {
+        let step = &steps[name];
+        let writes = &step["writes"];
+        let cells =
+            [&step["seconds"], &step["node_mib"], &step["cli_mib"], &writes["p99_ms"], &writes["worst_ms"]];
+        println!("{name:<19}{}", cells.map(|cell| format!("{:>10.1}", number(cell))).concat());
+    }
+    println!(
+        "The node's memory is its peak since its start. The latencies are of the other registrar's creates.\n"
+    );
+
+    for (page, times) in steps["pages"]["pages"].as_object().into_iter().flatten() {
+        println!("{page:<50} p99 {:>7.1} ms", number(&times["p99_ms"]));
+    }
+}
+
+#[allow(clippy::needless_pass_by_value, reason = "callers compare small values")]
+fn ensure_equal<T: Debug + PartialEq>(what: &str, found: T, expected: T) -> BenchResult {
+    if found == expected {
+        Ok(())
+    } else {
+        Err(format!("{what}: {found:?}, but expected {expected:?}").into())
+    }
+}

@@ -1,0 +1,112 @@
+//! What the registry is built from, and so what each answer must be.
+
+use crate::load_subcommands::BenchResult;
+use std::{
+    fs::File,
+    io::{self, BufWriter, Write},
+    path::Path,
+};
+
+pub const LARGE: &str = "beta";
+pub const SMALL: &str = "alpha";
+pub const SMALL_NAMES: u64 = 10;
+/// The price of a renewal, in whole EUR.
+pub const PRICE: u64 = 5;
+/// The months of the year of renewals. Every second name expires in the last one.
+pub const MONTHS: [&str; 11] = [
+    "2027-04", "2027-05", "2027-06", "2027-07", "2027-08", "2027-09", "2027-10", "2027-11", "2027-12",
+    "2028-01", "2028-02",
+];
+
+#[derive(Clone, Copy, Debug, clap::Args)]
+pub struct Population {
+    /// Domains, each with a registrant of its own
+    #[arg(long, default_value_t = 500_000)]
+    pub names: u64,
+    /// Registrars that have them. One has ten names
+    #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(3..=1000))]
+    pub registrars: u64,
+    /// The share of the largest registrar, whose names share one technical contact and two hosts
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..100))]
+    large_percent: u64,
+}
+
+impl Population {
+    pub fn validate(self) -> BenchResult {
+        if self.large_names() < 2 || self.names < SMALL_NAMES + self.large_names() + self.registrars {
+            return Err("--names: too few to give each registrar its share".into());
+        }
+        Ok(())
+    }
+
+    pub fn large_names(self) -> u64 {
+        self.names * self.large_percent / 100
+    }
+
+    /// How many names of the large registrar expire in the last month.
+    pub fn large_names_of_last_month(self) -> u64 {
+        self.large_names().div_ceil(2)
+    }
+
+    fn others(self) -> impl Iterator<Item = String> {
+        (0..self.registrars - 2).map(|n| format!("r-{n}"))
+    }
+
+    pub fn handles(self) -> impl Iterator<Item = String> {
+        [SMALL, LARGE].map(String::from).into_iter().chain(self.others())
+    }
+
+    /// The registrar, the registrant and the expiry of a name. The small registrar's contacts sort after the others.
+    fn domain(self, n: u64) -> (String, String, String) {
+        if n < SMALL_NAMES {
+            return (SMALL.into(), format!("small-{n}"), "2036-01-10".into());
+        }
+        let is_large = n < SMALL_NAMES + self.large_names();
+        let registrar = if is_large { LARGE.into() } else { format!("r-{}", n % (self.registrars - 2)) };
+        let month = if n & 1 == 0 { 10 } else { n / 2 % 10 };
+        (registrar, format!("c-{n}"), format!("{}-10", MONTHS[month as usize]))
+    }
+
+    /// Writes the files of an import. They also have one contact that no domain uses.
+    pub fn write(self, folder: &Path) -> io::Result<()> {
+        let file = |name: &str, heading: &str| -> io::Result<BufWriter<File>> {
+            let mut file = BufWriter::new(File::create(folder.join(name))?);
+            writeln!(file, "{heading}")?;
+            Ok(file)
+        };
+        let mut registrars = file("registrars.csv", "id,name,street1,city,country")?;
+        let mut hosts = file("hosts.csv", "name,registrar")?;
+        let mut contacts = file(
+            "contacts.csv",
+            "id,registrar,created,int_name,int_street1,int_city,int_country,voice,email",
+        )?;
+        let mut domains =
+            file("domains.csv", "name,expiry,registrar,created,registrant,admin,tech,name_servers")?;
+        let mut contact = |id: &str, registrar: &str| {
+            writeln!(
+                contacts,
+                "{id},{registrar},2020-01-01,Ada Example,1 Road,Riga,LV,+371.25550000,{id}@example.com"
+            )
+        };
+
+        contact("unused", LARGE)?;
+        for handle in self.others() {
+            writeln!(registrars, "{handle},Registrar {handle},Quay,Amsterdam,NL")?;
+        }
+        for handle in self.handles() {
+            contact(&format!("tech-{handle}"), &handle)?;
+            writeln!(hosts, "ns1.{handle}.invalid,{handle}\nns2.{handle}.invalid,{handle}")?;
+        }
+        for n in 0..self.names {
+            let (handle, registrant, expiry) = self.domain(n);
+            contact(&registrant, &handle)?;
+            let servers = format!("ns1.{handle}.invalid ns2.{handle}.invalid");
+            writeln!(
+                domains,
+                "n{n}.land,{expiry},{handle},2020-01-01,{registrant},{registrant},tech-{handle},{servers}"
+            )?;
+        }
+
+        [registrars, hosts, contacts, domains].into_iter().try_for_each(|mut file| file.flush())
+    }
+}
