@@ -28,13 +28,14 @@ fn run(registry: &TestCluster, line: &str) {
     assert!(succeeded, "{line}: {output}");
 }
 
-/// Removes a host's row from a stopped node, as a defect would.
-fn lose_host(registry: &TestCluster, node: u64) {
+/// Does to a stopped node what defects would: removes a host's row, and from the digest a key that never existed.
+fn plant_faults(registry: &TestCluster, node: u64) {
     let disk = Arc::new(DirDisk::open(registry.data_dir.join(format!("node-{node}/main"))).unwrap());
     let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
     let mut batch = store.begin();
     let id = batch.get(&tables::HOST_NAME, &DomainName::parse(LOST).unwrap()).unwrap().unwrap();
     batch.set_raw(tables::HOST.meta(), &RawKey::of(&id), None).unwrap();
+    batch.remove_key(&tables::EXPIRY_EXEMPT, &DomainName::parse(LOST).unwrap()).unwrap();
     let header = batch.header().clone();
     batch.commit(header.index, header.meta);
     raft::flush_store(&store).unwrap();
@@ -49,9 +50,12 @@ fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
     assert_eq!(registry.equal_members(1).0, 3);
     assert!(registry.stop());
     for node in registry.nodes() {
-        lose_host(&registry, node);
+        plant_faults(&registry, node);
     }
     registry.restart(3, 0);
+    registry.wait_until("the nodes agree that the digest misses the rows", || {
+        data(&registry, 2, "check").1.findings.iter().any(|it| it.check == "digest" && it.repairable)
+    });
 
     let (succeeded, found) = data(&registry, 2, "check");
     let rows: Vec<_> = found.findings.iter().map(|it| (it.check.as_str(), it.row.as_str())).collect();
