@@ -45,6 +45,8 @@ struct Operation {
     /// Such as `GET /domains/{name}`.
     route: String,
     description: Value,
+    /// The members that a success always has. The `XResult` of a write requires none, so they are those of `X`.
+    required: Vec<String>,
 }
 
 impl Operation {
@@ -53,7 +55,12 @@ impl Operation {
         let mut all = Vec::new();
         for (path, methods) in document["paths"].as_object().unwrap() {
             for (method, description) in methods.as_object().unwrap() {
+                let schema = &description["responses"]["200"]["content"]["application/json"]["schema"];
+                let object = schema["$ref"].as_str().unwrap_or_default().trim_end_matches("Result");
+                let required = document.pointer(&format!("{}/required", object.trim_start_matches('#')));
+                let required = required.and_then(Value::as_array).into_iter().flatten();
                 all.push(Operation {
+                    required: required.map(|name| name.as_str().unwrap().to_owned()).collect(),
                     route: format!("{} {path}", method.to_uppercase()),
                     description: description.clone(),
                 });
@@ -288,8 +295,11 @@ impl Player {
         let response = send(token, line);
         let is_documented = operation.description["responses"].get(response.status.to_string()).is_some();
         ensure(is_documented && !response.is_replay(), "a documented success", &response)?;
+        let is_whole = operation.required.iter().all(|name| response.body.get(name).is_some());
+        ensure(is_whole, "the required members", &response)?;
         ensure(trial.body["fees"] == response.body["fees"], "the price of the dry run", &trial)?;
         if operation.is_write() {
+            ensure(!operation.required.is_empty() && trial.body["dry_run"] == true, "the receipt", &trial)?;
             let replay = send(token, line);
             let is_same = replay.status == response.status && replay.body["fees"] == response.body["fees"];
             ensure(is_same && replay.is_replay() && applied() == before + 1, "the replay", &replay)?;
