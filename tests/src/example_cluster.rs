@@ -2,7 +2,7 @@
 
 use crate::{
     process::{Process, append_to},
-    test_cluster::{PortRange, THIS_RELEASE, program, run_command},
+    test_cluster::{PortRange, THIS_RELEASE, program, run_program},
 };
 use std::{
     fs,
@@ -12,18 +12,43 @@ use std::{
 };
 use tempfile::TempDir;
 
+/// The directory with the programs that were built with the tests.
+pub fn this_release() -> PathBuf {
+    program(THIS_RELEASE).parent().expect("a directory").to_owned()
+}
+
+/// The directory with the real programs of an earlier release. A test that uses it must have `#[ignore]`.
+pub fn earlier_release(version: &str) -> PathBuf {
+    let dir = crate::package_dir().join("../target/releases").join(version);
+    assert!(dir.join(THIS_RELEASE).is_file(), "{version} is not built: run tests/build-release {version}");
+    dir
+}
+
 /// A directory with the example configuration.
 pub struct ExampleCluster {
     pub dir: TempDir,
     pub ports: PortRange,
+    /// Where the programs are that start from now on: [`this_release`] or [`earlier_release`]. Running nodes keep theirs.
+    pub programs: PathBuf,
 }
 
 impl ExampleCluster {
     /// The directory before `namingo-admin cluster init`.
     pub fn bare() -> ExampleCluster {
-        let example =
-            ExampleCluster { dir: TempDir::new().expect("a temporary folder"), ports: PortRange::take() };
-        let text = fs::read_to_string(crate::package_dir().join("../cluster.toml")).expect("the example");
+        ExampleCluster::with(this_release(), &crate::package_dir().join("../cluster.toml"))
+    }
+
+    /// The same with the programs and the example of an earlier release.
+    pub fn released(version: &str) -> ExampleCluster {
+        let programs = earlier_release(version);
+        let config = programs.join("cluster.toml");
+        ExampleCluster::with(programs, &config)
+    }
+
+    fn with(programs: PathBuf, config: &Path) -> ExampleCluster {
+        let dir = TempDir::new().expect("a temporary folder");
+        let example = ExampleCluster { dir, ports: PortRange::take(), programs };
+        let text = fs::read_to_string(config).expect("the example");
         fs::write(example.config(), example.ports.shift(&text)).expect("cluster.toml can be written");
         example
     }
@@ -36,7 +61,7 @@ impl ExampleCluster {
     }
 
     pub fn init(&self) {
-        let mut command = Command::new(program("namingo-admin"));
+        let mut command = Command::new(self.programs.join("namingo-admin"));
         let init = command
             .args(["cluster", "init", "--config"])
             .arg(self.config())
@@ -74,7 +99,7 @@ impl ExampleCluster {
 
     /// Starts a node in this directory, without waiting for it.
     pub fn spawn(&self, config: &Path, id: u64, environment: &[(&str, String)]) -> Process {
-        let mut command = run_command(THIS_RELEASE, config, id);
+        let mut command = run_program(&self.programs.join(THIS_RELEASE), config, id);
         command.current_dir(self.dir.path()).envs(environment.iter().cloned());
         Process::spawn(command.stderr(append_to(&self.log_path(id))))
     }

@@ -41,7 +41,12 @@ pub fn program(name: &str) -> PathBuf {
 
 /// The command line that runs one node, with [`THIS_RELEASE`] or [`NEXT_RELEASE`].
 pub fn run_command(release: &str, config: &Path, node: u64) -> Command {
-    let mut command = Command::new(program(release));
+    run_program(&program(release), config, node)
+}
+
+/// The same with the path of the program.
+pub fn run_program(path: &Path, config: &Path, node: u64) -> Command {
+    let mut command = Command::new(path);
     command.args(["run", "--config"]).arg(config).args(["--id", &node.to_string()]);
     command.stdin(Stdio::null()).stdout(Stdio::null());
     command

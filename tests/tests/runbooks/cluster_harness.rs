@@ -12,7 +12,7 @@ use tests::{
     admin_cli::plan_number,
     example_cluster::ExampleCluster,
     process::{Process, printed},
-    test_cluster::{is_ready, program},
+    test_cluster::is_ready,
     wait_until,
 };
 
@@ -64,6 +64,15 @@ impl Deployment {
         Deployment::begin(ExampleCluster::bare(), None, 1)
     }
 
+    /// The same with the real programs of an earlier release, and with host addresses such as 192.0.2.1.
+    pub fn bootstrap_released(version: &str) -> Deployment {
+        let example = ExampleCluster::released(version);
+        let allow =
+            |text: &str| text.replace("documentation_addresses = false", "documentation_addresses = true");
+        fs::rename(example.variant(allow), example.config()).unwrap();
+        Deployment::begin(example, None, 3)
+    }
+
     /// The same with a bucket for the backups, if possible.
     pub fn bootstrap_with_bucket() -> Deployment {
         let example = ExampleCluster::bare();
@@ -100,12 +109,14 @@ impl Deployment {
 
     /// Runs the commands below a heading and returns their output. Starts the nodes that they say to start.
     pub fn follow(&mut self, heading: &str) -> Vec<String> {
-        let run = |command: &String| {
-            let output = self.run(&localize(command));
-            self.start_printed(&output);
-            output
-        };
-        commands(heading).iter().map(run).collect()
+        commands(heading).iter().map(|command| self.run_printed(command)).collect()
+    }
+
+    /// The same for one command of a page.
+    pub fn run_printed(&mut self, command: &str) -> String {
+        let output = self.run(&localize(command));
+        self.start_printed(&output);
+        output
     }
 
     /// Starts the nodes whose command lines are in this output.
@@ -136,7 +147,7 @@ impl Deployment {
     }
 
     pub fn shell(&self, command: &str) -> (bool, String) {
-        let programs = program("namingo-admin").parent().unwrap().display().to_string();
+        let programs = self.example.programs.display();
         let path = format!("{programs}:{}", std::env::var("PATH").unwrap_or_default());
         let ran = Command::new("bash")
             .args(["-ec", &self.example.ports.shift(command)])

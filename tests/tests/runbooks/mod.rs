@@ -2,6 +2,7 @@
 
 pub mod cluster_harness;
 mod full_sequence;
+mod released_programs;
 pub mod s3_mock;
 mod write_load;
 
