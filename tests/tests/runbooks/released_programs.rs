@@ -58,6 +58,7 @@ fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
     wait_until!(stopped() >= 2, "the voters go on:\n{}", deployment.example.log(1));
     VOTERS.into_iter().for_each(|node| deployment.kill(node));
 
+    let mut output = String::new();
     for command in commands("A defect has stopped the voters of 0.4.0") {
         if command.starts_with("sudo apt install ") {
             deployment.example.programs = this_release();
@@ -65,8 +66,10 @@ fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
             VOTERS.into_iter().for_each(|node| deployment.spawn(CONFIG, node));
             VOTERS.into_iter().for_each(|node| deployment.wait_ready(CONFIG, node));
             assert_eq!(session(&deployment, 2).create("before-the-repair.example").unwrap().code, 1001);
+        } else if let Some((start, end)) = command.split_once(" ID ") {
+            deployment.run_printed(&format!("{start} {} {end}", plan_number(&output)));
         } else {
-            deployment.run_printed(&command);
+            output = deployment.run_printed(&command);
         }
     }
 
@@ -78,5 +81,5 @@ fn a_cluster_of_0_4_0_that_a_broken_link_has_stopped_serves_again() {
     assert_eq!(client.command(hold).unwrap().code, 1000);
     let info = client.info("shop.example").unwrap();
     assert_eq!(info.text("exDate").and_then(Timestamp::parse), Some(expiry.plus_years(1)), "{}", info.xml);
-    deployment.run(&format!("{ADMIN} cluster status --digest --recompute"));
+    deployment.run(&format!("{ADMIN} data check && {ADMIN} cluster status --digest --recompute"));
 }
