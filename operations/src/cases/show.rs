@@ -22,9 +22,8 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use storage::{StorageError, View};
 use words::words;
 
-/// How many cases a list has at most, and how many are examined for it.
+/// How many cases a list has at most.
 pub const CASES_LISTED_MAX: usize = 200;
-const SCANNED_MAX: usize = 100_000;
 /// The values of [`ListDomainCases::queue`].
 pub const CASE_QUEUES: [&str; 5] = ["staff", "registrars", "actioned", "closed", "all"];
 
@@ -110,7 +109,7 @@ impl ListDomainCases {
 
         let mut found = Vec::new();
         let mut skip = self.skip.unwrap_or_default();
-        for number in numbers.take(SCANNED_MAX) {
+        for number in numbers {
             let number = number?;
             let Some(case) = cases::by_number(view, number)?.and_then(|case| visible_case(case, own)) else {
                 continue;

@@ -99,6 +99,11 @@ impl Findings {
     }
 }
 
+/// Says how many domains a list leaves out.
+fn more_domains(count: usize) -> Option<PersonalField> {
+    (count > 0).then(|| field("more_domains", count))
+}
+
 fn person_name(data: &ContactData) -> String {
     data.postal.first().map(|postal| postal.name.to_lowercase()).unwrap_or_default()
 }
@@ -198,9 +203,11 @@ impl Subject {
             field("registrar", registrar::handle_of(view, contact.sponsor)?),
             field("created", contact.created),
         ];
-        for name in view::domains_of_contact(view, id).take(DOMAINS_MAX) {
+        let mut names = view::domains_of_contact(view, id);
+        for name in names.by_ref().take(DOMAINS_MAX) {
             fields.push(field("domain", name?));
         }
+        fields.extend(more_domains(names.try_fold(0, |count, name| name.map(|_| count + 1))?));
 
         for claim in Claim::ALL {
             let Some(verified) = contact.verification.verified_claim(claim) else { continue };
@@ -429,7 +436,8 @@ fn former_domains(view: &View, found: &mut Findings) -> Result<(), ApiError> {
         }
 
         let handle = found.handles.get(&id).cloned().unwrap_or_default();
-        let fields: Vec<_> = names.iter().take(DOMAINS_MAX).map(|name| field("domain", name)).collect();
+        let mut fields: Vec<_> = names.iter().take(DOMAINS_MAX).map(|name| field("domain", name)).collect();
+        fields.extend(more_domains(names.len().saturating_sub(DOMAINS_MAX)));
         if !fields.is_empty() {
             found.add("former_domains", &handle, Retention::open_ended("journal"), fields)?;
         }

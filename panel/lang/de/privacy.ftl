@@ -46,6 +46,7 @@ privacy-field-fax = Fax
 privacy-field-identity-number = Identifikationsnummer
 privacy-field-email = E-Mail-Adresse
 privacy-field-unconfirmed-email = Unbestätigte E-Mail-Adresse
+privacy-field-more-domains = Weitere, nicht aufgeführte Domains
 privacy-field-registrar = Registrar
 privacy-field-created = Erstellt
 privacy-field-changed = Geändert

@@ -48,6 +48,7 @@ privacy-field-fax = Fax
 privacy-field-identity-number = Identity number
 privacy-field-email = Email address
 privacy-field-unconfirmed-email = Unconfirmed email address
+privacy-field-more-domains = Further domains, not listed
 privacy-field-registrar = Registrar
 privacy-field-created = Created
 privacy-field-changed = Changed

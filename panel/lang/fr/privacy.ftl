@@ -46,6 +46,7 @@ privacy-field-fax = Fax
 privacy-field-identity-number = Numéro d’identification
 privacy-field-email = Adresse e-mail
 privacy-field-unconfirmed-email = Adresse e-mail non confirmée
+privacy-field-more-domains = Autres domaines, non affichés
 privacy-field-registrar = Bureau d’enregistrement
 privacy-field-created = Créé
 privacy-field-changed = Modifié

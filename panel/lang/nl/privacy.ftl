@@ -46,6 +46,7 @@ privacy-field-fax = Fax
 privacy-field-identity-number = Identificatienummer
 privacy-field-email = E-mailadres
 privacy-field-unconfirmed-email = Onbevestigd e-mailadres
+privacy-field-more-domains = Overige domeinen, niet vermeld
 privacy-field-registrar = Registrar
 privacy-field-created = Aangemaakt
 privacy-field-changed = Gewijzigd
