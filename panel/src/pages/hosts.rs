@@ -30,7 +30,7 @@ use std::net::IpAddr;
 /// Hosts that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
 /// How many of a host's domains its page examines, and how many it lists.
-const EXAMINED_MAX: usize = 200;
+const EXAMINED_MAX: usize = 2000;
 const USED_BY_MAX: usize = 20;
 
 form! {
@@ -129,22 +129,35 @@ fn address_list(ctx: &RequestContext, host: &Host) -> Line {
     }
 }
 
+/// The first domains that use a host, and whether there may be more. A registrar doesn't see those of others.
+fn linked_domains(ctx: &RequestContext, id: HostId) -> Result<(Vec<Line>, bool), PageError> {
+    let own = ctx.registrar().map(|own| view::domains_of_host_near(&ctx.view, id, own));
+    let all = own.is_none().then(|| view::domains_of_host(&ctx.view, id));
+
+    let mut lines = Vec::new();
+    for (examined, name) in own.into_iter().flatten().chain(all.into_iter().flatten()).enumerate() {
+        if examined == EXAMINED_MAX {
+            return Ok((lines, true));
+        }
+        let name = name?;
+        let domain = registry::domain::find_effective(&ctx.view, &name)?;
+        if domain.is_some_and(|domain| ctx.tenant().is_ok_and(|tenant| tenant.covers(domain.sponsor))) {
+            if lines.len() == USED_BY_MAX {
+                return Ok((lines, true));
+            }
+            let link =
+                Inline::object_link(super::domains::path(name.as_str()), super::domains::unicode(&name));
+            lines.push(link.into());
+        }
+    }
+    Ok((lines, false))
+}
+
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (id, host) = find(&ctx)?;
     let sponsor = registrar::handle_of(&ctx.view, host.sponsor)?;
 
-    let mut linked_domains = Vec::new();
-    for name in view::domains_of_host(&ctx.view, id).take(EXAMINED_MAX) {
-        let name = name?;
-        // a registrar doesn't see which domains of others use the host
-        let domain = registry::domain::find_effective(&ctx.view, &name)?;
-        if domain.is_some_and(|domain| ctx.tenant().is_ok_and(|tenant| tenant.covers(domain.sponsor))) {
-            linked_domains.push(
-                Inline::object_link(super::domains::path(name.as_str()), super::domains::unicode(&name))
-                    .into(),
-            );
-        }
-    }
+    let (linked_domains, has_more) = linked_domains(&ctx, id)?;
     let statuses = host.statuses.words(false, info::is_linked(&ctx.view, id)?);
     let properties = vec![
         Property::new(ctx.t("addresses"), address_list(&ctx, &host)),
@@ -173,9 +186,6 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
     let history = History::load(&ctx, ObjectKind::Host, host.name.as_str())?;
-    let has_more = linked_domains.len() > USED_BY_MAX
-        || view::domains_of_host(&ctx.view, id).nth(EXAMINED_MAX).is_some();
-    linked_domains.truncate(USED_BY_MAX);
     let all = has_more.then(|| format!("/domains?q=ns:{}", host.name));
     let used = object_page::used_by_card(&ctx, linked_domains, all);
     object.overview(vec![details.into(), history.recent(&ctx, &object)], vec![used]);

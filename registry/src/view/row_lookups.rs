@@ -2,16 +2,19 @@
 //! permission: the caller decides who may see the result.
 
 use crate::{
-    ContactId, DomainName, HostId, ObjectId, Outcome, SvTrid, Timestamp,
+    ContactId, DomainName, HostId, ObjectId, Outcome, RegistrarId, SvTrid, Timestamp,
     billing::Seller,
     contact::Contact,
     engine::{
         journal::{JournalKey, JournalRow},
-        tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, JOURNAL, SELLER, ZONE},
+        tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, JOURNAL, SELLER, ZONE},
     },
     zone::PublishedZone,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
 use storage::{Index, Read, StorageError, View};
 
 /// The time of the last command in this view.
@@ -49,6 +52,25 @@ pub fn domains_of_contact(
 /// The domains of all registrars that use a host, sorted by name.
 pub fn domains_of_host(db: &View, id: HostId) -> impl Iterator<Item = Result<DomainName, StorageError>> {
     indexed_domains(db, &DOMAIN_HOST, id)
+}
+
+/// Like [`domains_of_host`], but after each name it skips to the next domain of `sponsor`. So it yields all of that
+/// registrar's, and at most one other for each domain that the registrar has.
+pub fn domains_of_host_near(
+    db: &View,
+    id: HostId,
+    sponsor: RegistrarId,
+) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    let mut last = DomainName::lowest();
+    let mut next = move || -> Result<Option<DomainName>, StorageError> {
+        let later = (Bound::Excluded((sponsor, last.clone())), Bound::Excluded(sponsor.name_keys().end));
+        let Some((_, own)) = db.keys(&DOMAIN_SPONSOR, later).next().transpose()? else { return Ok(None) };
+        let link = db.keys(&DOMAIN_HOST, (id, own)..id.name_keys().end).next().transpose()?;
+        let Some((_, name)) = link else { return Ok(None) };
+        last = name.clone();
+        Ok(Some(name))
+    };
+    std::iter::from_fn(move || next().transpose())
 }
 
 pub(super) fn indexed_domains<I: ObjectId>(
