@@ -40,6 +40,7 @@ pub struct TableLayout {
     pub(crate) has_short_rows: bool,
     pub(crate) last_takes_rest: bool,
     pub(crate) sheet: Option<String>,
+    pub(crate) workbook_bytes_max: Option<u64>,
     /// Names that no column may have, with the reason.
     pub(crate) refused: Vec<(&'static [&'static str], &'static str)>,
 }
@@ -91,6 +92,11 @@ impl TableLayout {
         TableLayout { sheet: Some(name.to_owned()), ..self }
     }
 
+    /// A lower limit than [`WORKBOOK_BYTES_MAX`](crate::WORKBOOK_BYTES_MAX).
+    pub fn workbook_limit(self, unpacked_bytes: u64) -> TableLayout {
+        TableLayout { workbook_bytes_max: Some(unpacked_bytes), ..self }
+    }
+
     pub(crate) fn required(&self) -> usize {
         self.columns.iter().filter(|column| column.is_required).count()
     }
@@ -130,9 +136,14 @@ pub(crate) fn narrow(c: char) -> char {
 pub(crate) const FORMULA_ERRORS: [&str; 8] =
     ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!"];
 
+/// Whether a text begins with what a spreadsheet shows for a formula that failed. It looks like a comment.
+pub fn is_formula_error(text: &str) -> bool {
+    FORMULA_ERRORS.iter().any(|error| text.starts_with(error))
+}
+
 pub(crate) fn is_comment(text: &str) -> bool {
     let text = text.trim_start_matches([' ', '\u{feff}']);
-    text.starts_with('#') && !FORMULA_ERRORS.iter().any(|error| text.starts_with(error))
+    text.starts_with('#') && !is_formula_error(text)
 }
 
 pub(crate) fn is_null(text: &str) -> bool {

@@ -25,7 +25,7 @@ pub use amount_parser::{ParseAmountError, parse_amount};
 pub use csv_writer::{CsvCell, CsvWriter, line};
 pub use detect_file_type::{FileKind, file_kind};
 pub use error::{Error, NoticeEffect, TableNotice};
-pub use expected_columns::{ColumnSpec, TableLayout, same_word};
+pub use expected_columns::{ColumnSpec, TableLayout, is_formula_error, same_word};
 pub use grid::Grid;
 pub use input_source::{TableSource, decode, to_text};
 pub use parse_dates::{ParseTimeError, parse_time};
@@ -37,3 +37,5 @@ pub use xlsx_to_csv::sheet_names;
 pub const ROW_BYTES_MAX: usize = 1 << 20;
 /// The size of the largest workbook, unpacked.
 pub const WORKBOOK_BYTES_MAX: u64 = 512 << 20;
+/// The same for a workbook that a node reads.
+pub const UPLOADED_WORKBOOK_BYTES_MAX: u64 = 32 << 20;

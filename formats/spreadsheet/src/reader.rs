@@ -42,6 +42,8 @@ pub struct TableReader<'a> {
     layout: TableLayout,
     names: Arc<[&'static str]>,
     format: RowFormat,
+    /// The position of the column `escaped`.
+    escaped_at: Option<usize>,
     is_sheet: bool,
     /// The line and the number of cells of the first row.
     first_row: Option<(u64, usize)>,
@@ -114,7 +116,18 @@ impl<'a> TableReader<'a> {
         let names = layout.columns.iter().map(|column| column.name).collect();
         let layout = layout.clone();
         let repeated = BTreeMap::new();
-        Ok(TableReader { records, layout, names, format, is_sheet, first_row: None, notices, repeated })
+        let escaped_at = format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
+        Ok(TableReader {
+            records,
+            layout,
+            names,
+            format,
+            escaped_at,
+            is_sheet,
+            first_row: None,
+            notices,
+            repeated,
+        })
     }
 
     /// The columns of the layout that the file has, in the file's order.
@@ -158,8 +171,7 @@ impl<'a> TableReader<'a> {
     fn row(&mut self, mut record: CsvRecord) -> Result<Option<TableRow>, Error> {
         let line = record.line;
         let width = self.format.slots.len();
-        let escaped = self.format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
-        let escaped = escaped.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
+        let escaped = self.escaped_at.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
         if self.is_skipped(&record, &escaped) {
             return Ok(None);
         }

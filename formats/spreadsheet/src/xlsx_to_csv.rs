@@ -11,21 +11,26 @@ use crate::{
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx};
 use std::{
     fmt::Display,
-    io::{self, Read, Seek},
+    io::{self, Read, Seek, SeekFrom},
     panic::{AssertUnwindSafe, catch_unwind},
 };
 use zip::ZipArchive;
 
 /// Excel's own limit.
 const ROWS_MAX: u32 = 1 << 20;
+/// How many times larger than its file a workbook can be unpacked, unless it stays within [`SMALL_WORKBOOK_BYTES`].
+const PACKING_RATIO_MAX: u64 = 100;
+const SMALL_WORKBOOK_BYTES: u64 = 2 << 20;
+/// Sheets can name the same part, which is then unpacked for each. All together may cost this many times the limit.
+const REREADS_MAX: u64 = 16;
 
 fn damaged(cause: impl Display) -> Error {
     Error::in_file(format!("the workbook can't be read ({cause}): save it again, or as \"CSV UTF-8\""))
 }
 
-fn too_large() -> Error {
-    let limit = WORKBOOK_BYTES_MAX >> 20;
-    Error::in_file(format!("unpacked, the workbook is larger than {limit} MiB: save it as \"CSV UTF-8\""))
+fn too_large(bytes_max: u64) -> Error {
+    let (limit, unit) = if bytes_max >> 20 > 0 { (bytes_max >> 20, "MiB") } else { (bytes_max >> 10, "KiB") };
+    Error::in_file(format!("unpacked, the workbook is larger than {limit} {unit}: save it as \"CSV UTF-8\""))
 }
 
 /// The sheet that holds the table, with a line for each row. An error means that no single sheet does.
@@ -33,37 +38,50 @@ pub(crate) fn read(
     source: TableSource<'_>,
     layout: &TableLayout,
 ) -> Result<(String, Vec<TableNotice>), Error> {
-    choose(checked_sheets(source)?, layout)
+    choose(checked_sheets(source, layout.workbook_bytes_max.unwrap_or(WORKBOOK_BYTES_MAX))?, layout)
 }
 
 /// The names of a workbook's sheets that have values.
 pub fn sheet_names(source: TableSource<'_>) -> Result<Vec<String>, Error> {
-    Ok(checked_sheets(source)?.into_iter().map(|sheet| sheet.name).collect())
+    Ok(checked_sheets(source, WORKBOOK_BYTES_MAX)?.into_iter().map(|sheet| sheet.name).collect())
 }
 
-fn checked_sheets(mut source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
-    check_archive(&mut source.0)?;
+fn checked_sheets(mut source: TableSource<'_>, bytes_max: u64) -> Result<Vec<Sheet>, Error> {
+    let size = check_archive(&mut source.0, bytes_max)?;
     source.0.rewind()?;
     // calamine indexes and calculates with numbers from the file
-    catch_unwind(AssertUnwindSafe(|| sheets(source))).map_err(|_| damaged("it is damaged"))?
+    catch_unwind(AssertUnwindSafe(|| sheets(source, size))).map_err(|_| damaged("it is damaged"))?
+}
+
+#[derive(Clone, Copy)]
+struct UnpackedSize {
+    /// The limit for this workbook, which depends on the size of its file.
+    bytes_max: u64,
+    largest_part: u64,
 }
 
 /// Unpacks the archive once without keeping it, since the sizes that it declares can be wrong.
-fn check_archive(input: impl Read + Seek) -> Result<(), Error> {
+fn check_archive(mut input: impl Read + Seek, bytes_max: u64) -> Result<UnpackedSize, Error> {
+    let packed = input.seek(SeekFrom::End(0))?;
+    input.rewind()?;
     let mut archive = ZipArchive::new(input).map_err(damaged)?;
     if archive.index_for_name("xl/workbook.xml").is_none() {
         return Err(not_a_table(FileKind::Zip));
     }
-    if archive.decompressed_size().is_some_and(|size| size > u128::from(WORKBOOK_BYTES_MAX)) {
-        return Err(too_large());
+    if archive.decompressed_size().is_some_and(|size| size > u128::from(bytes_max)) {
+        return Err(too_large(bytes_max));
     }
-    let mut left = WORKBOOK_BYTES_MAX;
+
+    let bytes_max = bytes_max.min(packed.saturating_mul(PACKING_RATIO_MAX).max(SMALL_WORKBOOK_BYTES));
+    let mut left = bytes_max;
+    let mut largest_part = 0;
     for index in 0..archive.len() {
         let mut part = archive.by_index(index).map_err(damaged)?.take(left + 1);
-        left =
-            left.checked_sub(io::copy(&mut part, &mut io::sink()).map_err(damaged)?).ok_or_else(too_large)?;
+        let bytes = io::copy(&mut part, &mut io::sink()).map_err(damaged)?;
+        left = left.checked_sub(bytes).ok_or_else(|| too_large(bytes_max))?;
+        largest_part = bytes.max(largest_part);
     }
-    Ok(())
+    Ok(UnpackedSize { bytes_max, largest_part })
 }
 
 struct Sheet {
@@ -73,13 +91,20 @@ struct Sheet {
 }
 
 /// The sheets that have values.
-fn sheets(source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
+fn sheets(source: TableSource<'_>, size: UnpackedSize) -> Result<Vec<Sheet>, Error> {
     let mut workbook = Xlsx::new(source.0).map_err(damaged)?;
+    let listed = workbook.sheets_metadata().to_vec();
+    if listed.len() as u64 * size.largest_part > REREADS_MAX * size.bytes_max {
+        return Err(Error::in_file(
+            "the workbook has too many sheets: save the one to read as a file of its own",
+        ));
+    }
+
     let mut sheets = Vec::new();
-    let mut left = WORKBOOK_BYTES_MAX as usize;
-    for sheet in workbook.sheets_metadata().to_vec() {
+    let mut left = size.bytes_max as usize;
+    for sheet in listed {
         if sheet.typ == SheetType::WorkSheet {
-            let text = as_csv(&mut workbook, &sheet.name, left)?;
+            let text = as_csv(&mut workbook, &sheet.name, left)?.ok_or_else(|| too_large(size.bytes_max))?;
             left = left.saturating_sub(text.len());
             sheets.push(Sheet { name: sheet.name, is_visible: sheet.visible == SheetVisible::Visible, text });
         }
@@ -88,8 +113,12 @@ fn sheets(source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
     Ok(sheets)
 }
 
-/// A row ends with its last value.
-fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -> Result<String, Error> {
+/// A row ends with its last value. `None`: the text is longer than `bytes_max`.
+fn as_csv(
+    workbook: &mut Xlsx<impl Read + Seek>,
+    name: &str,
+    bytes_max: usize,
+) -> Result<Option<String>, Error> {
     let mut cells = workbook.worksheet_cells_reader(name).map_err(damaged)?;
     let mut text = String::new();
     let mut last = None;
@@ -116,11 +145,11 @@ fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -
         // in quotes, a cell is never joined with its neighbour
         text += &format!("\"{}\"", value.replace('"', "\"\""));
         if text.len() > bytes_max {
-            return Err(too_large());
+            return Ok(None);
         }
         last = Some((row, column));
     }
-    Ok(text)
+    Ok(Some(text))
 }
 
 fn as_text(value: &DataRef<'_>) -> String {

@@ -71,3 +71,19 @@ fn a_workbook_that_unpacks_to_too_much_is_refused() {
     bytes[entry + 24..entry + 28].copy_from_slice(&(600_u32 << 20).to_le_bytes());
     check(bytes, &loose(), &["! unpacked, the workbook is larger than 512 MiB"]);
 }
+
+#[test]
+fn a_small_file_never_becomes_a_large_workbook() {
+    let padded = |bytes: usize, sheets: usize| {
+        edited(|_, text| {
+            let sheet =
+                text.split_inclusive("/>").find_map(|part| part.find("<sheet ").map(|at| &part[at..]));
+            let copies = sheet.unwrap_or_default().repeat(sheets - 1);
+            let text = text.replace("</sheets>", &format!("{copies}</sheets>"));
+            Some(text.replace("</sheetData>", &format!("{}</sheetData>", " ".repeat(bytes))))
+        })
+    };
+    check(padded(3 << 20, 1), &loose(), &["! unpacked, the workbook is larger than 2 MiB"]);
+    check(padded(1 << 20, 40), &loose(), &["! the workbook has too many sheets"]);
+    check(PREMIUM, &loose().workbook_limit(8 << 10), &["! unpacked, the workbook is larger than 8 KiB"]);
+}
