@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 
 /// The largest list, in bytes.
 pub const LIST_BYTES_MAX: usize = 64 << 20;
+/// More than any valid line has.
+const CELLS_MAX: usize = 16;
 
 /// A fault in one of the Clearinghouse's CSV files.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -49,7 +51,7 @@ pub(crate) fn split<'a>(
         text.trim_start_matches('\u{feff}').lines().zip(1..).filter(|(text, _)| !text.trim().is_empty());
     let mut rows = lines.map(|(text, line)| Row {
         line,
-        cells: text.split(',').map(|cell| cell.trim().trim_matches('"')).collect(),
+        cells: text.splitn(CELLS_MAX, ',').map(|cell| cell.trim().trim_matches('"')).collect(),
     });
 
     let first = rows.next().unwrap_or_default();

@@ -11,16 +11,17 @@ use storage::{Read, StorageError};
 
 /// The longest URL that is kept as evidence, in characters. Longer ones are cut.
 const URL_MAX: usize = 1000;
+/// More than the longest name takes in UTF-8.
+const HOST_BYTES_MAX: usize = 1024;
 
 /// A URL that no browser, terminal or mail program turns into a link: `hxxps://bad[.]example/login`.
 pub fn defang(url: &str) -> String {
     let url: String = refang(url).chars().map(|c| if is_unprintable(c) { '\u{fffd}' } else { c }).collect();
     // a path can have another URL in it
     let mut out = url.replace('.', "[.]");
-    for scheme in ["http://", "https://"] {
-        while let Some(at) = out.to_ascii_lowercase().find(scheme) {
-            out.replace_range(at..at + 4, "hxxp");
-        }
+    let lower = out.to_ascii_lowercase();
+    for (at, _) in lower.match_indices("http://").chain(lower.match_indices("https://")) {
+        out.replace_range(at..at + 4, "hxxp");
     }
     out
 }
@@ -48,6 +49,9 @@ pub fn host_of(word: &str) -> Option<DomainName> {
     };
     // Blocklists write `*.bad.example`, `.bad.example` and `||bad.example^$all`.
     let mut host = host.split([':', '^']).next()?.trim_start_matches("*.").trim_start_matches(['.', '|']);
+    if host.len() > HOST_BYTES_MAX {
+        return None;
+    }
     // a label such as `a_b` is no host name, but its domain may still be one of ours
     loop {
         let (_, parent) = host.trim_end_matches('.').split_once('.')?;
@@ -118,6 +122,7 @@ mod tests {
         ] {
             assert_eq!(host_of(word).as_ref().map(DomainName::as_str), host, "{word}");
         }
+        assert_eq!(host_of(&format!("{}bad.example", "_.".repeat(HOST_BYTES_MAX))), None);
     }
 
     #[test]

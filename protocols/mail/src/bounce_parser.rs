@@ -4,6 +4,9 @@
 use crate::bounce_classification::{is_status, missing_recipient};
 use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders};
 
+/// The parser searches the rest of a message again for each part, and nests them without a limit. A bounce has a few.
+const PARTS_MAX: usize = 100;
+
 /// What a bounce says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BounceReport {
@@ -48,6 +51,11 @@ pub enum BounceParseError {
 
 /// Reads a message that came back.
 pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
+    let parts = bytes.windows(12).filter(|word| word.eq_ignore_ascii_case(b"content-type"));
+    if parts.count() > PARTS_MAX {
+        return Err(BounceParseError::NotBounce);
+    }
+
     let message = MessageParser::default().parse(bytes).ok_or(BounceParseError::NotMail)?;
     let text = message.body_text(0).unwrap_or_default().replace("\r\n", "\n");
 
@@ -152,4 +160,19 @@ fn message_id(message: &Message<'_>, copy: &str) -> Option<String> {
         part(message, "text", &["rfc822-headers"]).or_else(|| part(message, "message", &["global-headers"]));
     let headers = headers.map_or(copy.into(), |part| String::from_utf8_lossy(part.contents()));
     Some(first_word(&headers, "Message-ID")?.trim_matches(['<', '>']).to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_with_too_many_parts_is_no_bounce() {
+        let nested = |depth: usize| {
+            let parts = "Content-Type: message/rfc822\n\n".repeat(depth);
+            parse(format!("From: postmaster@mail.example\n{parts}Subject: x\n\ntext\n").as_bytes())
+        };
+        assert!(matches!(nested(2), Ok(BounceReport::Ignored(_))));
+        assert_eq!(nested(30_000), Err(BounceParseError::NotBounce));
+    }
 }

@@ -1,6 +1,7 @@
 //! Reads and writes the files of premium and reserved names.
 
-use crate::{FileDiagnostic, PolicyFile, tld::label_list_columns};
+use super::stage_long_lists::DIAGNOSTICS_MAX;
+use crate::{FileDiagnostic, tld::label_list_columns};
 use registry::{
     DomainName,
     billing::STANDARD,
@@ -12,6 +13,8 @@ use std::{
     io,
 };
 
+/// How many price classes an error lists.
+const CLASSES_SHOWN_MAX: usize = 20;
 /// The words in a list of reserved names. The first word of a kind is the one that is written.
 const KINDS: [(&str, ReservationType); 4] = [
     ("operator", ReservationType::Reserved),
@@ -54,7 +57,13 @@ impl LabelFile<'_> {
         value: impl Fn(&str, &TableRow) -> Result<T, LabelRowError>,
     ) -> BTreeMap<String, T> {
         let mut found = BTreeMap::new();
+        let full = diagnostics.len() + DIAGNOSTICS_MAX;
         let mut refuse = |error: Error| {
+            // The message of a row can be far longer than the row, so later ones are only counted.
+            if let Some(last) = diagnostics.get_mut(full - 1) {
+                last.more += 1;
+                return;
+            }
             let line = error.line.unwrap_or(1) as usize;
             diagnostics.push(FileDiagnostic {
                 list: Some(self.name.to_owned()),
@@ -91,22 +100,25 @@ impl LabelFile<'_> {
     }
 }
 
-/// Reads a row of premium names. The class is spelled as in the prices.
-pub(crate) fn parse_class(file: &PolicyFile, label: &str, row: &TableRow) -> Result<Box<str>, LabelRowError> {
+/// Reads a row of premium names. The class is spelled as in `priced`, which is `None` if the prices can't be read.
+pub(crate) fn parse_class(
+    priced: Option<&BTreeSet<&str>>,
+    label: &str,
+    row: &TableRow,
+) -> Result<Box<str>, LabelRowError> {
     let class = row.get("class");
     if class.is_empty() {
         return Err(LabelRowError::NoClass(label.into()));
     }
-    let priced = || file.policy.price.iter().map(|row| &*row.class);
-    if !file.is_parsed("price") || priced().any(|known| known == class) {
-        return Ok(class.into());
+    let Some(priced) = priced.filter(|priced| !priced.contains(class)) else { return Ok(class.into()) };
+
+    let mut alike = priced.iter().copied().filter(|known| known.eq_ignore_ascii_case(class));
+    if let (Some(only), None) = (alike.next(), alike.next()) {
+        return Ok(only.into());
     }
-    let mut alike = priced().filter(|known| known.eq_ignore_ascii_case(class));
-    if let Some(first) = alike.next().filter(|first| alike.all(|other| other == *first)) {
-        return Ok(first.into());
-    }
-    let known: BTreeSet<_> = priced().filter(|known| *known != STANDARD).collect();
-    let known = if known.is_empty() { "none".to_owned() } else { Vec::from_iter(known).join(", ") };
+    let known =
+        Vec::from_iter(priced.iter().copied().filter(|known| *known != STANDARD).take(CLASSES_SHOWN_MAX));
+    let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
     Err(LabelRowError::UnpricedClass { label: label.into(), class: class.into(), known })
 }
 

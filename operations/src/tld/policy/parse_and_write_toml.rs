@@ -3,7 +3,11 @@
 
 use crate::{FileDiagnostic, any_script::Names};
 use registry::tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld};
-use std::{collections::BTreeMap, fmt::Write, ops::Range};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Write,
+    ops::Range,
+};
 use toml::{
     Spanned,
     de::{DeTable, DeValue, ValueDeserializer},
@@ -36,24 +40,25 @@ pub struct PolicyFile {
     /// The lines of a list's rows.
     rows: BTreeMap<String, Vec<usize>>,
     /// Keys whose value could not be read.
-    unparsed: Vec<String>,
+    unparsed: BTreeSet<String>,
     /// Whether the parser found every key.
     is_toml: bool,
 }
 
 pub fn read_policy(text: &str) -> PolicyFile {
     let (table, errors) = DeTable::parse_recoverable(text);
-    let diagnostics: Vec<_> = errors.iter().map(|error| syntax_error(text, error)).collect();
-    let malformed: Vec<_> = diagnostics.iter().map(|diagnostic| diagnostic.line).collect();
+    let lines = LineIndex::new(text);
+    let diagnostics: Vec<_> = errors.iter().map(|error| syntax_error(text, &lines, error)).collect();
+    let malformed: BTreeSet<_> = diagnostics.iter().map(|diagnostic| diagnostic.line).collect();
     let mut file = PolicyFile { diagnostics, ..PolicyFile::default() };
     for (key, value) in table.into_inner() {
-        let line = line_at(text, key.span().start);
+        let line = lines.at(key.span().start);
         // a broken line is only reported once
         if malformed.contains(&line) {
-            file.unparsed.push(key.get_ref().to_string());
+            file.unparsed.insert(key.get_ref().to_string());
         } else {
             file.locations.insert(key.get_ref().to_string(), (line, quoted(text, value.span())));
-            file.read_key(text, key.get_ref(), value);
+            file.read_key(&lines, key.get_ref(), value);
         }
     }
     file.tld.convert();
@@ -68,20 +73,18 @@ pub fn read_policy(text: &str) -> PolicyFile {
 
 impl PolicyFile {
     /// Reads the value of a key, or records its errors.
-    fn read_key(&mut self, text: &str, key: &str, value: Spanned<DeValue<'_>>) {
+    fn read_key(&mut self, lines: &LineIndex, key: &str, value: Spanned<DeValue<'_>>) {
         let read = to_spanned(&value);
         let mut reader = PolicyReader::default();
         if self.policy.read(key, &read, &mut reader) {
             if reader.gave_up {
-                self.unparsed.push(key.to_owned());
+                self.unparsed.insert(key.to_owned());
             }
             let diagnostics = reader.diagnostics.into_iter();
-            let diagnostics =
-                diagnostics.map(|error| FileDiagnostic::at(line_at(text, error.at), error.message));
+            let diagnostics = diagnostics.map(|error| FileDiagnostic::at(lines.at(error.at), error.message));
             self.diagnostics.extend(diagnostics);
             if let RawValue::List(rows) = &read.value {
-                let lines = rows.iter().map(|row| line_at(text, row.at)).collect();
-                self.rows.insert(key.to_owned(), lines);
+                self.rows.insert(key.to_owned(), rows.iter().map(|row| lines.at(row.at)).collect());
             }
             return;
         }
@@ -100,7 +103,7 @@ impl PolicyFile {
         };
 
         if !is_valid {
-            self.unparsed.push(key.to_owned());
+            self.unparsed.insert(key.to_owned());
             self.diagnostics.push(self.diagnostic(key, form));
         }
     }
@@ -125,8 +128,8 @@ impl PolicyFile {
 
     /// Whether the policy has what the file says about a key. Prices mean nothing without their currencies.
     pub(crate) fn is_parsed(&self, key: &str) -> bool {
-        let spoils = |unread: &String| unread == key || (key == "price" && unread == "currencies");
-        self.is_toml && !self.unparsed.iter().any(spoils)
+        let lacks_currencies = key == "price" && self.unparsed.contains("currencies");
+        self.is_toml && !self.unparsed.contains(key) && !lacks_currencies
     }
 
     /// Finds the line of each error. Those of values that could not be read are left out.
@@ -200,8 +203,18 @@ fn to_spanned(value: &Spanned<DeValue<'_>>) -> SpannedValue {
     SpannedValue { at: value.span().start, value: plain }
 }
 
-fn line_at(text: &str, offset: usize) -> usize {
-    text.as_bytes()[..offset.min(text.len())].split(|byte| *byte == b'\n').count()
+/// The offsets of a text's line ends, so that finding a line doesn't read the text again.
+struct LineIndex(Vec<usize>);
+
+impl LineIndex {
+    fn new(text: &str) -> LineIndex {
+        LineIndex(text.match_indices('\n').map(|(offset, _)| offset).collect())
+    }
+
+    /// The line of an offset, counted from 1.
+    fn at(&self, offset: usize) -> usize {
+        self.0.partition_point(|end| *end < offset) + 1
+    }
 }
 
 fn string(into: &mut Option<String>, value: &Spanned<DeValue<'_>>) -> bool {
@@ -209,9 +222,9 @@ fn string(into: &mut Option<String>, value: &Spanned<DeValue<'_>>) -> bool {
     into.is_some()
 }
 
-fn syntax_error(text: &str, error: &toml::de::Error) -> FileDiagnostic {
+fn syntax_error(text: &str, lines: &LineIndex, error: &toml::de::Error) -> FileDiagnostic {
     let span = error.span().unwrap_or_default();
-    let line = line_at(text, span.start);
+    let line = lines.at(span.start);
     let message = match error.message() {
         DUPLICATE_KEY => format!("{} is there twice: leave one of them", quoted(text, span)),
         other => format!("this is not TOML: {other}"),

@@ -38,7 +38,9 @@ impl PolicyLists {
         let notices = &mut lists.notices;
         if let Some((name, text)) = premium {
             let list = LabelFile { name, text, tld };
-            let class = |label: &str, row: &spreadsheet::TableRow| parse_class(file, label, row);
+            let priced: BTreeSet<&str> = file.policy.price.iter().map(|row| &*row.class).collect();
+            let priced = file.is_parsed("price").then_some(&priced);
+            let class = |label: &str, row: &spreadsheet::TableRow| parse_class(priced, label, row);
             lists.premium = Some(list.read(&label_list_columns::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {

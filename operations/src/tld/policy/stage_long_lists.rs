@@ -23,7 +23,7 @@ const INLINE_BYTES_MAX: usize = 1 << 20;
 /// The size at which a batch ends, in bytes.
 const BATCH_BYTES: usize = 128 << 10;
 /// How many errors of each file a response has.
-const DIAGNOSTICS_MAX: usize = 1000;
+pub(super) const DIAGNOSTICS_MAX: usize = 1000;
 /// The longest message of an error, in characters. It may quote a cell.
 const MESSAGE_MAX: usize = 1000;
 
@@ -94,7 +94,8 @@ pub(crate) fn limit_diagnostics(mut all: Vec<FileDiagnostic>) -> Vec<FileDiagnos
             ..*diagnostic
         }));
         if let Some(last) = kept.last_mut() {
-            last.more = of_file.len().saturating_sub(DIAGNOSTICS_MAX);
+            let counted: usize = of_file.iter().map(|diagnostic| diagnostic.more).sum();
+            last.more = counted + of_file.len().saturating_sub(DIAGNOSTICS_MAX);
         }
     }
     kept
