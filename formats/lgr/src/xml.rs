@@ -1,22 +1,18 @@
 //! The XML document of RFC 7940: its limits, and what the readers of its parts share.
 
 use crate::{Fault, ReadError, error::excerpt, repertoire, rules::RuleReader};
-use quick_xml::{Reader, events::Event};
+use bounded_xml::{XmlError, XmlLimits};
 use registry::idn::IdnTable;
-use roxmltree::Document;
 
 const NAMESPACE: &str = "urn:ietf:params:xml:ns:lgr-1.0";
-const DEPTH_MAX: usize = 32;
-const TAG_BYTES_MAX: usize = 8192;
-const ATTRIBUTES_MAX: usize = 32;
+const LIMITS: XmlLimits = XmlLimits { depth: 32, attributes: 32, nodes: 500_000 };
 /// Attributes that any element may have, and that mean nothing here.
 const ANNOTATIONS: [&str; 2] = ["comment", "ref"];
 
 pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
-    ensure_bounded(text)?;
-    let document = Document::parse(text).map_err(|error| ReadError {
-        line: line_of(text, &error),
-        fault: Fault::Xml(excerpt(&error.to_string())),
+    let document = bounded_xml::parse(text, LIMITS).map_err(|error| match error {
+        XmlError::Limit { line, what, max } => ReadError { line, fault: Fault::Limit { what, max } },
+        XmlError::Malformed { line, cause } => ReadError { line, fault: Fault::Xml(excerpt(&cause)) },
     })?;
     let root = Element(document.root_element());
     if root.name() != "lgr" {
@@ -42,50 +38,6 @@ pub(crate) fn read(text: &str) -> Result<IdnTable, ReadError> {
     rules.into_iter().flat_map(Element::children).try_for_each(|element| reader.read(element))?;
     let repertoire = repertoire::read(data, &mut reader)?;
     reader.finish(repertoire).map_err(|fault| root.error(fault))
-}
-
-/// The parser gives no position for a document that ends early.
-fn line_of(text: &str, error: &roxmltree::Error) -> usize {
-    match error {
-        roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream => {
-            text.lines().count().max(1)
-        }
-        other => other.pos().row as usize,
-    }
-}
-
-/// The parser that builds the tree recurses, and compares the attributes of an element with each other. So a streaming
-/// parser checks depth and width first.
-fn ensure_bounded(text: &str) -> Result<(), ReadError> {
-    let mut reader = Reader::from_str(text);
-    let mut depth = 0_usize;
-    loop {
-        let start = reader.buffer_position() as usize;
-        let error = |fault| Err(ReadError::at(text, start, fault));
-        match reader.read_event() {
-            Ok(Event::Start(_)) => depth += 1,
-            Ok(Event::Empty(_)) => {}
-            Ok(Event::End(_)) => depth = depth.saturating_sub(1),
-            Ok(Event::DocType(_)) => return error(Fault::Xml("a DOCTYPE is not allowed".into())),
-            Ok(Event::Eof) => return Ok(()),
-            Ok(_) => continue,
-            Err(syntax) => return error(Fault::Xml(excerpt(&syntax.to_string()))),
-        }
-
-        let tag = text.get(start..reader.buffer_position() as usize).unwrap_or_default();
-        let limits = [
-            ("nested elements", depth, DEPTH_MAX),
-            ("bytes in a tag", tag.len(), TAG_BYTES_MAX),
-            (
-                "attributes",
-                tag.split('=').skip(1).filter(|it| it.trim_start().starts_with(['"', '\''])).count(),
-                ATTRIBUTES_MAX,
-            ),
-        ];
-        if let Some((what, _, max)) = limits.into_iter().find(|(_, count, max)| count > max) {
-            return error(Fault::Limit { what, max });
-        }
-    }
 }
 
 #[derive(Clone, Copy)]

@@ -102,7 +102,8 @@ impl IcannApi {
 }
 
 fn parse_result(xml: &str) -> Option<ReportResult> {
-    let document = roxmltree::Document::parse(xml).ok()?;
+    let limits = bounded_xml::XmlLimits { depth: 32, attributes: 32, nodes: 10_000 };
+    let document = bounded_xml::parse(xml, limits).ok()?;
     let result = document.root_element().children().find(|node| node.has_tag_name((NAMESPACE, "result")))?;
     let texts = result.children().filter(roxmltree::Node::is_element).filter_map(|node| node.text());
     let message = texts.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ");

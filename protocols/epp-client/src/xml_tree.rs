@@ -1,21 +1,13 @@
 //! An XML document as a tree that owns its text.
 
-use roxmltree::{Document, Node, ParsingOptions};
+pub use bounded_xml::XmlError as XmlParseError;
+
+use bounded_xml::XmlLimits;
+use roxmltree::Node;
 use serde::Serialize;
 
-/// Deepest nesting of elements. EPP needs fewer than ten levels.
-const DEPTH_MAX: usize = 64;
-/// Most nodes in a document.
-const NODES_MAX: u32 = 1_000_000;
-
-/// Why a text is not an XML document that this client reads.
-#[derive(Debug, thiserror::Error)]
-pub enum XmlParseError {
-    #[error(transparent)]
-    Malformed(#[from] roxmltree::Error),
-    #[error("elements are nested too deeply")]
-    TooDeep,
-}
+/// EPP needs fewer than ten levels.
+const LIMITS: XmlLimits = XmlLimits { depth: 64, attributes: 64, nodes: 1_000_000 };
 
 /// An element with everything inside it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -32,23 +24,18 @@ pub struct XmlElement {
 impl XmlElement {
     /// Parses a document and returns its root.
     pub fn parse(document: &str) -> Result<XmlElement, XmlParseError> {
-        let options = ParsingOptions { nodes_limit: NODES_MAX, ..ParsingOptions::default() };
-        let parsed = Document::parse_with_options(document, options)?;
-        XmlElement::from_node(parsed.root_element(), DEPTH_MAX)
+        Ok(XmlElement::from_node(bounded_xml::parse(document, LIMITS)?.root_element()))
     }
 
-    fn from_node(node: Node<'_, '_>, depth: usize) -> Result<XmlElement, XmlParseError> {
-        let left = depth.checked_sub(1).ok_or(XmlParseError::TooDeep)?;
+    fn from_node(node: Node<'_, '_>) -> XmlElement {
         let texts = node.children().filter(Node::is_text).filter_map(|text| text.text());
-        let children =
-            node.children().filter(Node::is_element).map(|child| XmlElement::from_node(child, left));
-        Ok(XmlElement {
+        XmlElement {
             name: node.tag_name().name().to_owned(),
             namespace: node.tag_name().namespace().unwrap_or_default().to_owned(),
             attributes: node.attributes().map(|a| (a.name().to_owned(), a.value().to_owned())).collect(),
             text: texts.collect(),
-            children: children.collect::<Result<_, _>>()?,
-        })
+            children: node.children().filter(Node::is_element).map(XmlElement::from_node).collect(),
+        }
     }
 
     /// All elements with this name, in document order. Includes this element.

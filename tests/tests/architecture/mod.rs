@@ -15,6 +15,7 @@ mod source_scanner;
 mod stored_texts;
 mod typed_errors;
 mod words_of_enums;
+mod xml_trees_are_bounded;
 
 use source_scanner::{code_lines, files, functions, lines_with, root, rust};
 

@@ -2,6 +2,7 @@
 
 use super::error::SignedMarkError;
 use base64::{Engine, engine::general_purpose::STANDARD};
+use bounded_xml::{XmlError, XmlLimits};
 use roxmltree::{Document, Node};
 use std::collections::BTreeSet;
 
@@ -12,8 +13,9 @@ pub const XMLDSIG: &str = "http://www.w3.org/2000/09/xmldsig#";
 /// ICANN's test marks have about 10 KiB.
 const ENCODED_BYTES_MAX: usize = 256 << 10;
 const DEPTH_MAX: usize = 16;
-/// In the whole document. The parser compares each attribute of an element with all the others.
+/// In the whole document.
 const ATTRIBUTES_MAX: usize = 256;
+const LIMITS: XmlLimits = XmlLimits { depth: DEPTH_MAX, attributes: ATTRIBUTES_MAX, nodes: 20_000 };
 
 /// Returns the XML. The header of an SMD file is not signed, so only the text between its boundaries counts.
 pub fn decode(encoded: &str) -> Result<String, SignedMarkError> {
@@ -45,13 +47,13 @@ pub fn parse(xml: &str) -> Result<Document<'_>, SignedMarkError> {
     if content.matches('=').count() > ATTRIBUTES_MAX {
         return Err(SignedMarkError::TooLarge);
     }
-    let document = Document::parse(xml).map_err(|_| SignedMarkError::Xml)?;
+    let document = bounded_xml::parse(xml, LIMITS).map_err(|error| match error {
+        XmlError::Limit { .. } => SignedMarkError::TooLarge,
+        XmlError::Malformed { .. } => SignedMarkError::Xml,
+    })?;
 
     let mut ids = BTreeSet::new();
     for element in document.descendants().filter(Node::is_element) {
-        if element.ancestors().nth(DEPTH_MAX + 1).is_some() {
-            return Err(SignedMarkError::TooLarge);
-        }
         if !has_known_namespaces(element) {
             return Err(SignedMarkError::UnexpectedContent);
         }
