@@ -1,5 +1,6 @@
 //! Account numbers as statements write them.
 
+use super::NAME_MAX;
 use registry::billing::Currency;
 
 pub fn compact(text: &str) -> String {
@@ -15,7 +16,7 @@ pub fn iban_in(text: &str) -> Option<String> {
         let has_last = rest.get(groups).is_some_and(|word| word.contains(|c: char| c.is_ascii_digit()));
         let iban = rest[..groups + usize::from(has_last)].concat().to_ascii_uppercase();
         let has_prefix = matches!(iban.as_bytes(), [b'A'..=b'Z', b'A'..=b'Z', b'0'..=b'9', b'0'..=b'9', ..]);
-        (has_prefix && iban.len() >= 15).then_some(iban)
+        (has_prefix && (15..=NAME_MAX).contains(&iban.len())).then_some(iban)
     })
 }
 

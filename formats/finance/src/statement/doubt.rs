@@ -13,6 +13,7 @@ words! {
         OtherAccount = "other_account" => "the account is not the one on your invoices",
         Batch = "batch" => "it is the sum of several payments",
         Incomplete = "incomplete" => "the row or the statement is incomplete",
+        Unbalanced = "unbalanced" => "the statement's balances and transactions differ",
         Duplicate = "duplicate" => "it looks like a payment that is known already",
         Unmatched = "unmatched" => "it names no invoice or account of one registrar in this currency",
     }

@@ -1,8 +1,8 @@
 //! Turns a download from a bank into text: unpacks it, and decodes each file.
 
-use super::{STATEMENT_BYTES_MAX, StatementError, mt940};
+use super::{STATEMENT_BYTES_MAX, STATEMENT_ROWS_MAX, StatementError, mt940};
 use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
-use spreadsheet::{ColumnSpec, FileKind, Grid, TableLayout};
+use spreadsheet::{ColumnSpec, FileKind, Grid, TableLayout, UPLOADED_WORKBOOK_BYTES_MAX};
 use std::io::{Cursor, Read};
 use zip::ZipArchive;
 
@@ -33,7 +33,7 @@ impl StatementFiles {
                 return Ok(read);
             }
         }
-        read.add("", bytes, encoding)?;
+        read.add("", bytes, encoding, UPLOADED_WORKBOOK_BYTES_MAX)?;
         Ok(read)
     }
 
@@ -46,6 +46,7 @@ impl StatementFiles {
             return Err(StatementError::TooManyFiles);
         }
 
+        let mut unpacked = Vec::new();
         let mut left = STATEMENT_BYTES_MAX;
         for index in 0..archive.len() {
             let file = archive.by_index(index).map_err(damaged)?;
@@ -63,7 +64,14 @@ impl StatementFiles {
             let mut bytes = Vec::new();
             file.take(left as u64 + 1).read_to_end(&mut bytes).map_err(damaged)?;
             left = left.checked_sub(bytes.len()).ok_or(StatementError::TooLarge)?;
-            self.add(&name, &bytes, encoding).map_err(|error| error.in_file(&name))?;
+            unpacked.push((name, bytes));
+        }
+
+        // Workbooks are archives themselves. They share one limit, each by its size.
+        let total = (STATEMENT_BYTES_MAX - left).max(1) as u64;
+        for (name, bytes) in unpacked {
+            let share = UPLOADED_WORKBOOK_BYTES_MAX * bytes.len() as u64 / total;
+            self.add(&name, &bytes, encoding, share).map_err(|error| error.in_file(&name))?;
         }
 
         self.files.sort();
@@ -75,13 +83,15 @@ impl StatementFiles {
         name: &str,
         bytes: &[u8],
         chosen: Option<&'static Encoding>,
+        workbook_bytes_max: u64,
     ) -> Result<(), StatementError> {
         let layout = TableLayout::new([ColumnSpec::required("date").aliases(&[
             "booking date",
             "datum",
             "buchungstag",
         ])]);
-        let as_table = || spreadsheet::to_text(bytes, &layout.clone().ignore_unknown_columns());
+        let layout = layout.ignore_unknown_columns().workbook_limit(workbook_bytes_max);
+        let as_table = || spreadsheet::to_text(bytes, &layout);
         let western = WINDOWS_1252.decode(bytes).0;
 
         let (text, notices) = match (spreadsheet::file_kind(bytes), declared_encoding(bytes)?.or(chosen)) {
@@ -131,7 +141,7 @@ fn with_equal_rows(sheet: &str) -> Result<String, StatementError> {
     if sheet.len() > STATEMENT_BYTES_MAX {
         return Err(StatementError::TooLarge);
     }
-    let rows = Grid::read(&format!("sep=,\n{sheet}"), |_| true)?.rows;
+    let rows = Grid::read(&format!("sep=,\n{sheet}"), STATEMENT_ROWS_MAX, |_| true)?.rows;
     let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or_default();
 
     let mut text = String::new();

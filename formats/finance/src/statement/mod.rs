@@ -1,6 +1,7 @@
 //! Reads bank statements: camt of ISO 20022, MT940, or a table.
 
 mod accounts;
+mod balances;
 mod camt;
 mod csv;
 mod doubt;
@@ -23,6 +24,8 @@ use std::collections::BTreeMap;
 
 /// The largest statement.
 pub const STATEMENT_BYTES_MAX: usize = 8 << 20;
+/// The most rows of a table.
+const STATEMENT_ROWS_MAX: usize = 100_000;
 /// Begins the reference of a pending payment, so that its booking never counts as imported before. It is stored.
 pub const PENDING_PREFIX: &str = "pending:";
 /// The most characters of a payer's name, and of a text.
@@ -40,6 +43,8 @@ pub enum StatementError {
     Xml(String),
     #[error("this XML is not a bank statement; export it as camt.053")]
     NotCamt,
+    #[error("{0}, so this is not a bank statement or too long a one; export a shorter period")]
+    Limit(String),
     #[error("line {line}: {problem}")]
     Line { line: u64, problem: String },
     #[error(transparent)]
@@ -95,6 +100,8 @@ pub struct StatementLine {
     pub is_reversal: bool,
     /// Why staff must decide.
     pub doubt: Option<Doubt>,
+    /// By how much the closing balance of its statement exceeds the opening balance and the booked transactions.
+    pub difference: Option<Money>,
 }
 
 impl StatementLine {
@@ -108,6 +115,7 @@ impl StatementLine {
             text: String::new(),
             is_reversal: false,
             doubt: None,
+            difference: None,
         }
     }
 
@@ -230,5 +238,7 @@ fn is_row_number(text: &str) -> bool {
     text.trim_matches(['#', '.']).parse::<u32>().is_ok_and(|number| number < 100_000)
 }
 
+#[cfg(test)]
+mod hostile_input_tests;
 #[cfg(test)]
 mod tests;

@@ -7,8 +7,14 @@
 //! :86:Invoice 2027-000007                 the payer's text
 //! :62F:C270405EUR178,05                   the closing balance
 //! ```
+//!
+//! The format has no quoting. So from a page's first transaction to its closing balance, where payers' texts are, a tag
+//! counts only at the start of a line. Nothing can tell it from a payer's tag that the bank has put there.
 
-use super::{BankStatement, DoubtKind, StatementError, StatementLine, is_reference, is_row_number};
+use super::{
+    BankStatement, Doubt, DoubtKind, NAME_MAX, StatementError, StatementLine, balances::Balances,
+    is_reference, is_row_number, one_line,
+};
 use registry::{
     Timestamp,
     billing::{Currency, Decimal, Money},
@@ -19,6 +25,8 @@ use std::collections::BTreeSet;
 const RETURN_CODES: [&str; 3] = ["059?", "159?", "160?"];
 /// A line of field 86 is broken at this length, even inside a word.
 const LINE_CHARS: usize = 65;
+const FIELDS_MAX: usize = 300_000;
+const TABLE_SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
 
 struct Field<'t> {
     line: u64,
@@ -34,98 +42,187 @@ impl Field<'_> {
     }
 }
 
+/// The tag at the very start of a line, and the rest of the line.
 fn tagged(line: &str) -> Option<(&str, &str)> {
-    let line = line.rsplit_once("{4:").map_or(line, |(_, rest)| rest);
-    let (tag, rest) =
-        line.trim_start_matches(|c| c <= ' ' || c == '\u{feff}').strip_prefix(':')?.split_once(':')?;
+    let (tag, rest) = line.strip_prefix(':')?.split_once(':')?;
     let known = "13 13D 20 21 25 25P 28 28C 34F 60F 60M 61 62F 62M 64 65 86 90C 90D NS";
     known.split(' ').any(|known| known == tag).then_some((tag, rest))
 }
 
+fn unpadded(line: &str) -> &str {
+    line.trim_start_matches(|c| c <= ' ' || c == '\u{feff}')
+}
+
+/// As [`tagged`], but also after spaces, control characters or SWIFT's header blocks. No payer may have written the line.
+fn loosely_tagged(line: &str) -> Option<(&str, &str)> {
+    tagged(unpadded(line)).or_else(|| {
+        let (_, rest) = line.split_once("{4:").filter(|(blocks, _)| !blocks.contains(TABLE_SEPARATORS))?;
+        tagged(unpadded(rest))
+    })
+}
+
+/// Tags in or below a row of a table don't count, because a payer's text can have them.
 pub fn is_mt940(text: &str) -> bool {
-    let tags: Vec<_> =
-        text.split(['\n', '\r', '@']).take(100).filter_map(tagged).map(|(tag, _)| tag).collect();
+    let is_row = |line: &str| {
+        let has_cells = line.contains('"') || line.trim().matches(TABLE_SEPARATORS).count() > 1;
+        has_cells && loosely_tagged(line.trim_start_matches('@')).is_none()
+    };
+    let lines = text.split(['\n', '\r']).take_while(|line| !is_row(line)).flat_map(|line| line.split('@'));
+    let tags: Vec<_> = lines.take(100).filter_map(loosely_tagged).map(|(tag, _)| tag).collect();
     tags.contains(&"20") && tags.len() > 1
 }
 
-pub fn parse(text: &str) -> Result<BankStatement, StatementError> {
-    // Old German files end their lines with two at signs.
-    let text = text.replace(if text.contains("@@:25:") { "@@" } else { "\r\n" }, "\n");
-    let mut fields: Vec<Field<'_>> = Vec::new();
-    for (content, line) in text.split(['\n', '\r']).zip(1..) {
-        if let Some((tag, rest)) = tagged(content) {
-            fields.push(Field { line, tag, lines: vec![rest] });
-        } else if let Some(field) = fields.last_mut().filter(|_| !matches!(content.trim(), "" | "-")) {
-            field.lines.push(content);
-        }
+/// The first field, which no payer writes, tells whether lines also end with a carriage return alone, or with two at
+/// signs as in old German files.
+fn with_line_feeds(text: &str) -> String {
+    let from_field = text.find(":20:").map_or(text, |at| &text[at..]);
+    let (first, rest) = from_field.split_at(from_field.find(['\n', '\r']).unwrap_or(from_field.len()));
+
+    let plain = text.replace("\r\n", "\n");
+    if first.contains("@@:25:") {
+        plain.replace("@@", "\n").replace('\r', "\n")
+    } else if rest.starts_with('\r') && !rest.starts_with("\r\n") {
+        plain.replace('\r', "\n")
+    } else {
+        plain
     }
+}
+
+fn split_fields(text: &str) -> Result<Vec<Field<'_>>, StatementError> {
+    let mut fields: Vec<Field<'_>> = Vec::new();
+    // Among transactions: how far the first is indented. Some files are indented as a whole.
+    let mut indent: Option<&str> = None;
+    for (content, line) in text.split('\n').zip(1..) {
+        let found = match indent {
+            Some(indent) => tagged(content.strip_prefix(indent).unwrap_or(content)),
+            None => loosely_tagged(content),
+        };
+        let Some((tag, rest)) = found else {
+            if let Some(field) = fields.last_mut().filter(|_| !matches!(content.trim(), "" | "-")) {
+                field.lines.push(content);
+            }
+            continue;
+        };
+
+        match tag {
+            "61" => indent = indent.or(content.strip_suffix(unpadded(content))),
+            "20" | "62F" | "62M" | "90C" | "90D" => indent = None,
+            _ => {}
+        }
+        if fields.len() == FIELDS_MAX {
+            return Err(StatementError::Limit(format!("line {line}: more than {FIELDS_MAX} fields")));
+        }
+        fields.push(Field { line, tag, lines: vec![rest] });
+    }
+    Ok(fields)
+}
+
+pub fn parse(text: &str) -> Result<BankStatement, StatementError> {
+    let text = with_line_feeds(text);
+    let fields = split_fields(&text)?;
 
     let mut statement = BankStatement::default();
     let mut seen = BTreeSet::new();
     for message in fields.chunk_by(|_, next| next.tag != "20") {
         let content = message.iter().filter(|field| field.tag != "20").map(|field| field.lines[0]);
-        if seen.insert(Vec::from_iter(content)) {
-            read_message(message, &mut statement)?;
-        } else {
+        if !seen.insert(Vec::from_iter(content)) {
             statement.notices.push(format!("line {}: skipped a repeated statement", message[0].line));
+            continue;
+        }
+
+        let unclosed = match message.iter().any(|field| field.tag == "34F") {
+            true => DoubtKind::NotBooked.because("MT942"),
+            false => DoubtKind::Incomplete.because(":62F:"),
+        };
+        let mut reader = MessageReader { account: String::new(), currency: None, unclosed };
+        for page in message.chunk_by(|_, next| !next.tag.starts_with("60")) {
+            reader.read_page(page, &mut statement)?;
         }
     }
     Ok(statement)
 }
 
-fn read_message(fields: &[Field<'_>], statement: &mut BankStatement) -> Result<(), StatementError> {
-    let mut account = "";
-    let mut currency = None;
-    let mut expected = None;
-    let mut lines: Vec<StatementLine> = Vec::new();
-    for field in fields {
-        let first = field.lines[0].trim();
-        match field.tag {
-            "25" | "25P" => account = first,
-            "34F" => currency = first.get(..3).and_then(Currency::parse),
-            "60F" | "60M" => {
-                currency = first.get(7..10).and_then(Currency::parse);
-                expected = balance(first);
-            }
-            "61" => {
-                let currency =
-                    currency.ok_or_else(|| field.invalid("follows no balance in a known currency"))?;
-                let line = transaction(field, currency);
-                let line = line.ok_or_else(|| field.invalid("has no valid date, mark and amount"))?;
-                if !line.is_pending() {
-                    expected = expected.map(|units: i64| units.saturating_add(line.money.units));
-                }
-                lines.push(StatementLine { account: account.to_owned(), ..line });
-            }
-            // After the closing balance, it is about the whole statement, and `lines` is empty.
-            "86" | "NS" => lines.last_mut().into_iter().for_each(|line| add_details(line, field)),
-            "62F" | "62M" => {
-                if balance(first) != expected {
-                    let notice =
-                        format!("line {}: the transactions don't add up to this balance", field.line);
-                    statement.notices.push(notice);
-                }
-                statement.lines.append(&mut lines);
-            }
-            _ => {}
-        }
-    }
-
-    let is_interim = fields.iter().any(|field| field.tag == "34F");
-    let doubt = if is_interim {
-        DoubtKind::NotBooked.because("MT942")
-    } else {
-        DoubtKind::Incomplete.because(":62F:")
-    };
-    statement
-        .lines
-        .extend(lines.into_iter().map(|line| StatementLine { doubt: Some(doubt.clone()), ..line }));
-    Ok(())
+struct MessageReader {
+    account: String,
+    currency: Option<Currency>,
+    /// Why a transaction waits that no closing balance follows.
+    unclosed: Doubt,
 }
 
-fn balance(text: &str) -> Option<i64> {
-    let units = amount(text.get(10..)?, Currency::parse(text.get(7..10)?)?)?;
-    Some(if text.starts_with('D') { -units } else { units })
+impl MessageReader {
+    /// Reads the fields from one opening balance to the next, or those before the first.
+    fn read_page(
+        &mut self,
+        fields: &[Field<'_>],
+        statement: &mut BankStatement,
+    ) -> Result<(), StatementError> {
+        let mut opening = None;
+        let mut booked = 0;
+        let mut difference = None;
+        let mut closed: Vec<StatementLine> = Vec::new();
+        let mut open: Vec<StatementLine> = Vec::new();
+
+        for field in fields {
+            let first = field.lines[0].trim();
+            match field.tag {
+                "25" | "25P" => self.account = one_line(first, NAME_MAX),
+                "34F" => self.currency = first.get(..3).and_then(Currency::parse),
+                "60F" | "60M" => {
+                    self.currency = first.get(7..10).and_then(Currency::parse);
+                    opening = balance(first);
+                }
+                "61" => {
+                    let currency = self.currency;
+                    let currency =
+                        currency.ok_or_else(|| field.invalid("follows no balance in a known currency"))?;
+                    let line = transaction(field, currency);
+                    let line = line.ok_or_else(|| field.invalid("has no valid date, mark and amount"))?;
+                    if !line.is_pending() {
+                        booked += i128::from(line.money.units);
+                    }
+                    open.push(StatementLine { account: self.account.clone(), ..line });
+                }
+                // After the closing balance, it is about the whole statement, and no line is open.
+                "86" | "NS" => open.last_mut().into_iter().for_each(|line| add_details(line, field)),
+                "62F" | "62M" => {
+                    closed.append(&mut open);
+                    // A page has a second closing balance if a payer has written one. Each must agree.
+                    difference = difference.or_else(|| compare(opening, booked, field, statement));
+                }
+                _ => {}
+            }
+        }
+
+        statement.lines.extend(closed.into_iter().map(|line| StatementLine { difference, ..line }));
+        let unclosed = |line: StatementLine| StatementLine { doubt: Some(self.unclosed.clone()), ..line };
+        statement.lines.extend(open.into_iter().map(unclosed));
+        Ok(())
+    }
+}
+
+/// The difference between a closing balance and what precedes it. There is none if a balance can't be read.
+fn compare(
+    opening: Option<Money>,
+    booked: i128,
+    field: &Field<'_>,
+    statement: &mut BankStatement,
+) -> Option<Money> {
+    match opening.zip(balance(field.lines[0].trim())) {
+        Some((opening, closing)) if opening.currency == closing.currency => {
+            Balances { opening, booked, closing }.report(field.line, statement)
+        }
+        _ => {
+            let notice = format!("line {}: the balances can't be compared with the transactions", field.line);
+            statement.notices.push(notice);
+            None
+        }
+    }
+}
+
+fn balance(text: &str) -> Option<Money> {
+    let currency = Currency::parse(text.get(7..10)?)?;
+    let units = amount(text.get(10..)?, currency)?;
+    Some(Money { units: if text.starts_with('D') { -units } else { units }, currency })
 }
 
 fn amount(text: &str, currency: Currency) -> Option<i64> {

@@ -43,7 +43,7 @@ pub fn currency_in(title: &str) -> Option<&str> {
             ["all", "top", "try", "cup", "pen", "bob", "ron"].contains(&mark.to_lowercase().as_str());
         is_common && !title.contains(&format!("({mark})")) && (mark == "ALL" || mark != mark.to_uppercase())
     };
-    marks(title).find(|mark| !is_word(mark) && !currencies(mark).is_empty())
+    marks(title).take(100).find(|mark| !is_word(mark) && !currencies(mark).is_empty())
 }
 
 pub struct MarkedAmount<'t> {

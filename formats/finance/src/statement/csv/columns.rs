@@ -6,7 +6,7 @@ use super::{
     dates::is_date,
 };
 use crate::statement::{
-    StatementError, StatementOptions, one_line,
+    STATEMENT_ROWS_MAX, StatementError, StatementOptions, one_line,
     words::{BOOKED, CREDIT, DEBIT, KIND_TITLES, PENDING, fold},
 };
 use registry::billing::BankCsvFormat;
@@ -45,7 +45,7 @@ impl StatementTable {
         let is_key = |cell: &str| {
             is_date(cell) && !cell.contains([';', '\t', '|']) || ColumnRole::of_title(cell).is_some()
         };
-        let Grid { mut rows, separator } = Grid::read(text, is_key)?;
+        let Grid { mut rows, separator } = Grid::read(text, STATEMENT_ROWS_MAX, is_key)?;
         let mut header = find_header(&rows).map(|at| rows.remove(at)).unwrap_or_default();
         let data: Vec<_> =
             rows.iter().filter(|row| row.line > header.line && row.filled().any(is_date)).collect();

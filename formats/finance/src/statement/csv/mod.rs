@@ -79,8 +79,14 @@ pub fn parse(text: &str, options: &StatementOptions) -> Result<BankStatement, St
         } else if reader.is_transaction(row).map_err(at_line)? {
             statement.lines.push(reader.line(row).map_err(at_line)?);
         } else {
-            reader.account = row.filled().find_map(accounts::iban_in).unwrap_or(reader.account);
-            reader.currency = row.filled().find_map(currency_in).or(reader.currency);
+            // A row with a date may be a payment whose payer wrote "Total", so only its amounts are the bank's.
+            let cells =
+                match dates::is_date(table.cell(row, ColumnRole::Date)) && row.line > table.header.line {
+                    true => MONEY.map(|role| table.cell(row, role)).to_vec(),
+                    false => row.filled().collect(),
+                };
+            reader.account = cells.iter().copied().find_map(accounts::iban_in).unwrap_or(reader.account);
+            reader.currency = cells.iter().copied().find_map(currency_in).or(reader.currency);
             let text = one_line(&row.cells.join(" "), 40);
             statement.notices.push(format!("line {}: skipped {text:?}, which is no transaction", row.line));
         }
@@ -140,6 +146,13 @@ impl<'t> RowReader<'t> {
         if has_date {
             let text = table.cell(row, ColumnRole::Description);
             let is_balance = BALANCE_ROW.has(text) || Words("total saldo").has(text);
+            // A payer can write those words too.
+            let has_payer = [ColumnRole::Payer, ColumnRole::Reference]
+                .iter()
+                .any(|role| !table.cell(row, *role).is_empty());
+            if has_amount && has_payer {
+                return Ok(true);
+            }
             return Ok(!is_balance && (has_amount || !is_total()));
         }
         if !has_amount && columns::known_titles(row) >= 2 {
