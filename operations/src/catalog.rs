@@ -151,6 +151,7 @@ catalog! {
     Workflow "money/import" => ImportStatement -> StatementImported, [AccountCredit];
     Query "money/transactions" => ListBankTransactions -> Vec<BankTransactionView>, [AccountRead];
     Mutation "money/assign" => AssignTransaction -> Receipt, [AccountCredit];
+    Mutation "money/accept" => AcceptStatement -> Receipt, [AccountCredit];
     Mutation "money/ignore" => IgnoreTransaction -> Receipt, [AccountCredit];
     Query "money/check" => ReconcileLedger -> Vec<String>, [AccountRead];
     Query "money/check-month" => ReconcileMonth -> MonthReconciled, [AccountRead];

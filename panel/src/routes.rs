@@ -288,6 +288,7 @@ fn routes() -> Vec<Route> {
         post("/payments/import", Staff(AccountCredit), billing::payments::import),
         page("/payments/{id}", Staff(AccountRead), billing::payments::show),
         post("/payments/{id}", Staff(AccountCredit), billing::payments::assign),
+        post("/payments/{id}/accept", Staff(AccountCredit), billing::payments::accept),
         post("/payments/{id}/ignore", Staff(AccountCredit), billing::payments::ignore),
         get("/close-month", Staff(AccountCredit), billing::close_month::show),
         post("/close-month", Staff(AccountCredit), billing::close_month::close),

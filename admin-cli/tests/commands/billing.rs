@@ -149,3 +149,32 @@ async fn a_statement_has_only_the_entries_of_its_period() {
         assert_eq!(serde_json::from_str::<Vec<serde_json::Value>>(&json).unwrap().len(), count);
     }
 }
+
+#[tokio::test]
+async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
+    let node = start().await;
+    let (alpha, _) = registry::registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
+    let reference = registry::billing::PaymentReference::Account(alpha).electronic();
+    let import = async |fields: String| {
+        fs::write(node.data_dir().join("f"), format!(":20:S\n:25:NL91ABNA0417164300\n:28C:1\n{fields}"))
+            .unwrap();
+        let output = run_on(&node, &["billing", "import", "f"]).await;
+        assert_eq!(output.status, 0, "{}", output.err);
+        output.out
+    };
+
+    let forged = format!(
+        ":60F:C270404EUR0,00\n:61:2704050405C2,00NTRFNONREF//B1\n:86:Advance\n :61:270405C9000,00NTRFNONREF\n\
+         {reference}\n:62F:C270405EUR2,00"
+    );
+    assert!(import(forged).await.contains("1 posted, 0 unassigned"));
+    let wrong = format!(
+        ":60F:C270405EUR100,00\n:61:270406C5000,00NTRFNONREF//B2\n:86:{reference}\n:62F:C270406EUR600,00"
+    );
+    let out = import(wrong).await;
+    assert!(out.contains("0 posted, 1 unassigned") && out.contains("(-4500.00 EUR)"), "{out}");
+    assert!(run_line(&node, "billing accounts alpha").await.contains(" 2.00 EUR"));
+
+    run_line(&node, "billing accept 2").await;
+    assert!(run_line(&node, "billing accounts alpha").await.contains("5002.00 EUR"));
+}

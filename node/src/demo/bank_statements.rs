@@ -27,6 +27,7 @@ pub async fn import(seeder: &Seeder<'_>, at: Timestamp, payments: Vec<Payment>) 
             details,
             is_duplicate: false,
             replaces: None,
+            imbalance: None,
         });
     }
     if !transactions.is_empty() {

@@ -7,7 +7,7 @@ use finance::DoubtKind;
 use registry::{
     Command,
     auth::Permission,
-    billing::{self, BankState, BankTransaction},
+    billing::{self, BankBooking, BankState, BankTransaction},
     crypto::sealed_values,
     registrar,
 };
@@ -40,7 +40,7 @@ pub struct BankTransactionView {
     pub reference: String,
     /// `posted`, `unassigned`, `possible_duplicate` or `ignored`.
     pub status: Open<BankTransactionStatus>,
-    /// The clID of the registrar that it was posted to, or that a possible duplicate names.
+    /// The clID of the registrar that it was posted to, or that a waiting one names.
     pub registrar: Option<String>,
     pub invoices: Vec<String>,
     /// The payer's name and text. They are erased when the transaction is posted or ignored, and only users who may
@@ -48,12 +48,16 @@ pub struct BankTransactionView {
     pub payer: Option<String>,
     pub text: Option<String>,
     /// Why it waits: `unmatched`, `duplicate`, `unknown_value`, `not_booked`, `debit`, `returned`, `other_currency`,
-    /// `other_account`, `batch` or `incomplete`.
+    /// `other_account`, `batch`, `incomplete` or `unbalanced`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// What the file says about that, such as `State: REVERTED`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason_detail: Option<String>,
+    /// Set while it waits because its statement doesn't add up: by how much the closing balance exceeds the opening
+    /// balance and the booked transactions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub difference: Option<String>,
 }
 
 impl BankTransactionView {
@@ -62,8 +66,10 @@ impl BankTransactionView {
         let mut lines = details.split('\n').map(str::to_owned);
         self.payer = lines.next();
         self.text = lines.next();
-        self.reason = lines.next().or(self.reason);
-        self.reason_detail = lines.next().filter(|detail| !detail.is_empty());
+        if let Some(reason) = lines.next() {
+            self.reason = Some(reason);
+            self.reason_detail = lines.next().filter(|detail| !detail.is_empty());
+        }
         self
     }
 
@@ -79,13 +85,17 @@ pub(super) fn to_view(
     number: Option<u64>,
     found: &BankTransaction,
 ) -> Result<BankTransactionView, ApiError> {
-    let status = match found.state {
-        BankState::Unassigned => BankTransactionStatus::Unassigned,
-        BankState::PossibleDuplicate(_) => BankTransactionStatus::PossibleDuplicate,
-        BankState::Posted(_) => BankTransactionStatus::Posted,
-        BankState::Ignored => BankTransactionStatus::Ignored,
+    let (status, reason) = match found.state {
+        BankState::Unassigned => (BankTransactionStatus::Unassigned, None),
+        BankState::Unbalanced(..) => (BankTransactionStatus::Unassigned, Some(DoubtKind::Unbalanced)),
+        BankState::PossibleDuplicate(_) => {
+            (BankTransactionStatus::PossibleDuplicate, Some(DoubtKind::Duplicate))
+        }
+        BankState::Posted(_) => (BankTransactionStatus::Posted, None),
+        BankState::Ignored => (BankTransactionStatus::Ignored, None),
     };
     let payer = found.state.payer();
+    let difference = found.state.imbalance().map(|imbalance| imbalance.difference.to_string());
     Ok(BankTransactionView {
         number,
         day: found.booking.day.date(),
@@ -96,10 +106,23 @@ pub(super) fn to_view(
         invoices: payer.iter().flat_map(|payer| &payer.invoices).map(ToString::to_string).collect(),
         payer: None,
         text: None,
-        reason: matches!(found.state, BankState::PossibleDuplicate(_))
-            .then(|| DoubtKind::Duplicate.as_str().into()),
-        reason_detail: None,
+        reason: reason.map(|kind| kind.as_str().into()),
+        reason_detail: difference.clone(),
+        difference,
     })
+}
+
+/// The payer, the text, and the word and detail of a reason to wait, each on a line. `None`: it doesn't wait.
+pub(super) fn sealed_details(
+    context: &Context,
+    view: &View,
+    booking: &BankBooking,
+) -> Result<Option<String>, ApiError> {
+    let key = booking.sealed_key();
+    let Some(sealed) = sealed_values::get(view, &key)? else { return Ok(None) };
+    let services = context.services();
+    let details = sealed_values::open(services.keys.for_repository(&services.repository), &key, &sealed)?;
+    Ok(Some(String::from_utf8_lossy(&details).into_owned()))
 }
 
 /// A stored transaction, with the payer's name and text if the user may assign it.
@@ -110,13 +133,11 @@ pub fn bank_transaction_view(
 ) -> Result<Option<BankTransactionView>, ApiError> {
     let Some(found) = billing::bank_transaction(view, number)? else { return Ok(None) };
     let mut shown = to_view(view, Some(number), &found)?;
-    let key = found.booking.sealed_key();
-    let services = context.services();
-    if let Some(sealed) = sealed_values::get(view, &key)?
+    if found.state.is_unassigned()
         && context.ensure_permission(view, Permission::AccountCredit).is_ok()
+        && let Some(details) = sealed_details(context, view, &found.booking)?
     {
-        let details = sealed_values::open(services.keys.for_repository(&services.repository), &key, &sealed)?;
-        shown = shown.with_details(&String::from_utf8_lossy(&details));
+        shown = shown.with_details(&details);
     }
     Ok(Some(shown))
 }
@@ -171,6 +192,20 @@ impl Mutation for AssignTransaction {
         let assign =
             billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };
         Ok(Prepared::new(Command::BankAssign(assign)))
+    }
+}
+
+/// Posts all payments of a file that wait because its balances disagree with its transactions.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AcceptStatement {
+    /// The number of any of its waiting transactions
+    pub transaction: u64,
+}
+
+impl Mutation for AcceptStatement {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::BankAccept(billing::BankAccept { transaction: self.transaction })))
     }
 }
 

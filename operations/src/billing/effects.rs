@@ -52,6 +52,13 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
                 .flat_map(|it| [plain("bank reference", &it.reference), plain("amount", &it.money)]);
             booking.chain(assign.invoices.iter().map(|number| plain("invoice", number))).collect()
         }
+        Command::BankAccept(accept) => {
+            let found = billing::bank_transaction(view, accept.transaction)?;
+            let imbalance = found.and_then(|found| found.state.imbalance());
+            let difference = imbalance.map(|imbalance| plain("difference", &imbalance.difference));
+            let sums = accept.sums(view)?;
+            difference.into_iter().chain(sums.iter().map(|sum| plain("amount", sum))).collect()
+        }
         Command::InvoiceRemind(remind) => {
             let Some(invoice) = billing::invoice(view, remind.number)? else { return Ok(Vec::new()) };
             let open = Money { units: billing::open_amount(view, &invoice)?, currency: invoice.currency };

@@ -2,6 +2,7 @@
 
 use super::{
     bank_transactions::{BankTransactionView, to_view},
+    corrected_statements::is_correction,
     duplicate_payments::KnownPayments,
     parse_amount::parse_currency,
 };
@@ -11,7 +12,8 @@ use finance::{BankStatement, DoubtKind, StatementError, StatementLine, Statement
 use registry::{
     Command, Timestamp,
     billing::{
-        self, BankBooking, BankImport, BankKey, BankState, BankTransaction, NewBankTransaction, Payer,
+        self, BankBooking, BankImport, BankKey, BankState, BankTransaction, Imbalance, NewBankTransaction,
+        Payer,
     },
     crypto::sealed_values,
     engine::{apply, feature::Feature},
@@ -27,7 +29,7 @@ const TEXT_MAX: usize = 280;
 const NOTICES_MAX: usize = 20;
 
 /// Imports a bank statement, completely or not at all. Payments that name an invoice or an account are posted, and the
-/// others wait for staff. Transactions that were imported before are skipped.
+/// others wait for staff. Transactions that were imported before are skipped, unless they wait for a corrected file.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportStatement {
@@ -147,7 +149,12 @@ impl ImportStatement {
             let mut plan = ImportPlan::default();
             for (name, text) in self.texts() {
                 let statement = finance::parse_statement(text, &options);
-                plan.add_file(view, name, statement.map_err(|error| invalid(&error.in_file(name)))?)?;
+                plan.add_file(
+                    &context,
+                    view,
+                    name,
+                    statement.map_err(|error| invalid(&error.in_file(name)))?,
+                )?;
             }
             plan.finish(&context, view)
         })
@@ -178,8 +185,9 @@ struct Candidate {
     line: StatementLine,
     booking: BankBooking,
     payer: Option<Payer>,
-    /// The stored pending payment that it books.
+    /// The stored pending payment that it books, or the transaction that it corrects.
     replaces: Option<BankBooking>,
+    imbalance: Option<Imbalance>,
 }
 
 #[derive(Default)]
@@ -195,7 +203,13 @@ struct ImportPlan {
 }
 
 impl ImportPlan {
-    fn add_file(&mut self, view: &View, name: &str, mut statement: BankStatement) -> Result<(), ApiError> {
+    fn add_file(
+        &mut self,
+        context: &Context,
+        view: &View,
+        name: &str,
+        mut statement: BankStatement,
+    ) -> Result<(), ApiError> {
         if !Feature::PendingPaymentsWait.is_on(view)? {
             for line in statement.lines.extract_if(.., |line| line.is_pending()) {
                 let detail = line.doubt.map(|doubt| doubt.detail).unwrap_or_default();
@@ -209,6 +223,8 @@ impl ImportPlan {
         mark_other_accounts(view, &mut statement)?;
         self.import.formats.append(&mut statement.formats);
 
+        let can_accept = Feature::CorrectedStatements.is_on(view)?;
+        let file = u64::from_be_bytes(random()?);
         let mut candidates = Vec::new();
         for mut line in statement.lines {
             let payer = billing::match_payment(view, line.money.currency, &line.text)?;
@@ -220,18 +236,26 @@ impl ImportPlan {
                 // A supplier's invoice can have the number of one of ours, so staff decide about a debit.
                 line.doubt = Some(DoubtKind::Debit.because(""));
             }
+
+            let difference = line.difference.filter(|_| !line.is_pending());
+            if let Some(difference) = difference.filter(|_| !can_accept && line.doubt.is_none()) {
+                line.doubt = Some(DoubtKind::Unbalanced.because(&difference.to_string()));
+            }
             candidates.push(Candidate {
                 booking: self.known.identify(view, &line, payer.as_ref())?,
                 line,
                 payer,
                 replaces: None,
+                imbalance: difference.filter(|_| can_accept).map(|difference| Imbalance { file, difference }),
             });
         }
 
         let listed: BTreeSet<_> = candidates.iter().map(|candidate| candidate.booking.key()).collect();
+        let mut contradictions = Vec::new();
         for candidate in candidates {
-            statement.notices.splice(0..0, self.add(candidate, &listed)?);
+            contradictions.extend(self.add(context, view, candidate, &listed)?);
         }
+        statement.notices.splice(0..0, contradictions);
 
         let omitted = statement.notices.len().saturating_sub(NOTICES_MAX);
         statement.notices.truncate(NOTICES_MAX);
@@ -244,15 +268,18 @@ impl ImportPlan {
     /// Returns a notice if the line contradicts what was posted.
     fn add(
         &mut self,
+        context: &Context,
+        view: &View,
         mut candidate: Candidate,
         listed: &BTreeSet<BankKey>,
     ) -> Result<Option<String>, ApiError> {
-        let Candidate { line, booking, payer, replaces } = &mut candidate;
+        let Candidate { line, booking, payer, replaces, .. } = &mut candidate;
         let describe = |it: &BankBooking| format!("{} {} {}", it.day.date(), it.money, it.reference);
         let known = self.known.get(booking).cloned();
         let is_unchanged = known.as_ref().is_some_and(|known| known.booking == *booking);
 
-        let other_stage = self.known.other_stage(booking, listed).filter(|_| known.is_none()).cloned();
+        let other_stage =
+            if known.is_none() { self.known.other_stage(booking, listed).cloned() } else { None };
         let is_posted = known
             .as_ref()
             .or(other_stage.as_ref())
@@ -282,7 +309,15 @@ impl ImportPlan {
             return Ok(notice);
         }
 
-        if known.is_none() {
+        if let Some(known) = &known
+            && is_correction(context, view, known, line, payer.is_some())?
+        {
+            self.known.remove(&known.booking);
+            *replaces = Some(known.booking.clone());
+        }
+
+        let is_new = known.is_none() || replaces.is_some();
+        if is_new {
             self.new.insert(booking.key());
             if self.new.len() > billing::BANK_TRANSACTIONS_MAX {
                 let max = billing::BANK_TRANSACTIONS_MAX;
@@ -293,7 +328,7 @@ impl ImportPlan {
             line.doubt = line.doubt.take().or(original.map(|it| DoubtKind::Duplicate.because(&describe(it))));
             self.known.add(booking.clone(), payer.clone().filter(|_| !line.is_pending()));
         }
-        self.days.extend((!is_unchanged).then_some(booking.day));
+        self.days.extend((is_new || !is_unchanged).then_some(booking.day));
         self.candidates.push(candidate);
         Ok(notice)
     }
@@ -336,6 +371,7 @@ impl ImportPlan {
                 details,
                 is_duplicate,
                 replaces: candidate.replaces.clone(),
+                imbalance: candidate.imbalance,
             });
         }
 

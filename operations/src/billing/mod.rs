@@ -5,6 +5,7 @@ mod allocation_tokens;
 mod bank_transactions;
 mod billing_profile;
 mod close_month_and_invoices;
+mod corrected_statements;
 mod duplicate_payments;
 mod effects;
 mod import_statement;

@@ -500,6 +500,7 @@ pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str
         "credit limit" => "credit-limit",
         "low balance warning" => "warn-at",
         "amount" => "amount",
+        "difference" => "billing-difference",
         "email" => "email",
         "invoice" => "billing-invoice",
         "month" => "billing-month",

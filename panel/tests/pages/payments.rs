@@ -143,6 +143,49 @@ async fn a_pending_payment_waits_and_is_posted_once_whatever_staff_do() {
     }
 }
 
+/// MT940 with one credit for each of the two invoices. Its opening balance is 100.
+fn mt940(first: u32, closing: u32) -> String {
+    format!(
+        ":20:S\n:60F:C260101EUR100,00\n:61:260101C{first},00NTRFNONREF//B1\n:86:2026-000001\n\
+         :61:260101C7,00NTRFNONREF//B2\n:86:2026-000002\n:62F:C260101EUR{closing},00"
+    )
+}
+
+#[tokio::test]
+async fn a_statement_that_does_not_add_up_is_accepted_as_a_whole() {
+    let harness = Harness::new();
+    import(&harness, &mt940(500, 157)).await;
+    assert!(!upload(&harness, "finance", &mt940(500, 157)).await.text.contains("name=\"ticket\""));
+    assert_eq!(open(&harness), [149_375; 2]);
+    assert_has(&harness.get("finance", "/payments").await, &["450.00", "/payments/2?form=accept"]);
+
+    let review = harness.post("finance", "/payments/2/accept", &[]).await;
+    assert_has(&review, &["450.00", "507.00"]);
+    confirm(&harness, "finance", &review).await;
+    assert_eq!(open(&harness), [99_375, 148_675]);
+}
+
+#[tokio::test]
+async fn a_corrected_file_posts_the_payments_that_wait_for_it() {
+    let sound = mt940(500, 607);
+    for faulty in [mt940(500, 157), mt940(5000, 607), sound.replace(":62F:", ":64:")] {
+        let harness = Harness::new();
+        import(&harness, &faulty).await;
+        assert_eq!(open(&harness), [149_375; 2], "{faulty}");
+        for _ in 0..2 {
+            import(&harness, &sound).await;
+            assert_eq!(open(&harness), [99_375, 148_675], "{faulty}");
+        }
+        assert_eq!(billing::unassigned_count(&harness.backend.store().view()).unwrap(), 0);
+    }
+
+    // A file that doesn't say that a payment was returned is no correction.
+    let harness = Harness::new();
+    import(&harness, &sound.replace("NTRFNONREF//B1", "NRTINONREF//B1")).await;
+    import(&harness, &sound).await;
+    assert_eq!(open(&harness), [149_375, 148_675]);
+}
+
 #[tokio::test]
 async fn row_numbers_identify_no_payment() {
     let harness = Harness::new();

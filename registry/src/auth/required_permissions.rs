@@ -102,6 +102,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::DraftDrop(_) => Some(RulesDraft),
         Command::BankImport(_)
         | Command::BankAssign(_)
+        | Command::BankAccept(_)
         | Command::InvoiceRemind(_)
         | Command::NumbersSkip(_)
         | Command::StaffFiguresSet(_)

@@ -41,11 +41,12 @@ pub use crate::billing::{
         reconcile_with_journal::Reconciliation,
     },
     payments::{
+        accept_statement::BankAccept,
         bank_account::BankAccount,
         bank_csv_format::{BankCsvFormat, BankCsvFormats, bank_csv_formats},
         bank_transaction::{
             BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BankAssign, BankBooking, BankImport, BankKey,
-            BankState, BankTransaction, NewBankTransaction, bank_transaction, bank_transactions,
+            BankState, BankTransaction, Imbalance, NewBankTransaction, bank_transaction, bank_transactions,
             unassigned_count,
         },
         open_invoices::{

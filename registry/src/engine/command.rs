@@ -348,6 +348,7 @@ commands! {
     NumbersSkip(crate::cluster::skipped_numbers::NumbersSkip) "numbers_skip" since 5, approval never, locks unrelated;
     WebhookSealUrl(Box<crate::webhook::WebhookSealUrl>) "webhook_seal_url" since 5, approval never, locks unrelated;
     DataRepair(Box<crate::integrity::DataRepair>) "data_repair" since 5, approval always, locks ignored;
+    BankAccept(billing::BankAccept) "bank_accept" since 5, approval never, locks unrelated;
 }
 
 impl Command {

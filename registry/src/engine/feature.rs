@@ -185,6 +185,9 @@ features! {
         "An `ETag` of the registrars' API changes with everything in the body, and `If-None-Match` works. Earlier tags no \
          longer match.";
     GlueCreatesHosts = 5, "In a TLD with host objects, `glue` in the registrars' API creates the hosts with their domain.";
+    CorrectedStatements = 5,
+        "`billing accept` posts the waiting payments of a bank statement that doesn't add up. A corrected file posts \
+         them too.";
 }
 
 impl Feature {

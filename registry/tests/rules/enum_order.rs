@@ -352,6 +352,7 @@ pinned! { commands Command {
     NumbersSkip = crate::skipped_numbers::skip(NumberSeries::Cases, 7),
     WebhookSealUrl = crate::webhooks::seal_url(1, 2),
     DataRepair = crate::integrity::random(0),
+    BankAccept = crate::payments::accept(1),
 } }
 
 pinned! { number_series NumberSeries {

@@ -12,10 +12,10 @@ use crate::{
 use registry::{
     Command, Refusal, RegistrarId, Timestamp,
     billing::{
-        AccountSet, BankAccount, BankAssign, BankBooking, BankCsvFormat, BankImport, BankState,
-        ExchangeRates, Invoice, InvoiceNumber, NewBankTransaction, PaymentReference, Reconciliation, Seller,
-        SellerSet, account, bank_csv_formats, bank_transaction, match_payment, open_amount,
-        prepare_month_end, receivables, totals, unassigned_count,
+        AccountSet, BankAccept, BankAccount, BankAssign, BankBooking, BankCsvFormat, BankImport, BankState,
+        ExchangeRates, Imbalance, Invoice, InvoiceNumber, NewBankTransaction, PaymentReference,
+        Reconciliation, Seller, SellerSet, account, bank_csv_formats, bank_transaction, match_payment,
+        open_amount, prepare_month_end, receivables, totals, unassigned_count,
     },
     crypto::{
         keys::{Reseal, ResealedValue},
@@ -64,7 +64,14 @@ fn statement(fixture: &Fixture, lines: &[(&str, &str, &str)]) -> Command {
             text.as_bytes(),
         );
         let payer = match_payment(&fixture.view(), booking.money.currency, text).unwrap();
-        NewBankTransaction { booking, payer, details: details.unwrap(), is_duplicate: false, replaces: None }
+        NewBankTransaction {
+            booking,
+            payer,
+            details: details.unwrap(),
+            is_duplicate: false,
+            replaces: None,
+            imbalance: None,
+        }
     };
     Command::BankImport(Box::new(BankImport {
         transactions: lines.iter().map(transaction).collect(),
@@ -80,6 +87,21 @@ fn assign(transaction: u64, registrar: Option<&str>, invoices: &[InvoiceNumber])
     let registrar = registrar.map(Into::into);
     let invoices = invoices.to_vec();
     Command::BankAssign(BankAssign { transaction, registrar, invoices })
+}
+
+pub fn accept(transaction: u64) -> Command {
+    Command::BankAccept(BankAccept { transaction })
+}
+
+pub fn imbalance(file: u64) -> Imbalance {
+    Imbalance { file, difference: euro("-4500.00") }
+}
+
+/// A statement with each transaction changed.
+fn changed(mut statement: Command, change: impl Fn(&mut NewBankTransaction)) -> Command {
+    let Command::BankImport(import) = &mut statement else { unreachable!() };
+    import.transactions.iter_mut().for_each(change);
+    statement
 }
 
 fn reference(invoice: &Invoice) -> String {
@@ -186,6 +208,61 @@ fn a_recent_manual_payment_is_a_possible_duplicate_even_from_before_the_upgrade(
     let states = [1, 2, 3].map(|number| bank_transaction(&fixture.view(), number).unwrap().unwrap().state);
     let duplicate = BankState::PossibleDuplicate(None);
     assert_eq!(states, [BankState::Unassigned, duplicate.clone(), duplicate]);
+}
+
+#[test]
+fn accepting_a_statement_posts_only_its_own_clear_payments() {
+    let (fixture, invoices) = with_two_invoices();
+    let january = reference(&invoices[0]);
+    let first = [
+        ("B1", "5.00", &*january),
+        ("B2", "6.00", &january),
+        ("B3", "7.00", "rent"),
+        ("B4", "8.00", &january),
+    ];
+    for (file, lines) in [(1, &first[..]), (2, &[("C1", "9.00", &*january)][..])] {
+        let unbalanced = changed(statement(&fixture, lines), |new| new.imbalance = Some(imbalance(file)));
+        fixture.done(&operator(), unbalanced);
+    }
+    assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (-2904, 5));
+
+    pay(&fixture, "8.00");
+    assert_eq!(fixture.refused(&ALPHA, accept(3)), Refusal::NotOperator);
+    fixture.done(&operator(), accept(3));
+    let state = |number| bank_transaction(&fixture.view(), number).unwrap().unwrap().state;
+    assert!(matches!(
+        [1, 2, 3, 4, 5].map(state),
+        [
+            BankState::Posted(_),
+            BankState::Posted(_),
+            BankState::Unassigned,
+            BankState::PossibleDuplicate(_),
+            BankState::Unbalanced(..)
+        ]
+    ));
+    assert_eq!(balance(&fixture), -2904 + 800 + 1100);
+    assert_eq!(fixture.refused(&operator(), accept(3)).reason(), "not_found");
+    crate::random_bank_commands::assert_consistent(&fixture.view());
+}
+
+#[test]
+fn a_correction_replaces_a_waiting_transaction_from_its_feature_level_on() {
+    let fixture = on_credit(Fixture::at_level(4), seller());
+    let text = PaymentReference::Account(RegistrarId(3)).electronic();
+    import(&fixture, &[("B1", "5000.00", "no reference")]);
+    let correction = |amount: &str| {
+        let wrong = booking("B1", "5000.00");
+        changed(statement(&fixture, &[("B1", amount, &text)]), |new| new.replaces = Some(wrong.clone()))
+    };
+    assert_eq!(fixture.refused(&operator(), correction("500.00")).reason(), "money_invalid");
+
+    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 5 }));
+    for _ in 0..2 {
+        fixture.done(&operator(), correction("500.00"));
+        assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (50_000, 0));
+    }
+    assert_eq!(fixture.refused(&operator(), correction("600.00")).reason(), "money_invalid");
+    crate::random_bank_commands::assert_consistent(&fixture.view());
 }
 
 #[test]

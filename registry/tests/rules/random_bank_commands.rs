@@ -1,6 +1,11 @@
 //! Bank statements and invoices in the random histories.
 
-use crate::{billing_scenarios::seller, fixture::*, month_end_invoices::euro, payments::remind};
+use crate::{
+    billing_scenarios::seller,
+    fixture::*,
+    month_end_invoices::euro,
+    payments::{accept, imbalance, remind},
+};
 use registry::{
     Command, RegistrarId, Timestamp,
     billing::{
@@ -19,6 +24,11 @@ pub const REQUIRED_COMMANDS: [&str; 2] = ["bank_import", "bank_assign"];
 
 /// A command of the operator.
 pub fn random(number: usize, object: usize, view: &View) -> Command {
+    let mut all = view.range(&BANK_TRANSACTION, ..).map(Result::unwrap);
+    if let Some((unbalanced, _)) = all.find(|(_, one)| number < 3 && one.state.imbalance().is_some()) {
+        return accept(unbalanced);
+    }
+
     let money = euro(&format!("{}.00", object + 1));
     let first = billing::bank_transaction(view, 1).unwrap();
     if number == 0 && first.is_some() {
@@ -43,6 +53,7 @@ pub fn random(number: usize, object: usize, view: &View) -> Command {
         details,
         is_duplicate: object.is_multiple_of(3),
         replaces: first.filter(|_| number > 1).map(|first| first.booking),
+        imbalance: (number > 1).then(|| imbalance(7)),
     };
     let format = BankCsvFormat { date_order: (object < 5).then(|| "dmy".into()), ..BankCsvFormat::default() };
     Command::BankImport(Box::new(BankImport {

@@ -68,7 +68,11 @@ impl ImportStatementArgs {
         );
         let mut reasons = result.transactions.iter().filter_map(|one| one.reason.as_deref());
         if reasons.any(|reason| reason == finance::DoubtKind::UnknownValue.as_str()) {
-            text += "Before an import, explain an unknown value with `--value MEANING=WORD`, or use `--column ignore=COLUMN`.\n";
+            text += "To import a row with an unknown value, explain it with `--value MEANING=WORD`, or use `--column ignore=COLUMN`.\n";
+        }
+        if result.transactions.iter().any(|one| one.difference.is_some()) {
+            text += "The statement doesn't add up. Import a corrected file, or post all its payments with `billing accept` and \
+                     the number of one.\n";
         }
         if self.dry_run {
             text += "This is a dry run. Nothing was imported.\n";

@@ -16,7 +16,7 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AssignTransaction, DateTime, EntryView, IgnoreTransaction, InvoiceView, ListAccounts,
+    AcceptStatement, AssignTransaction, DateTime, EntryView, IgnoreTransaction, InvoiceView, ListAccounts,
     ListBankTransactions, ListInvoices, Open, PostEntry, PostPayment, RemindInvoice, SetAccount,
     SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
 };
@@ -71,6 +71,11 @@ pub enum BillingCommand {
     /// Post an unassigned transaction to a registrar's account.
     #[command(after_long_help = "Example:\n  namingo-admin billing assign 17 alpha --invoice 2027-000123")]
     Assign(AssignTransaction),
+    /// Post all payments of a statement whose balances disagree with its transactions.
+    ///
+    /// Compare them with your bank account first. Transactions that wait for another reason keep waiting.
+    #[command(after_long_help = "Example:\n  namingo-admin billing accept 17")]
+    Accept(AcceptStatement),
     /// Mark a transaction as no payment of a registrar.
     #[command(after_long_help = "Example:\n  namingo-admin billing ignore 18")]
     Ignore(IgnoreTransaction),
@@ -219,6 +224,9 @@ impl BillingCommand {
             }
             BillingCommand::Assign(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "posted")
+            }
+            BillingCommand::Accept(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "the statement is accepted")
             }
             BillingCommand::Ignore(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "ignored")

@@ -3,7 +3,7 @@
 use super::{format_money, statement_columns};
 use crate::{
     components::{
-        Alert, Banner, Block, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
+        Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
         Severity, Shape, Table,
     },
     file_upload,
@@ -20,8 +20,8 @@ use crate::{
 };
 use finance::StatementError;
 use operations::{
-    AssignTransaction, BankTransactionStatus, BankTransactionView, IgnoreTransaction, ImportStatement,
-    ListBankTransactions, Query, StatementImported,
+    AcceptStatement, AssignTransaction, BankTransactionStatus, BankTransactionView, IgnoreTransaction,
+    ImportStatement, ListBankTransactions, Query, StatementImported,
 };
 use registry::{
     Timestamp,
@@ -118,6 +118,15 @@ fn table(ctx: &RequestContext, caption: String, all: &[BankTransactionView]) -> 
     Table::new(caption, columns).with_rows(all.iter().map(row))
 }
 
+/// The warning about a transaction whose statement doesn't add up.
+fn unbalanced_banner(ctx: &RequestContext, one: &BankTransactionView) -> Option<Banner> {
+    let difference = group_digits(one.difference.as_ref()?);
+    let text = ctx.t_args("billing-unbalanced-text", &[("amount", difference.into())]);
+    let accept = Button::new(format!("{}?form=accept", path(one.number?)), ctx.t("billing-accept"));
+    let accept = ctx.has_permission(Permission::AccountCredit).then_some(accept);
+    Some(Banner::new(Severity::Warn, ctx.t("billing-unbalanced"), text).button(accept))
+}
+
 fn upload_form(ctx: &RequestContext) -> Result<Form, PageError> {
     let currencies = billing::receivables(&ctx.view)?.iter().map(|one| one.currency.to_string()).collect();
     let form = Form::new("/payments/import", UploadForm::fields(ctx, &currencies), ctx.t("billing-review"));
@@ -128,6 +137,9 @@ async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let context = ctx.operation_context()?;
     let mut page = Page::new("payments", ctx.t("menu-payments")).subtitle(ctx.t("billing-payments-lede"));
     let waiting = ListBankTransactions { unassigned: true, before: None }.run(&context).await?;
+    if let Some(banner) = waiting.iter().find_map(|one| unbalanced_banner(ctx, one)) {
+        page = page.banner(banner);
+    }
     if !waiting.is_empty() {
         let title = ctx.t("billing-unassigned");
         page = page.block(Card::new("unassigned", title.clone()).section(table(ctx, title, &waiting)));
@@ -277,6 +289,9 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
             ctx.t("billing-duplicate-text"),
         ));
     }
+    if let Some(banner) = unbalanced_banner(ctx, one) {
+        page = page.banner(banner);
+    }
     page = page.block(Card::untitled().section(Section::Properties(properties)));
 
     let is_open =
@@ -290,6 +305,10 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
     let clues: Vec<String> = clues.into_iter().flatten().filter(|text| !text.is_empty()).collect();
     let mut object = ObjectPage::new(ctx, page, path(number));
     object.primary_form("assign", ctx.t("billing-assign"), clues.join(" · "), form);
+    if one.difference.is_some() {
+        let form = Form::new(format!("{}/accept", path(number)), Vec::new(), ctx.t("billing-review"));
+        object.open_if_requested("accept", ctx.t("billing-accept"), ctx.t("billing-accept-hint"), form);
+    }
     if one.status != BankTransactionStatus::Ignored {
         let form = Form::new(format!("{}/ignore", path(number)), Vec::new(), ctx.t("billing-ignore"));
         object.form("ignore", ctx.t("billing-ignore"), ctx.t("billing-ignore-hint"), form);
@@ -313,6 +332,12 @@ pub async fn assign(ctx: RequestContext) -> PageResult {
     let registrar = words.next().ok_or_else(|| page.error_at("target", ctx.t("billing-assign-nothing")))?;
     let request = AssignTransaction { transaction, registrar, invoices: words.collect() };
     preview::propose(&ctx, request, dialog(&ctx, "billing-assign", transaction), Some(page)).await
+}
+
+pub async fn accept(ctx: RequestContext) -> PageResult {
+    let (transaction, _) = find(&ctx)?;
+    let dialog = dialog(&ctx, "billing-accept", transaction);
+    preview::propose(&ctx, AcceptStatement { transaction }, dialog, None).await
 }
 
 pub async fn ignore(ctx: RequestContext) -> PageResult {

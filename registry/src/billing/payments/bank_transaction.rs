@@ -21,6 +21,7 @@ use crate::{
     },
     engine::{
         event::EventKey,
+        feature::Feature,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
@@ -79,16 +80,31 @@ pub enum BankState {
     Posted(Payer),
     /// Not a payment of a registrar.
     Ignored,
+    /// Unassigned even if it matches, until staff accept its statement or import a corrected one.
+    Unbalanced(Imbalance, Option<Payer>),
+}
+
+/// The balances of a statement disagree with its transactions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Imbalance {
+    /// A random number that the transactions of one file share.
+    pub file: u64,
+    /// By how much the closing balance exceeds the opening balance and the booked transactions.
+    pub difference: Money,
 }
 
 impl BankState {
     pub fn is_unassigned(&self) -> bool {
-        matches!(self, BankState::Unassigned | BankState::PossibleDuplicate(_))
+        matches!(self, BankState::Unassigned | BankState::PossibleDuplicate(_) | BankState::Unbalanced(..))
+    }
+
+    pub fn imbalance(&self) -> Option<Imbalance> {
+        if let BankState::Unbalanced(imbalance, _) = self { Some(*imbalance) } else { None }
     }
 
     pub fn payer(&self) -> Option<&Payer> {
         match self {
-            BankState::PossibleDuplicate(payer) => payer.as_ref(),
+            BankState::PossibleDuplicate(payer) | BankState::Unbalanced(_, payer) => payer.as_ref(),
             BankState::Posted(payer) => Some(payer),
             BankState::Unassigned | BankState::Ignored => None,
         }
@@ -105,9 +121,11 @@ pub struct NewBankTransaction {
     /// It looks like a transaction of another day, or of another file in the same archive.
     #[serde(with = "storage::Since::<4>")]
     pub is_duplicate: bool,
-    /// The same payment while it was pending. The new transaction takes its number, unless staff have posted it.
+    /// The same payment while it was pending, or as a faulty file had it. The new transaction takes its number, unless staff have posted it.
     #[serde(with = "storage::Since::<4>")]
     pub replaces: Option<BankBooking>,
+    #[serde(with = "storage::Since::<5>")]
+    pub imbalance: Option<Imbalance>,
 }
 
 impl NewBankTransaction {
@@ -117,6 +135,15 @@ impl NewBankTransaction {
         let Some(number) = db.get(&BANK_REFERENCE, &pending.key())? else { return Ok(None) };
         let found = bank_transaction(db, number)?.filter(|old| !matches!(old.state, BankState::Posted(_)));
         Ok(found.map(|old| (number, old)))
+    }
+
+    /// Whether it was imported before. One that corrects a transaction with its own key counts as new.
+    fn is_imported(&self, db: &impl Read) -> Result<bool, StorageError> {
+        let key = self.booking.key();
+        let is_correction = self.replaces.as_ref().is_some_and(|old| old.key() == key)
+            && Feature::CorrectedStatements.is_on(db)?
+            && self.replaced(db)?.is_some();
+        Ok(!is_correction && db.has(&BANK_REFERENCE, &key)?)
     }
 }
 
@@ -132,51 +159,33 @@ pub struct BankImport {
 impl BankImport {
     /// What becomes of each transaction. `None`: it was imported before.
     pub fn plan(&self, db: &impl Read) -> Result<Vec<Option<BankState>>, StorageError> {
-        let by_hand = self.posted_by_hand(db)?;
+        let Some(first_day) = self.transactions.iter().map(|new| new.booking.day).min() else {
+            return Ok(Vec::new());
+        };
+        let by_hand = posted_by_hand(db, first_day)?;
         let state = |new: &NewBankTransaction| {
-            if db.has(&BANK_REFERENCE, &new.booking.key())? {
+            if new.is_imported(db)? {
                 return Ok(None);
             }
 
             let NewBankTransaction { booking, payer, .. } = new;
-            let is_by_hand = |posted: &PostedEntry| {
-                posted.entry.money == booking.money
-                    && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs()
-                        || *posted.entry.reference == booking.reference)
-                    && payer.as_ref().is_none_or(|payer| payer.registrar == posted.entry.registrar)
-            };
             let is_known = new.is_duplicate
                 || new.replaces.is_some() && new.replaced(db)?.is_none()
-                || by_hand.iter().any(is_by_hand)
+                || is_posted_by_hand(&by_hand, booking, payer.as_ref())
                 || self.resembles_imported(db, new)?;
 
-            Ok(Some(match payer {
-                Some(payer) if account(db, payer.registrar, booking.money.currency)?.is_none() => {
+            Ok(Some(match (payer, new.imbalance) {
+                (Some(payer), _) if account(db, payer.registrar, booking.money.currency)?.is_none() => {
                     BankState::Unassigned
                 }
                 _ if is_known => BankState::PossibleDuplicate(payer.clone()),
-                Some(payer) => BankState::Posted(payer.clone()),
-                None => BankState::Unassigned,
+                (_, Some(imbalance)) => BankState::Unbalanced(imbalance, payer.clone()),
+                (Some(payer), None) => BankState::Posted(payer.clone()),
+                (None, None) => BankState::Unassigned,
             }))
         };
 
         self.transactions.iter().map(state).collect()
-    }
-
-    /// The payments that staff have posted since shortly before this statement's first day.
-    fn posted_by_hand(&self, db: &impl Read) -> Result<Vec<PostedEntry>, StorageError> {
-        let Some(first) = self.transactions.iter().map(|new| new.booking.day).min() else {
-            return Ok(Vec::new());
-        };
-        let mut found = Vec::new();
-        for key in db.keys_rev(&PAYMENT_ORDER, ..) {
-            let (index, step, n) = key?;
-            match find_entry(db, EventKey { row: (index, step), n })? {
-                Some(posted) if posted.at() < first.plus_ms(-BY_HAND_WINDOW_MS) => break,
-                posted => found.extend(posted.filter(|posted| &*posted.row.command == "payment")),
-            }
-        }
-        Ok(found)
     }
 
     /// Whether another statement had the same amount on the same day, unless from another registrar. A bank's CSV and
@@ -231,11 +240,12 @@ impl Rule for BankImport {
         let mut last = ctx.range_rev(&BANK_TRANSACTION, ..).next().transpose()?.map_or(0, |(last, _)| last);
         for (new, state) in self.transactions.iter().zip(self.plan(ctx)?) {
             let booking = &new.booking;
-            validate(ctx, booking)?;
-            let Some(state) = state else { continue };
-            if ctx.has(&BANK_REFERENCE, &booking.key())? {
+            validate(new)?;
+            if new.is_imported(ctx)? {
+                ensure_same_amount(ctx, booking)?;
                 continue;
             }
+            let Some(state) = state else { continue };
 
             let number = if let Some((number, old)) = new.replaced(ctx)? {
                 stop_waiting(ctx, number, &old)?;
@@ -261,8 +271,38 @@ impl Rule for BankImport {
     }
 }
 
+/// The payments that staff have posted since shortly before a statement's first day.
+pub(super) fn posted_by_hand(db: &impl Read, first_day: Timestamp) -> Result<Vec<PostedEntry>, StorageError> {
+    let mut found = Vec::new();
+    for key in db.keys_rev(&PAYMENT_ORDER, ..) {
+        let (index, step, n) = key?;
+        match find_entry(db, EventKey { row: (index, step), n })? {
+            Some(posted) if posted.at() < first_day.plus_ms(-BY_HAND_WINDOW_MS) => break,
+            posted => found.extend(posted.filter(|posted| &*posted.row.command == "payment")),
+        }
+    }
+    Ok(found)
+}
+
+pub(super) fn is_posted_by_hand(
+    by_hand: &[PostedEntry],
+    booking: &BankBooking,
+    payer: Option<&Payer>,
+) -> bool {
+    by_hand.iter().any(|posted| {
+        posted.entry.money == booking.money
+            && (posted.at().0.abs_diff(booking.day.0) <= BY_HAND_WINDOW_MS.unsigned_abs()
+                || *posted.entry.reference == booking.reference)
+            && payer.is_none_or(|payer| payer.registrar == posted.entry.registrar)
+    })
+}
+
 /// Takes a transaction off staff's list, and erases the payer's name and text.
-fn stop_waiting(ctx: &mut RuleContext<'_>, number: u64, old: &BankTransaction) -> Result<(), RuleError> {
+pub(super) fn stop_waiting(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    old: &BankTransaction,
+) -> Result<(), RuleError> {
     if old.state.is_unassigned() {
         ctx.remove_key(&BANK_UNASSIGNED, &number)?;
         sealed_values::set(ctx, &old.booking.sealed_key(), None)?;
@@ -270,13 +310,18 @@ fn stop_waiting(ctx: &mut RuleContext<'_>, number: u64, old: &BankTransaction) -
     Ok(())
 }
 
-fn validate(db: &impl Read, booking: &BankBooking) -> Result<(), RuleError> {
-    let BankBooking { day, money, reference } = booking;
+fn validate(new: &NewBankTransaction) -> Result<(), RuleError> {
+    let BankBooking { money, reference, .. } = &new.booking;
     validate_amount(money.units)?;
     if !(1..=BANK_REFERENCE_MAX).contains(&reference.chars().count()) || reference.contains(char::is_control)
     {
         return Err(invalid("reference", "one line of 1 to 100 characters"));
     }
+    new.imbalance.map_or(Ok(()), |imbalance| validate_amount(imbalance.difference.units))
+}
+
+fn ensure_same_amount(db: &impl Read, booking: &BankBooking) -> Result<(), RuleError> {
+    let BankBooking { day, money, reference } = booking;
     let Some(number) = db.get(&BANK_REFERENCE, &booking.key())? else { return Ok(()) };
     match bank_transaction(db, number)?.map(|known| known.booking.money).filter(|known| known != money) {
         Some(known) => {
@@ -287,7 +332,7 @@ fn validate(db: &impl Read, booking: &BankBooking) -> Result<(), RuleError> {
     }
 }
 
-fn post(
+pub(super) fn post(
     ctx: &mut RuleContext<'_>,
     number: u64,
     booking: &BankBooking,

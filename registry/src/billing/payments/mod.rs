@@ -1,5 +1,6 @@
 //! Getting paid: the seller's bank accounts, payment references, what is open of an invoice, and bank statements.
 
+pub(super) mod accept_statement;
 pub(crate) mod bank_account;
 pub(super) mod bank_csv_format;
 pub(crate) mod bank_transaction;
