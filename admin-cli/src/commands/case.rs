@@ -14,8 +14,8 @@ use operations::{
     AddCaseDomains, AddCaseNote, AttachCaseFile, CASES_LISTED_MAX, CaseEntryView, CaseFile, CasePreview,
     CaseStatistics, CaseStatisticsRow, CloseDomainCase, CloseDomainCases, CountDomainCases,
     DomainCaseDetails, DomainCaseView, DownloadCaseFile, EraseCaseFile, LiftMeasure, ListDomainCases,
-    MergeDomainCases, NameList, NameListError, OpenDomainCase, PreviewCase, SetCaseDeadline, ShowDomainCase,
-    TakeMeasure,
+    ListKind, MergeDomainCases, NameList, NameListError, OpenDomainCase, PreviewCase, SetCaseDeadline,
+    ShowDomainCase, TakeMeasure,
 };
 use registry::{cases::attachments::ATTACHMENT_BYTES_MAX, view::both_forms};
 use serde::Serialize;
@@ -126,12 +126,15 @@ impl NameFile {
         let invalid =
             |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
         let bytes = input::read_bytes(file, input::FILE_MAX)?;
-        let list = NameList::from_file(&bytes, self.column.as_deref()).map_err(|error| match error {
-            NameListError::UnclearColumn(_) if self.column.is_none() => {
-                invalid(&format!("{error}. `--column` chooses one"))
-            }
-            _ => invalid(&error),
-        })?;
+        let list =
+            NameList::from_file(&bytes, ListKind::Reported, self.column.as_deref()).map_err(|error| {
+                match error {
+                    NameListError::UnclearColumn(_) if self.column.is_none() => {
+                        invalid(&format!("{error}. `--column` chooses one"))
+                    }
+                    _ => invalid(&error),
+                }
+            })?;
         list.notices.iter().for_each(|notice| output::note(&format!("{}: {notice}", file.display())));
         if list.names.is_empty() { Err(invalid(&"it has no names")) } else { Ok(list.names) }
     }

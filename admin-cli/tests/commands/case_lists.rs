@@ -1,10 +1,10 @@
-//! Lists of names for cases.
+//! Lists of names, and the cases that they open.
 
 use crate::{
     run_cli::{RunOutput, run_ok, run_on},
     support::Node,
 };
-use operations::{FeedScanner, NameList, NameListError};
+use operations::{FeedScanner, ListKind, NameList, NameListError};
 use std::fs;
 
 async fn start() -> Node {
@@ -19,6 +19,56 @@ async fn start() -> Node {
 
 async fn run_line(node: &Node, line: &str) -> RunOutput {
     run_on(node, &Vec::from_iter(line.split(' '))).await
+}
+
+/// The names of a list, or the kind of its error.
+fn verdict(text: &str, kind: ListKind) -> String {
+    match NameList::parse(text, kind, None) {
+        Ok(list) => list.names.join(" "),
+        Err(NameListError::UnclearColumn(_)) => "unclear".into(),
+        Err(NameListError::Heading(_)) => "heading".into(),
+        Err(NameListError::Bystander(_)) => "bystander".into(),
+        Err(error) => error.to_string(),
+    }
+}
+
+#[test]
+fn every_kind_of_list_takes_one_column_or_asks() {
+    for kind in [ListKind::Reported, ListKind::Domains, ListKind::Candidates, ListKind::Labels] {
+        for (text, expected) in [
+            ("To cancel by 31.12.2027\nDomain\tReplaced by\nold.example\tnew.example", "old.example"),
+            ("Domains\tRedirect\nold.example\tnew.example", "old.example"),
+            ("a.example, b.example,c.example", "a.example b.example c.example"),
+            ("Domain\nold.example is now new.example", "unclear"),
+            ("old.example -> new.example", "unclear"),
+            ("a.example b.example\nc.example d.example", "unclear"),
+        ] {
+            assert_eq!(verdict(text, kind), expected, "{kind:?}: {text}");
+        }
+        for text in ["old.example\tnew.example", "Old\tNew\nold.example\tnew.example"] {
+            assert!(NameList::parse(text, kind, None).is_err(), "{kind:?}: {text}");
+        }
+        let notices = NameList::parse("Domain,Keep\na.example,no,soon", kind, None).unwrap().notices;
+        assert_eq!(notices[0].to_string(), "line 1: ignored the columns \"Keep\", 3");
+    }
+}
+
+#[test]
+fn a_label_is_an_entry_only_where_labels_are_expected() {
+    let many = Vec::from_iter((0..2000).map(|n| format!("n{n}.example")));
+    for (kind, text, expected) in [
+        (ListKind::Candidates, "name, shop.example", "name shop.example"),
+        (ListKind::Candidates, "server\nname\nshop.example", "server name shop.example"),
+        (ListKind::Candidates, "shop cafe\nbar", "unclear"),
+        (ListKind::Labels, "Name,Label\nAda,shop", "shop"),
+        (ListKind::Labels, "nic\n# name servers\n#N/A\nns", "nic #N/A ns"),
+        (ListKind::Domains, "a.example\nServers\nns.example", "heading"),
+        (ListKind::Domains, many.join(",").as_str(), many.join(" ").as_str()),
+    ] {
+        assert_eq!(verdict(text, kind), expected, "{kind:?}");
+    }
+    assert!(verdict("nic,blocked", ListKind::Labels).starts_with("line 1: the row has 2 cells"));
+    assert!(verdict(&"a\n".repeat(20_000), ListKind::Domains).contains("more than 10000 rows"));
 }
 
 #[test]
@@ -52,13 +102,7 @@ fn a_list_gives_the_reported_names_or_is_refused() {
         ("Type,Data\nsite,a.example\nurl,unknown\nsite,b.example", "unclear"),
         ("a.example\nName servers\nns1.v.example", "heading"),
     ] {
-        let found = match NameList::parse(text, None) {
-            Ok(list) => list.names.join(" "),
-            Err(NameListError::UnclearColumn(_)) => "unclear".into(),
-            Err(NameListError::Heading(_)) => "heading".into(),
-            Err(NameListError::Bystander(_)) => "bystander".into(),
-            Err(error) => error.to_string(),
-        };
+        let found = verdict(text, ListKind::Reported);
         wrong.extend((found != expected).then(|| format!("{text:?}: {found}")));
     }
     assert_eq!(wrong, [""; 0]);
@@ -67,7 +111,7 @@ fn a_list_gives_the_reported_names_or_is_refused() {
 #[test]
 fn the_type_of_an_indicator_is_no_header() {
     let text = "domain,a.example,\nurl,hxxp://192.0.2.1/a,\nip,192.0.2[.]2,C2 server\ndomain,b.example,";
-    let names = NameList::parse(text, Some("2")).unwrap().names;
+    let names = NameList::parse(text, ListKind::Reported, Some("2")).unwrap().names;
     assert_eq!(names, ["a.example", "hxxp://192.0.2.1/a", "192.0.2[.]2", "b.example"]);
 }
 

@@ -2,10 +2,8 @@
 //!
 //! It keeps one line and the new matches, so its memory doesn't depend on the size of the feed.
 
-use super::{
-    name_lists::name_column,
-    reported_names::{as_evidence, domain_above, host_of, hosts_file_names, is_comment, words},
-};
+use super::reported_names::{as_evidence, domain_above, host_of, hosts_file_names, is_comment, words_of};
+use crate::name_lists::name_column;
 use registry::{DomainName, cases};
 use std::collections::BTreeMap;
 use storage::{Read, StorageError};
@@ -117,7 +115,7 @@ impl FeedScanner {
         let line = cell.as_deref().unwrap_or(line);
 
         // only the first: later columns name the feed's own pages, or the victim
-        for word in words(line) {
+        for word in words_of(line) {
             if let Some(host) = host_of(word) {
                 self.usable += 1;
                 return self.add(db, &host, word);
@@ -128,7 +126,7 @@ impl FeedScanner {
             }
         }
 
-        self.usable += u64::from(words(line).any(|word| word.parse::<std::net::IpAddr>().is_ok()));
+        self.usable += u64::from(words_of(line).any(|word| word.parse::<std::net::IpAddr>().is_ok()));
         Ok(())
     }
 
@@ -156,7 +154,7 @@ impl FeedScanner {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{NameList, defang_text};
+    use crate::{ListKind, NameList, defang_text};
     use storage::Store;
 
     const SAMPLE: &[u8] = b"# id,url\n\"1\",\"https://a.example/x?y\",\"online\"\r\n0.0.0.0 b.example\n\
@@ -194,7 +192,7 @@ mod tests {
             }
             assert_eq!(scan(&bytes, 1 + rng.index(9)), scan(&bytes, SAMPLE.len()));
             let text = String::from_utf8_lossy(&bytes);
-            let names = NameList::parse(&text, None).unwrap_or_default().names;
+            let names = NameList::parse(&text, ListKind::Reported, None).unwrap_or_default().names;
             assert!(names.iter().all(|name| !name.is_empty()));
             assert!(!defang_text(&text).contains("https://"));
         }

@@ -79,20 +79,20 @@ pub fn as_evidence(word: &str, domain: &DomainName) -> Option<String> {
 }
 
 /// Whether a line of a list is empty, a comment, or an exception from a blocklist.
-pub(super) fn is_comment(line: &str) -> bool {
+pub(crate) fn is_comment(line: &str) -> bool {
     line.is_empty()
         || line.starts_with(['#', '!'])
         || ["; ", "//", "@@"].iter().any(|start| line.starts_with(start))
 }
 
-pub(super) fn words(line: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn words_of(line: &str) -> impl Iterator<Item = &str> {
     let is_separator =
         |c: char| c.is_whitespace() || matches!(c, ',' | ';' | '|' | '"' | '\u{feff}' | '\u{200b}');
     line.split(is_separator).filter(|word| !word.is_empty())
 }
 
 /// The names on a line of a hosts file, such as `0.0.0.0 a.example b.example`. `None` for another line.
-pub(super) fn hosts_file_names(line: &str) -> Option<impl Iterator<Item = &str>> {
+pub(crate) fn hosts_file_names(line: &str) -> Option<impl Iterator<Item = &str>> {
     let mut words = line.split('#').next()?.split_whitespace();
     let address: IpAddr = words.next()?.parse().ok()?;
     (address.is_unspecified() || address.is_loopback()).then_some(words)

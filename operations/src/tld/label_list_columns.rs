@@ -3,9 +3,8 @@
 use registry::view::to_ascii;
 use spreadsheet::{ColumnSpec, TableLayout};
 
-/// The first column of every list of names.
-pub const LABEL: ColumnSpec =
-    ColumnSpec::required("label").aliases(&["name", "domain", "domain name", "sld"]);
+/// The first column of both lists.
+const LABEL: ColumnSpec = ColumnSpec::required("label").aliases(&["name", "domain", "domain name", "sld"]);
 
 /// A list that users type: the header is optional, and there may be comments and further columns.
 pub fn layout(columns: impl Into<Vec<ColumnSpec>>) -> TableLayout {

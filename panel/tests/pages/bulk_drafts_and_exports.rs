@@ -66,7 +66,12 @@ async fn a_pasted_table_gives_only_its_column_of_names() {
     let preview =
         async |names| harness.post("alpha-engineer", "/bulk", &[("names", names), ("act", "hold")]).await;
     let table = "Moved to\tDomain name\r\nalpha-dns.example\t\"alpha-name.test\"\r\n";
-    for text in [table, "\u{feff}\"alpha-name.test\"\n# alpha-dns.example"] {
+    let titled = "To cancel by 31.12.2027\nDomain\tReplaced by\nalpha-name.test\talpha-dns.example";
+    let plural = "Domains\tRedirect\nalpha-name.test\talpha-dns.example";
+    assert!(preview(plural).await.text.contains("ignored the column"));
+    let question = preview("Old\tNew\nalpha-name.test\talpha-dns.example").await;
+    assert!(question.status == 422 && question.text.contains("unclear which column"), "{}", question.text);
+    for text in [table, titled, plural, "\u{feff}\"alpha-name.test\"\n# alpha-dns.example"] {
         let page = preview(text).await.text;
         assert!(page.contains("alpha-name.test") && !page.contains("alpha-dns.example"), "{page}");
         assert!(!page.contains("isn’t registered"), "{page}");

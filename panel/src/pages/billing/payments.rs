@@ -137,9 +137,7 @@ async fn list_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let context = ctx.operation_context()?;
     let mut page = Page::new("payments", ctx.t("menu-payments")).subtitle(ctx.t("billing-payments-lede"));
     let waiting = ListBankTransactions { unassigned: true, before: None }.run(&context).await?;
-    if let Some(banner) = waiting.iter().find_map(|one| unbalanced_banner(ctx, one)) {
-        page = page.banner(banner);
-    }
+    page = page.banner(waiting.iter().find_map(|one| unbalanced_banner(ctx, one)));
     if !waiting.is_empty() {
         let title = ctx.t("billing-unassigned");
         page = page.block(Card::new("unassigned", title.clone()).section(table(ctx, title, &waiting)));
@@ -289,9 +287,7 @@ fn transaction_page(ctx: &RequestContext, number: u64, one: &BankTransactionView
             ctx.t("billing-duplicate-text"),
         ));
     }
-    if let Some(banner) = unbalanced_banner(ctx, one) {
-        page = page.banner(banner);
-    }
+    page = page.banner(unbalanced_banner(ctx, one));
     page = page.block(Card::untitled().section(Section::Properties(properties)));
 
     let is_open =

@@ -11,12 +11,13 @@ use crate::{
     page_error::PageError,
     page_response::PageResult,
     pages::{contact_picker, registrars},
+    pasted_domain_names,
     preview::{self, Dialog},
     request_context::{Params, RequestContext},
 };
 use operations::{
-    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, MeasureOptions, Mutation, NameList,
-    NameListError, OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure,
+    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, ListKind, MeasureOptions, Mutation,
+    NameList, OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure,
 };
 use registry::{
     cases::{self, CaseOutcome, MeasureKind},
@@ -116,23 +117,15 @@ pub(super) fn outcomes() -> impl Iterator<Item = &'static str> {
 
 /// The names that were typed, and those of an uploaded file. A form that is shown again then has them all.
 fn read_names(ctx: &mut RequestContext) -> Result<NameList, Line> {
-    let unreadable = |error: NameListError| {
-        let text = match error {
-            NameListError::UnclearColumn(line) => ctx.t_args("abuse-list-unclear", &[("line", line.into())]),
-            NameListError::Bystander(line) => ctx.t_args("abuse-list-bystander", &[("line", line.into())]),
-            NameListError::Heading(line) => ctx.t_args("abuse-list-heading", &[("line", line.into())]),
-            other => ctx.t_args("names-unreadable", &[("why", other.to_string().into())]),
-        };
-        field_errors::at("names", text)
-    };
     let NamesForm { names, file } = NamesForm::parse(ctx)?;
-    let mut list = NameList::parse(&names, None).map_err(unreadable)?;
+    let mut list = pasted_domain_names::parse(ctx, &names, ListKind::Reported)?;
     let Some(bytes) = file else { return Ok(list) };
     if bytes.len() > FILE_BYTES_MAX {
         return Err(field_errors::at("names-file", ctx.t("abuse-file-hint")));
     }
 
-    let uploaded = NameList::from_file(&bytes, None).map_err(unreadable)?;
+    let uploaded = NameList::from_file(&bytes, ListKind::Reported, None);
+    let uploaded = uploaded.map_err(|error| pasted_domain_names::message(ctx, &error))?;
     list.names.extend(uploaded.names);
     list.notices.extend(uploaded.notices);
     ctx.form.0.insert(0, ("names".into(), list.names.join("\n")));

@@ -9,7 +9,7 @@ use crate::{
     preview,
     request_context::RequestContext,
 };
-use operations::{CASE_TEXT_MAX, NameList, ReportedDomains, defang};
+use operations::{CASE_TEXT_MAX, ListKind, NameList, ReportedDomains, defang};
 use registry::{
     Actor, Command, EmailAddress, Refusal, Reply,
     cases::{Category, DomainCaseOpen},
@@ -42,7 +42,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 /// The report. An invalid one shows `page` again.
 fn read(ctx: &RequestContext, page: &Page) -> Result<DomainCaseOpen, PageError> {
     let ReportForm { urls, category, text, name, email } = ReportForm::parse(ctx)?;
-    let lines = NameList::parse(&urls, None).unwrap_or_default().names;
+    let lines = NameList::parse(&urls, ListKind::Reported, None).unwrap_or_default().names;
     let invalid =
         |field: &str| Err(page.error_in_field(field, &ctx.t(&format!("abuse-report-{field}-invalid"))));
 

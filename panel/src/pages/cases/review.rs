@@ -4,8 +4,8 @@ use super::{forms::ChoiceForm, label};
 use crate::{
     components::{Alert, Card, Field, Form, Inline, Line, Page, Severity},
     page_response::{PageResponse, PageResult},
+    pasted_domain_names,
     preview::{self, Dialog},
-    refusal_messages,
     request_context::RequestContext,
 };
 use operations::{
@@ -52,11 +52,7 @@ pub(super) async fn show(
         page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, "abuse-shrink", stop)));
     }
 
-    if !listed.notices.is_empty() {
-        let notices =
-            listed.notices.iter().take(SHOWN_MAX).map(|notice| refusal_messages::to_sentence(notice));
-        page = page.alert(Alert::new(Severity::Info, Vec::from_iter(notices).join(" ")));
-    }
+    page = pasted_domain_names::with_notices(page, &listed.notices);
     let ReportedDomains { names, unknown, .. } = ReportedDomains::resolve(&ctx.view, &listed.names)?;
     // The effects of a new case list its domains already.
     if ChoiceForm::parse(ctx)?.action.as_deref() == Some("add") {

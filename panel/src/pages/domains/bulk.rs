@@ -12,8 +12,10 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::contact_picker,
+    pasted_domain_names,
     request_context::RequestContext,
 };
+use operations::ListKind;
 use registry::{DomainName, auth::Permission, domain};
 
 /// The other actions need details for each domain.
@@ -136,8 +138,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let BulkForm { names, act, reason } = BulkForm::parse(&ctx)?;
     let chosen = allowed_actions(&ctx).find(|(_, word)| *word == act);
     let (action, word) = chosen.ok_or_else(|| ctx.t("many-what")).or_show(&form)?;
-    let words = crate::pasted_domain_names::parse(&ctx, &names).or_show(&form)?;
-    let names = bulk_preview::normalize_names(&ctx, words, EDITED_MAX).or_show(&form)?;
+    let list = pasted_domain_names::parse(&ctx, &names, ListKind::Domains).or_show(&form)?;
+    let names = bulk_preview::normalize_names(&ctx, list.names, EDITED_MAX).or_show(&form)?;
     if let Some(message) = find_missing_details(&ctx, action, &DetailsForm::parse(&ctx)?) {
         let field = if action == DomainAction::SetContacts { "owner" } else { "servers" };
         return Err(form.error_at(field, message));
@@ -177,7 +179,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         commands,
         missing,
     };
-    Ok(bulk_preview::preview_with_steps(&ctx, batch, steps).await?.into())
+    let review = bulk_preview::preview_with_steps(&ctx, batch, steps).await?;
+    Ok(pasted_domain_names::with_notices(review, &list.notices).into())
 }
 
 /// What an action needs and the form lacks.

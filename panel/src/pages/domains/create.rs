@@ -20,7 +20,7 @@ use crate::{
     preview::{self, Dialog},
     request_context::RequestContext,
 };
-use operations::{ContactLink, CreateContact, CreateDomain, Mutation, UpdateDomain};
+use operations::{ContactLink, CreateContact, CreateDomain, ListKind, Mutation, UpdateDomain};
 use registry::{
     Command, RegistrarId,
     contact::{ContactData, ContactRole},
@@ -42,8 +42,8 @@ pub(super) fn typed_names(ctx: &RequestContext) -> Result<Result<Names, Line>, P
 
 /// The names in a text. A label without a TLD is tried in every TLD.
 fn parse_names(ctx: &RequestContext, text: &str) -> Result<Result<Names, Line>, PageError> {
-    let words = match pasted_domain_names::parse(ctx, text.trim()) {
-        Ok(words) => words,
+    let words = match pasted_domain_names::parse(ctx, text.trim(), ListKind::Candidates) {
+        Ok(list) => list.names,
         Err(message) => return Ok(Err(message)),
     };
     let tlds = tld::all(&ctx.view)?;
@@ -255,8 +255,9 @@ pub async fn new(mut ctx: RequestContext) -> PageResult {
 /// Checks a step, and shows the next one. A form that names no step has all fields.
 pub async fn register(ctx: RequestContext) -> PageResult {
     let DomainsForm { names, check, .. } = DomainsForm::parse(&ctx)?;
-    let has_bare_label = pasted_domain_names::parse(&ctx, &names.unwrap_or_default())
-        .is_ok_and(|all| all.iter().any(|word| !word.contains('.')));
+    let list = pasted_domain_names::parse(&ctx, &names.unwrap_or_default(), ListKind::Candidates)
+        .unwrap_or_default();
+    let has_bare_label = list.names.iter().any(|word| !word.contains('.'));
     let is_search = crate::pages::contact_picker::is_search(&ctx);
     if ctx.query.has("step") || check || has_bare_label || is_search {
         return new(ctx).await;
@@ -290,7 +291,10 @@ pub async fn register(ctx: RequestContext) -> PageResult {
                 Err(message) => return refuse(message).await,
             };
             return match reviewed {
-                Ok(page) => Ok(create_form::as_last_step(&ctx, &names, page)?.into()),
+                Ok(page) => {
+                    let page = create_form::as_last_step(&ctx, &names, page)?;
+                    Ok(pasted_domain_names::with_notices(page, &list.notices).into())
+                }
                 Err(alert) => create_form::refused(&ctx, alert).await,
             };
         }
