@@ -101,6 +101,7 @@ async fn an_auction_is_uploaded_whole_or_not_at_all() {
     let contested = run_ok(&node, &pending).await;
     assert_eq!(contested.lines().count(), 5, "{contested}");
 
+    let with = |column: &str, cell: &str| format!("domain,application,{column}\ntea.shop,{tea},{cell}\n");
     let good = format!("Domain;Application ID;Price;Currency\r\nTea.shop;{tea};1.500,00 €;eur\r\n");
     for (file, error) in [
         (format!("{good}tea.shop;{other_tea};;"), "f:3: an earlier row"),
@@ -112,6 +113,15 @@ async fn an_auction_is_uploaded_whole_or_not_at_all() {
         (format!("{good}rum.shop;{rum};$20;EUR"), "$20"),
         (good.replace("Price", "Bid"), "Bid"),
         (contested.clone(), "f:3: an earlier row"),
+        (with("registrar", "beta"), "f:2: registrar is \"beta\", but the application has \"alpha\""),
+        (with("status", "rejected"), "each row names a winner"),
+        (with("reserved", "1500.00 EUR"), "a bid belongs in the column price"),
+        (with("currency", "USD"), "has \"EUR\""),
+        (with("phase", "sunrise"), "has \"landrush\""),
+        (with("years", "9"), "years is"),
+        (with("index_label", "rum"), "index_label is"),
+        (with("registrant", "nobody"), "registrant is"),
+        (with("submitted", "2001-01-01"), "submitted is"),
     ] {
         write(&node, "f", &file);
         expect(&node, "application upload f", 2, &[error, "Nothing was allocated"]).await;
@@ -123,6 +133,10 @@ async fn an_auction_is_uploaded_whole_or_not_at_all() {
     expect(&node, "application upload f", 0, &["Allocated: 1."]).await;
     write(&node, "f", &format!("{good}rum.shop;{rum};;"));
     expect(&node, "application upload f", 0, &["Allocated: 1. Already allocated: 1."]).await;
+    let listed: Vec<&str> = contested.lines().collect();
+    let priced = format!("{},price\n{},1500.00 EUR\n{},\n", listed[0], listed[1], listed[4]);
+    write(&node, "f", &priced);
+    expect(&node, "application upload f", 0, &["Already allocated: 2."]).await;
     write(&node, "f", &good.replace("1.500", "1.600"));
     expect(&node, "application upload f", 2, &["already decided"]).await;
     expect(

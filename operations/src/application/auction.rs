@@ -1,7 +1,7 @@
 //! The results of an auction that was held elsewhere: one row for each winner. All rows are checked before the first is
 //! allocated, and a file can be uploaded again after an interruption.
 
-use super::{AllocateApplication, ApplicationView};
+use super::{AllocateApplication, ApplicationView, auction_columns::contradiction};
 use crate::{ApiError, Context, FileDiagnostic, Query, context::scan, parse_units};
 use registry::{
     Outcome, Refusal,
@@ -13,6 +13,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spreadsheet::{ColumnSpec, ParseAmountError, TableLayout, TableRow};
+use std::collections::BTreeMap;
 
 /// How many winners one file can have.
 const WINNERS_MAX: usize = 5000;
@@ -25,6 +26,9 @@ pub struct AuctionWinner {
     pub line: usize,
     /// The application that won, and its price.
     pub allocation: AllocateApplication,
+    /// The row's other cells, by the names of the columns in a list of applications. They must agree with the application.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub columns: BTreeMap<String, String>,
 }
 
 /// Why a row can't be read.
@@ -39,6 +43,9 @@ pub enum AuctionRowError {
 }
 
 impl AuctionWinner {
+    /// A file with more rows is refused, so a reader can stop after one more.
+    pub const ROWS_MAX: usize = WINNERS_MAX;
+
     /// The columns of a list of applications may stay in the file. Any other is refused, since it may hold the prices.
     pub fn layout() -> TableLayout {
         let mut columns = vec![
@@ -61,7 +68,11 @@ impl AuctionWinner {
             price: price.map(|price| price.to_string()),
             reason: String::new(),
         };
-        Ok(AuctionWinner { line: row.line as usize, allocation })
+
+        let currency = price.is_none().then_some("currency");
+        let others = ApplicationView::COLUMNS.into_iter().skip(2).chain(currency);
+        let cells = others.filter_map(|column| Some((column.to_owned(), row.value(column)?.to_owned())));
+        Ok(AuctionWinner { line: row.line as usize, allocation, columns: cells.collect() })
     }
 }
 
@@ -125,10 +136,19 @@ impl Query for CheckAuction {
             let mut checked = AuctionChecked::default();
             // All rows share one draft, so a second winner of a name finds its application rejected.
             let mut draft = PreviewDraft::new(view, now);
-            for AuctionWinner { line, allocation } in self.winners {
+            for winner in self.winners {
+                let stored = launch::by_id(view, winner.allocation.id)?;
+                let stored =
+                    stored.filter(|it| it.name.as_str().eq_ignore_ascii_case(&winner.allocation.name));
+                if let Some(application) = &stored
+                    && let Some(message) = contradiction(view, &winner, application)?
+                {
+                    checked.errors.push(FileDiagnostic::at(winner.line, message));
+                    continue;
+                }
+
+                let AuctionWinner { line, allocation, .. } = winner;
                 let price = allocation.money()?;
-                let stored = launch::by_id(view, allocation.id)?;
-                let stored = stored.filter(|it| it.name.as_str().eq_ignore_ascii_case(&allocation.name));
                 let status = stored.as_ref().map(|it| it.status);
                 if status == Some(ApplicationStatus::Allocated)
                     && (price.is_none() || price == stored.and_then(|it| it.price))

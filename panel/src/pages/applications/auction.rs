@@ -6,12 +6,13 @@ use crate::{
     forms::{File, Text, form},
     page_error::PageError,
     page_response::PageResult,
+    pasted_domain_names::with_notices,
     refusal_messages::to_sentence,
     request_context::RequestContext,
 };
 use operations::{AuctionWinner, CheckAuction, FileDiagnostic, Mutation, Query};
 use registry::view;
-use spreadsheet::{Error, TableReader, TableSource};
+use spreadsheet::{Error, TableNotice, TableReader, TableSource};
 
 pub(super) const PATH: &str = "/applications/auction";
 /// How many errors of a file are shown.
@@ -30,14 +31,14 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     Ok(page.breadcrumb(super::PATH, ctx.t("applications-title")).form(form.back(ctx, super::PATH)))
 }
 
-fn read(bytes: &[u8]) -> Result<Vec<AuctionWinner>, Vec<FileDiagnostic>> {
+fn read(bytes: &[u8]) -> Result<(Vec<AuctionWinner>, Vec<TableNotice>), Vec<FileDiagnostic>> {
     let located = |error: Error| FileDiagnostic::at(error.line.unwrap_or(1) as usize, error.message);
-    let reader = TableReader::new(TableSource::bytes(bytes), &AuctionWinner::layout())
+    let mut reader = TableReader::new(TableSource::bytes(bytes), &AuctionWinner::layout())
         .map_err(|error| vec![located(error)])?;
 
     let mut winners = Vec::new();
     let mut errors = Vec::new();
-    for row in reader {
+    for row in reader.by_ref().take(AuctionWinner::ROWS_MAX + 1) {
         match row.and_then(|row| {
             AuctionWinner::parse(&row).map_err(|error| Error::in_row(row.line, error.to_string()))
         }) {
@@ -45,7 +46,7 @@ fn read(bytes: &[u8]) -> Result<Vec<AuctionWinner>, Vec<FileDiagnostic>> {
             Err(error) => errors.push(located(error)),
         }
     }
-    if errors.is_empty() { Ok(winners) } else { Err(errors) }
+    if errors.is_empty() { Ok((winners, reader.notices())) } else { Err(errors) }
 }
 
 fn refused(ctx: &RequestContext, page: Page, errors: &[FileDiagnostic]) -> PageError {
@@ -61,8 +62,8 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     let page = page(&ctx)?;
     let AuctionForm { file, reason } = AuctionForm::parse(&ctx)?;
     let bytes = file.ok_or_else(|| page.error_at("file", ctx.t("auction-no-file")))?;
-    let check = match ctx.blocking(move |_| Ok(read(&bytes))).await? {
-        Ok(winners) => CheckAuction { winners },
+    let (check, notices) = match ctx.blocking(move |_| Ok(read(&bytes))).await? {
+        Ok((winners, notices)) => (CheckAuction { winners }, notices),
         Err(errors) => return Err(refused(&ctx, page, &errors)),
     };
 
@@ -89,5 +90,6 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
         commands,
         missing: Vec::new(),
     };
-    bulk_preview::preview(&ctx, batch).await
+    let review = bulk_preview::preview_with_steps(&ctx, batch, Vec::new()).await?;
+    Ok(with_notices(review, &notices).into())
 }
