@@ -1,6 +1,6 @@
 //! Whether two descriptions of an object mean the same.
 
-use crate::{ObjectRecord, RecordKind, RgpRecord, plain_csv::row};
+use crate::{ObjectRecord, RecordKind, RgpRecord, canonical_name, plain_csv::row};
 use std::{collections::BTreeSet, net::IpAddr};
 
 /// What follows from everything else, and what no registry gives away.
@@ -68,15 +68,11 @@ fn canonical(kind: RecordKind, column: &str, text: &str) -> BTreeSet<String> {
         "ds" => text.split(" | ").map(str::to_ascii_lowercase).collect(),
         "keys" => text.split(" | ").map(str::to_owned).collect(),
         "name" if kind == RecordKind::Registrar => [text.to_owned()].into(),
-        "name" => [dns_name(text)].into(),
+        "name" => [canonical_name(text)].into(),
         "id" | "registrar" | "creator" | "updater" | "registrant" | "transfer_to" | "transfer_answer_by"
         | "country" | "int_country" | "loc_country" => [text.to_ascii_lowercase()].into(),
         _ => [text.to_owned()].into(),
     }
-}
-
-fn dns_name(text: &str) -> String {
-    text.trim_end_matches('.').to_ascii_lowercase()
 }
 
 fn address(text: &str) -> String {
@@ -87,7 +83,7 @@ fn address(text: &str) -> String {
 fn name_server(text: &str) -> String {
     let (name, addresses) = text.split_once('=').unwrap_or((text, ""));
     let addresses: BTreeSet<String> = addresses.split(',').map(address).collect();
-    format!("{} {addresses:?}", dns_name(name))
+    format!("{} {addresses:?}", canonical_name(name))
 }
 
 /// The same periods. Only the ends and years that the file states must be the same.

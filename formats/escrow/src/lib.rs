@@ -35,7 +35,7 @@ pub use input_file::{ArchiveOpener, DepositArchive, tar_of_one};
 pub use object_records::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     IdnRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta,
-    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name,
 };
 pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
 pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};

@@ -2,7 +2,7 @@
 
 use crate::{
     DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, RecordError, RecordMeta, RecordTime,
-    RgpRecord, normalize_keywords, read_notices_and_counts::ObjectDiagnostics,
+    RgpRecord, canonical_name, normalize_keywords, read_notices_and_counts::ObjectDiagnostics,
 };
 use data_encoding::BASE64;
 use registry::{
@@ -11,6 +11,7 @@ use registry::{
 };
 use std::{
     cell::Cell,
+    collections::HashSet,
     io::{self, BufRead, Read},
     net::IpAddr,
     rc::Rc,
@@ -18,6 +19,9 @@ use std::{
 
 /// How long one row, tag or text may be, in bytes.
 pub(crate) const TOKEN_BYTES_MAX: u64 = 1 << 20;
+
+/// More than there are. An object with a longer list has an unknown status, so its repeats need not be found.
+const STATUSES_MAX: usize = 64;
 
 /// Statuses that nobody sets (RFC 5731 section 2.3, RFC 5732 and RFC 5733 section 2.2).
 const COMPUTED: [&str; 8] = [
@@ -41,7 +45,7 @@ impl RecordMeta {
         let word = normalize_keywords::status(word);
         let is_computed = COMPUTED.contains(&word.as_str()) || text == FROM_DATES;
         let list = if is_computed { &mut self.computed } else { &mut self.statuses };
-        if !list.contains(&word) {
+        if !list.iter().take(STATUSES_MAX).any(|known| *known == word) {
             list.push(word);
         }
     }
@@ -125,9 +129,11 @@ impl DomainRecord {
         if self.attributes.is_empty() {
             return;
         }
+        let mut known: HashSet<String> =
+            self.attributes.iter().map(|server| canonical_name(&server.name)).collect();
         for name in self.hosts.drain(..) {
             at.changed("host objects beside host attributes become host attributes");
-            if !self.attributes.iter().any(|server| server.name.eq_ignore_ascii_case(&name)) {
+            if known.insert(canonical_name(&name)) {
                 self.attributes.push(HostAttrRecord { name, addresses: Vec::new() });
             }
         }

@@ -43,17 +43,36 @@ impl ObjectRecord {
         }
     }
 
-    /// Its name, in lower case: by this it is the same object.
+    /// By this it is the same object: its [`canonical_name`], or its identifier in lower case.
     pub fn name(&self) -> String {
-        let name = match self {
+        match self.kind() {
+            RecordKind::Registrar | RecordKind::Contact => self.written_name().to_ascii_lowercase(),
+            RecordKind::Reserved | RecordKind::Host | RecordKind::Domain => {
+                canonical_name(self.written_name())
+            }
+        }
+    }
+
+    pub(crate) fn written_name(&self) -> &str {
+        match self {
             ObjectRecord::Registrar(registrar) => &registrar.id,
             ObjectRecord::Reserved(reserved) => &reserved.name,
             ObjectRecord::Contact(contact) => &contact.id,
             ObjectRecord::Host(host) => &host.name,
             ObjectRecord::Domain(domain) => &domain.name,
-        };
-        name.trim_end_matches('.').to_ascii_lowercase()
+        }
     }
+}
+
+/// The one form in which the names of files are compared and imported: A-labels in lower case, without the dot of the
+/// root. A text that is no name stays recognizable, for the refusal that quotes it.
+pub fn canonical_name(text: &str) -> String {
+    if !text.is_ascii()
+        && let Ok(name) = registry::view::parse_name(text)
+    {
+        return name.to_string();
+    }
+    text.strip_suffix('.').filter(|rest| !rest.ends_with('.')).unwrap_or(text).to_ascii_lowercase()
 }
 
 /// What contacts, hosts and domains have in common.

@@ -256,3 +256,30 @@ fn dry_run_and_import_refuse_the_same_objects() {
     }
     assert!((40..280).contains(&domains), "{domains} of 320 domains came: the files need both kinds");
 }
+
+#[test]
+fn u_labels_and_a_labels_mix_freely() {
+    let fixture = Fixture::start();
+    fixture.write("fo.txt", "a-z 0-9 -\nø\n");
+    fixture.create_tld("xc", "idn = [\"fo.txt\"]");
+    fixture.write(
+        "files/domains.csv",
+        "name,expiry,registrar,name_servers\n\
+         føroyar.xc,2028-01-01,beta,ns1.føroyar.xc\n\
+         plain.xc,2028-01-01,beta,ns1.føroyar.invalid\n\
+         mixed.xc,2028-01-01,beta,ns1.xn--froyar-bya.xc NS2.Føroyar.xc.\n",
+    );
+    fixture.write(
+        "files/hosts.csv",
+        "name,registrar,addresses\n\
+         ns1.føroyar.xc,beta,192.0.2.7\n\
+         ns2.xn--froyar-bya.xc,beta,192.0.2.8\n\
+         ns1.føroyar.invalid,beta,\n",
+    );
+
+    let report = fixture.import("files");
+    assert!(noted(&report, "changed", "U-labels").contains(&"plain.xc".to_owned()));
+    assert_has(&fixture.exported("domains", "xn--froyar-bya.xc"), &["name_servers=ns1.xn--froyar-bya.xc\n"]);
+    assert_has(&fixture.exported("domains", "plain.xc"), &["name_servers=ns1.xn--froyar-bya.invalid\n"]);
+    assert_has(&fixture.exported("domains", "mixed.xc"), &["ns1.xn--froyar-bya.xc", "ns2.xn--froyar-bya.xc"]);
+}

@@ -12,7 +12,7 @@ use escrow::{ObjectRecord, RecordKind, RecordMeta};
 use operations::{FindExisting, ImportEffect::Assumed};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// An object by its kind and its name in lower case.
+/// An object by its kind and its [`ObjectRecord::name`].
 pub type ObjectKey = (RecordKind, String);
 
 pub fn provenance_of(object: &ObjectRecord) -> Option<&RecordMeta> {

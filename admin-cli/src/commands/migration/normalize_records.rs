@@ -5,7 +5,7 @@ use super::{
     change_notes::{Note, note},
     repair_contacts::repair,
 };
-use escrow::{DomainRecord, ObjectRecord, RecordMeta, RegistrarRecord};
+use escrow::{DomainRecord, ObjectRecord, RecordMeta, RegistrarRecord, canonical_name};
 use operations::ImportEffect::{Changed, Ignored};
 
 impl SourceArgs {
@@ -24,6 +24,9 @@ impl SourceArgs {
             ObjectRecord::Reserved(reserved) => normalize_name(&mut reserved.name, notes),
             ObjectRecord::Contact(contact) => {
                 self.normalize_provenance(&mut contact.past, false, notes);
+                if contact.past.transfer.as_mut().and_then(|transfer| transfer.expiry.take()).is_some() {
+                    notes.push(note(Ignored, "has an expiry date in its transfer, which only domains have"));
+                }
                 if self.repair {
                     notes.extend(repair(contact));
                 }
@@ -140,19 +143,14 @@ fn remove_duplicates<T, K: PartialEq>(list: &mut Vec<T>, key: impl Fn(&T) -> K) 
     list.len() < before
 }
 
-/// Names as A-labels in lower case, without the dot of the root. What is no name is refused later.
+/// What is no name is refused later.
 fn normalize_name(name: &mut String, notes: &mut Vec<Note>) {
-    if !name.is_ascii()
-        && let Ok(converted) = registry::view::parse_name(name)
-    {
-        *name = converted.to_string();
+    let canonical = canonical_name(name);
+    if !name.is_ascii() && canonical.is_ascii() {
         let notice = note(Changed, "has a name with U-labels: they become A-labels");
         if !notes.contains(&notice) {
             notes.push(notice);
         }
     }
-    if name.ends_with('.') && !name.ends_with("..") {
-        name.pop();
-    }
-    name.make_ascii_lowercase();
+    *name = canonical;
 }

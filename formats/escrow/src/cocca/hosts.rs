@@ -3,11 +3,11 @@
 use super::{
     CoccaExport, Visitor,
     column_names::CoccaTable,
-    rows_to_objects::{list, name_servers, normalize_name, required},
+    rows_to_objects::{list, name_servers, required},
 };
 use crate::{
     FileLocation, HostRecord, ObjectRecord, ParsedRecord, RecordError, RecordKind, RecordMeta, SourceError,
-    read_notices_and_counts::Diagnostics,
+    canonical_name, read_notices_and_counts::Diagnostics,
 };
 use std::{
     collections::{BTreeMap, HashMap},
@@ -37,7 +37,7 @@ pub(super) fn read<E: From<SourceError>>(
     export.rows::<E>(CoccaTable::Hosts, log, &mut |location, row| {
         match row.and_then(|row| Ok((required(&row, "name")?, row))) {
             Ok((name, row)) => {
-                let host = hosts.entry(normalize_name(&name)).or_insert_with(|| mention(&location));
+                let host = hosts.entry(canonical_name(&name)).or_insert_with(|| mention(&location));
                 host.addresses.extend(list(&row, "addresses").map(str::to_owned));
             }
             Err(error) => visit(ParsedRecord { location, kind: RecordKind::Host, object: Err(error) })?,
@@ -47,10 +47,10 @@ pub(super) fn read<E: From<SourceError>>(
 
     let mut sponsors = HashMap::new();
     export.sponsored_rows::<E>(|location, row, registrar| {
-        sponsors.entry(normalize_name(row.get("name"))).or_insert_with(|| registrar.to_owned());
+        sponsors.entry(canonical_name(row.get("name"))).or_insert_with(|| registrar.to_owned());
         for name in name_servers(row) {
             hosts
-                .entry(name)
+                .entry(canonical_name(&name))
                 .or_insert_with(|| mention(&location))
                 .first_registrar
                 .get_or_insert_with(|| registrar.to_owned());

@@ -21,7 +21,7 @@ pub(super) fn list<'r>(row: &'r TableRow, column: &str) -> impl Iterator<Item = 
     row.value(column).unwrap_or_default().split([',', ' ']).filter(|item| !item.is_empty())
 }
 
-/// Names are the same regardless of case and of the root's dot.
+/// A name or an ID in lower case, without a final dot. U-labels stay, so that an import can report them.
 pub(super) fn normalize_name(name: &str) -> String {
     name.trim_end_matches('.').to_ascii_lowercase()
 }

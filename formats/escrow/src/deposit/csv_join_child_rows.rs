@@ -7,7 +7,7 @@ use super::{
     parse_csv_objects::ObjectRows,
 };
 use crate::{
-    RecordKind,
+    RecordKind, canonical_name,
     error::SourceError,
     read_any_format::ParsedRecord,
     read_notices_and_counts::{Diagnostics, sanitize},
@@ -51,6 +51,9 @@ fn table_group(kind: RecordKind) -> TableGroup {
     TableGroup { parent, children, keys }
 }
 
+/// How many child rows a second parent with the same key is given. Each such parent reads them all again.
+const SHARED_ROWS_MAX: usize = 200;
+
 /// The child rows with one key.
 #[derive(Default)]
 struct Children<'t> {
@@ -58,10 +61,10 @@ struct Children<'t> {
     has_parent: Cell<bool>,
 }
 
-/// Names are the same in any case and with a final dot. Two identifiers may differ in case alone.
+/// Names are the same in all their spellings. Two identifiers may differ in case alone.
 fn key(row: &Row<'_>, field: &str) -> Option<String> {
     let value = row.get(field)?;
-    Some(if field.ends_with(":fName") { value.trim_end_matches('.').to_ascii_lowercase() } else { value })
+    Some(if field.ends_with(":fName") { canonical_name(&value) } else { value })
 }
 
 /// One pass over the CSV files.
@@ -111,6 +114,12 @@ impl<'t> CsvJoin<'t> {
                     // Parents with the same key share child rows, which must be counted only once.
                     if !found.has_parent.replace(true) {
                         found.rows.iter().for_each(|child| child.count_as_read(log));
+                    } else if found.rows.len() > SHARED_ROWS_MAX {
+                        log.lost(
+                            &row.location(),
+                            format!("the child rows of a {kind} whose key is there twice"),
+                        );
+                        continue;
                     }
                     own.extend(&found.rows);
                 }

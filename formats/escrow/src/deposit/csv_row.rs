@@ -25,8 +25,6 @@ const IGNORED_FIELDS: [&str; 11] = [
     "fReID",
     "fAcID",
 ];
-/// Fields that say nothing which isn't in another.
-const REDUNDANT: [&str; 2] = ["fAddrVersion", "fLang"];
 
 pub(super) struct Row<'t> {
     pub table: &'t CsvDefinition,
@@ -168,10 +166,14 @@ impl Row<'_> {
         }
         for (index, field) in self.table.fields.iter().enumerate() {
             let name = field.split_once(':').map_or("", |(_, name)| name);
-            if self.read.get() >> index & 1 == 1
-                || self.cell(index).trim().is_empty()
-                || REDUNDANT.contains(&name)
-            {
+            // A language belongs to a description, which is reported.
+            if self.read.get() >> index & 1 == 1 || self.cell(index).trim().is_empty() || name == "fLang" {
+                continue;
+            }
+            if name == "fAddrVersion" {
+                if let Some(address) = self.get("csvHost:fAddr") {
+                    super::check_ip_version(self.cell(index), &address, log.at(&self.location()));
+                }
                 continue;
             }
             let message =

@@ -15,6 +15,7 @@ mod xml_element;
 mod xml_reader;
 mod xml_writer;
 
+use crate::read_notices_and_counts::ObjectDiagnostics;
 pub(crate) use csv_writer::CsvDepositWriter;
 pub use header::{DepositHeader, DepositName, IdnTableRecord};
 pub(crate) use read::Deposit;
@@ -40,3 +41,10 @@ const DISCLOSED: [(&str, &str); 9] = [
     ("csvContact:fDiscloseFax", "fax"),
     ("csvContact:fDiscloseEmail", "email"),
 ];
+
+/// Reports an IP version that is not that of its address. The address decides.
+fn check_ip_version(version: &str, address: &str, at: ObjectDiagnostics<'_>) {
+    if !version.trim().eq_ignore_ascii_case(xml_writer::ip_version(address)) {
+        at.ignored("an IP version that contradicts its address");
+    }
+}

@@ -4,7 +4,7 @@ use super::{DISCLOSED, KEY_BESIDE_DS, csv_row::Row};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta,
-    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, canonical_name,
     limits_and_list_syntax::FROM_DATES,
     normalize_keywords,
     read_notices_and_counts::{Diagnostics, ObjectDiagnostics},
@@ -201,18 +201,18 @@ impl<'t> ObjectRows<'_, 't> {
         };
         // a period can stand beside each status, and a host can be named both by name and by ROID
         dedup(&mut domain.rgp, |rgp| (rgp.status.clone(), rgp.until, rgp.years), |rgp| rgp.until.is_none());
-        dedup(&mut domain.hosts, Clone::clone, |_| true);
+        dedup(&mut domain.hosts, |name| canonical_name(name), |_| true);
+        let mut positions = HashMap::new();
         self.read_children("domainNameServersAddresses", |row| {
             let name = row.required("csvHost:fName")?;
             let address = row.get("csvHost:fAddr");
 
             // The table has one row per address, so a name server can occur several times.
-            match domain.attributes.iter_mut().find(|server| server.name.eq_ignore_ascii_case(&name)) {
-                Some(server) => server.addresses.extend(address),
-                None => {
-                    domain.attributes.push(HostAttrRecord { name, addresses: address.into_iter().collect() });
-                }
-            }
+            let position = *positions.entry(canonical_name(&name)).or_insert_with(|| {
+                domain.attributes.push(HostAttrRecord { name, addresses: Vec::new() });
+                domain.attributes.len() - 1
+            });
+            domain.attributes[position].addresses.extend(address);
             Ok(())
         })?;
         self.read_children("dnssec", |row| {

@@ -10,8 +10,6 @@ use std::{cell::Cell, collections::BTreeSet};
 /// Elements of RFC 9022 and RFC 5910 that the registry has no use for.
 const IGNORED_ELEMENTS: [&str; 6] =
     ["uName", "idnTableId", "originalName", "maxSigLife", "contentTag", "url"];
-/// Attributes that say nothing which isn't in the value.
-const REDUNDANT: [&str; 2] = ["ip", "lang"];
 const SPACE: [char; 4] = [' ', '\t', '\r', '\n'];
 
 #[derive(Debug, Default)]
@@ -123,9 +121,11 @@ impl Element {
 
         log.read(&element_key(&self.name), 1);
         let own = || sanitize(&self.name);
-        for (name, ..) in self.attributes.iter().filter(|(.., is_read)| !is_read.get()) {
+        for (name, value, _) in self.attributes.iter().filter(|(.., is_read)| !is_read.get()) {
             match name.as_str() {
-                name if REDUNDANT.contains(&name) => {}
+                "ip" => super::check_ip_version(value, &self.content, at),
+                // It belongs to a description, which is reported.
+                "lang" => {}
                 "client" => at.ignored("the attribute client, which names a registrar's user"),
                 "mirroringNS" => at.ignored("the attribute mirroringNS of reserved names"),
                 name => at.lost(format!("the unknown attribute {} of <{}>", sanitize(name), own())),

@@ -151,3 +151,16 @@ fn plain_files_are_not_taken_for_an_export() {
         assert_eq!(RecordSource::open(folder.path()).unwrap().format(), DataFormat::PlainCsv, "{domains}");
     }
 }
+
+#[test]
+fn a_host_is_the_same_with_u_labels_and_a_labels() {
+    let domains = "name,registrar_id,expiry_date,NameServer_1\n\
+        plain.test,beta,2028-01-01,ns.xn--bcher-kva.test\n\
+        bücher.test,alpha,2028-01-01,ns.bücher.test\n";
+    let hosts = "name,addresses\nNS.Bücher.test.,192.0.2.1\n";
+    let read = read(&[("Domains.csv", domains.as_bytes()), ("Hosts.csv", hosts.as_bytes())]);
+    read.assert_losses(&[]);
+    assert_eq!(read.names(), ["ns.xn--bcher-kva.test", "plain.test", "xn--bcher-kva.test"]);
+    let ObjectRecord::Host(host) = &read.objects[0] else { panic!("{:?}", read.objects) };
+    assert_eq!((&*host.past.registrar, host.addresses.len()), ("alpha", 1));
+}

@@ -188,3 +188,28 @@ fn the_examples_of_the_rfc_are_read() {
     assert_eq!(host.addresses, ["2001:DB8::2"]);
     assert_eq!(read.contact("xnabc123admin").disclose.as_ref().unwrap().items, ["voice", "fax", "email"]);
 }
+
+#[test]
+fn rows_join_across_u_labels_and_a_labels() {
+    let fields = "csvDomain:fName csvHost:fName csvHost:fAddr csvHost:fAddrVersion";
+    let addresses = "xn--bcher-kva.test,ns.bücher.test,192.0.2.1,v4\n\
+        Bücher.test.,ns.xn--bcher-kva.test,2001:db8::1,v4\n";
+    let read = read(deposit(&[
+        ("name='domain'", FIELDS, "bücher.test,D1-X,alpha\n"),
+        ("name='domainNameServersAddresses'", fields, addresses),
+    ]));
+    let [server] = &read.domain("xn--bcher-kva.test").attributes[..] else { panic!("{:?}", read.objects) };
+    assert_eq!(server.addresses, ["192.0.2.1", "2001:db8::1"]);
+    read.assert_notices(&["ignored: an IP version that contradicts its address"]);
+}
+
+#[test]
+fn many_parents_with_one_key_dont_each_get_many_rows() {
+    let parents = "a.test,D1-X,alpha\n".repeat(300);
+    let servers = "a.test,ns.example\n".repeat(300);
+    let read = read(deposit(&[
+        ("name='domain'", FIELDS, &parents),
+        ("name='domainNameServers'", "csvDomain:fName csvHost:fName", &servers),
+    ]));
+    read.assert_notices(&["!ignored: the child rows of a domain whose key is there twice (299 times"]);
+}

@@ -194,3 +194,11 @@ fn hostile_deposits_are_refused() {
         assert_refused(folder(&[("deposit.xml", text)]), expected);
     }
 }
+
+#[test]
+fn an_ip_version_is_compared_with_its_address() {
+    let servers = r#"<ns><hostAttr><hostName>ns.a.test</hostName><hostAddr ip="v6">192.0.2.1</hostAddr></hostAttr></ns>"#;
+    let read = read(folder(&[("deposit.xml", deposit(&domain(servers)))]));
+    assert_eq!(read.domain("a.test").attributes[0].addresses, ["192.0.2.1"]);
+    read.assert_notices(&["ignored: an IP version that contradicts its address"]);
+}

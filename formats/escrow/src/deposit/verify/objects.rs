@@ -144,7 +144,8 @@ impl ObjectChecks {
         watermark: Option<RecordTime>,
         findings: &mut Findings,
     ) {
-        let name = object.name();
+        // U-labels stay as they are, since a deposit must not have them here.
+        let name = object.written_name().trim_end_matches('.').to_ascii_lowercase();
         match object {
             ObjectRecord::Domain(domain) => self.domain(&name, domain, expected, watermark, findings),
             ObjectRecord::Host(host) => self.host(&name, host, expected, findings),
