@@ -55,7 +55,7 @@ impl AuctionWinner {
             ColumnSpec::optional("currency"),
         ];
         columns.extend(ApplicationView::COLUMNS.into_iter().skip(2).map(ColumnSpec::optional));
-        TableLayout::new(columns)
+        TableLayout::new(columns).workbook_limit(spreadsheet::UPLOADED_WORKBOOK_BYTES_MAX)
     }
 
     pub fn parse(row: &TableRow) -> Result<AuctionWinner, AuctionRowError> {
