@@ -1,12 +1,12 @@
 //! Tokens for the registrars' HTTP API, and who may use that API.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, SubmittedCommand, Workflow,
-    operation_traits::MutationReply, password_hasher::random,
+    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, Workflow,
+    password_hasher::random,
 };
 use clap::Args;
 use registry::{
-    Command, CommandField, HOUR_MS, Refusal, RegistrarId,
+    Command, CommandField, HOUR_MS, Refusal, RegistrarId, Timestamp,
     auth::{
         SessionToken,
         api_token::{self, ApiAccessSet, ApiToken, ApiTokenCreate, ApiTokenRevoke},
@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use std::sync::PoisonError;
 use storage::View;
 
-/// Creates a token for a registrar's requests to `/api/v1`. The reply shows it once.
+/// Creates a token for a registrar's requests to `/api/v1`. The reply shows it once, even if it waits for approval.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateApiToken {
@@ -58,7 +58,8 @@ impl CreateApiToken {
 impl Workflow for CreateApiToken {
     async fn execute(self, context: &Context) -> Result<ApiTokenCreated, ApiError> {
         let (token, prepared) = self.generate(None)?;
-        Ok(ApiTokenCreated { token, svtrid: context.submit(prepared).await?.svtrid.to_string() })
+        let submitted = context.submit_or_store(prepared).await?;
+        Ok(ApiTokenCreated { token, svtrid: submitted.svtrid.to_string(), waits: submitted.approval() })
     }
 }
 
@@ -67,6 +68,9 @@ pub struct ApiTokenCreated {
     /// Shown here only once.
     pub token: Secret,
     pub svtrid: String,
+    /// The approval that it waits for. Until then the token doesn't work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waits: Option<u64>,
 }
 
 /// Lists a registrar's API tokens, without their secrets.
@@ -117,6 +121,15 @@ fn to_view(view: &View, token: ApiToken) -> Result<ApiTokenView, ApiError> {
     })
 }
 
+/// The unexpired tokens that a user created.
+pub(crate) fn tokens_created_by(
+    view: &View,
+    user: &str,
+    at: Timestamp,
+) -> Result<Vec<ApiTokenView>, ApiError> {
+    api_token::created_by(view, user, at)?.into_iter().map(|token| to_view(view, token)).collect()
+}
+
 /// Revokes an API token, at once and on every node.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -154,24 +167,6 @@ impl Mutation for SetApiAccess {
             registrar: self.registrar,
             is_refused: self.refused,
         })))
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct UserRemoved {
-    pub svtrid: String,
-    /// The API tokens that the user created. They work until they are revoked or expire.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub api_tokens: Vec<ApiTokenView>,
-}
-
-impl MutationReply for UserRemoved {
-    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<UserRemoved, ApiError> {
-        let view = context.latest_view().await?;
-        let tokens =
-            api_token::created_by(&view, &submitted.command.object(), context.services().backend.now())?;
-        let api_tokens = tokens.into_iter().map(|token| to_view(&view, token)).collect::<Result<_, _>>()?;
-        Ok(UserRemoved { svtrid: submitted.svtrid.to_string(), api_tokens })
     }
 }
 

@@ -6,9 +6,9 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Actor, Command, Outcome, Refusal, Timestamp,
-    audit::history::{field_text, preview_command},
-    auth::approval::{self, Approval},
+    Actor, Command, Feature, Outcome, Refusal, Timestamp,
+    audit::history::{PreviewDraft, field_text, preview_command},
+    auth::approval::{self, Approval, ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -39,7 +39,7 @@ impl Query for ListApprovals {
     }
 }
 
-/// Shows one approval, with what its command would change now.
+/// Shows one approval, with what its command would change now. A decided one has a summary instead.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowApproval {
@@ -56,6 +56,7 @@ impl Query for ShowApproval {
         let command = stored.planned.clone().filter(|_| stored.is_pending(at));
 
         let mut reply = ApprovalDetails {
+            summary: stored.summary.clone(),
             approval: to_view(&view, number, stored, at)?,
             objects: Vec::new(),
             policy: Vec::new(),
@@ -65,7 +66,7 @@ impl Query for ShowApproval {
         };
         let Some(command) = command else { return Ok(reply) };
 
-        let grant = Command::ApprovalGrant(approval::ApprovalGrant { number });
+        let grant = Command::ApprovalGrant(ApprovalGrant::new(number));
         let preview =
             scan(view.clone(), move |view| Ok(preview_command(view, &Actor::System, &grant, at)?)).await?;
         if let Outcome::Refused(refusal) = preview.outcome {
@@ -95,9 +96,9 @@ pub struct GrantApproval {
 }
 
 impl Mutation for GrantApproval {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let grant = approval::ApprovalGrant { number: self.number };
-        Ok(Prepared::new(Command::ApprovalGrant(grant)))
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let summary = summarize(context, self.number).await?;
+        Ok(Prepared::new(Command::ApprovalGrant(ApprovalGrant { number: self.number, summary })))
     }
 }
 
@@ -114,10 +115,58 @@ pub struct RejectApproval {
 }
 
 impl Mutation for RejectApproval {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let refuse = Command::ApprovalReject(approval::ApprovalReject { number: self.number });
-        Ok(Prepared::with_optional_reason(refuse, self.reason))
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let summary = summarize(context, self.number).await?;
+        let reject = Command::ApprovalReject(ApprovalReject { number: self.number, summary });
+        Ok(Prepared::with_optional_reason(reject, self.reason))
     }
+}
+
+/// What a pending command would do, for the decision to keep. It is empty if there is none: the rule says why.
+async fn summarize(context: &Context, number: u64) -> Result<Vec<String>, ApiError> {
+    let view = context.view().await?;
+    let Ok(Approval { planned: Some(command), author, .. }) = approval::by_number(&view, number) else {
+        return Ok(Vec::new());
+    };
+    if !Feature::ApprovalSummaries.is_on(&view)? {
+        return Ok(Vec::new());
+    }
+
+    let at = context.services().backend.now();
+    let planned = command.clone();
+    let try_out = move |view: &View| -> Result<_, ApiError> {
+        Ok(PreviewDraft::new(view, at).preview_approved(&author, &planned)?)
+    };
+    let preview = scan(view.clone(), try_out).await?;
+    // A request that no longer makes sense must still be possible to reject.
+    let details = CommandDetails::new(context, view, *command, preview.entries).await.unwrap_or_default();
+
+    let mut lines = Vec::new();
+    for effect in details.effects.iter().filter(|effect| !effect.has_personal_data()) {
+        lines.extend(effect.to_string().lines().map(str::to_owned));
+    }
+    for PolicyChange { key, old, new, rows, .. } in &details.policy {
+        lines.push(format!("{key}: {old} -> {new}"));
+        lines.extend(rows.iter().map(|row| format!("{key}: {row}")));
+    }
+    for object in &preview.objects {
+        let others =
+            object.changes.iter().filter(|it| details.policy.iter().all(|shown| shown.key != it.field));
+        lines.extend(others.map(|change| format!("{}: {change}", object.name)));
+    }
+    Ok(shortened(lines))
+}
+
+/// As much as the rule keeps, with a mark where something is missing.
+fn shortened(mut lines: Vec<String>) -> Vec<String> {
+    if lines.len() > SUMMARY_LINES_MAX {
+        let omitted = lines.split_off(SUMMARY_LINES_MAX - 1).len();
+        lines.push(format!("and {omitted} more lines"));
+    }
+    for line in lines.iter_mut().filter(|line| line.chars().count() > SUMMARY_LINE_MAX) {
+        *line = line.chars().take(SUMMARY_LINE_MAX - 1).chain(['…']).collect();
+    }
+    lines
 }
 
 words! {
@@ -170,6 +219,9 @@ pub struct ApprovalDetails {
     /// Why the command can't be executed any more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<String>,
+    /// After a decision: what the command was to do, without personal data.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub summary: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

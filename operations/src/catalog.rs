@@ -61,6 +61,7 @@ catalog! {
     Mutation "registrar/update" => UpdateRegistrar -> Receipt, [RegistrarAccess | RegistrarManage];
     Query "registrar/list" => ListRegistrars -> Vec<RegistrarView>, [RegistrarRead];
     Query "registrar/show" => ShowRegistrar -> RegistrarView, [RegistrarRead];
+    Query "registrar/credentials" => ListCredentials -> Vec<CredentialView>, [AuditRead];
     Query "registrar/checklist" => ShowChecklists -> Vec<ChecklistView>, [RegistrarRead];
     Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];
     Mutation "registrar/suspend" => SuspendRegistrar -> Receipt, [RegistrarManage];
@@ -113,6 +114,7 @@ catalog! {
 
     Query "application/list" => ListApplications -> ApplicationPage, [DomainRead];
     Mutation "application/allocate" => AllocateApplication -> Receipt, [DomainWrite];
+    Mutation "application/allocate-all" => AllocateAuction -> Receipt, [DomainWrite];
     Mutation "application/reject" => RejectApplication -> Receipt, [DomainWrite];
     Query "application/check-auction" => CheckAuction -> AuctionChecked, [DomainWrite];
 
@@ -191,7 +193,7 @@ catalog! {
     Mutation "person/invite" => InviteUser -> Receipt, [UserManage];
     Query "person/invitation" => ShowInvitation -> InvitationView, [UserManage];
     Mutation "person/email" => SetUserEmail -> Receipt, [];
-    Mutation "person/remove" => RemoveUser -> UserRemoved, [UserManage];
+    Workflow "person/remove" => RemoveUser -> UserRemoved, [UserManage];
     Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
     Query "person/show" => ShowUser -> UserView, [UserRead];
 
@@ -259,4 +261,6 @@ catalog! {
     Query "approval/show" => ShowApproval -> ApprovalDetails, [];
     Mutation "approval/approve" => GrantApproval -> Receipt, [];
     Mutation "approval/refuse" => RejectApproval -> Receipt, [];
+    Query "approval/settings" => ShowApprovalSettings -> ApprovalSettingsView, [];
+    Mutation "approval/set-settings" => SetApprovalSettings -> Receipt, [UserManage];
 }

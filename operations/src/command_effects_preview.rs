@@ -5,13 +5,13 @@
 //! without `..`, so the compiler reports a detail that one of them doesn't show.
 
 use crate::{
-    ApiError, Context, PolicyChange,
+    ApiError, CaseEffect, Context, PolicyChange,
     context::scan,
     tld::policy::{diff::format_amounts, plan_and_apply},
 };
 use registry::{
     Command, Timestamp,
-    auth::Permission,
+    auth::{Permission, api_token::LIFETIME_DEFAULT_DAYS, approval::ApprovalSettingsSet},
     billing::{Discount, LedgerEntry, LedgerEntryKind, Money, STANDARD, Seller, TokenTerms, VatAt},
     disclosure,
     registrar::{self, PostalAddress},
@@ -41,7 +41,7 @@ pub enum Effect {
         money: Money,
         kind: LedgerEntryKind,
     },
-    Case(crate::CaseEffect),
+    Case(CaseEffect),
     WaiveFee,
     SetExpiryExemption {
         name: String,
@@ -129,6 +129,24 @@ pub enum Effect {
         id: u64,
         role: String,
     },
+    /// No scopes: all that its creator can give. No expiry: the default lifetime.
+    CreateApiToken {
+        scopes: Vec<String>,
+        expires: Option<Timestamp>,
+    },
+    SetApprovalSettings(ApprovalSettingsSet),
+}
+
+impl Effect {
+    /// Whether it shows something that is stored only sealed. What keeps its text must leave it out.
+    pub(crate) fn has_personal_data(&self) -> bool {
+        matches!(
+            self,
+            Effect::RequesterContact { .. }
+                | Effect::UserEmail { email: Some(_), .. }
+                | Effect::Case(CaseEffect::LockContacts { .. } | CaseEffect::EraseFile { .. })
+        )
+    }
 }
 
 impl CommandDetails {
@@ -205,8 +223,7 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
             Effect::Unreserve { name: format!("{}.{}", it.label, it.tld), kind: it.kind }
         }
         Command::LabelBatch(batch) => {
-            let each = batch.labels.iter().map(|label| effects(context, view, &batch.command_for(label)));
-            return Ok(each.collect::<Result<Vec<_>, _>>()?.concat());
+            return effects_of_all(context, view, batch.labels.iter().map(|label| batch.command_for(label)));
         }
         Command::SetPremiumClass(it) => {
             Effect::SetPremiumClass { name: format!("{}.{}", it.label, it.tld), class: it.class }
@@ -217,15 +234,8 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
             return effects(context, view, &Command::UserInvite(Box::new(it.user)));
         }
         Command::RegistrarOnboard(it) => {
-            let steps = it
-                .accounts
-                .into_iter()
-                .map(Command::AccountSet)
-                .chain([Command::UserInvite(Box::new(it.user))]);
-            return Ok(steps
-                .map(|step| effects(context, view, &step))
-                .collect::<Result<Vec<_>, _>>()?
-                .concat());
+            let accounts = it.accounts.into_iter().map(Command::AccountSet);
+            return effects_of_all(context, view, accounts.chain([Command::UserInvite(Box::new(it.user))]));
         }
         Command::UserInvite(it) => {
             let email =
@@ -241,10 +251,20 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         Command::ImportBegin(begin) => Effect::BeginImport { tlds: begin.tlds, source: begin.source },
         Command::KeyRetire(retire) => Effect::RetireKey { epoch: retire.epoch, at: retire.at },
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
+        Command::ApiTokenCreate(it) => Effect::CreateApiToken { scopes: it.scopes, expires: it.expires },
+        Command::ApprovalSettingsSet(set) => Effect::SetApprovalSettings(set),
         _ => return Ok(Vec::new()),
     };
 
     Ok(vec![effect])
+}
+
+fn effects_of_all(
+    context: &Context,
+    view: &View,
+    steps: impl Iterator<Item = Command>,
+) -> Result<Vec<Effect>, ApiError> {
+    Ok(steps.map(|step| effects(context, view, &step)).collect::<Result<Vec<_>, _>>()?.concat())
 }
 
 /// The address is masked for users who may not read it, and on a node without keys.
@@ -355,8 +375,25 @@ impl Display for Effect {
             }
             Effect::RetireKey { epoch, at } => write!(f, "retire the encryption key {epoch} on {at}"),
             Effect::RemoveNode { id, role } => write!(f, "remove node {id} ({role})"),
+            Effect::CreateApiToken { scopes, expires } => write_api_token(f, scopes, *expires),
+            Effect::SetApprovalSettings(set) => write_approval_settings(f, *set),
         }
     }
+}
+
+fn write_approval_settings(f: &mut Formatter<'_>, set: ApprovalSettingsSet) -> fmt::Result {
+    let ApprovalSettingsSet { registrar_access, payments } = set;
+    let all = [("registrar access", registrar_access), ("payments", payments)];
+    let line = |(what, is_on): (&str, Option<bool>)| {
+        Some(format!("turn {} the approval of {what}", if is_on? { "on" } else { "off" }))
+    };
+    f.write_str(&all.into_iter().filter_map(line).collect::<Vec<_>>().join("\n"))
+}
+
+fn write_api_token(f: &mut Formatter<'_>, scopes: &[String], expires: Option<Timestamp>) -> fmt::Result {
+    let scopes = if scopes.is_empty() { "all scopes that its creator can give" } else { &scopes.join(", ") };
+    let end = expires.map_or_else(|| format!("for {LIFETIME_DEFAULT_DAYS} days"), |at| format!("until {at}"));
+    write!(f, "create an API token with {scopes}, valid {end}")
 }
 
 fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {

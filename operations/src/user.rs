@@ -143,20 +143,6 @@ impl Mutation for SetUserCredentials {
     }
 }
 
-/// Removes all of a user's rights, at once and for good.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct RemoveUser {
-    /// The user's name
-    pub name: String,
-}
-
-impl Mutation for RemoveUser {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        Ok(Prepared::new(Command::UserRemove(auth::UserRemove { name: self.name })))
-    }
-}
-
 /// Lists the users of the registry, or of one registrar.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

@@ -82,8 +82,11 @@ pub fn by_name(ctx: &RequestContext, command_name: &str, object: &str) -> Option
     };
 
     // The journal puts an English noun before some objects.
-    let bare = ["case ", "node ", "requester "].iter().find_map(|noun| object.strip_prefix(noun));
-    let name = match command_name.starts_with("registrar_") || matches!(command_name, "billing_set" | "book")
+    let bare = ["case ", "node ", "requester ", "bank transaction "]
+        .iter()
+        .find_map(|noun| object.strip_prefix(noun));
+    let name = match command_name.starts_with("registrar_")
+        || matches!(command_name, "billing_set" | "book" | "payment" | "account_set")
     {
         true => registrar_name(ctx, object),
         false => unicode_name(bare.unwrap_or(object)).into_owned(),

@@ -11,9 +11,12 @@ use crate::{
 };
 use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
 use registry::{
-    Command,
+    Command, Timestamp,
     audit::history::{ChangeKind, CommandPreview, ObjectDiff, ObjectKind},
-    auth::approval,
+    auth::{
+        api_token::LIFETIME_DEFAULT_DAYS,
+        approval::{self, ApprovalSettingsSet},
+    },
     billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
     tld::ReservationType,
     types::ds_and_dnskey::hex,
@@ -243,7 +246,21 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
             vec![("key-epoch", epoch.to_string()), ("time", ctx.texts.date_time(at))]
         }
         Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
+        Effect::CreateApiToken { scopes, expires } => api_token_rows(ctx, &scopes, expires),
+        Effect::SetApprovalSettings(set) => approval_settings_rows(ctx, set),
     }
+}
+
+fn api_token_rows(ctx: &RequestContext, scopes: &[String], expires: Option<Timestamp>) -> Rows {
+    let expires = expires.unwrap_or(ctx.state_time().plus_days(LIFETIME_DEFAULT_DAYS));
+    vec![("dev-scopes", or_all(ctx, scopes.join(", "))), ("expires", ctx.texts.date(expires))]
+}
+
+fn approval_settings_rows(ctx: &RequestContext, set: ApprovalSettingsSet) -> Rows {
+    let ApprovalSettingsSet { registrar_access, payments } = set;
+    let state = |is_on: bool| ctx.t(if is_on { "approval-setting-on" } else { "approval-setting-off" });
+    let all = [("approval-registrar-access", registrar_access), ("approval-payments", payments)];
+    all.into_iter().filter_map(|(id, is_on)| Some((id, state(is_on?)))).collect()
 }
 
 fn reservation_label(ctx: &RequestContext, kind: ReservationType) -> String {

@@ -296,7 +296,7 @@ async fn preview_page(
         let reason = vec![Property::new(ctx.t("reason"), ticket.reason.as_str())];
         page = page.block(Card::untitled().section(Section::Properties(reason)));
     }
-    if needs_approval && !dialog.before.is_empty() {
+    if needs_approval && !dialog.before.is_empty() && !matches!(ticket.command, Command::UserRemove(_)) {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
     }
     let steps = dialog.before.iter().zip(&review.before).chain(dialog.after.iter().zip(&review.after));

@@ -23,6 +23,9 @@ pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
     if let Refusal::AnnouncementInvalid { error } = refusal {
         return texts.t(crate::pages::notices::describe_error(*error).0);
     }
+    if let Refusal::ObjectCovered { name, .. } = refusal {
+        return texts.t_args("object-covered", &[("name", unicode_name(name).into_owned().into())]);
+    }
     let id = format!("refusal-{}", refusal.reason().replace('_', "-"));
     let fields = serde_json::to_value(refusal).unwrap_or_default();
     let fields = fields.as_object().and_then(|variant| variant.values().next()?.as_object());

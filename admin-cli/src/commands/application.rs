@@ -12,7 +12,8 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AllocateApplication, ApplicationView, AuctionWinner, CheckAuction, ListApplications, RejectApplication,
+    AllocateApplication, AllocateAuction, ApplicationView, AuctionWinner, CheckAuction, ListApplications,
+    RejectApplication,
 };
 use registry::view::both_forms;
 use spreadsheet::CsvCell;
@@ -42,6 +43,8 @@ pub enum ApplicationCommand {
     )]
     Reject(RejectApplication),
     /// Allocate the winners of an auction from a file. If any row is wrong, nothing is allocated.
+    ///
+    /// If the prices need a second user, one approval covers the whole file.
     #[command(after_long_help = "Example:\n  namingo-admin application upload results.csv --dry-run")]
     Upload(UploadArgs),
 }
@@ -152,6 +155,15 @@ impl UploadArgs {
             return CommandOutput::new(
                 &checked,
                 format!("{table}To allocate: {total}. Already allocated: {earlier}. Nothing was changed."),
+            );
+        }
+
+        if checked.needs_approval {
+            let all = AllocateAuction { allocations: checked.allocations.clone(), reason: self.reason };
+            client.call(&all).await?;
+            return CommandOutput::new(
+                &checked,
+                format!("Being allocated: {total}. Already allocated: {earlier}."),
             );
         }
 

@@ -8,9 +8,11 @@ use crate::{
     },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::Subcommand;
 use operations::{
-    ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval, ShowApproval,
+    ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval,
+    SetApprovalSettings, ShowApproval, ShowApprovalSettings,
 };
 
 #[derive(Debug, Subcommand)]
@@ -20,7 +22,7 @@ pub enum ApprovalCommand {
         namingo-admin approval list\n  \
         namingo-admin approval list --all")]
     List(ListApprovals),
-    /// Show a pending command, and what it would change now.
+    /// Show what a pending command would change now, or what a decided one was to do.
     #[command(after_long_help = "Example:\n  namingo-admin approval show 3")]
     Show(ShowApproval),
     /// Approve another user's command, and execute it in that user's name.
@@ -32,6 +34,13 @@ pub enum ApprovalCommand {
     #[command(after_long_help = "Example:\n  namingo-admin approval reject 3 --reason \"wrong price\"")]
     #[command(alias = "refuse")]
     Reject(RejectApproval),
+    /// Show or change which optional parts of four-eyes approval are on.
+    ///
+    /// Turning one off needs approval.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin approval settings\n  \
+        namingo-admin approval settings --registrar-access true")]
+    Settings(SetApprovalSettings),
 }
 
 impl ApprovalCommand {
@@ -55,8 +64,19 @@ impl ApprovalCommand {
                 &client.call(&request).await?,
                 &format!("approval {}: rejected", request.number),
             ),
+            ApprovalCommand::Settings(request) => settings(&client, &request).await,
         }
     }
+}
+
+async fn settings(client: &Client, request: &SetApprovalSettings) -> Result<CommandOutput, CliError> {
+    if *request != SetApprovalSettings::default() {
+        client.call(request).await?;
+    }
+    let now = client.call(&ShowApprovalSettings {}).await?;
+    let fields =
+        KeyValues::default().with("registrar access", &now.registrar_access).with("payments", &now.payments);
+    CommandOutput::new(&now, fields.text())
 }
 
 fn row(pending: &ApprovalView) -> [String; 5] {
@@ -99,6 +119,7 @@ fn render(pending: &ApprovalDetails) -> String {
         .with_optional("decided", approval.decided)
         .with_each("would change", pending.objects.iter().flat_map(lines))
         .with_each("would", pending.effects.iter())
+        .with_each("summary", pending.summary.iter())
         .with_optional("but", pending.obstacle.as_ref())
         .text();
 

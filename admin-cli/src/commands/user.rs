@@ -14,7 +14,7 @@ use crate::{
     target_node::{CONFIG_HELP, TargetNode},
 };
 use clap::{Args, Subcommand};
-use config::PendingUserCertificate;
+use config::{PendingUserCertificate, command_hint};
 use operations::{
     AddUser, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation,
     ShowUser, UpdateUser, UserView,
@@ -63,8 +63,11 @@ pub enum UserCommand {
     Update(UpdateUser),
     /// Revoke all of a user's access, immediately and permanently.
     ///
-    /// Their certificates are refused and their sessions end, on all nodes.
-    #[command(after_long_help = "Example:\n  namingo-admin user remove max")]
+    /// Their certificates are refused and their sessions end, on all nodes. The API tokens that they created for
+    /// registrars go on working, unless you revoke them.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin user remove max\n  \
+        namingo-admin user remove max --revoke-tokens")]
     Remove(RemoveUser),
     /// Reset a user's password, and optionally their TOTP secret. Their sessions end.
     #[command(after_long_help = "Examples:\n  \
@@ -236,9 +239,16 @@ async fn remove(target: &TargetNode, request: &RemoveUser) -> Result<CommandOutp
     let removed = target.client()?.call(request).await?;
     let mut text = format!("{} no longer has access (svTRID {})", request.name, removed.svtrid);
     if !removed.api_tokens.is_empty() {
-        text +=
-            "\nThe API tokens that this user created still work. `registrar api-token revoke` ends them.\n";
+        text += &command_hint::complete(&format!(
+            "\nThe API tokens that this user created still work. `registrar api-token revoke` ends one. To revoke \
+             all of them, run: namingo-admin user remove {} --revoke-tokens\n",
+            request.name
+        ));
         text += &super::registrar::api_token::render(&removed.api_tokens);
+    }
+    if !removed.revoked_tokens.is_empty() {
+        text += "\nThese API tokens are revoked:\n";
+        text += &super::registrar::api_token::render(&removed.revoked_tokens);
     }
     CommandOutput::new(&removed, text)
 }

@@ -2,6 +2,7 @@
 
 use crate::{
     run_cli::{run_ok, run_on},
+    second_user::Administrator,
     support::Node,
 };
 use registry::{Actor, Command, DAY_MS, SvTrid, Timestamp, launch::ClaimsNotice};
@@ -77,6 +78,28 @@ async fn a_plan_checks_the_periods_of_icann() {
     expect(&node, "tld plan shop.toml", 0, &["30 days' notice", "the first 90 days"]).await;
     write(&node, "shop.toml", &POLICY.replace("kind = \"landrush\"", "kind = \"auction\""));
     expect(&node, "tld plan shop.toml", 1, &["shop.toml:5", "none of: start-date-sunrise"]).await;
+}
+
+#[tokio::test]
+async fn an_auction_file_needs_one_approval() {
+    let node = launched().await;
+    advance(&node, 1);
+    let mut rows = String::from("domain,application,price\n");
+    for name in ["tea.shop", "rum.shop"] {
+        expect(&node, &format!("domain create {name} --registrar beta --application"), 0, &[]).await;
+        let created =
+            expect(&node, &format!("domain create {name} --registrar alpha --application"), 0, &[]).await;
+        rows += &format!("{name},{},99.00 EUR\n", word_after(&created, "application "));
+    }
+    advance(&node, 4);
+    write(&node, "f", &rows);
+
+    let waits = Administrator::of(&node).await.run("application upload f", 4).await;
+    assert!(waits.contains("approval 1"), "{waits}");
+    expect(&node, "approval show 1", 0, &["198.00 EUR", "rum.shop (alpha, 99.00 EUR)"]).await;
+    expect(&node, "approval approve 1", 0, &[]).await;
+    advance(&node, 0);
+    expect(&node, "application upload f", 0, &["Allocated: 0. Already allocated: 2."]).await;
 }
 
 #[tokio::test]

@@ -15,6 +15,7 @@ mod policy;
 mod policy_list_limits;
 mod price_changes;
 mod run_cli;
+mod second_user;
 mod spreadsheet_input;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;

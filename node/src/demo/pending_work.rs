@@ -62,8 +62,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         totp_secret: None,
     };
     let invite = UserInvite { name: owner.name.clone(), add: Some(owner), email: None, mailbox: None };
-    let staff = Actor::Operator { who: Staff::User("staff".into()), reason: "Their first user".into() };
-    seeder.execute(Command::UserInvite(Box::new(invite)), staff).await?;
+    seeder.execute(Command::UserInvite(Box::new(invite)), Actor::System).await?;
 
     let retention =
         RetentionSettings { unused_contact_days: 365, unused_host_days: 365, former_contact_days: 730 };

@@ -2,12 +2,12 @@
 //! allocated, and a file can be uploaded again after an interruption.
 
 use super::{AllocateApplication, ApplicationView, auction_columns::contradiction};
-use crate::{ApiError, Context, FileDiagnostic, Query, context::scan, parse_units};
+use crate::{ApiError, Context, FileDiagnostic, Mutation, Prepared, Query, context::scan, parse_units};
 use registry::{
-    Outcome, Refusal,
+    Command, Outcome, Refusal,
     audit::history::PreviewDraft,
     billing::{Currency, Money},
-    launch::{self, ApplicationStatus},
+    launch::{self, ApplicationStatus, AuctionAllocate, WinningBid},
     view::pasted_name,
 };
 use schemars::JsonSchema;
@@ -109,20 +109,27 @@ pub struct AuctionChecked {
     /// How many winners have their domain already, at the stated price.
     pub already_allocated: usize,
     pub errors: Vec<FileDiagnostic>,
+    /// Whether the prices need a second user. Then send all allocations to `application/allocate-all`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_approval: bool,
 }
 
 impl CheckAuction {
     /// # Errors
     /// There are too many winners.
     pub fn ensure_within_limit(&self) -> Result<(), ApiError> {
-        if self.winners.len() > WINNERS_MAX {
-            return Err(ApiError::bad_request(
-                "file",
-                format!("a file can have {WINNERS_MAX} winners; split it"),
-            ));
-        }
-        Ok(())
+        ensure_winner_count(self.winners.len())
     }
+}
+
+fn ensure_winner_count(count: usize) -> Result<(), ApiError> {
+    if count > WINNERS_MAX {
+        return Err(ApiError::bad_request(
+            "file",
+            format!("a file can have {WINNERS_MAX} winners; split it"),
+        ));
+    }
+    Ok(())
 }
 
 impl Query for CheckAuction {
@@ -157,7 +164,14 @@ impl Query for CheckAuction {
                     continue;
                 }
 
-                let message = match draft.preview(&by, &allocation.to_command()?)?.outcome {
+                let command = allocation.to_command()?;
+                let mut outcome = draft.preview(&by, &command)?.outcome;
+                if outcome == Outcome::Refused(Refusal::ApprovalRequired) {
+                    checked.needs_approval = true;
+                    outcome = draft.preview_approved(&by, &command)?.outcome;
+                }
+
+                let message = match outcome {
                     Outcome::Done(_) => {
                         checked.allocations.push(allocation);
                         continue;
@@ -178,5 +192,28 @@ impl Query for CheckAuction {
             Ok(checked)
         })
         .await
+    }
+}
+
+/// Accepts up to 5000 winners of an auction at once, so that one approval covers them. The registry then allocates them in
+/// the background.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AllocateAuction {
+    /// As `application/check-auction` returns them.
+    pub allocations: Vec<AllocateApplication>,
+    /// The reason, kept in the journal. Those of the allocations are ignored.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Mutation for AllocateAuction {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        ensure_winner_count(self.allocations.len())?;
+        let mut winners = Vec::new();
+        for allocation in self.allocations {
+            winners.push(WinningBid { price: allocation.money()?, id: allocation.id, name: allocation.name });
+        }
+        Ok(Prepared::with_optional_reason(Command::AuctionAllocate(AuctionAllocate { winners }), self.reason))
     }
 }

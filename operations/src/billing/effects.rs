@@ -3,10 +3,12 @@
 use crate::ApiError;
 use registry::{
     Command,
-    billing::{self, Money},
+    billing::{self, BankImport, Money},
+    launch::{self, AuctionAllocate},
     registrar,
     reports::{DisputeCounts, DnsCounts, StaffFiguresChange},
 };
+use std::collections::BTreeMap;
 use storage::View;
 
 /// One value that a command sets or uses.
@@ -45,6 +47,8 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
                 change("low balance warning", warn, set.warn.or(warn).flatten()),
             ]
         }
+        Command::AuctionAllocate(auction) => auction_results(view, auction)?,
+        Command::BankImport(import) => statement_totals(view, import)?,
         Command::BankAssign(assign) => {
             let found = billing::bank_transaction(view, assign.transaction)?.map(|found| found.booking);
             let booking = found
@@ -103,4 +107,35 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         }
         _ => Vec::new(),
     })
+}
+
+/// The new transactions of a statement, including those that will wait for staff.
+fn statement_totals(view: &View, import: &BankImport) -> Result<Vec<BillingEffect>, ApiError> {
+    let new = import.transactions.iter().zip(import.plan(view)?).filter(|(_, state)| state.is_some());
+    Ok(totals(new.map(|(new, _)| new.booking.money)))
+}
+
+/// The sum of the prices, and then each winner.
+fn auction_results(view: &View, auction: &AuctionAllocate) -> Result<Vec<BillingEffect>, ApiError> {
+    let mut prices = Vec::new();
+    let mut winners = Vec::new();
+    for winner in &auction.winners {
+        let Some(application) = launch::by_id(view, winner.id)? else { continue };
+        let sponsor = registrar::handle_of(view, application.domain.sponsor)?;
+        let price = winner.price.or(application.price);
+        let for_price = price.map(|price| format!(", {price}")).unwrap_or_default();
+        winners.push(plain("winner", &format!("{} ({sponsor}{for_price})", application.name)));
+        prices.extend(price);
+    }
+    Ok([totals(prices), winners].concat())
+}
+
+/// One sum for each currency.
+fn totals(amounts: impl IntoIterator<Item = Money>) -> Vec<BillingEffect> {
+    let mut sums = BTreeMap::new();
+    for money in amounts {
+        let sum = sums.entry(money.currency).or_insert(0_i64);
+        *sum = sum.saturating_add(money.units);
+    }
+    sums.into_iter().map(|(currency, units)| plain("amount", &Money { units, currency })).collect()
 }

@@ -10,7 +10,7 @@ use crate::{ApiError, Context, Prepared, Workflow, context::scan, password_hashe
 use clap::Args;
 use finance::{BankStatement, DoubtKind, StatementError, StatementLine, StatementOptions};
 use registry::{
-    Command, Timestamp,
+    Command, Refusal, Timestamp,
     billing::{
         self, BankBooking, BankImport, BankKey, BankState, BankTransaction, Imbalance, NewBankTransaction,
         Payer,
@@ -171,7 +171,8 @@ impl Workflow for ImportStatement {
                 let by = context.actor().clone();
                 let now = context.services().backend.now();
                 let refusal = move |view: &View| Ok(apply::early_refusal(view, &by, &prepared.command, now)?);
-                scan(context.view().await?, refusal).await?.map_or(Ok(()), Err)?;
+                let refusal = scan(context.view().await?, refusal).await?;
+                refusal.filter(|refusal| *refusal != Refusal::ApprovalRequired).map_or(Ok(()), Err)?;
             }
             Some(prepared) => _ = context.submit(prepared).await?,
             None => {}

@@ -89,7 +89,7 @@ fn check_payment(view: &View, by: &Actor, payment: PostPayment) -> Result<(), Ap
     let now = Timestamp(view.header().state_time);
     match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
         Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment),
-        Outcome::Refused(refusal) => Err(refusal.into()),
+        Outcome::Refused(refusal) if refusal != Refusal::ApprovalRequired => Err(refusal.into()),
         _ => Ok(()),
     }
 }

@@ -47,6 +47,7 @@ checks! {
     Rdap "rdap" "services" "RDAP answers at its public URL.",
     Mail "mail" "services" "The mail server accepts a session from every voter.",
     Administrators "administrators" "users" "At least two administrators can sign in.",
+    Approval "approval" "users" "Staff need a second user to act as a registrar.",
     Credentials "credentials" "users" "Every registrar has an EPP password.",
     ClientCertificates "client-certificates" "users" "No registrar's client certificate expires soon.",
     Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",

@@ -1,12 +1,12 @@
 //! Checks that administrators and registrars can do their work.
 
 use super::{
-    DoctorCheck::{Account, Administrators, Credentials, Login},
+    DoctorCheck::{Account, Administrators, Approval, Credentials, Login},
     DoctorFinding, Observations, growth_checks,
 };
 use crate::{ApiError, registrar_onboarding::has_password};
 use registry::{
-    RegistrarId, Timestamp,
+    Feature, RegistrarId, Timestamp,
     audit::daily_usage_counts,
     auth::{self, Role, sign_in},
     billing,
@@ -19,6 +19,7 @@ use storage::{StorageError, View};
 
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, ApiError> {
     let mut found = Vec::from_iter(administrators(view)?);
+    found.extend(approval(view)?);
 
     let mut registrars = registrar::all(view)?;
     let counterparty = registry::sandbox::counterparty(view)?;
@@ -71,6 +72,21 @@ fn administrators(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     };
     let step = "Add a colleague with `namingo-admin user add NAME --role administrator`.";
     Ok(Some(Administrators.warning("", message).with_step(step)))
+}
+
+fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
+    if auth::approval::settings(view)?.registrar_access {
+        return Ok(None);
+    }
+
+    let message =
+        "One staff user alone can make a registrar's API token, password or user, and then act as it.";
+    let command = "namingo-admin approval settings --registrar-access true";
+    let finding = Approval.warning("", message);
+    Ok(Some(match Feature::RegistrarAccessApproval.is_on(view)? {
+        true => finding.with_command(command),
+        false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
+    }))
 }
 
 fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {

@@ -37,6 +37,7 @@ doctor-check-ports = Ports
 doctor-check-rdap = RDAP-URL
 doctor-check-mail = Mailserver
 doctor-check-administrators = Zwei Administratoren
+doctor-check-approval = Freigabe für Zugangsdaten der Registrare
 doctor-check-credentials = EPP-Zugangsdaten
 doctor-check-account = Abrechnungskonten
 doctor-check-retention = Aufbewahrung

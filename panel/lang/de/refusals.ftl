@@ -32,6 +32,7 @@ refusal-handle-syntax = „{ $handle }“ ist keine gültige ID. Verwenden Sie 3
 refusal-sponsor-required = Wählen Sie einen Registrar.
 refusal-suspended = Dieser Registrar ist gesperrt. Wenden Sie sich an die Registry.
 refusal-status-prohibits = { $name } hat den Status { $status }, der das verhindert.
+object-covered = Eine gesperrte Domain verwendet { $name }. Deshalb kann nur die Registry das ändern.
 refusal-expiry-too-late = Eine Domain kann höchstens { $max } Jahre im Voraus registriert sein. Wählen Sie eine kürzere Laufzeit.
 refusal-hosts-below = Löschen Sie zuerst den untergeordneten Host { $host }.
 refusal-not-restorable = { $name } ist nicht in der Redemption, oder die Wiederherstellung ist bereits beantragt.

@@ -38,6 +38,8 @@ person-role = Rolle ändern
 person-role-title = Rolle von { $name } ändern
 person-remove = Benutzer entfernen
 person-remove-title = { $name } entfernen
+person-revoke-tokens = Auch diese API-Tokens widerrufen
+person-revoke-tokens-text = Die API-Tokens des Benutzers werden widerrufen, sobald Sie bestätigen.
 removed = Entfernt
 
 ## Roles and permissions

@@ -37,6 +37,7 @@ doctor-check-ports = Ports
 doctor-check-rdap = RDAP URL
 doctor-check-mail = Mail server
 doctor-check-administrators = Two administrators
+doctor-check-approval = Approval of registrars’ credentials
 doctor-check-credentials = EPP credentials
 doctor-check-account = Billing accounts
 doctor-check-retention = Retention

@@ -34,6 +34,7 @@ refusal-handle-syntax = “{ $handle }” isn’t a valid ID. Use 3 to 16 letter
 refusal-sponsor-required = Select a registrar.
 refusal-suspended = This registrar is suspended. Contact the registry.
 refusal-status-prohibits = { $name } has the status { $status }, which prevents this.
+object-covered = A locked domain uses { $name }, so only registry staff can change it.
 refusal-expiry-too-late = A domain can’t be registered for more than { $max } years ahead. Choose a shorter period.
 refusal-hosts-below = Delete the subordinate host { $host } first.
 refusal-not-restorable = { $name } isn’t in redemption, or its restore was already requested.

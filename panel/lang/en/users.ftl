@@ -38,6 +38,8 @@ person-role = Change role
 person-role-title = Change the role of { $name }
 person-remove = Remove user
 person-remove-title = Remove { $name }
+person-revoke-tokens = Also revoke these API tokens
+person-revoke-tokens-text = The user’s API tokens are revoked as soon as you confirm.
 removed = Removed
 
 ## Roles and permissions

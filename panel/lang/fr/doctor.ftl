@@ -37,6 +37,7 @@ doctor-check-ports = Ports
 doctor-check-rdap = URL RDAP
 doctor-check-mail = Serveur de messagerie
 doctor-check-administrators = Deux administrateurs
+doctor-check-approval = Approbation des accès des bureaux
 doctor-check-credentials = Identifiants EPP
 doctor-check-account = Comptes de facturation
 doctor-check-retention = Conservation

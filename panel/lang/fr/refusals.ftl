@@ -32,6 +32,7 @@ refusal-handle-syntax = « { $handle } » n’est pas un identifiant valide. U
 refusal-sponsor-required = Sélectionnez un bureau d’enregistrement.
 refusal-suspended = Ce bureau d’enregistrement est suspendu. Contactez le registre.
 refusal-status-prohibits = { $name } a le statut { $status }, qui empêche cette action.
+object-covered = Un domaine verrouillé utilise { $name } : seul le registre peut le modifier.
 refusal-expiry-too-late = Un domaine ne peut pas être enregistré plus de { $max } ans à l’avance. Choisissez une durée plus courte.
 refusal-hosts-below = Supprimez d’abord l’hôte subordonné { $host }.
 refusal-not-restorable = { $name } n’est pas en rédemption, ou sa restauration est déjà demandée.

@@ -38,6 +38,8 @@ person-role = Changer de rôle
 person-role-title = Changer le rôle de { $name }
 person-remove = Supprimer l’utilisateur
 person-remove-title = Supprimer { $name }
+person-revoke-tokens = Révoquer aussi ces jetons d’API
+person-revoke-tokens-text = Les jetons d’API de l’utilisateur sont révoqués dès votre confirmation.
 removed = Supprimé
 
 ## Roles and permissions

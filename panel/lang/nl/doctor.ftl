@@ -37,6 +37,7 @@ doctor-check-ports = Poorten
 doctor-check-rdap = RDAP-URL
 doctor-check-mail = Mailserver
 doctor-check-administrators = Twee beheerders
+doctor-check-approval = Goedkeuring van toegang van registrars
 doctor-check-credentials = EPP-inloggegevens
 doctor-check-account = Factuurrekeningen
 doctor-check-retention = Bewaartermijnen

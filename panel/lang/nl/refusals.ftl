@@ -32,6 +32,7 @@ refusal-handle-syntax = “{ $handle }” is geen geldige ID. Gebruik 3 tot 16 l
 refusal-sponsor-required = Selecteer een registrar.
 refusal-suspended = Deze registrar is geschorst. Neem contact op met de registry.
 refusal-status-prohibits = { $name } heeft de status { $status }, die dit verhindert.
+object-covered = Een vergrendeld domein gebruikt { $name }. Daarom kan alleen de registry dit wijzigen.
 refusal-expiry-too-late = Een domein kan niet meer dan { $max } jaar vooruit zijn geregistreerd. Kies een kortere periode.
 refusal-hosts-below = Verwijder eerst de onderliggende host { $host }.
 refusal-not-restorable = { $name } staat niet in quarantaine, of het herstel is al aangevraagd.

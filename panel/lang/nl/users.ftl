@@ -38,6 +38,8 @@ person-role = Rol wijzigen
 person-role-title = Rol van { $name } wijzigen
 person-remove = Gebruiker verwijderen
 person-remove-title = { $name } verwijderen
+person-revoke-tokens = Ook deze API-tokens intrekken
+person-revoke-tokens-text = De API-tokens van de gebruiker worden ingetrokken zodra u bevestigt.
 removed = Verwijderd
 
 ## Roles and permissions

@@ -36,6 +36,7 @@ const SOURCES: &[Source] = &[
     billing::tasks::of_staff,
     billing::tasks::of_registrar,
     registrar_epp_access::tasks,
+    crate::pages::registrar_credentials::tasks,
     crate::pages::developers::tokens::tasks,
     crate::pages::developers::webhooks::tasks,
     poll_messages::tasks,

@@ -510,6 +510,7 @@ pub fn effect_row(ctx: &RequestContext, effect: &BillingEffect) -> (&'static str
         "udp queries" => "reports-udp",
         "tcp queries" => "reports-tcp",
         "registrar" => "registrar",
+        "winner" => "auction-winner",
         "disputes" => "reports-disputes-counts",
         _ => "reports-report",
     };

@@ -1,13 +1,16 @@
 //! Four-eyes approval: pending requests, and earlier ones with their decisions.
 
 use super::{
-    cases,
+    approval_settings, cases,
     domains::{actor_label, link_if_visible},
 };
 use crate::{
     bulk_preview::{self, BulkProposal},
     command_title,
-    components::{Block, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
+    components::{
+        Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Table,
+    },
     effect_cards,
     forms::{Checkbox, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
@@ -19,9 +22,9 @@ use crate::{
 };
 use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
-    Outcome,
+    Command, Outcome,
     audit::history::{self, field_text},
-    auth::approval::{self, Approval},
+    auth::approval::{self, Approval, ApprovalGrant, ApprovalReject},
 };
 
 const ROWS: usize = 50;
@@ -118,7 +121,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let card = Card::untitled();
     let card =
         card.section(Table::new(text.clone(), columns).with_rows(rows).or_text(ctx.t("approvals-none")));
-    Ok(Page::new("approvals", text).subtitle(ctx.t("approvals-lede")).block(card).into())
+    let settings = routes::can_open(&ctx, approval_settings::PATH)
+        .then(|| Button::new(approval_settings::PATH, ctx.t("menu-settings")));
+    Ok(Page::new("approvals", text).subtitle(ctx.t("approvals-lede")).button(settings).block(card).into())
 }
 
 fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
@@ -152,6 +157,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .status(status(&ctx, &approval))
         .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
 
+    if !approval.summary.is_empty() {
+        let lines = approval.summary.iter().cloned().map(Line::from).collect();
+        page =
+            page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
+    }
+
     let Some(command) = &approval.planned else { return Ok(page.into()) };
     let now = ctx.panel.services.backend.now();
     let preview = history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
@@ -162,8 +173,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
-    for word in ["grant", "refuse"] {
-        if preview::would_succeed(&ctx, prepare_decision(&ctx, word, number).await?).await {
+    let decisions = [
+        ("grant", Command::ApprovalGrant(ApprovalGrant::new(number))),
+        ("refuse", Command::ApprovalReject(ApprovalReject::new(number))),
+    ];
+    for (word, decision) in decisions {
+        if preview::check(&ctx, &decision).is_ok() {
             let form = Form {
                 action: format!("/approvals/{number}"),
                 fields: DecisionForm::fields(&ctx, word, together),

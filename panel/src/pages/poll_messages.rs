@@ -21,6 +21,7 @@ use registry::{
         message::PollMessage,
         queue::{self, PollAck, QueuedMessage},
     },
+    registrar::CredentialKind,
 };
 
 const PATH: &str = "/messages";
@@ -57,7 +58,7 @@ fn topic(message: &PollMessage) -> &'static str {
         TransferRequested { .. } | TransferEnded { .. } | RegistrarMoved { .. } => "transfers",
         Registrant { .. } | Case { .. } | RegistryLock { .. } => "compliance",
         BalanceLow { .. } | PricesChange { .. } | FeeThresholdLowered { .. } => "billing",
-        Maintenance { .. } | Notice { .. } => "notices",
+        Maintenance { .. } | Notice { .. } | CredentialChanged { .. } => "notices",
         _ => "domains",
     }
 }
@@ -100,6 +101,9 @@ fn subject(ctx: &RequestContext, message: &PollMessage) -> Inline {
         | RegistryLock { domain, .. } => domains::link_if_visible(ctx, domain.name.as_str()),
         Application(it) => super::applications::link_if_visible(ctx, it.id, &it.name),
         WebhookDisabled { .. } => page("/developers", "menu-webhooks"),
+        CredentialChanged { kind: CredentialKind::Token, .. } => page("/developers", "menu-api-tokens"),
+        CredentialChanged { kind: CredentialKind::User, .. } => page("/people", "menu-people"),
+        CredentialChanged { .. } => page("/access", "menu-access"),
         Registrant { name: Some(name), .. } => domains::link_if_visible(ctx, name.as_str()),
         Case { case, .. } => {
             let title = ctx.t_args("abuse-case", &[("number", case.number.to_string().into())]);

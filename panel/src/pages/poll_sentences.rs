@@ -162,6 +162,10 @@ impl Sentence<'_> {
                 .followed_by(item.plan.description.clone())
                 .followed_by(item.plan.is_emergency.then(|| ctx.t("poll-emergency")))
                 .finish(&format!("maintenance-{}", event.as_str())),
+            CredentialChanged { kind, name } => self
+                .with("name", name)
+                .followed_by([ctx.t("poll-not-requested")])
+                .finish(&format!("credential-{kind}")),
             Notice { text } => text.clone(),
         }
     }

@@ -138,6 +138,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     };
     let page = page
         .button(button("update", "change", "edit").map(Button::primary))
+        .more(button("credentials", "credentials", "key"))
         .more(button("account", "menu-account", "coins"))
         .more(button("credit", "credit-registrar", "plus"))
         .more(button("billing", "registrar-edit-billing", "edit"));

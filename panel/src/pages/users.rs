@@ -7,8 +7,9 @@ use crate::{
         Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Table,
     },
+    dry_run::Step,
     edit_form,
-    forms::{Email, Optional, Options, StaffReason, Text, form},
+    forms::{Checkbox, Email, Optional, Options, StaffReason, Text, form},
     history::History,
     i18n::Texts,
     object_page::ObjectPage,
@@ -20,10 +21,11 @@ use crate::{
 };
 use operations::{InviteUser, Query, RemoveUser, SetUserEmail, ShowInvitation, UpdateUser};
 use registry::{
-    RegistrarId,
+    Command, RegistrarId,
     audit::history::ObjectKind,
     auth::{
         self, Permission, User,
+        api_token::{self, ApiTokenRevoke},
         sign_in::{self, SignIn, UserLinkKind},
     },
     registrar,
@@ -54,6 +56,12 @@ form! {
 form! {
     pub(super) struct EmailForm(ctx, stored: Option<String>) {
         email: Optional<Email> = "accounts-email" => values(stored).hint("accounts-email-change-hint"),
+    }
+}
+
+form! {
+    struct RemoveForm(ctx) {
+        revoke: Checkbox = "person-revoke-tokens",
     }
 }
 
@@ -274,7 +282,15 @@ fn add_forms(
         object.form("email", ctx.t("accounts-change-email"), String::new(), form);
     }
 
-    object.form("remove", ctx.t("person-remove"), String::new(), form("remove", None, "person-remove"));
+    let tokens = super::developers::tokens::removal_warning(ctx, &user.name)?;
+    let offer = (tokens.is_some() && ctx.has_permission(Permission::RegistrarAccess))
+        .then(|| RemoveForm::fields(ctx));
+    object.form(
+        "remove",
+        ctx.t("person-remove"),
+        tokens.unwrap_or_default(),
+        form("remove", offer, "person-remove"),
+    );
     Ok(())
 }
 
@@ -361,6 +377,20 @@ pub async fn change_email(mut ctx: RequestContext) -> PageResult {
 pub async fn remove(ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
     let title = ctx.t_args("person-remove-title", &[("name", name.as_str().into())]);
-    let dialog = Dialog::new(title, ctx.t("save"), "/people").back(path(&name)).destructive(true);
-    preview::propose(&ctx, with_reason(&ctx, RemoveUser { name }), dialog, None).await
+    let mut dialog = Dialog::new(title, ctx.t("save"), "/people").back(path(&name)).destructive(true);
+    if RemoveForm::parse(&ctx)?.revoke {
+        // They come first, because a removal can wait for approval.
+        let steps = Step::all(&ctx, token_revocations(&ctx, &name)?);
+        dialog = dialog.explain(ctx.t("person-revoke-tokens-text")).with_steps(steps, Vec::new());
+    }
+    preview::propose(&ctx, with_reason(&ctx, RemoveUser { name, revoke_tokens: false }), dialog, None).await
+}
+
+fn token_revocations(ctx: &RequestContext, user: &str) -> Result<Vec<Command>, PageError> {
+    let mut all = Vec::new();
+    for token in api_token::created_by(&ctx.view, user, ctx.state_time())? {
+        let registrar = registrar::handle_of(&ctx.view, token.registrar)?;
+        all.push(Command::ApiTokenRevoke(ApiTokenRevoke { registrar, name: token.name }));
+    }
+    Ok(all)
 }

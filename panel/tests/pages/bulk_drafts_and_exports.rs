@@ -221,7 +221,7 @@ async fn suspended_domain_is_not_shown_as_delegated() {
         .await;
     assert!(confirm(&harness, "abuse", &preview).await.location.starts_with("/approvals/1"));
     assert!(is_in().await);
-    let grant = registry::auth::approval::ApprovalGrant { number: 1 };
+    let grant = registry::auth::approval::ApprovalGrant::new(1);
     harness.run_ok(&Actor::operator("test"), Command::ApprovalGrant(grant));
     assert!(!is_in().await);
 }

@@ -43,7 +43,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
     for (text, is_shown) in [("2000 names", true), ("a-0499", true), ("a-0500", false), (">1500<", true)] {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");
     }
-    harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant { number }));
+    harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(number)));
     let page = harness.get("administrator", "/reserved").await.text;
     for (text, is_shown) in [("a-0499.test", true), ("a-0500", false), ("first 500 names in .test", true)] {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");

@@ -37,6 +37,7 @@ mod registrant_page;
 mod registration_rules;
 mod review_amounts;
 mod search;
+mod staff_credentials;
 mod stored_values;
 mod translations;
 mod two_users;

@@ -70,7 +70,7 @@ fn sign_in(harness: &Harness, period: usize) {
 fn approve_pending(harness: &Harness) {
     let view = harness.backend.store().view();
     for (number, _) in approval::pending(&view, Timestamp(view.header().state_time)).unwrap() {
-        harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant { number }));
+        harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(number)));
     }
 }
 

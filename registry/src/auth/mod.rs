@@ -52,7 +52,7 @@ use crate::{
         rule_and_context::RuleContext,
         tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
     },
-    registrar::AcceptedCertificate,
+    registrar::{AcceptedCertificate, CredentialKind, notify_of_staff_change},
     types::time::Timestamp,
 };
 use data_encoding::HEXUPPER;
@@ -189,6 +189,10 @@ fn load_managed(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
 fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Result<(), StorageError> {
     let name = new.name.clone();
     ctx.save(&USER, &name, &name, old, Some(new))?;
+    if let Some(registrar) = new.registrar {
+        notify_of_staff_change(ctx, registrar, CredentialKind::User, &name)?;
+    }
+
     let tenant_key =
         |p: &User| p.removed.is_none().then(|| (p.registrar.unwrap_or(RegistrarId::NONE), p.name.clone()));
     ctx.reindex(&USER_BY_TENANT, old.and_then(tenant_key), tenant_key(new))?;

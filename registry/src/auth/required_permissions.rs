@@ -12,6 +12,7 @@ use crate::{
         command::Command,
         refusal::{Refusal, RuleError},
     },
+    launch::Decision,
     types::time::Timestamp,
     verification::CaseDecision,
 };
@@ -52,6 +53,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::ApplicationUpdate(_)
         | Command::ApplicationDelete(_)
         | Command::ApplicationDecide(_)
+        | Command::AuctionAllocate(_)
         | Command::HostCreate(_)
         | Command::HostUpdate(_)
         | Command::HostDelete(_)
@@ -185,6 +187,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::UserSecrets(_)
         | Command::UserRemove(_)
         | Command::RoleChange(_)
+        | Command::ApprovalSettingsSet(_)
         | Command::SessionEnd(_) => Some(UserManage),
         Command::DisclosurePropose(_) | Command::DisclosureReveal(_) => Some(DisclosurePropose),
         Command::DisclosureApprove(_)
@@ -266,9 +269,13 @@ pub(super) fn required_permissions(
         all.extend((!onboard.accounts.is_empty()).then_some(Permission::AccountCredit));
         return Ok(all);
     }
-    if let Command::ApplicationDecide(decide) = requested
-        && matches!(decide.decision, crate::launch::Decision::Allocate { price: Some(_) })
-    {
+    let sets_price = match requested {
+        Command::ApplicationDecide(decide) => {
+            matches!(decide.decision, Decision::Allocate { price: Some(_) })
+        }
+        other => matches!(other, Command::AuctionAllocate(_)),
+    };
+    if sets_price {
         return Ok(vec![Permission::DomainWrite, Permission::AccountCredit]);
     }
     let is_fee_waiver = matches!(command, Command::CommandWithTerms(purchase) if purchase.terms.waives_fee)

@@ -2,7 +2,7 @@
 
 use super::{CaseDomain, CaseState, CaseStep, Category, DomainCase, invalid, notices};
 use crate::{
-    DomainName, HOUR_MS, RegistrarId, auth,
+    DomainName, Feature, HOUR_MS, RegistrarId, auth,
     auth::Permission,
     domain,
     domain::{Domain, DomainMove},
@@ -216,7 +216,8 @@ impl MeasureOrder {
         let own = row.of(Origin::Case(number)).cloned();
         let is_full = own.is_none() && row.all.len() >= RESTRICTIONS_MAX;
         let yields_at_expiry = case.category == Category::Urs;
-        let mut own = own.unwrap_or(Restriction { yields_at_expiry, ..Restriction::default() });
+        let is_dispute = !case.category.is_abuse() && Feature::DisputeCover.is_on(ctx)?;
+        let mut own = own.unwrap_or(Restriction { yields_at_expiry, is_dispute, ..Restriction::default() });
 
         match &self.measure {
             Measure::Refer { .. } => return Ok(()),

@@ -6,7 +6,7 @@ use crate::{
         RoleChange, SessionBegin, SessionEnd, SessionStepUp, SessionTouch, UserAdd, UserRemove, UserSecrets,
         UserUpdate,
         approval::{
-            ApprovalGrant, ApprovalReject, ApprovalRequest,
+            ApprovalGrant, ApprovalReject, ApprovalRequest, ApprovalSettingsSet,
             declarations::{self, ApprovalNeed, ApprovalQuery},
         },
     },
@@ -163,7 +163,7 @@ macro_rules! commands {
 commands! {
     RepositoryCreate(RepositoryCreate) "repository_found" since 1, approval never, locks unrelated;
     RegistrarCreate(Box<RegistrarCreate>) "registrar_create" since 1, approval always, locks unrelated;
-    RegistrarPassword(Box<RegistrarPassword>) "registrar_password" since 1, approval never, locks unrelated;
+    RegistrarPassword(Box<RegistrarPassword>) "registrar_password" since 1, approval registrar_access, locks unrelated;
     TldCreate(Box<TldCreate>) "tld_create" since 1, approval tld_change, locks unrelated;
     ReserveLabel(ReserveLabel) "mark_name" since 1, approval tld_change, locks unrelated;
     UnreserveLabel(UnreserveLabel) "unmark_name" since 1, approval tld_change, locks unrelated;
@@ -175,7 +175,7 @@ commands! {
     RegistrarResume(RegistrarResume) "registrar_resume" since 1, approval always, locks unrelated;
     KeyPropose(KeyPropose) "key_propose" since 1, approval never, locks unrelated;
     KeyActivate(KeyActivate) "key_activate" since 1, approval never, locks unrelated;
-    Reseal(Box<Reseal>) "reseal" since 1, approval never, locks ignored;
+    Reseal(Box<Reseal>) "reseal" since 1, approval registrar_access, locks ignored;
     KeyRetire(KeyRetire) "key_retire" since 1, approval always, locks unrelated;
     AuthInfoUnset(Box<AuthInfoUnset>) "authinfo_unset" since 1, approval never, locks ignored;
     KeyRetired(KeyRetired) "key_retired" since 1, approval never, locks unrelated;
@@ -211,8 +211,8 @@ commands! {
     RegistrarMoveAll(RegistrarMoveAll) "registrar_move_all" since 1, approval bulk_transfer, locks ignored;
     RestoreHold(RestoreHold) "hold" since 1, approval never, locks unrelated;
     CommandWithTerms(Box<CommandWithTerms>) "bid" since 1, approval with_terms, locks inherited;
-    AccountSet(AccountSet) "account_set" since 1, approval never, locks unrelated;
-    RecordPayment(RecordPayment) "payment" since 1, approval never, locks unrelated;
+    AccountSet(AccountSet) "account_set" since 1, approval credit_limit, locks unrelated;
+    RecordPayment(RecordPayment) "payment" since 1, approval payment, locks unrelated;
     RegistrarSetBilling(RegistrarSetBilling) "billing_set" since 1, approval always, locks unrelated;
     TokenCreate(Box<TokenCreate>) "token_create" since 1, approval allocation_token, locks unrelated;
     TokenRemove(TokenRemove) "token_remove" since 1, approval never, locks unrelated;
@@ -228,7 +228,7 @@ commands! {
     PolicyApply(Box<PolicyApply>) "policy_apply" since 1, approval always, locks unrelated;
     LevelRaise(LevelRaise) "level_raise" since 1, approval never, locks unrelated;
     SettingsSet(Box<SettingsSet>) "rules_set" since 1, approval tld_change, locks unrelated;
-    RegistrantResponse(RegistrantResponse) "holder_answer" since 1, approval never, locks ignored;
+    RegistrantResponse(RegistrantResponse) "holder_answer" since 1, approval registrar_access, locks ignored;
     VerificationReview(VerificationReview) "holder_judge" since 1, approval review, locks ignored;
     MailBounced(MailBounced) "mail_bounced" since 1, approval never, locks ignored;
     CaseDecide(CaseDecide) "case_decide" since 1, approval case_decision, locks ignored;
@@ -237,7 +237,7 @@ commands! {
     MailDone(MailDone) "mail_done" since 1, approval never, locks unrelated;
     MailAdvance(MailAdvance) "mail_place" since 1, approval never, locks unrelated;
     MailQueueAction(MailQueueAction) "mail_order" since 1, approval never, locks unrelated;
-    ProviderResult(Box<ProviderResult>) "service_answer" since 1, approval never, locks ignored;
+    ProviderResult(Box<ProviderResult>) "service_answer" since 1, approval registrar_access, locks ignored;
     ImportBegin(ImportBegin) "import_begin" since 1, approval always, locks ignored;
     ImportBatch(Box<ImportBatch>) "import_part" since 1, approval never, locks ignored;
     ImportEnd(ImportEnd) "import_end" since 1, approval never, locks ignored;
@@ -259,7 +259,7 @@ commands! {
     DrillRecord(Box<DrillRecord>) "drill_keep" since 1, approval never, locks unrelated;
     ListExport(ListExport) "list_export" since 1, approval never, locks unrelated;
     DomainSetClass(DomainSetClass) "domain_class" since 2, approval always, locks ignored;
-    ContactsCopy(ContactsCopy) "contacts_copy" since 3, approval never, locks ignored;
+    ContactsCopy(ContactsCopy) "contacts_copy" since 3, approval registrar_access, locks ignored;
     ListStage(Box<ListStage>) "list_stage" since 3, approval never, locks unrelated;
     LabelBatch(Box<LabelBatch>) "label_batch" since 3, approval tld_change, locks unrelated;
     TldDelete(TldDelete) "tld_delete" since 3, approval always, locks unrelated;
@@ -270,11 +270,11 @@ commands! {
     DestinationRemove(DestinationRemove) "destination_remove" since 3, approval always, locks unrelated;
     DeliveryRecord(Box<DeliveryRecord>) "delivery_record" since 3, approval never, locks unrelated;
     DeliveryResend(DeliveryResend) "delivery_resend" since 3, approval never, locks unrelated;
-    CdsApply(Box<CdsApply>) "cds_apply" since 3, approval never, locks [Restriction];
+    CdsApply(Box<CdsApply>) "cds_apply" since 3, approval registrar_access, locks [Restriction];
     CdsOptOut(CdsOptOut) "cds_opt_out" since 3, approval never, locks unrelated;
     DelegationReport(Box<DelegationReport>) "delegation_report" since 3, approval never, locks unrelated;
-    BankImport(Box<billing::BankImport>) "bank_import" since 3, approval never, locks unrelated;
-    BankAssign(billing::BankAssign) "bank_assign" since 3, approval never, locks unrelated;
+    BankImport(Box<billing::BankImport>) "bank_import" since 3, approval bank_statement, locks unrelated;
+    BankAssign(billing::BankAssign) "bank_assign" since 3, approval bank_assignment, locks unrelated;
     FiguresCount(Box<reports::FiguresCount>) "figures_count" since 3, approval never, locks unrelated;
     QueryCount(Box<reports::QueryCount>) "query_count" since 3, approval never, locks unrelated;
     StaffFiguresSet(Box<reports::StaffFiguresSet>) "figures_set" since 3, approval never, locks unrelated;
@@ -316,7 +316,7 @@ commands! {
     LordnCorrect(Box<crate::tmch::lordn::LordnCorrect>) "lordn_correct" since 4,
         approval lordn_correction, locks unrelated;
     ApiTokenCreate(Box<crate::auth::api_token::ApiTokenCreate>) "api_token_create" since 4,
-        approval never, locks unrelated;
+        approval registrar_access, locks unrelated;
     ApiTokenRevoke(crate::auth::api_token::ApiTokenRevoke) "api_token_revoke" since 4, approval never, locks unrelated;
     ApiAccessSet(crate::auth::api_token::ApiAccessSet) "api_access_set" since 4, approval always, locks unrelated;
     ApiTokensUsed(crate::auth::api_token::ApiTokensUsed) "api_tokens_used" since 4, approval never, locks unrelated;
@@ -338,17 +338,21 @@ commands! {
     ApplicationUpdate(Box<crate::launch::ApplicationUpdate>) "application_update" since 4,
         approval always, locks unrelated;
     ApplicationDelete(crate::launch::ApplicationDelete) "application_delete" since 4, approval always, locks unrelated;
-    ApplicationDecide(crate::launch::ApplicationDecide) "application_decide" since 4, approval never, locks unrelated;
-    SandboxCreate(Box<crate::sandbox::SandboxCreate>) "sandbox_create" since 4, approval never, locks unrelated;
+    ApplicationDecide(crate::launch::ApplicationDecide) "application_decide" since 4,
+        approval application_decision, locks unrelated;
+    SandboxCreate(Box<crate::sandbox::SandboxCreate>) "sandbox_create" since 4, approval registrar_access, locks unrelated;
     SandboxAge(crate::sandbox::SandboxAge) "sandbox_age" since 4, approval always, locks ignored;
     SandboxOffer(Box<crate::sandbox::SandboxOffer>) "sandbox_offer" since 4, approval always, locks unrelated;
     SandboxRequest(crate::sandbox::SandboxRequest) "sandbox_request" since 4, approval always, locks [Transfer];
     SandboxPoll(crate::sandbox::SandboxPoll) "sandbox_poll" since 4, approval always, locks unrelated;
     SandboxBalance(crate::sandbox::SandboxBalance) "sandbox_balance" since 4, approval always, locks unrelated;
     NumbersSkip(crate::cluster::skipped_numbers::NumbersSkip) "numbers_skip" since 5, approval never, locks unrelated;
-    WebhookSealUrl(Box<crate::webhook::WebhookSealUrl>) "webhook_seal_url" since 5, approval never, locks unrelated;
+    WebhookSealUrl(Box<crate::webhook::WebhookSealUrl>) "webhook_seal_url" since 5,
+        approval registrar_access, locks unrelated;
     DataRepair(Box<crate::integrity::DataRepair>) "data_repair" since 5, approval always, locks ignored;
-    BankAccept(billing::BankAccept) "bank_accept" since 5, approval never, locks unrelated;
+    BankAccept(billing::BankAccept) "bank_accept" since 5, approval bank_acceptance, locks unrelated;
+    ApprovalSettingsSet(ApprovalSettingsSet) "approval_settings_set" since 5, approval settings_change, locks unrelated;
+    AuctionAllocate(crate::launch::AuctionAllocate) "auction_allocate" since 5, approval auction, locks unrelated;
 }
 
 impl Command {

@@ -188,6 +188,14 @@ features! {
     CorrectedStatements = 5,
         "`billing accept` posts the waiting payments of a bank statement that doesn't add up. A corrected file posts \
          them too.";
+    RegistrarAccessApproval = 5, "In a new registry, whatever lets staff act as a registrar needs four-eyes approval.";
+    StaffAccessNotices = 5,
+        "A registrar gets a poll message when a staff user makes or changes one of its credentials. Histories say \
+         which API tokens staff made.";
+    ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
+    DisputeCover = 5,
+        "The lock of a dispute or a court order also covers the registrant and the sponsor's name servers. The \
+         refusal for a covered object says that staff can change it.";
 }
 
 impl Feature {

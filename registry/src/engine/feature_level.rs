@@ -100,9 +100,18 @@ impl Rule for LevelRaise {
         if self.to <= level {
             return Err(Refusal::LevelNotHigher { level, to: self.to }.into());
         }
-        if !Feature::PaymentIndex.is_on_at(level) && Feature::PaymentIndex.is_on_at(self.to) {
+
+        let begins = |feature: Feature| !feature.is_on_at(level) && feature.is_on_at(self.to);
+        if begins(Feature::PaymentIndex) {
             crate::billing::ledger::payment::index_earlier_payments(ctx)?;
         }
+        if begins(Feature::StaffAccessNotices) {
+            crate::auth::api_token::index_earlier_staff_tokens(ctx)?;
+        }
+        if begins(Feature::DisputeCover) {
+            crate::restriction::cover_earlier_disputes(ctx)?;
+        }
+
         match ctx.get(&LEVEL, &0)? {
             Some(old) => ctx.replace(&LEVEL, &0, &old, &u64::from(self.to))?,
             None => ctx.insert(&LEVEL, &0, &u64::from(self.to))?,

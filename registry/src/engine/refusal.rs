@@ -573,6 +573,10 @@ refusals! {
     // the sandbox
     NotSandbox => "not_sandbox", 2306, None, "this works only in a sandbox, and this registry is not one";
     SandboxInvalid { fault: crate::sandbox::SandboxError } => "sandbox_invalid", 2306, None, "{fault}";
+    // Programs know this refusal by the word of `StatusProhibits`, which it was at earlier feature levels.
+    ObjectCovered { name: String, status: String } =>
+        "status_prohibits", 2304, None,
+        "the status {status} of {name} prohibits it: a locked domain uses it; the registry's staff can still change it";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

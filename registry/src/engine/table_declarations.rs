@@ -176,6 +176,8 @@ declare! {
     API_TOKEN_HASH:
         has_entries_of(&API_TOKEN, |_, key, it| Ok(vec![(it.hash, ApiTokenKey { registrar: key.0, id: key.1 })]))
         .has_only(API_TOKEN.meta(), has_token_hash);
+    // It outlives its tokens.
+    STAFF_TOKEN: none();
     API_REFUSED: link("registrar", &REGISTRAR, |id, _| vec![*id]);
     WEBHOOK: link("registrar", &REGISTRAR, |key, _| vec![key.0])
         .link("documents", &SEALED_VALUE, |_, it| list(it.sealed_url.into_iter().chain([it.secret]).map(document::key)))
@@ -209,6 +211,7 @@ declare! {
     SESSION_END: index_of(&SESSION, |token, it| vec![(it.until.0, *token)], |key| key.1);
     APPROVAL: none();
     DAILY_TOTALS: link("user", &USER, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
+    APPROVAL_SETTINGS: none();
     BULK_MOVE: link("registrars", &REGISTRAR, |from, it| vec![*from, it.to]);
     ACCOUNT: totals(JOURNAL.meta(), ledger_totals::compare).advice(NO_AMOUNT);
     // What was counted depends on the policy of each moment.

@@ -8,7 +8,7 @@ use crate::{
     auth::{
         PanelSession, RoleSet, SessionToken, User,
         api_token::{ApiToken, ApiTokenKey},
-        approval::{Approval, DailyTotals},
+        approval::{Approval, ApprovalSettings, DailyTotals},
     },
     billing,
     billing::{
@@ -115,6 +115,8 @@ pub const REGISTRAR_SUSPENDED: Index<RegistrarId> = Index::new(23, "registrar_su
 /// API tokens by registrar and number.
 pub const API_TOKEN: Table<(RegistrarId, u64), ApiToken> = Table::new(148, "api_token").cached();
 pub const API_TOKEN_HASH: Table<[u8; 32], ApiTokenKey> = Table::new(149, "api_token_hash");
+/// The numbers of the API tokens that staff made. They stay for ever, because the journal names revoked tokens too.
+pub const STAFF_TOKEN: Index<u64> = Index::new(181, "staff_token");
 /// The registrars that may not use the HTTP API.
 pub const API_REFUSED: Index<RegistrarId> = Index::new(186, "api_refused");
 /// Webhook endpoints by registrar and number.
@@ -159,6 +161,8 @@ pub const SESSION_END: Index<(i64, SessionToken)> = Index::new(36, "session_end"
 pub const APPROVAL: Table<u64, Approval> = Table::new(37, "approval");
 /// Staff user → what they did without approval on their last day of such work.
 pub const DAILY_TOTALS: Table<String, DailyTotals> = Table::new(39, "daily_totals");
+/// The only key is 0.
+pub const APPROVAL_SETTINGS: Table<u8, ApprovalSettings> = Table::new(180, "approval_settings");
 /// Registrar → the progress of the operator's move of everything that it has.
 pub const BULK_MOVE: Table<RegistrarId, BulkMove> = Table::new(38, "bulk_move");
 /// Domains that renew for free instead of expiring.

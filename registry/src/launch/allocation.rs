@@ -27,7 +27,7 @@ use crate::{
     verification::{self, Trigger},
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{fmt, sync::Arc};
 use storage::{Read, StorageError};
 
 /// Staff's decision on an application.
@@ -89,33 +89,49 @@ impl Rule for ApplicationDecide {
             return Ok(Reply::Ok);
         };
 
-        let tld = tld::for_domain(ctx, &old.name)?;
-        if let Some(row) = old.running_phase(ctx, &tld.policy, ctx.at)? {
-            return Err(Refusal::PhaseRunning { phase: row.phase.to_string(), until: row.until }.into());
-        }
-        // A lower price would be a fee waiver without its four-eyes approval.
-        if let Some(price) = price
-            && !old.price.is_some_and(|min| {
-                min.currency == price.currency && (min.units..=Money::MAX).contains(&price.units)
-            })
-        {
-            return Err(Refusal::AuctionPrice { number: self.id, reserved: old.price }.into());
-        }
-
+        let tld = ensure_allocatable(ctx, &old, price)?;
         let new = prepare_domain(ctx, &tld, &old)?;
-        for loser in contenders(ctx, &old.name)?.iter().filter(|other| other.id() != self.id) {
-            reject(ctx, loser)?;
-        }
+        reject_contenders(ctx, &old)?;
         allocate(ctx, &tld, &old, new, price)?;
         Ok(Reply::Ok)
     }
+}
+
+/// Checks that staff may allocate an application at this price. Returns its TLD.
+pub(super) fn ensure_allocatable(
+    ctx: &RuleContext<'_>,
+    application: &Application,
+    price: Option<Money>,
+) -> Result<Arc<Tld>, RuleError> {
+    let tld = tld::for_domain(ctx, &application.name)?;
+    if let Some(row) = application.running_phase(ctx, &tld.policy, ctx.at)? {
+        return Err(Refusal::PhaseRunning { phase: row.phase.to_string(), until: row.until }.into());
+    }
+
+    // A lower price would be a fee waiver without its four-eyes approval.
+    let reserved = application.price;
+    if let Some(price) = price
+        && !reserved.is_some_and(|min| {
+            min.currency == price.currency && (min.units..=Money::MAX).contains(&price.units)
+        })
+    {
+        return Err(Refusal::AuctionPrice { number: application.id(), reserved }.into());
+    }
+    Ok(tld)
+}
+
+fn reject_contenders(ctx: &mut RuleContext<'_>, winner: &Application) -> Result<(), RuleError> {
+    for loser in contenders(ctx, &winner.name)?.iter().filter(|other| other.id() != winner.id()) {
+        reject(ctx, loser)?;
+    }
+    Ok(())
 }
 
 pub(crate) fn next_task(db: &impl Read, id: u64) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(by_id(db, id)?.and_then(|application| application.next_task()))
 }
 
-/// Runs at the end of an application's phase. Returns the task's name in the journal.
+/// Runs at the end of an application's phase, and after it has won an auction. Returns the task's name in the journal.
 pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static str, RuleError> {
     let old = load_indexed(ctx, id)?;
     let tld = old.load_tld(ctx)?;
@@ -125,19 +141,24 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static st
     }
 
     // Where staff approve every create, they approve sole applications, too.
-    if tld.policy.pending_create_days == 0
+    let needs_no_decision = tld.policy.pending_create_days == 0
         && contenders(ctx, &old.name)?.len() == 1
-        && (!Feature::AllocationChecksSponsor.is_on(ctx)? || old.sponsor_obstacle(ctx)?.is_none())
-    {
+        && (!Feature::AllocationChecksSponsor.is_on(ctx)? || old.sponsor_obstacle(ctx)?.is_none());
+    if needs_no_decision || old.award.is_some() {
         match prepare_domain(ctx, &tld, &old) {
-            Ok(new) => return allocate(ctx, &tld, &old, new, None).map(|()| "application_allocate"),
+            Ok(new) => {
+                reject_contenders(ctx, &old)?;
+                allocate(ctx, &tld, &old, new, old.award.and_then(|award| award.price))?;
+                return Ok("application_allocate");
+            }
             // Staff see the reason when they try to allocate it.
             Err(RuleError::Refused(_)) => {}
             Err(stop) => return Err(stop),
         }
     }
 
-    let new = Application { status: ApplicationStatus::PendingAllocation, due: None, ..old.clone() };
+    let new =
+        Application { status: ApplicationStatus::PendingAllocation, due: None, award: None, ..old.clone() };
     write(ctx, Some(&old), Some(&new))?;
     if new.status != old.status {
         notify(ctx, &tld, &new)?;

@@ -1,6 +1,6 @@
 //! Applications for names (RFC 8334 section 2.1). Those for a name and its variants contend with each other.
 
-use super::{Admission, PhaseName};
+use super::{Admission, PhaseName, auction::Award};
 use crate::{
     Actor, CommandField, DomainName, Feature, Refusal, RegistrarId, RuleError, Timestamp, TldId,
     billing::{LaunchPhase, Money},
@@ -42,6 +42,8 @@ pub struct Application {
     pub index_label: String,
     pub(super) idn_table: Option<String>,
     pub(super) admission: Admission,
+    #[serde(with = "storage::Since::<5>")]
+    pub(super) award: Option<Award>,
 }
 
 impl Record for Application {}
@@ -361,6 +363,7 @@ pub(crate) fn submit(
         index_label: index_label(ctx, tld, name)?,
         idn_table: options.idn.as_ref().map(|choice| choice.table.clone()),
         admission: admission.clone(),
+        award: None,
     };
     Ok(write(ctx, None, Some(&application))?)
 }

@@ -7,6 +7,7 @@
 mod admission;
 mod allocation;
 mod application;
+mod auction;
 mod claims;
 mod info;
 mod phase;
@@ -24,6 +25,7 @@ pub use application::{
     has_undecided, undecided,
 };
 pub(crate) use application::{ensure_current, ensure_not_applied_for, is_linked, linking, submit};
+pub use auction::{AuctionAllocate, WinningBid};
 pub use claims::{ACCEPTANCE_HOURS_MAX, ClaimsNotice, NoticeError, claim_key, trademark_key};
 pub use info::{LaunchInfo, application_info, registration_info};
 pub use phase::{CLAIMS, PhaseKind, PhaseName, ensure_phase};

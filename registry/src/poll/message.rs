@@ -5,6 +5,7 @@ use crate::{
     billing::Money,
     domain::{DomainState, TransferInfo, TransferStatus},
     host,
+    registrar::CredentialKind,
     tld::PriceChange,
     types::{domain_name::DomainName, ds_and_dnskey::Ds, svtrid::SvTrid, time::Timestamp},
     verification::{Claims, RegistrantEvent, RegistrantState},
@@ -139,6 +140,8 @@ pub enum PollMessage {
     Notice { text: String },
     /// `panData` for a final status, otherwise `infData`; both with `launch:infData`.
     Application(Box<crate::launch::ApplicationMessage>),
+    /// Only text: a staff user made or changed a credential. `name` is that of a token or a user, otherwise empty.
+    CredentialChanged { kind: CredentialKind, name: String },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -294,6 +297,7 @@ impl fmt::Display for PollMessage {
                 )
             }
             PollMessage::Application(message) => message.fmt(f),
+            PollMessage::CredentialChanged { kind, name } => credential_changed(f, *kind, name),
             PollMessage::DsChanged { domain, ds } => ds_changed(f, &domain.name, ds),
             PollMessage::DnssecProblem { name, findings } => dnssec_problem(f, name, findings),
             PollMessage::Case { case, notice } => write!(f, "{case}: {notice}"),
@@ -386,6 +390,18 @@ impl fmt::Display for AffectedDomains<'_> {
             None => write!(f, "names in {}", self.tld),
         }
     }
+}
+
+fn credential_changed(f: &mut fmt::Formatter<'_>, kind: CredentialKind, name: &str) -> fmt::Result {
+    f.write_str("the registry's staff ")?;
+    match kind {
+        CredentialKind::Password => f.write_str("replaced your EPP password"),
+        CredentialKind::Certificate => f.write_str("changed your client certificates"),
+        CredentialKind::Network => f.write_str("changed your allowed networks"),
+        CredentialKind::Token => write!(f, "created the API token {name} for you"),
+        CredentialKind::User => write!(f, "changed the access of your user {name}"),
+    }?;
+    f.write_str("; tell the registry if you didn't ask for this")
 }
 
 fn ds_changed(f: &mut fmt::Formatter<'_>, name: &DomainName, ds: &[Ds]) -> fmt::Result {

@@ -164,6 +164,14 @@ pub(super) fn accept(
 }
 
 impl AccessChange {
+    /// Whether it can let in a client that is refused now.
+    pub(crate) fn admits_clients(&self) -> bool {
+        self.add_certificate.is_some()
+            || self.no_certificate
+            || !self.allow_from.is_empty()
+            || self.allow_from_anywhere
+    }
+
     /// Changes `new`. A change that would remove all restrictions by accident is refused: to remove the last
     /// certificate or network, the command must state that none is required any more.
     ///

@@ -1,6 +1,6 @@
 //! Changes a registrar's password, by the operator or by the registrar itself at login (RFC 5730 `newPW`).
 
-use super::{Registrar, load_own, write};
+use super::{CredentialKind, Registrar, load_own, notify_of_staff_change, write};
 use crate::{
     crypto::seal::Sealed,
     engine::{
@@ -31,6 +31,7 @@ impl Rule for RegistrarPassword {
         let (id, old) = load_own(ctx, &self.handle)?;
         let mut new = Registrar { password: self.password.clone(), updated: Some(ctx.at), ..old.clone() };
         write(ctx, id, Some(&old), &mut new)?;
+        notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
         Ok(Reply::Ok)
     }
 }

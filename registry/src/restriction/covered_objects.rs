@@ -1,17 +1,18 @@
 //! The hosts and contacts that a restriction protects together with its domain.
 //!
-//! A registry lock covers the registrant, and the name servers that the domain's own registrar sponsors: a renamed host or
-//! a new address would take the domain over just as well. Hosts of other registrars stay free, or anybody could freeze
-//! them. Name servers that a case has put in are covered likewise. Staff can still change covered objects.
+//! A registry lock, or the lock of a dispute, covers the registrant and the name servers that the domain's own registrar
+//! sponsors: a renamed host or a new address would take the domain over just as well. Hosts of other registrars stay free,
+//! or anybody could freeze them. Name servers that a case has put in are covered likewise. Staff can still change covered
+//! objects.
 
-use super::{Origin, Restrictions, by_name};
+use super::{Origin, Restrictions, by_name, write};
 use crate::{
-    DomainName, Feature, RegistrarId, domain,
+    DomainName, Feature, RegistrarId, cases, domain,
     domain::Domain,
     engine::{
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
-        tables::RESTRICTION_COVER,
+        tables::{RESTRICTION, RESTRICTION_COVER},
     },
     registry_lock,
     types::epp_status::{Status, Statuses},
@@ -23,9 +24,33 @@ const SCANNED_MAX: usize = 10_000;
 
 /// The objects that may be covered. Ids are unique across all kinds of objects.
 pub(super) fn ids(row: &Restrictions, domain: &Domain) -> Vec<u64> {
-    let has_lock = row.of(Origin::RegistryLock).is_some();
-    let hosts = domain.hosts.iter().filter(|_| has_lock || row.saved.is_some()).map(|id| id.0);
+    let is_disputed = row.has_dispute_lock();
+    let has_lock = is_disputed || row.of(Origin::RegistryLock).is_some();
+    let current = domain.hosts.iter().filter(|_| has_lock || row.saved.is_some());
+    // The domain gets these back when its redirect ends.
+    let saved = row.saved.iter().filter(|_| is_disputed).flat_map(|set| &set.hosts);
+    let hosts = current.chain(saved).map(|id| id.0);
     hosts.chain(domain.registrant.filter(|_| has_lock).map(|id| id.0)).collect()
+}
+
+/// Gives the disputes of earlier feature levels their cover.
+pub(crate) fn cover_earlier_disputes(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    let rows: Vec<_> = ctx.range(&RESTRICTION, ..).collect::<Result<_, _>>()?;
+    for (name, old) in rows {
+        let mut new = old.clone();
+        for (origin, restriction) in &mut new.all {
+            let Origin::Case(number) = *origin else { continue };
+            restriction.is_dispute =
+                cases::by_number(ctx, number)?.is_some_and(|case| !case.category.is_abuse());
+        }
+        if new != old
+            && let Some(found) = domain::by_name(ctx, &name)?
+        {
+            new.covered = ids(&new, &found);
+            write(ctx, &name, Some(&old), Some(&new))?;
+        }
+    }
+    Ok(())
 }
 
 fn candidates(db: &impl Read, id: u64) -> impl Iterator<Item = Result<DomainName, StorageError>> {
@@ -42,7 +67,7 @@ fn covering(
     for (n, name) in candidates(db, id).enumerate() {
         let name = name?;
         let (Some(row), Some(domain)) = (by_name(db, &name)?, domain::by_name(db, &name)?) else { continue };
-        let is_locked = row.of(Origin::RegistryLock).is_some_and(|restriction| restriction.lock);
+        let is_locked = row.has_dispute_lock() || row.of(Origin::RegistryLock).is_some_and(|it| it.lock);
         let covers = match host_sponsor {
             Some(sponsor) => sponsor == domain.sponsor && (is_locked || row.saved.is_some()),
             None => is_locked,
@@ -73,7 +98,7 @@ pub(crate) fn with_cover(
 /// Checks that a registrar may change a host or a contact.
 ///
 /// # Errors
-/// [`Refusal::StatusProhibits`] with `status`; [`RuleError::Overdue`] if a domain has an overdue task.
+/// [`Refusal::ObjectCovered`] with `status`; [`RuleError::Overdue`] if a domain has an overdue task.
 pub(crate) fn ensure_not_covered(
     ctx: &RuleContext<'_>,
     id: u64,
@@ -89,7 +114,13 @@ pub(crate) fn ensure_not_covered(
         if Feature::CoverEndsWithOverduePurge.is_on(ctx)? {
             domain::find(ctx, &name)?;
         }
-        return Err(Refusal::StatusProhibits { name: object.into(), status: status.as_str().into() }.into());
+
+        let name = object.to_owned();
+        let status = status.as_str().to_owned();
+        return Err(match Feature::DisputeCover.is_on(ctx)? {
+            true => Refusal::ObjectCovered { name, status }.into(),
+            false => Refusal::StatusProhibits { name, status }.into(),
+        });
     }
     candidates(ctx, id).try_for_each(|name| registry_lock::ensure_current(ctx, &name?))
 }

@@ -10,7 +10,7 @@ mod staff_measures;
 
 pub(crate) use causes::update_staff_statuses;
 pub use causes::{Cause, CauseKind, causes};
-pub(crate) use covered_objects::{ensure_not_covered, with_cover};
+pub(crate) use covered_objects::{cover_earlier_disputes, ensure_not_covered, with_cover};
 pub use staff_measures::{StaffMeasure, StaffStatuses};
 pub(crate) use staff_measures::{StatusUpdate, follow_statuses};
 
@@ -50,6 +50,9 @@ pub struct Restriction {
     /// Whether the lock allows a delete once the domain has expired, as that of a URS case does.
     pub yields_at_expiry: bool,
     pub has_expired: bool,
+    /// Whether its case is a dispute or a court order. Then its lock covers the registrant and the name servers.
+    #[serde(with = "storage::Since::<5>")]
+    pub is_dispute: bool,
 }
 
 impl Restriction {
@@ -108,6 +111,10 @@ impl Record for Restrictions {}
 impl Restrictions {
     pub fn of(&self, origin: Origin) -> Option<&Restriction> {
         self.all.iter().find(|(other, _)| *other == origin).map(|(_, restriction)| restriction)
+    }
+
+    pub(crate) fn has_dispute_lock(&self) -> bool {
+        self.all.iter().any(|(_, it)| it.is_dispute && (it.lock || it.name_servers.is_some()))
     }
 
     /// The client statuses of `statuses`, and every server status that somebody wants.
@@ -219,6 +226,9 @@ pub(crate) fn forget_host(
     let replacements = new.all.iter_mut().filter_map(|(_, restriction)| restriction.name_servers.as_mut());
     for set in new.saved.iter_mut().chain(replacements) {
         set.hosts.retain(|id| *id != host);
+    }
+    if new.has_dispute_lock() {
+        new.covered = covered_objects::ids(&new, domain);
     }
     ctx.reindex(&DOMAIN_HOST, old.spare_links(name, domain), new.spare_links(name, domain))?;
     write(ctx, name, Some(&old), Some(&new))

@@ -3,7 +3,7 @@
 
 use super::{COUNTERPARTY, SandboxError, parties};
 use crate::{
-    CommandField, DomainName, HOUR_MS, RegistrarId, Reply, RuleError, SvTrid, Timestamp,
+    CommandField, DomainName, Feature, HOUR_MS, RegistrarId, Reply, RuleError, SvTrid, Timestamp,
     audit::history::ObjectKind,
     billing::{Currency, Money, PricedCommand, STANDARD},
     cases::{CaseNotice, CaseOutcome, CaseRef, Category, MeasureKind},
@@ -16,7 +16,7 @@ use crate::{
     launch::{ApplicationMessage, ApplicationStatus, PhaseName},
     notices::{self, AffectedSystem, Impact, MaintenanceEvent, MaintenancePlan},
     poll::message::{OperatorAction, PollMessage, TransferEndCause},
-    registrar,
+    registrar::{self, CredentialKind},
     registry_lock::LockEvent,
     tld::PriceChange,
     types::{ds_and_dnskey::Ds, epp_status::Statuses},
@@ -56,6 +56,9 @@ impl Rule for SandboxPoll {
         };
 
         let mut messages = samples(&objects);
+        if !Feature::StaffAccessNotices.is_on(ctx)? {
+            messages.retain(|message| !matches!(message, PollMessage::CredentialChanged { .. }));
+        }
         messages.retain(|message| self.kind.as_deref().is_none_or(|kind| kind == sample_kind(message)));
         if messages.is_empty() {
             return Err(SandboxError::SampleKind.into());
@@ -162,6 +165,8 @@ samples! { it;
     "application_pending": Application(message) if message.status == ApplicationStatus::PendingAllocation =>
         it.application(ApplicationStatus::PendingAllocation),
     "application_decided": Application(_) => it.application(ApplicationStatus::Allocated),
+    "credential_changed": CredentialChanged { .. } =>
+        CredentialChanged { kind: CredentialKind::Token, name: "sample-token".into() },
 }
 
 fn euros(amount: i64) -> Money {

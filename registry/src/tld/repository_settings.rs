@@ -184,6 +184,7 @@ impl Rule for RepositoryCreate {
             settings: RepositorySettings::default(),
         };
         ctx.insert(&tables::REPOSITORY, &0, &repository)?;
+        crate::auth::approval::set_defaults(ctx)?;
         Ok(Reply::Ok)
     }
 }

@@ -58,6 +58,7 @@ pub const TYPES: &[&str] = &[
     "invoice.created",
     "tld.prices_changed",
     "registrar.objects_moved",
+    "registrar.credential_changed",
     "maintenance.scheduled",
     "maintenance.updated",
     "maintenance.cancelled",
@@ -320,6 +321,7 @@ pub fn describe(message: &PollMessage) -> Subject {
         Maintenance { item, event } => subject("maintenance", event.label(), &item.id),
         Notice { .. } => subject("registry", "notice", &""),
         RegistrarMoved { from, .. } => subject("registrar", "objects_moved", from),
+        CredentialChanged { kind, .. } => subject("registrar", "credential_changed", kind),
         WebhookDisabled { id, .. } => subject("webhook", "disabled", &super::id_text(*id)),
     }
 }

@@ -21,7 +21,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
-use storage::{Read, Store, TableMeta, codec};
+use storage::{Read, Store, TableMeta, View, codec};
 
 /// The file of one version.
 #[derive(Default, Serialize, Deserialize)]
@@ -264,6 +264,22 @@ fn histories_of_released_versions_lead_to_the_same_states() {
     }
 }
 
+/// Visits each command that succeeds in the histories of the newest released version, with the state before it.
+pub fn each_released_success(mut visit: impl FnMut(&View, &StampedRequest)) {
+    let numbers = |version: &str| version.split('.').map(|it| it.parse().unwrap()).collect::<Vec<u32>>();
+    let (_, newest) = all().into_iter().max_by_key(|(version, _)| numbers(version)).unwrap();
+    for history in newest.histories {
+        let store = Store::memory(tables::ALL);
+        for (bytes, _) in history.commands {
+            let entry: StampedRequest = codec::decode_record(&bytes).unwrap();
+            let before = store.view();
+            if matches!(apply(&store, entry.clone()).0, Outcome::Done(_)) {
+                visit(&before, &entry);
+            }
+        }
+    }
+}
+
 /// What a history shows: its commands with their variants and kinds of outcome, the kinds of events, and the tables that it
 /// writes. `None` if a test caused a defect in it.
 fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
@@ -300,7 +316,7 @@ fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
 }
 
 /// The names of the variants and structs in a command, its own first.
-fn variants_in(command: &Command) -> Vec<String> {
+pub fn variants_in(command: &Command) -> Vec<String> {
     let text = format!("{command:?}");
     let words = text.split('"').step_by(2).flat_map(|code| code.split(|c: char| !c.is_alphanumeric()));
     let is_name = |word: &&str| word.starts_with(char::is_uppercase) && word.contains(char::is_lowercase);

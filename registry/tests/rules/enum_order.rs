@@ -38,7 +38,10 @@ use registry::{
     import::{DomainOrigin, ExportBegin, ImportBatch, ImportBegin, ImportEnd, ImportItem, ImportedRgpStatus},
     mail::outbox::{DeliveryResult, MailAdvance, MailDone, MailQueueAction},
     poll::message::{OperatorAction, PollMessage, TransferEndCause},
-    registrar::{RegistrarPassword, RegistrarResume, RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate},
+    registrar::{
+        CredentialKind, RegistrarPassword, RegistrarResume, RegistrarSetBilling, RegistrarSuspend,
+        RegistrarUpdate,
+    },
     tld::{
         DataModel, DnssecInterface, DraftDrop, DraftSave, HostModel, NewPolicy, NotifyWhen, Policy,
         PolicyApply, PolicySet, RequesterKind, ReservationType, SetPremiumClass,
@@ -50,8 +53,8 @@ use registry::{
         time::Month,
     },
     verification::{
-        self, CaseOpen, CaseReason, Claim, Claims, LinkResponse, MailBounced, RegistrantEvent,
-        RegistrantKind, RegistrantResponse, RegistrantState, RevokeAttestations, VerificationMethod,
+        self, CaseOpen, Claims, LinkResponse, MailBounced, RegistrantEvent, RegistrantKind,
+        RegistrantResponse, RegistrantState, RevokeAttestations,
     },
     zone::{ProviderRemove, ZoneCheckFailure, ZoneDecision, ZonePublish},
 };
@@ -89,6 +92,7 @@ mod object_fields;
 mod sandbox;
 mod sign_in_and_mail;
 mod transfer;
+mod verification_cases;
 mod webhooks;
 
 const T: Timestamp = Timestamp(0);
@@ -215,7 +219,7 @@ pinned! { commands Command {
     SessionEnd = Command::SessionEnd(SessionEnd { user: String::new(), token: None }),
     ApprovalRequest = request(Command::Checkpoint),
     ApprovalGrant = grant(1),
-    ApprovalReject = Command::ApprovalReject(ApprovalReject { number: 1 }),
+    ApprovalReject = Command::ApprovalReject(ApprovalReject::new(1)),
     ContactReveal = Command::ContactReveal(ContactReveal { handle: String::new() }),
     RegistrarMoveAll = move_all("alpha", "beta"),
     RestoreHold = Command::RestoreHold(RestoreHold { is_on: true }),
@@ -353,6 +357,8 @@ pinned! { commands Command {
     WebhookSealUrl = crate::webhooks::seal_url(1, 2),
     DataRepair = crate::integrity::random(0),
     BankAccept = crate::payments::accept(1),
+    ApprovalSettingsSet = crate::users_and_sessions::set_approval(Some(true), Some(false)),
+    AuctionAllocate = crate::launch::auction(&[("a.example", 1, "2.00 EUR")]),
 } }
 
 pinned! { number_series NumberSeries {
@@ -450,35 +456,6 @@ pinned! { outcomes Outcome {
     Superseded = Outcome::Superseded,
 } }
 
-pinned! { claims Claim { Name = Claim::Name, Address = Claim::Address, Email = Claim::Email, Phone = Claim::Phone, } }
-
-pinned! { registrant_kinds RegistrantKind {
-    Unstated = RegistrantKind::Unstated,
-    Natural = RegistrantKind::Natural,
-    Legal = RegistrantKind::Legal,
-    Sole = RegistrantKind::Sole,
-} }
-
-pinned! { methods VerificationMethod {
-    Reach = VerificationMethod::Reach,
-    Document = VerificationMethod::Document,
-    Register = VerificationMethod::Register,
-    Eid = VerificationMethod::Eid,
-    Payment = VerificationMethod::Payment,
-    Data = VerificationMethod::Data,
-} }
-
-pinned! { reasons CaseReason {
-    Create = CaseReason::Create,
-    Registrant = CaseReason::Registrant,
-    Transfer = CaseReason::Transfer,
-    Renew = CaseReason::Renew,
-    Change = CaseReason::Change,
-    Bounce = CaseReason::Bounce,
-    False = CaseReason::False,
-    Report = CaseReason::Report,
-} }
-
 pinned! { replies Reply {
     Ok = Reply::Ok,
     DomainCreated = Reply::DomainCreated { name: String::new(), created: T, expiry: T, weak_authinfo: None },
@@ -563,6 +540,7 @@ pinned! { poll_message PollMessage {
     Maintenance = announcements::maintenance_message(),
     Notice = PollMessage::Notice { text: String::new() },
     Application = launch::message(),
+    CredentialChanged = PollMessage::CredentialChanged { kind: CredentialKind::Token, name: String::new() },
 } }
 
 pinned! { operations OperatorAction {

@@ -42,13 +42,13 @@ pub fn assert_waits(fixture: &Fixture, command: Command) {
 }
 
 #[track_caller]
-fn approve(fixture: &Fixture, command: Command) {
+pub fn approve(fixture: &Fixture, command: Command) {
     assert_waits(fixture, command.clone());
     let number = request_as_ada(fixture, command);
     fixture.done(&staff("bob"), grant(number));
 }
 
-fn selling(fixture: Fixture) -> Fixture {
+pub fn selling(fixture: Fixture) -> Fixture {
     fixture.done(&operator(), sell(&fixture, PRICES));
     charges_and_refunds::open(&fixture, "alpha", "EUR");
     // the approval threshold is 50.00 EUR

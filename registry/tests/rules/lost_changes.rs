@@ -4,7 +4,9 @@ use crate::{
     fixture::*,
     refusals::domain_lifecycle::statuses,
     retention::{named, settings},
-    users_and_sessions::{add, begin, grant, new_password, remove_user, request_as_ada, staff, update},
+    users_and_sessions::{
+        add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, update,
+    },
 };
 use registry::{
     Actor, Command, Outcome,
@@ -203,4 +205,12 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
     let view = restore.restored.view();
     assert!(contact::by_handle(&view, "idle").unwrap().is_none());
     assert_eq!(view.row_keys(&FORMER_CONTACT, ..).count(), 0);
+}
+
+#[test]
+fn an_approval_setting_that_was_turned_on_is_repeated() {
+    let mut restore =
+        Restore::after(|fixture| drop(fixture.done(&operator(), set_approval(None, Some(true)))));
+    restore.lose_all([set_approval(Some(true), Some(false))]);
+    assert_eq!(restore.repeat(), ["repeated revocation: approval settings registrar_access=on"]);
 }

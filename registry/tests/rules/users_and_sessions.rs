@@ -8,7 +8,7 @@ use registry::{
     auth::{
         Permission, Role, RoleChange, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp,
         SessionToken, SessionTouch, USERS_MAX, UserAdd, UserRemove, UserSecrets, UserUpdate, approval,
-        approval::{ApprovalGrant, ApprovalReject, ApprovalRequest},
+        approval::{ApprovalGrant, ApprovalReject, ApprovalRequest, ApprovalSettingsSet},
     },
     billing::PurchaseTerms,
     cluster::drill_results::{Drill, DrillRecord},
@@ -73,7 +73,11 @@ pub fn request(command: Command) -> Command {
 }
 
 pub fn grant(number: u64) -> Command {
-    Command::ApprovalGrant(ApprovalGrant { number })
+    Command::ApprovalGrant(ApprovalGrant::new(number))
+}
+
+pub fn set_approval(registrar_access: Option<bool>, payments: Option<bool>) -> Command {
+    Command::ApprovalSettingsSet(ApprovalSettingsSet { registrar_access, payments })
 }
 
 /// Gives a role these permissions, by their positions in the list of all.
@@ -278,7 +282,7 @@ fn approval_is_stale_when_its_objects_change() {
     assert!(
         refused(&staff("bob"), numbers[0]).ends_with("was planned on what has changed since: plan it again")
     );
-    fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject { number: numbers[1] }));
+    fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject::new(numbers[1])));
     assert!(refused(&staff("bob"), numbers[1]).ends_with("decided on already"));
     fixture.done(&operator(), remove_user("ada"));
     assert_eq!(refused(&operator(), numbers[2]), "the user ada does not exist, or their access has ended");
@@ -477,7 +481,7 @@ fn nobody_overwrites_a_draft_that_a_colleague_changed() {
 }
 
 /// How many kinds of commands [`random`] can create.
-pub const COMMAND_KINDS: usize = 18;
+pub const COMMAND_KINDS: usize = 19;
 /// Commands that random histories must include.
 pub const REQUIRED_COMMANDS: [&str; 14] = [
     "person_add",
@@ -552,8 +556,9 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
             }))
         }
         17 => Command::ListExport(ListExport { list: "domains".into(), filter: "zone:test".into() }),
+        18 => set_approval(Some(object < 5), (object > 2).then_some(true)),
         _ => match object {
-            0 => Command::ApprovalReject(ApprovalReject { number: waiting }),
+            0 => Command::ApprovalReject(ApprovalReject::new(waiting)),
             _ => {
                 let zone = tld::by_name(view, &registry::DomainName::parse("example").unwrap()).unwrap();
                 let revision = zone.map_or((0, 0), |zone| zone.row);

@@ -112,7 +112,11 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     }
     admin(&registry, 1, "user invite absent --role administrator");
     apply_remedy(&registry, "warning administrators", &[("NAME", "second")]);
-    expect(&registry, &["ok administrators"]);
+    expect(&registry, &["ok administrators", "ok approval"]);
+
+    admin(&registry, 1, "approval settings --registrar-access false");
+    apply_remedy(&registry, "warning approval", &[]);
+    expect(&registry, &["ok approval"]);
 }
 
 #[test]

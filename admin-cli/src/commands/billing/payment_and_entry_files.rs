@@ -9,7 +9,9 @@ use crate::{
     output::output_and_error::{CliError, CommandOutput},
 };
 use admin::{CallError, Client};
-use operations::{CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment, label_list_columns};
+use operations::{
+    ApiErrorKind, CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment, label_list_columns,
+};
 use registry::billing::{Currency, Money};
 use spreadsheet::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, same_word};
 use std::{collections::BTreeMap, path::Path};
@@ -136,12 +138,14 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
     validate_payments(client, file, &payments).await?;
     let mut posted = 0;
     let mut known = 0;
+    let mut waiting = 0;
     let mut progress = output::Progress::default();
     for (line, pay) in &payments {
-        progress.show(&format!("{} of {} payments", posted + known, payments.len()));
+        progress.show(&format!("{} of {} payments", posted + known + waiting, payments.len()));
         match client.call(pay).await {
             Ok(_) => posted += 1,
             Err(CallError::Failed(failure)) if failure.reason == "exists" => known += 1,
+            Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => waiting += 1,
             Err(error) => {
                 let error = located(file, Some(*line), &error);
                 return Err(CliError::Failed(format!(
@@ -150,7 +154,13 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
             }
         }
     }
-    CommandOutput::new(&(posted, known), format!("{posted} payments are posted, {known} were there already"))
+
+    let text = format!("{posted} payments are posted, {known} were there already");
+    if waiting == 0 {
+        return CommandOutput::new(&(posted, known), text);
+    }
+    let text = format!("{text}, {waiting} wait for a second user; `approval list` shows those");
+    Ok(CommandOutput::new(&(posted, known), text)?.awaiting_approval())
 }
 
 /// Posts all manual entries of a file, or none.

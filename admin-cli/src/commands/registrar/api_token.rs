@@ -6,11 +6,12 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Subcommand;
+use config::command_hint;
 use operations::{ApiTokenView, CreateApiToken, ListApiTokens, RevokeApiToken, SetApiAccess, UpdateSettings};
 
 #[derive(Debug, Subcommand)]
 pub enum ApiTokenCommand {
-    /// Create a token. It is shown once.
+    /// Create a token. It is shown once, even if it has to wait for approval.
     ///
     /// The scopes are domain.read, domain.write, contact.read, contact.write, contact.reveal, account.read, rules.read,
     /// verification.read and registrar.access.
@@ -31,12 +32,7 @@ pub enum ApiTokenCommand {
 impl ApiTokenCommand {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         match self {
-            ApiTokenCommand::Create(request) => {
-                let created = client.call(&request).await?;
-                let text =
-                    format!("{}\nCopy the token now. It is never shown again.", created.token.expose());
-                CommandOutput::new(&created, text)
-            }
+            ApiTokenCommand::Create(request) => create(client, &request).await,
             ApiTokenCommand::List(request) => {
                 let all = client.call(&request).await?;
                 CommandOutput::new(&all, render(&all))
@@ -47,6 +43,16 @@ impl ApiTokenCommand {
             ),
         }
     }
+}
+
+async fn create(client: &Client, request: &CreateApiToken) -> Result<CommandOutput, CliError> {
+    let created = client.call(request).await?;
+    let text = format!("{}\nCopy the token now. It is never shown again.", created.token.expose());
+    let Some(number) = created.waits else { return CommandOutput::new(&created, text) };
+
+    let hint = format!("It works once another user has run: namingo-admin approval approve {number}");
+    Ok(CommandOutput::new(&created, format!("{text}\n{}", command_hint::complete(&hint)))?
+        .awaiting_approval())
 }
 
 pub fn render(tokens: &[ApiTokenView]) -> String {

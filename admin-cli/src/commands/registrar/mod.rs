@@ -17,8 +17,9 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    CertificateView, CreateRegistrar, DeleteRegistrar, ListRegistrars, MovePortfolio, RegistrarAddress,
-    RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
+    CertificateView, CreateRegistrar, CredentialView, DeleteRegistrar, ListCredentials, ListRegistrars,
+    MovePortfolio, RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar,
+    SuspendRegistrar, UpdateRegistrar,
 };
 
 #[derive(Debug, Subcommand)]
@@ -53,6 +54,9 @@ pub enum RegistrarCommand {
     /// Show a registrar.
     #[command(after_long_help = "Example:\n  namingo-admin registrar show alpha")]
     Show(ShowRegistrar),
+    /// List all that lets somebody act as a registrar, and who made it.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar credentials alpha")]
+    Credentials(ListCredentials),
     /// In a sandbox, show how far registrars are with the accreditation checklist.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar checklist\n  \
@@ -138,6 +142,7 @@ impl RegistrarCommand {
             }
             RegistrarCommand::Checklist(request) => checklist::show(&client, &request).await,
             RegistrarCommand::List => list(&client).await,
+            RegistrarCommand::Credentials(request) => credentials(&client, &request).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
@@ -214,6 +219,21 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
         &all,
         columns(["REGISTRAR", "IANA ID", "NAME", "ABUSE E-MAIL", "STATE", "CREATED"], &rows),
     )
+}
+
+async fn credentials(client: &Client, request: &ListCredentials) -> Result<CommandOutput, CliError> {
+    let all = client.call(request).await?;
+    let row = |it: &CredentialView| {
+        [
+            it.kind.to_string(),
+            or_dash(Some(&it.name).filter(|name| !name.is_empty())),
+            or_dash(it.made_by.as_ref()),
+            or_dash(it.made),
+            or_dash(it.expires.map(|expires| expires.0.date())),
+        ]
+    };
+    let rows: Vec<_> = all.iter().map(row).collect();
+    CommandOutput::new(&all, columns(["KIND", "NAME", "MADE BY", "MADE", "EXPIRES"], &rows))
 }
 
 fn render_address(address: &RegistrarAddress) -> String {

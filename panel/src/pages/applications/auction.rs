@@ -5,12 +5,13 @@ use crate::{
     components::{Card, Cell, Column, Form, Page, Table},
     forms::{File, Text, form},
     page_error::PageError,
-    page_response::PageResult,
+    page_response::{PageResponse, PageResult},
     pasted_domain_names::with_notices,
+    preview::{self, Dialog},
     refusal_messages::to_sentence,
     request_context::RequestContext,
 };
-use operations::{AuctionWinner, CheckAuction, FileDiagnostic, Mutation, Query};
+use operations::{AllocateAuction, AuctionWinner, CheckAuction, FileDiagnostic, Mutation, Query};
 use registry::view;
 use spreadsheet::{Error, TableNotice, TableReader, TableSource};
 
@@ -74,6 +75,16 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     }
     if checked.allocations.is_empty() {
         return Err(page.error_at("file", ctx.t("auction-nothing-left")));
+    }
+
+    if checked.needs_approval {
+        let dialog =
+            Dialog::new(ctx.t("auction-review"), ctx.t("application-allocate"), super::PATH).back(PATH);
+        let request = AllocateAuction { allocations: checked.allocations, reason };
+        return match preview::build(&ctx, request.prepare(&context).await, dialog).await? {
+            Ok(review) => Ok(with_notices(review, &notices).into()),
+            Err(alert) => Ok(PageResponse::InvalidForm(Box::new(page.alert(alert)))),
+        };
     }
 
     let mut commands = Vec::new();

@@ -283,7 +283,12 @@ impl Certificates {
     }
 
     pub fn admin(&self) -> TlsCredentials {
-        credentials(&paths::admin_dir(&self.file.data_dir()))
+        credentials(&self.admin_dir())
+    }
+
+    /// Where the certificate of [`Certificates::admin`] is.
+    pub fn admin_dir(&self) -> PathBuf {
+        paths::admin_dir(&self.file.data_dir())
     }
 
     /// Issues a certificate for a user.

@@ -57,6 +57,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         | PollMessage::RegistrarMoved { .. }
         | PollMessage::BalanceLow { .. }
         | PollMessage::WebhookDisabled { .. }
+        | PollMessage::CredentialChanged { .. }
         | PollMessage::Registrant { .. }
         | PollMessage::ContactChanged { .. }
         | PollMessage::PricesChange { .. }

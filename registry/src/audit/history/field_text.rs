@@ -10,7 +10,7 @@ use crate::{
     engine::{
         actor::Actor,
         record_with_history::FieldTexts,
-        tables::{CONTACT, FORMER_NAME, HOST},
+        tables::{CONTACT, FORMER_NAME, HOST, STAFF_TOKEN},
     },
     registrar,
     registrar::{AcceptedCertificate, BillingProfile, PostalAddress, RegistrarProfile, Suspension},
@@ -40,8 +40,9 @@ pub fn actor(db: &impl Read, by: &Actor) -> Result<(String, String), StorageErro
         Actor::Registrar(id) => (registrar::handle_of(db, *id)?, String::new()),
         Actor::Operator { who, reason } => (format!("operator ({})", who.name()), reason.to_string()),
         Actor::System => ("system".into(), String::new()),
-        Actor::Token { registrar, name, .. } => {
-            (format!("{} (API token {name})", registrar::handle_of(db, *registrar)?), String::new())
+        Actor::Token { registrar, id, name } => {
+            let origin = if db.contains(&STAFF_TOKEN, id)? { ", made by staff" } else { "" };
+            (format!("{} (API token {name}{origin})", registrar::handle_of(db, *registrar)?), String::new())
         }
         Actor::User { registrar, name } => {
             (format!("{} ({name})", registrar::handle_of(db, *registrar)?), String::new())

@@ -6,9 +6,9 @@ use crate::{
     auth::{SessionToken, panel_session, user_by_name},
     engine::{
         rule_and_context::{Rule, RuleContext},
-        tables::{API_TOKEN, API_TOKEN_HASH},
+        tables::{API_TOKEN, API_TOKEN_HASH, STAFF_TOKEN},
     },
-    registrar,
+    registrar::{self, CredentialKind},
     types::unsafe_chars::is_unprintable,
 };
 use serde::{Deserialize, Serialize};
@@ -74,6 +74,9 @@ impl Rule for ApiTokenCreate {
         };
         ctx.insert(&API_TOKEN, &(registrar, id), &token)?;
         ctx.insert(&API_TOKEN_HASH, &self.hash, &ApiTokenKey { registrar, id })?;
+        if registrar::notify_of_staff_change(ctx, registrar, CredentialKind::Token, name)? {
+            ctx.add(&STAFF_TOKEN, &id)?;
+        }
         Ok(Reply::Ok)
     }
 }

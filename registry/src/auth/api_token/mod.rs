@@ -6,6 +6,7 @@ mod authenticate;
 mod create;
 mod record_use;
 mod revoke;
+mod staff_tokens;
 
 pub(super) use authenticate::current_scopes;
 pub use authenticate::{ApiCaller, authenticate, by_secret};
@@ -13,8 +14,10 @@ pub use create::{ApiTokenCreate, LIFETIME_DEFAULT_DAYS, NAME_MAX, TOKENS_MAX};
 pub use record_use::ApiTokensUsed;
 pub(crate) use revoke::remove_all;
 pub use revoke::{ApiAccessSet, ApiTokenRevoke};
+pub(crate) use staff_tokens::index_earlier_staff_tokens;
+pub use staff_tokens::orphaned;
 
-use super::{Permission, permissions, user_by_name};
+use super::{Permission, User, permissions, user_by_name};
 use crate::{
     Refusal, RegistrarId, RuleError, Timestamp,
     engine::tables::{API_REFUSED, API_TOKEN},
@@ -65,6 +68,11 @@ impl ApiToken {
     /// `nmg_…7f3a`
     pub fn masked_secret(&self) -> String {
         format!("{PREFIX}…{}", self.suffix)
+    }
+
+    /// The user who created it, even if removed since.
+    pub fn load_creator(&self, db: &impl Read) -> Result<Option<User>, StorageError> {
+        self.creator.as_deref().map_or(Ok(None), |name| user_by_name(db, name))
     }
 
     /// What it may do now: its scopes, without those that its creator's role has lost since.

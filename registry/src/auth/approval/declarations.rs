@@ -3,23 +3,25 @@
 //! A command is critical if it can't be undone, removes a protection, changes a TLD's rules or overrules a registrar.
 //! So is managing the registry's users: of two who may do that, neither can then create their own approver.
 
-use super::DOMAINS_PER_DAY;
+use super::{ApprovalSettingsSet, DOMAINS_PER_DAY, settings};
 use crate::{
     Actor, Feature, Timestamp,
     auth::{
-        Permission, UserAdd, UserRemove, UserSecrets, UserUpdate,
+        Permission, User, UserAdd, UserRemove, UserSecrets, UserUpdate, permissions,
         required_permissions::is_hold,
         sign_in::{UserEmailSet, UserInvite},
         user_by_name,
     },
     billing::{
-        CommandWithTerms, ManualEntry, ManualEntryBatch, Money, Purchase, SellerSet, TokenCreate,
+        AccountSet, BankAccept, BankAssign, BankImport, CommandWithTerms, ManualEntry, ManualEntryBatch,
+        Money, Purchase, RecordPayment, SellerSet, TokenCreate, account, bank_transaction,
         exceeds_approval_threshold, token_exceeds_approval_threshold,
     },
     cases::{CaseAction, DomainCaseAct, DomainCaseOpen, MeasureOrder},
     domain::DomainUpdate,
     engine::{conditional::Conditional, tables::SELLER},
-    registrar::{RegistrarMoveAll, RegistrarUpdate},
+    launch::{self, ApplicationDecide, AuctionAllocate, Decision},
+    registrar::{self, RegistrarMoveAll, RegistrarUpdate},
     registry_lock::{LockAction, RegistryLockAct},
     tmch::lordn::{LineCorrection, LordnCorrect},
     verification::{CaseDecide, VerificationReview},
@@ -48,6 +50,12 @@ type Need = Result<ApprovalNeed, StorageError>;
 
 fn critical_if(is_critical: bool) -> Need {
     Ok(ApprovalNeed { is_critical, ..ApprovalNeed::default() })
+}
+
+/// The amounts count towards the author's approval threshold.
+fn counting(amounts: impl IntoIterator<Item = Money>) -> Need {
+    let amounts = amounts.into_iter().filter(|money| money.units != 0).collect();
+    Ok(ApprovalNeed { amounts, ..ApprovalNeed::default() })
 }
 
 /// One user is enough.
@@ -90,8 +98,22 @@ pub(crate) fn with_terms(purchase: &CommandWithTerms, query: &ApprovalQuery<'_, 
     critical_if(!is_free_term || Feature::ApprovalForAllFeeWaivers.is_on(query.db)?)
 }
 
-pub(crate) fn registrar_update(update: &RegistrarUpdate, _: &ApprovalQuery<'_, impl Read>) -> Need {
-    critical_if(!update.changes_only_access())
+/// Turning a setting off removes a protection.
+pub(crate) fn settings_change(set: &ApprovalSettingsSet, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let old = settings(query.db)?;
+    let new = set.applied_to(old);
+    critical_if(old.registrar_access && !new.registrar_access || old.payments && !new.payments)
+}
+
+/// It lets its author act as a registrar or a registrant. This includes what nodes send in their name.
+pub(crate) fn registrar_access<C>(_: &C, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(settings(query.db)?.registrar_access)
+}
+
+/// Withdrawing a certificate or a network is urgent, and never waits.
+pub(crate) fn registrar_update(update: &RegistrarUpdate, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let needs_approval = update.access.admits_clients() && settings(query.db)?.registrar_access;
+    critical_if(needs_approval || !update.changes_only_access())
 }
 
 /// Domains with a registry lock move with the others. A bulk transfer that has begun may go on.
@@ -105,6 +127,70 @@ pub(crate) fn manual_entry(entry: &ManualEntry, query: &ApprovalQuery<'_, impl R
 
 pub(crate) fn manual_entries(batch: &ManualEntryBatch, query: &ApprovalQuery<'_, impl Read>) -> Need {
     critical_if(exceeds_any_threshold(query.db, batch.totals())?)
+}
+
+pub(crate) fn payment(payment: &RecordPayment, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    counting(settings(query.db)?.payments.then_some(payment.money))
+}
+
+/// Whoever can upload a statement can write one. Its unassigned transactions count too, because a colleague would trust
+/// them.
+pub(crate) fn bank_statement(import: &BankImport, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    if !settings(query.db)?.payments {
+        return never(import, query);
+    }
+    let planned = import.transactions.iter().zip(import.plan(query.db)?);
+    counting(planned.filter(|(_, state)| state.is_some()).map(|(new, _)| new.booking.money))
+}
+
+pub(crate) fn bank_assignment(assign: &BankAssign, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    if assign.registrar.is_none() || !settings(query.db)?.payments {
+        return never(assign, query);
+    }
+    counting(bank_transaction(query.db, assign.transaction)?.map(|found| found.booking.money))
+}
+
+pub(crate) fn bank_acceptance(accept: &BankAccept, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    if !settings(query.db)?.payments {
+        return never(accept, query);
+    }
+    counting(accept.amounts(query.db)?)
+}
+
+/// Only an increase counts.
+pub(crate) fn credit_limit(set: &AccountSet, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    let db = query.db;
+    if !settings(db)?.payments {
+        return never(set, query);
+    }
+    let Some((registrar, _)) = registrar::by_handle(db, &set.registrar)? else { return never(set, query) };
+    let old = account(db, registrar, set.currency)?.map_or(0, |found| found.limit);
+    counting(set.limit.map(|new| Money { units: new.saturating_sub(old).max(0), currency: set.currency }))
+}
+
+pub(crate) fn application_decision(decide: &ApplicationDecide, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    match decide.decision {
+        Decision::Allocate { price } => auction_surplus(query.db, [(decide.id, price)]),
+        Decision::Reject => never(decide, query),
+    }
+}
+
+pub(crate) fn auction(auction: &AuctionAllocate, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    auction_surplus(query.db, auction.winners.iter().map(|winner| (winner.id, winner.price)))
+}
+
+/// Registrars have agreed only to the prices that their applications reserved.
+fn auction_surplus(db: &impl Read, prices: impl IntoIterator<Item = (u64, Option<Money>)>) -> Need {
+    if !settings(db)?.registrar_access {
+        return critical_if(false);
+    }
+    let mut amounts = Vec::new();
+    for (id, price) in prices {
+        let reserved = launch::by_id(db, id)?.and_then(|found| found.price).map_or(0, |money| money.units);
+        amounts
+            .extend(price.map(|price| Money { units: price.units.saturating_sub(reserved).max(0), ..price }));
+    }
+    counting(amounts)
 }
 
 /// Otherwise somebody could redirect the registrars' payments, or raise their own threshold.
@@ -164,8 +250,8 @@ pub(crate) fn review(review: &VerificationReview, query: &ApprovalQuery<'_, impl
     Ok(ApprovalNeed { domains: review.released_count(query.db)?, ..ApprovalNeed::default() })
 }
 
-pub(crate) fn new_user(add: &UserAdd, _: &ApprovalQuery<'_, impl Read>) -> Need {
-    critical_if(add.registrar.is_none())
+pub(crate) fn new_user(add: &UserAdd, query: &ApprovalQuery<'_, impl Read>) -> Need {
+    critical_if(add.registrar.is_none() || settings(query.db)?.registrar_access)
 }
 
 /// The invitation of an existing user replaces the second factor.
@@ -174,7 +260,8 @@ pub(crate) fn invitation(invite: &UserInvite, query: &ApprovalQuery<'_, impl Rea
         return new_user(add, query);
     }
     let user = user_by_name(query.db, &invite.name)?;
-    critical_if(user.is_some_and(|user| user.registrar.is_none() || user.totp_secret.is_some()))
+    let is_protected = user.is_some_and(|user| user.registrar.is_none() || user.totp_secret.is_some());
+    critical_if(is_protected || settings(query.db)?.registrar_access)
 }
 
 /// Whoever reads the new address can reset the password.
@@ -187,11 +274,24 @@ pub(crate) fn user_update(update: &UserUpdate, query: &ApprovalQuery<'_, impl Re
         || update.until.is_some()
         || update.add_certificate.is_some()
         || update.add_unix_user.is_some();
-    critical_if(changes_access && is_staff(query.db, &update.name)?)
+    match user_by_name(query.db, &update.name)? {
+        Some(user) if user.registrar.is_none() => critical_if(changes_access),
+        Some(user) if widens_access(query.db, &user, update)? => registrar_access(update, query),
+        _ => never(update, query),
+    }
+}
+
+/// Whether the user gains a permission, or has access for longer.
+fn widens_access(db: &impl Read, user: &User, update: &UserUpdate) -> Result<bool, StorageError> {
+    let had = permissions(db, user.role)?;
+    let has = permissions(db, update.role.unwrap_or(user.role))?;
+    let lasts_longer = user.until.zip(update.until).is_some_and(|(old, new)| new.is_none_or(|new| new > old));
+    Ok(lasts_longer || has.iter().any(|permission| !had.contains(permission)))
 }
 
 pub(crate) fn user_secrets(secrets: &UserSecrets, query: &ApprovalQuery<'_, impl Read>) -> Need {
-    critical_if(query.by.user_name() != Some(&secrets.name) && is_staff(query.db, &secrets.name)?)
+    let is_protected = is_staff(query.db, &secrets.name)? || settings(query.db)?.registrar_access;
+    critical_if(is_protected && query.by.user_name() != Some(&secrets.name))
 }
 
 pub(crate) fn user_removal(remove: &UserRemove, query: &ApprovalQuery<'_, impl Read>) -> Need {

@@ -14,16 +14,41 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
+/// How many lines of a summary are kept.
+pub const SUMMARY_LINES_MAX: usize = 100;
+/// How many characters of each line are kept.
+pub const SUMMARY_LINE_MAX: usize = 300;
+
 /// Executes the pending command in its author's name. The reply is that of the command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalGrant {
     pub number: u64,
+    /// Becomes [`Approval::summary`]. It must have no personal data, because no erasure reaches it.
+    #[serde(with = "storage::Since::<5>")]
+    pub summary: Vec<String>,
+}
+
+impl ApprovalGrant {
+    /// A grant without a summary.
+    pub fn new(number: u64) -> ApprovalGrant {
+        ApprovalGrant { number, summary: Vec::new() }
+    }
 }
 
 /// Rejects a pending approval. Its author may do this, too.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalReject {
     pub number: u64,
+    /// See [`ApprovalGrant::summary`].
+    #[serde(with = "storage::Since::<5>")]
+    pub summary: Vec<String>,
+}
+
+impl ApprovalReject {
+    /// A rejection without a summary.
+    pub fn new(number: u64) -> ApprovalReject {
+        ApprovalReject { number, summary: Vec::new() }
+    }
 }
 
 impl Rule for ApprovalGrant {
@@ -60,7 +85,7 @@ impl Rule for ApprovalGrant {
             return Err(stale());
         }
 
-        decide(ctx, self.number, &old, true)?;
+        decide(ctx, self.number, &old, true, &self.summary)?;
         Ok(reply)
     }
 }
@@ -72,7 +97,7 @@ impl Rule for ApprovalReject {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (old, _) = load_decidable(ctx, self.number)?;
-        decide(ctx, self.number, &old, false)?;
+        decide(ctx, self.number, &old, false, &self.summary)?;
         Ok(Reply::Ok)
     }
 }
@@ -97,9 +122,12 @@ fn decide(
     number: u64,
     old: &Approval,
     is_approved: bool,
+    summary: &[String],
 ) -> Result<(), RuleError> {
     let decision = Some(ApprovalDecision { is_approved, by: ctx.by.clone(), at: ctx.at });
-    ctx.replace(&APPROVAL, &number, old, &Approval { planned: None, decision, ..old.clone() })?;
+    let shortened = |line: &String| line.chars().take(SUMMARY_LINE_MAX).collect::<String>();
+    let summary = summary.iter().take(SUMMARY_LINES_MAX).map(shortened).collect();
+    ctx.replace(&APPROVAL, &number, old, &Approval { planned: None, decision, summary, ..old.clone() })?;
     Ok(())
 }
 

@@ -7,13 +7,16 @@ mod change_fingerprint;
 pub(crate) mod declarations;
 mod grant_and_reject;
 mod request;
+mod settings;
 mod unapproved_daily_totals;
 pub(super) mod when_required;
 
 pub use bulk_check::exceeds_daily_holds;
-pub use grant_and_reject::{ApprovalGrant, ApprovalReject};
+pub use grant_and_reject::{ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX};
 pub use request::ApprovalRequest;
 pub(crate) use request::nested_command;
+pub(crate) use settings::set_defaults;
+pub use settings::{ApprovalSettings, ApprovalSettingsSet, settings};
 pub use unapproved_daily_totals::DailyTotals;
 pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
@@ -54,6 +57,9 @@ pub struct Approval {
     /// Fingerprint of the versions that the command is based on.
     pub fingerprint: [u8; 32],
     pub decision: Option<ApprovalDecision>,
+    /// What the command was to do, in lines of text. The decision keeps them in its place.
+    #[serde(with = "storage::Since::<5>")]
+    pub summary: Vec<String>,
 }
 
 impl Record for Approval {}

@@ -100,6 +100,7 @@ impl Rule for ApprovalRequest {
             until,
             fingerprint: plan,
             decision: None,
+            summary: Vec::new(),
         };
         ctx.insert(&APPROVAL, &number, &new)?;
 

@@ -4,7 +4,11 @@
 use super::{LostChange, LostKind};
 use crate::{
     Command,
-    auth::{self, RoleChange, SessionEnd, User, UserRemove, UserUpdate, api_token, sign_in},
+    auth::{
+        self, RoleChange, SessionEnd, User, UserRemove, UserUpdate, api_token,
+        approval::{self, ApprovalSettingsSet},
+        sign_in,
+    },
     engine::tables::{SESSION, USER},
     registrar::{self, AcceptedCertificate, AccessChange, Registrar, RegistrarUpdate},
     view::state_time,
@@ -27,6 +31,7 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
     }
 
     found.extend(of_roles(restored, lost)?);
+    found.extend(of_approval_settings(restored, lost)?);
 
     for (id, old) in registrar::all(restored)? {
         let Some(new) = registrar::by_id(lost, id)? else { continue };
@@ -38,6 +43,18 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
         }
     }
     Ok(found)
+}
+
+/// A setting that was turned on has taken away what one user could do alone.
+fn of_approval_settings(restored: &View, lost: &View) -> Result<Option<LostChange>, StorageError> {
+    let old = approval::settings(restored)?;
+    let new = approval::settings(lost)?;
+    let set = ApprovalSettingsSet {
+        registrar_access: (new.registrar_access && !old.registrar_access).then_some(true),
+        payments: (new.payments && !old.payments).then_some(true),
+    };
+    let repeat = (set != ApprovalSettingsSet::default()).then_some(Command::ApprovalSettingsSet(set));
+    Ok(repeat.map(|repeat| LostChange::revocation(format!("approval settings {}", repeat.object()), repeat)))
 }
 
 fn of_user(restored: &View, lost: &View, old: &User, new: &User) -> Result<Vec<LostChange>, StorageError> {

@@ -1,6 +1,7 @@
 //! Tests cases, registry locks and the causes of server statuses.
 
 pub mod attachments;
+mod dispute_cover;
 mod downtime;
 mod locks;
 mod measures;
@@ -145,5 +146,6 @@ pub fn refusals() -> Vec<Case> {
             fixture.refused(&operator(), lock_act("a.example", LockAction::Relock)),
             Refusal::LockState { name: "a.example".into(), reason: "it is not unlocked".into() },
         ),
+        dispute_cover::refusal(),
     ]
 }

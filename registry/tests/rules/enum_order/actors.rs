@@ -4,7 +4,7 @@ use crate::{
     compatibility,
     fixture::{ALPHA, operator},
 };
-use registry::{Actor, RegistrarId, Staff, auth::Role};
+use registry::{Actor, RegistrarId, Staff, auth::Role, registrar::CredentialKind};
 use storage::codec::{encode, encode_record};
 
 pinned! { actors Actor {
@@ -34,4 +34,12 @@ pinned! { user_roles Role {
 pinned! { staff Staff {
     User = Staff::User("eve".into()),
     Owner = Staff::Owner("root at node 1".into()),
+} }
+
+pinned! { credential_kinds CredentialKind {
+    Password = CredentialKind::Password,
+    Certificate = CredentialKind::Certificate,
+    Network = CredentialKind::Network,
+    Token = CredentialKind::Token,
+    User = CredentialKind::User,
 } }

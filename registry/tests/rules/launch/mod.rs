@@ -1,6 +1,7 @@
 //! The launch of the TLD `example`.
 
 mod applications;
+mod auction_approval;
 mod marks_and_claims;
 mod phases;
 pub mod random;
@@ -23,7 +24,8 @@ use registry::{
     engine::feature_level::{self, LevelRaise},
     launch::{
         self, ApplicationDecide, ApplicationDelete, ApplicationRef, ApplicationStatus, ApplicationUpdate,
-        ClaimsNotice, Decision, LaunchCreate, LaunchObject, PhaseName, SignedMark, ValidatorCertificate,
+        AuctionAllocate, ClaimsNotice, Decision, LaunchCreate, LaunchObject, PhaseName, SignedMark,
+        ValidatorCertificate, WinningBid,
     },
     tld::Policy,
     tmch::{self, Authority, ListContent, ListEntry, LordnLine, TmchList, TmchTrustSet},
@@ -229,6 +231,16 @@ fn decide(name: &str, id: u64, decision: Decision) -> Command {
 /// An empty price is none.
 pub fn allocate(name: &str, id: u64, price: &str) -> Command {
     decide(name, id, Decision::Allocate { price: Money::parse(price) })
+}
+
+/// Each winner as for [`allocate`].
+pub fn auction(winners: &[(&str, u64, &str)]) -> Command {
+    let bid = |&(name, id, price): &(&str, u64, &str)| WinningBid {
+        name: name.into(),
+        id,
+        price: Money::parse(price),
+    };
+    Command::AuctionAllocate(AuctionAllocate { winners: winners.iter().map(bid).collect() })
 }
 
 pub fn withdraw(name: &str, id: u64) -> Command {

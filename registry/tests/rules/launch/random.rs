@@ -15,7 +15,7 @@ use registry::{
 };
 use storage::{Read, View};
 
-pub const COMMAND_KINDS: usize = 5;
+pub const COMMAND_KINDS: usize = 8;
 pub const REQUIRED_COMMANDS: [&str; 1] = ["application_allocate"];
 
 /// A command about the landrush of the TLD `rush`, and who sends it.
@@ -26,7 +26,11 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         new.policy = with_phases(new.policy, &[row("landrush", "landrush", 0, today + 30)], "");
         return (operator(), create_tld(crate::zone_publication::served(new)));
     }
-    let Some(first) = launch::undecided(view).map(Result::unwrap).next().filter(|_| number > 1) else {
+
+    // An auction needs contenders, so its three kinds apply until there are some.
+    let is_auction = number > 4;
+    let applies = number <= 1 || is_auction && launch::undecided(view).count() < 2;
+    let Some(first) = launch::undecided(view).map(Result::unwrap).next().filter(|_| !applies) else {
         let request = DomainCreate {
             name_servers: name_servers(&["ns1.a.example"]),
             ..domain(["a.rush", "b.rush"][object / 6])
@@ -40,6 +44,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     match number {
         2 => (sponsor, change(name, first.id(), DomainUpdate { add, ..DomainUpdate::default() })),
         3 => (sponsor, withdraw(name, first.id())),
+        _ if is_auction => (operator(), auction(&[(name, first.id(), "")])),
         _ if object < 4 => (operator(), allocate(name, first.id(), "")),
         _ => (operator().with_reason("test"), decide(name, first.id(), Decision::Reject)),
     }

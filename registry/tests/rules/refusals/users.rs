@@ -64,7 +64,7 @@ pub fn cases() -> Vec<Case> {
 
     let number = request_as_ada(&fixture, unlock("a.example"));
     cases.push((fixture.refused(&staff("ada"), grant(number)), Refusal::ApprovalRequired));
-    fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject { number }));
+    fixture.done(&staff("ada"), Command::ApprovalReject(ApprovalReject::new(number)));
     let reason = "was decided on already".into();
     cases.push((fixture.refused(&staff("ada"), grant(number)), Refusal::ApprovalInvalid { number, reason }));
     cases

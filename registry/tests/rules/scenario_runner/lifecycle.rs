@@ -377,6 +377,7 @@ fn element(poll_message: &PollMessage) -> String {
         | PollMessage::Notice { .. }
         | PollMessage::DnssecProblem { .. }
         | PollMessage::WebhookDisabled { .. }
+        | PollMessage::CredentialChanged { .. }
         | PollMessage::FeeThresholdLowered { .. } => {
             return "text".into();
         }

@@ -382,9 +382,9 @@ impl Runner<'_> {
                     corrects: of,
                 })
             }
-            "approve" => Command::ApprovalGrant(ApprovalGrant {
-                number: newest(&self.fixture.view(), None, 1).unwrap()[0].0,
-            }),
+            "approve" => Command::ApprovalGrant(ApprovalGrant::new(
+                newest(&self.fixture.view(), None, 1).unwrap()[0].0,
+            )),
             "limit" => {
                 let Money { units, currency } = money(&text("amount"));
                 let registrar = text("to");

@@ -1,0 +1,97 @@
+//! One of two administrators, whose changes wait for the other.
+
+use crate::{
+    run_cli::{RunOutput, run, run_ok},
+    support::{Certificates, Node},
+};
+use registry::auth::Role;
+use std::fs;
+
+/// The user `operator`, who has the colleague `bob`.
+pub struct Administrator<'n> {
+    node: &'n Node,
+    certificates: Certificates,
+    url: String,
+}
+
+impl Administrator<'_> {
+    pub async fn of(node: &Node) -> Administrator<'_> {
+        let certificates = Certificates::new();
+        let url = format!("https://{}", certificates.serve(node).await);
+        node.add_user(config::OPERATOR, Role::Administrator, &certificates.admin());
+        as_root(node, "user add bob --role administrator --no-panel").await;
+        Administrator { node, certificates, url }
+    }
+
+    /// Runs a command line, and checks its status. Returns all that it printed.
+    pub async fn run(&self, line: &str, expected: i32) -> String {
+        let own = self.certificates.admin_dir();
+        let mut words = vec!["--endpoint", self.url.as_str(), "--admin-cert-dir", own.to_str().unwrap()];
+        words.extend(line.split(' '));
+        let RunOutput { status, out, err } = run(self.node.data_dir(), "", &words).await;
+        assert_eq!(status, expected, "{line}: {out}{err}");
+        out + &err
+    }
+}
+
+async fn as_root(node: &Node, line: &str) -> String {
+    run_ok(node, &Vec::from_iter(line.split(' '))).await
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    assert!(parts.iter().all(|part| text.contains(part)), "{parts:?} in {text}");
+}
+
+#[tokio::test]
+async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha"]).await;
+    let operator = Administrator::of(&node).await;
+
+    let printed =
+        operator.run("registrar api-token create alpha --name storefront --scope domain.read", 4).await;
+    assert!(printed.starts_with("nmg_") && printed.contains("approval approve 1"), "{printed}");
+    assert!(!as_root(&node, "registrar credentials alpha").await.contains("storefront"));
+
+    as_root(&node, "approval approve 1").await;
+    assert_has(&as_root(&node, "registrar credentials alpha").await, &["storefront", "operator (operator)"]);
+    assert_has(&as_root(&node, "approval show 1").await, &["approved", "an API token with domain.read"]);
+
+    // The revocation doesn't wait with the removal.
+    assert_has(
+        &operator.run("user remove operator --revoke-tokens", 4).await,
+        &["approval 2", "revoked now: 1"],
+    );
+    assert!(!as_root(&node, "registrar api-token list alpha").await.contains("storefront"));
+}
+
+#[tokio::test]
+async fn the_summary_of_a_decision_has_no_personal_data() {
+    let node = Node::start().await;
+    let operator = Administrator::of(&node).await;
+    operator.run("user invite carl --role support --email carl@registry.example", 4).await;
+    assert_has(&as_root(&node, "approval show 1").await, &["carl@registry.example"]);
+
+    as_root(&node, "approval reject 1").await;
+    let decided = as_root(&node, "approval show 1").await;
+    assert_has(&decided, &["invite carl", "support"]);
+    assert!(!decided.contains("carl@"), "{decided}");
+}
+
+#[tokio::test]
+async fn payments_wait_under_their_setting_and_so_does_turning_it_off() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha"]).await;
+    let operator = Administrator::of(&node).await;
+    operator.run("billing account alpha EUR", 0).await;
+    operator.run("approval settings --payments true", 0).await;
+
+    let rows = "registrar,amount,currency,reference\nalpha,10.00,EUR,A1\nalpha,20.00,EUR,A2\n";
+    fs::write(node.data_dir().join("payments.csv"), rows).unwrap();
+    assert_has(
+        &operator.run("billing pay --file payments.csv", 4).await,
+        &["0 payments are posted", "2 wait"],
+    );
+    assert_has(&operator.run("approval settings --payments false", 4).await, &["approval 3"]);
+}

@@ -1,0 +1,58 @@
+//! All that lets somebody act as a registrar, and who made it.
+
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use clap::Args;
+use registry::{
+    CommandField, Refusal,
+    registrar::{self, Credential, CredentialKind},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Lists a registrar's password, certificates, networks, API tokens and users, with who made each. It shows no secret.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListCredentials {
+    /// The registrar's clID
+    #[arg(value_name = "CLID")]
+    pub registrar: String,
+}
+
+impl Query for ListCredentials {
+    async fn run(self, context: &Context) -> Result<Vec<CredentialView>, ApiError> {
+        scan(context.view().await?, move |view| {
+            let found = registrar::by_handle(view, &self.registrar)?;
+            let (id, found) =
+                found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.registrar })?;
+            Ok(registrar::credentials(view, id, &found)?.into_iter().map(to_view).collect())
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CredentialView {
+    /// `password`, `certificate`, `network`, `token` or `user`.
+    pub kind: Open<CredentialKind>,
+    /// A certificate's fingerprint, a network, or the name of a token or a user. It is empty for the password.
+    pub name: String,
+    pub expires: Option<DateTime>,
+    /// Who made it, as histories show it. For a user, it is whoever last set up their sign-in for them. `None`: too many
+    /// changes have followed.
+    pub made_by: Option<String>,
+    pub made: Option<DateTime>,
+    /// Whether the registry's staff made it, and so may know its secret.
+    pub made_by_staff: bool,
+}
+
+fn to_view(credential: Credential) -> CredentialView {
+    let Credential { kind, name, expires, origin } = credential;
+    CredentialView {
+        kind: kind.into(),
+        name,
+        expires: expires.map(DateTime),
+        made: origin.as_ref().map(|origin| DateTime(origin.at)),
+        made_by_staff: origin.as_ref().is_some_and(|origin| origin.is_by_staff),
+        made_by: origin.map(|origin| origin.by),
+    }
+}

@@ -1,0 +1,69 @@
+//! What staff see of the credentials that they make for registrars.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, add_user, assert_has},
+};
+use registry::{
+    Actor, Command,
+    auth::{
+        self, Role, UserRemove,
+        api_token::{self, ApiTokenCreate},
+    },
+};
+
+const STAFF: &str = "administrator";
+
+/// The administrator `leaver` has made alpha's token `storefront`, as approval 1.
+async fn with_token() -> Harness {
+    let harness = Harness::new();
+    harness.run_ok(&Actor::operator("test"), add_user("leaver", Role::Administrator, None));
+    let leaver = auth::user_by_name(&harness.backend.store().view(), "leaver").unwrap().unwrap().actor("");
+    let create =
+        ApiTokenCreate { registrar: "alpha".into(), name: "storefront".into(), ..Default::default() };
+    harness.run_ok(&leaver, operations::approval_request(Command::ApiTokenCreate(Box::new(create))));
+    confirm(&harness, STAFF, &harness.post(STAFF, "/approvals/1", &[("say", "grant")]).await).await;
+    harness
+}
+
+fn tokens(harness: &Harness) -> Vec<api_token::ApiToken> {
+    api_token::created_by(&harness.backend.store().view(), "leaver", harness.now()).unwrap()
+}
+
+#[tokio::test]
+async fn the_registrar_is_told_and_staff_see_who_made_what() {
+    let harness = with_token().await;
+    assert_has(&harness.get("alpha-owner", "/messages").await, &["created the API token", "storefront"]);
+    assert_has(&harness.get(STAFF, "/approvals/1").await, &["What was requested", "create an API token"]);
+    assert_has(
+        &harness.get(STAFF, "/registrars/alpha/credentials").await,
+        &["EPP password", "storefront", "leaver", "alpha-engineer"],
+    );
+}
+
+#[tokio::test]
+async fn a_removal_offers_to_revoke_tokens_and_that_does_not_wait() {
+    let harness = with_token().await;
+    assert_has(
+        &harness.get(STAFF, "/people/leaver?form=remove").await,
+        &["storefront (alpha)", "name=\"revoke\""],
+    );
+
+    let review = harness.post(STAFF, "/people/leaver/remove", &[("revoke", "yes"), ("reason", "left")]).await;
+    assert!(confirm(&harness, STAFF, &review).await.location.starts_with("/approvals/2"));
+    assert!(tokens(&harness).is_empty());
+}
+
+#[tokio::test]
+async fn a_token_that_outlives_its_makers_access_is_a_task() {
+    let harness = with_token().await;
+    let path = format!("/registrars/alpha/tokens/{}/revoke", tokens(&harness)[0].id);
+    assert!(!harness.get(STAFF, "/").await.text.contains(&path));
+
+    harness.run_ok(&Actor::operator("test"), Command::UserRemove(UserRemove { name: "leaver".into() }));
+    assert_has(&harness.get(STAFF, "/").await, &["Revoke the API token", &path]);
+    assert_has(&harness.get(STAFF, "/orphaned-tokens").await, &["storefront", "leaver"]);
+
+    confirm(&harness, STAFF, &harness.get(STAFF, &path).await).await;
+    assert!(!harness.get(STAFF, "/").await.text.contains(&path));
+}

@@ -1,0 +1,71 @@
+//! The parts of four-eyes approval that a registry can turn on and off.
+
+use crate::{
+    Feature, Reply, RuleError,
+    engine::{
+        rule_and_context::{Rule, RuleContext},
+        tables::APPROVAL_SETTINGS,
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalSettings {
+    /// Whatever lets staff act as a registrar needs approval. An auction's surplus counts towards the approval threshold.
+    pub registrar_access: bool,
+    /// Payments, bank statements and higher credit limits count towards the approval threshold.
+    pub payments: bool,
+}
+
+impl Record for ApprovalSettings {}
+
+pub fn settings(db: &impl Read) -> Result<ApprovalSettings, StorageError> {
+    Ok(db.get(&APPROVAL_SETTINGS, &0)?.unwrap_or_default())
+}
+
+/// Turns settings on or off; `None` leaves one as it is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalSettingsSet {
+    pub registrar_access: Option<bool>,
+    pub payments: Option<bool>,
+}
+
+impl ApprovalSettingsSet {
+    pub fn applied_to(self, old: ApprovalSettings) -> ApprovalSettings {
+        ApprovalSettings {
+            registrar_access: self.registrar_access.unwrap_or(old.registrar_access),
+            payments: self.payments.unwrap_or(old.payments),
+        }
+    }
+
+    fn write(self, ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+        let old = ctx.get(&APPROVAL_SETTINGS, &0)?;
+        let new = self.applied_to(old.unwrap_or_default());
+        ctx.set_row(&APPROVAL_SETTINGS, &0, old.as_ref(), Some(&new))
+    }
+}
+
+impl Rule for ApprovalSettingsSet {
+    /// The settings have no history, so the journal's row says what was set.
+    fn object(&self) -> String {
+        let word = |name: &str, is_on: bool| format!("{name}={}", if is_on { "on" } else { "off" });
+        let access = self.registrar_access.map(|is_on| word("registrar_access", is_on));
+        let payments = self.payments.map(|is_on| word("payments", is_on));
+        access.into_iter().chain(payments).collect::<Vec<_>>().join(" ")
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        self.write(ctx)?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Writes the settings of a new registry. An upgraded one keeps both off, because its scripts may rely on that.
+pub(crate) fn set_defaults(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    if !Feature::RegistrarAccessApproval.is_on(ctx)? {
+        return Ok(());
+    }
+    ApprovalSettingsSet { registrar_access: Some(true), payments: None }.write(ctx)
+}
