@@ -4,10 +4,10 @@ use crate::{
     billing_scenarios::seller,
     charges_and_refunds::{PRICES, sell},
     fixture::*,
-    four_eyes_approval::{assert_waits, with_staff},
+    four_eyes_approval::{approve, assert_waits, with_staff},
     key_rotation::{both, make_current},
     month_end_invoices::{buy, end_month, euro, month, on_credit, pay},
-    users_and_sessions::staff,
+    users_and_sessions::{set_approval, staff},
 };
 use registry::{
     Command, Refusal, RegistrarId, Timestamp,
@@ -243,6 +243,22 @@ fn accepting_a_statement_posts_only_its_own_clear_payments() {
     assert_eq!(balance(&fixture), -2904 + 800 + 1100);
     assert_eq!(fixture.refused(&operator(), accept(3)).reason(), "not_found");
     crate::random_bank_commands::assert_consistent(&fixture.view());
+}
+
+#[test]
+fn accepting_a_statement_needs_approval_if_payments_do() {
+    let fixture = with_staff(on_credit(Fixture::new(), seller()));
+    let text = PaymentReference::Account(RegistrarId(3)).electronic();
+    for (file, reference, amount) in [(1, "B1", "600.00"), (2, "B2", "700.00")] {
+        let balanced = statement(&fixture, &[(reference, amount, &text)]);
+        fixture.done(&operator(), changed(balanced, |new| new.imbalance = Some(imbalance(file))));
+    }
+
+    fixture.done(&staff("ada"), accept(1));
+    assert_eq!(balance(&fixture), 60_000);
+    fixture.done(&operator(), set_approval(None, Some(true)));
+    approve(&fixture, accept(2));
+    assert_eq!(balance(&fixture), 130_000);
 }
 
 #[test]
