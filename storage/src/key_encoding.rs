@@ -71,6 +71,19 @@ macro_rules! unsigned {
 }
 unsigned!(u8, u16, u32, u64, u128);
 
+impl Key for bool {
+    fn encode(&self, out: &mut Vec<u8>) {
+        out.push(u8::from(*self));
+    }
+    fn decode(b: &mut &[u8]) -> Result<Self, StorageError> {
+        match take_array(b)? {
+            [0] => Ok(false),
+            [1] => Ok(true),
+            [other] => Err(StorageError::corrupt(format!("a key has {other} instead of a truth value"))),
+        }
+    }
+}
+
 const SIGN: u64 = 1 << 63;
 
 impl Key for i64 {
@@ -203,7 +216,7 @@ mod tests {
         }
 
         #[test]
-        fn signs(a: i64, b: i64) {
+        fn signs(a: (bool, i64), b: (bool, i64)) {
             assert_order_preserved(&a, &b)?;
         }
 
