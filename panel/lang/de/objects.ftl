@@ -60,6 +60,7 @@ banner-duplicate = Diese Zahlung ist möglicherweise doppelt
 banner-delivery = Der letzte Versuch ist fehlgeschlagen
 banner-disclosure = Entscheiden Sie über diese Anfrage bis { $date }
 did-level-raise = Feature-Level erhöht
+did-index-build = Indizes aufgebaut
 did-holder-answer = Inhaber hat auf eine Verifizierungsanfrage geantwortet
 did-holder-judge = Nachweise des Inhabers geprüft
 did-case-open = Verifizierung des Inhabers angefordert

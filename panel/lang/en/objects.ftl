@@ -60,6 +60,7 @@ banner-duplicate = This payment may be a duplicate
 banner-delivery = The last attempt failed
 banner-disclosure = Decide this request by { $date }
 did-level-raise = Feature level raised
+did-index-build = Indexes built
 did-holder-answer = Registrant responded to a verification request
 did-holder-judge = Registrant’s evidence reviewed
 did-case-open = Registrant verification requested

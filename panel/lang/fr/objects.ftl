@@ -60,6 +60,7 @@ banner-duplicate = Ce paiement est peut-être un doublon
 banner-delivery = La dernière tentative a échoué
 banner-disclosure = Statuez sur cette demande avant le { $date }
 did-level-raise = Niveau de fonctionnalités relevé
+did-index-build = Index construits
 did-holder-answer = Réponse du titulaire à une demande de vérification
 did-holder-judge = Justificatifs du titulaire examinés
 did-case-open = Vérification du titulaire demandée

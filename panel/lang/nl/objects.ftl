@@ -60,6 +60,7 @@ banner-duplicate = Deze betaling is mogelijk dubbel
 banner-delivery = De laatste poging is mislukt
 banner-disclosure = Beslis uiterlijk { $date } over dit verzoek
 did-level-raise = Functieniveau verhoogd
+did-index-build = Indexen opgebouwd
 did-holder-answer = Houder reageerde op een verificatieverzoek
 did-holder-judge = Bewijs van de houder beoordeeld
 did-case-open = Verificatie van de houder aangevraagd

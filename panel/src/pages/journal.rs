@@ -29,6 +29,7 @@ const ROUTINE: &[&str] = &[
     "api_tokens_used",
     "webhook_record",
     "inbox_mail_send",
+    "index_build",
     "usage_count",
     "delegation_report",
     "figures_count",

@@ -110,7 +110,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::StaffFiguresSet(_)
         | Command::AgpExempt(_)
         | Command::ReportsSend(_) => Some(AccountCredit),
-        Command::FiguresCount(_) | Command::QueryCount(_) => Some(ClusterOperate),
+        Command::FiguresCount(_) | Command::QueryCount(_) | Command::IndexBuild(_) => Some(ClusterOperate),
         Command::CommandWithTerms(purchase) if !purchase.terms.waives_fee => Some(DomainWrite),
         Command::CommandWithTerms(_)
         | Command::DomainSetClass(_)

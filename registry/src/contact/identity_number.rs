@@ -10,6 +10,7 @@ use crate::{
     crypto::seal::{Keys, Sealed},
     domain,
     engine::tables::{DOMAIN_CONTACT, TLD},
+    indexes,
     tld::{self, Policy, TldCache, repository_settings},
 };
 use ring::digest::{SHA256, digest};
@@ -20,7 +21,7 @@ use words::words;
 
 /// The longest number, in characters.
 pub const IDENTITY_NUMBER_MAX: usize = 64;
-/// How many domains of a contact an update reads to find its TLDs.
+/// How many domains of a contact an update reads to find its TLDs, until the indexes are complete.
 const SCANNED_MAX: usize = 10_000;
 
 words! {
@@ -179,6 +180,9 @@ pub(super) fn ensure_still_eligible(
 }
 
 fn is_registrant_in(db: &impl Read, id: ContactId, tld: &DomainName) -> Result<bool, StorageError> {
+    if indexes::has_objects(db)? {
+        return indexes::any_link(db, &DOMAIN_CONTACT, id, |group| group.is_registrant && group.tld == *tld);
+    }
     for link in db.keys(&DOMAIN_CONTACT, id.name_keys()).take(SCANNED_MAX) {
         let (_, name) = link?;
         if name.is_child_of(tld) && domain::by_name(db, &name)?.is_some_and(|it| it.registrant == Some(id)) {

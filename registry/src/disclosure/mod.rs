@@ -329,6 +329,7 @@ fn write(
         (Some(old), None) => ctx.remove(&DISCLOSURE, &number, old)?,
         (None, None) => {}
     }
+    crate::indexes::update(ctx, &number, old, new)?;
 
     let under_way =
         |request: &DisclosureRequest| request.decision.is_none().then(|| (request.requester.key(), number));

@@ -59,16 +59,18 @@ impl Rule for DisclosureObjection {
 fn list_for_registrant(
     db: &impl Read,
     registrant: ContactId,
+    is_listed: impl Fn(&DisclosureRequest) -> bool,
 ) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
-    let numbers: Vec<_> = db
-        .keys_rev(
-            &DISCLOSURE_BY_REGISTRANT,
-            (registrant, DisclosureId::NONE)..=(registrant, DisclosureId::MAX),
-        )
-        .take(LOG_MAX)
-        .collect::<Result<_, _>>()?;
-    let found = numbers.into_iter().map(|(_, number)| Ok(by_number(db, number)?.map(|r| (number, r))));
-    found.filter_map(Result::transpose).collect()
+    let keys = (registrant, DisclosureId::NONE)..=(registrant, DisclosureId::MAX);
+    let mut found = Vec::new();
+    for key in db.keys_rev(&DISCLOSURE_BY_REGISTRANT, keys) {
+        let (_, number) = key?;
+        found.extend(by_number(db, number)?.filter(&is_listed).map(|request| (number, request)));
+        if found.len() == LOG_MAX {
+            break;
+        }
+    }
+    Ok(found)
 }
 
 /// The disclosures that a registrant may know of at `at`, newest first.
@@ -81,7 +83,7 @@ pub fn list_disclosed(
         let answer = request.decision.as_ref().filter(|answer| answer.registrant == Some(registrant));
         answer.and_then(|answer| answer.notify_at).is_some_and(|notify_at| notify_at <= at)
     };
-    Ok(list_for_registrant(db, registrant)?.into_iter().filter(|(_, request)| is_known(request)).collect())
+    list_for_registrant(db, registrant, is_known)
 }
 
 /// The requests to which a registrant can still object.
@@ -93,5 +95,5 @@ pub fn list_objectable(
         request.decision.is_none()
             && request.objection_period.is_some_and(|period| period.registrant == registrant)
     };
-    Ok(list_for_registrant(db, registrant)?.into_iter().filter(|(_, request)| is_asked(request)).collect())
+    list_for_registrant(db, registrant, is_asked)
 }

@@ -1,15 +1,17 @@
 //! Which domains and applications use a host or a contact. This decides who may change or delete it.
+//!
+//! Until the [`indexes`] are complete, these rules stop at a limit, as in the releases that had none.
 
-use super::{by_name, find_without_hosts};
+use super::{Domain, by_name, ensure_current, find_without_hosts};
 use crate::{
     ObjectId, RegistrarId,
     engine::{
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
-        scheduler::TaskTarget,
+        scheduler::{self, TaskTarget},
         tables::DOMAIN_SPONSOR,
     },
-    launch,
+    indexes, launch,
     types::domain_name::DomainName,
 };
 use std::collections::BTreeSet;
@@ -18,8 +20,8 @@ use storage::{Index, Read, StorageError};
 /// The index of domains by one kind of object.
 type LinkIndex<I> = Index<(I, DomainName)>;
 
-/// How many links are counted at most.
-const COUNTED_MAX: usize = 100;
+/// For how many links of an object each domain is checked for overdue tasks.
+const FEW_LINKS: usize = 100;
 /// How many links one command examines at most; this takes some hundredths of a second.
 const SCANNED_MAX: usize = 10_000;
 /// For how many domains one command runs overdue tasks at most, to find out whether other registrars use the object.
@@ -45,29 +47,73 @@ pub(crate) fn is_used<I: ObjectId>(
     Ok(links(ctx, index, id).next().transpose()?.is_some() || launch::is_linked(ctx, id.number())?)
 }
 
+/// Checks that no domain that uses the object has an overdue task, among those for which that `matters`.
+///
+/// # Errors
+/// [`RuleError::Overdue`]
+pub(crate) fn ensure_links_current<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+    matters: impl Fn(&DomainName, &Domain) -> bool,
+) -> Result<(), RuleError> {
+    if !scheduler::is_due(ctx, ctx.at)? {
+        return Ok(());
+    }
+
+    let mut names: Vec<DomainName> = links(ctx, index, id).take(FEW_LINKS + 1).collect::<Result<_, _>>()?;
+    if names.len() > FEW_LINKS {
+        names.clear();
+        for object in scheduler::earlier_tasks(ctx)? {
+            if let TaskTarget::Domain(name) = object
+                && ctx.contains(index, &(id, name.clone()))?
+            {
+                names.push(name);
+            }
+        }
+    }
+
+    for name in &names {
+        // One domain whose task fails must not hold up the object.
+        if let Some(domain) = by_name(ctx, name)?.filter(|it| it.is_due(ctx.at) && matters(name, it))
+            && !scheduler::is_postponed(ctx, &TaskTarget::Domain(name.clone()))?
+        {
+            ensure_current(ctx, name, &domain)?;
+        }
+    }
+    Ok(())
+}
+
 /// Checks that no domain uses the object. A domain with an overdue task may no longer exist. That task runs only if
 /// no other domain uses the object.
 ///
 /// # Errors
-/// How many domains use it; [`RuleError::Overdue`].
+/// How many domains use it, up to 65,535; [`RuleError::Overdue`].
 pub(crate) fn ensure_unlinked<I: ObjectId>(
     ctx: &RuleContext<'_>,
     index: &LinkIndex<I>,
     id: I,
     object: &str,
 ) -> Result<(), RuleError> {
+    let mut examined = 0;
     let mut domains = 0;
     let mut due = None;
-    for name in links(ctx, index, id).take(COUNTED_MAX) {
+    for name in links(ctx, index, id).take(FEW_LINKS) {
+        examined += 1;
         match find_without_hosts(ctx, &name?) {
             Ok(_) => domains += 1,
             Err(stop @ RuleError::Overdue(_)) => due = Some(stop),
             Err(stop) => return Err(stop),
         }
     }
-    for application in launch::linking(ctx, id.number()).take(COUNTED_MAX) {
+    for application in launch::linking(ctx, id.number()).take(FEW_LINKS) {
         application?;
+        examined += 1;
         domains += 1;
+    }
+    if domains > 0 && examined >= FEW_LINKS && indexes::has_objects(ctx)? {
+        domains =
+            u16::try_from(indexes::count_links(ctx, index, id, |_| true)?).unwrap_or(u16::MAX).max(domains);
     }
     match due {
         _ if domains > 0 => Err(Refusal::Linked { object: object.into(), domains }.into()),
@@ -76,8 +122,7 @@ pub(crate) fn ensure_unlinked<I: ObjectId>(
     }
 }
 
-/// Checks that only domains of `sponsor` use the object. If there are too many links to examine, other registrars are
-/// assumed to use it, too.
+/// Checks that only domains of `sponsor` use the object.
 ///
 /// # Errors
 /// Another registrar's domain uses it; [`RuleError::Overdue`].
@@ -89,6 +134,15 @@ pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     object: &str,
 ) -> Result<(), RuleError> {
     let others = || RuleError::from(Refusal::LinkedByOthers { object: object.into() });
+
+    if indexes::has_objects(ctx)? {
+        // Only a transfer can give one of the sponsor's domains to another registrar.
+        ensure_links_current(ctx, index, id, |_, it| {
+            it.sponsor != sponsor || it.pending_transfer().is_some()
+        })?;
+        let is_shared = indexes::any_link(ctx, index, id, |group| group.sponsor != sponsor)?;
+        return if is_shared { Err(others()) } else { Ok(()) };
+    }
 
     for (n, application) in launch::linking(ctx, id.number()).enumerate() {
         if n == SCANNED_MAX || application?.domain.sponsor != sponsor {
@@ -122,13 +176,24 @@ pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     }
 }
 
-/// The sponsors of the domains that use the object. Very long lists of links are not examined to the end.
+/// The sponsors of the domains and applications that use the object.
+///
+/// # Errors
+/// [`RuleError::Overdue`]
 pub(crate) fn linking_sponsors<I: ObjectId>(
     ctx: &RuleContext<'_>,
     index: &LinkIndex<I>,
     id: I,
-) -> Result<BTreeSet<RegistrarId>, StorageError> {
+) -> Result<BTreeSet<RegistrarId>, RuleError> {
     let mut sponsors = BTreeSet::new();
+    if indexes::has_objects(ctx)? {
+        ensure_links_current(ctx, index, id, |_, _| true)?;
+        for item in indexes::link_groups(ctx, index, id)? {
+            sponsors.insert(item?.0.sponsor);
+        }
+        return Ok(sponsors);
+    }
+
     for name in links(ctx, index, id).take(SCANNED_MAX) {
         sponsors.extend(by_name(ctx, &name?)?.map(|domain| domain.sponsor));
     }
@@ -143,8 +208,12 @@ pub(crate) fn is_linked_by<I: ObjectId>(
     id: I,
     registrar: RegistrarId,
 ) -> Result<bool, StorageError> {
+    if indexes::is_counted(db, id)? {
+        return indexes::any_link(db, index, id, |group| group.sponsor == registrar && !group.is_application);
+    }
+
     let mut from = DomainName::lowest();
-    for _ in 0..SEEKS_MAX {
+    for _ in 0..indexes::scan_limit(db, SEEKS_MAX)? {
         let Some(linked) = seek(db, index, id, from)? else { return Ok(false) };
         match seek(db, &DOMAIN_SPONSOR, registrar, linked.clone())? {
             None => return Ok(false),

@@ -63,8 +63,8 @@ impl Rule for DomainMove {
     }
 }
 
-/// Moves up to `max` domains of a registrar and returns how many it moved. Nobody is notified. A domain whose overdue
-/// task failed because of a bug stays, so that it does not block the others.
+/// Moves up to `max` domains of a registrar, from the name `first` on, and returns their names. Nobody is notified. A
+/// domain whose overdue task failed because of a bug stays, so that it does not block the others.
 ///
 /// # Errors
 /// [`RuleError::Overdue`], before anything is moved; a domain has no price for the new sponsor.
@@ -72,9 +72,10 @@ pub(crate) fn move_batch(
     ctx: &mut RuleContext<'_>,
     from: RegistrarId,
     to: RegistrarId,
+    first: DomainName,
     max: usize,
-) -> Result<usize, RuleError> {
-    let own = ctx.keys(&DOMAIN_SPONSOR, from.name_keys());
+) -> Result<Vec<DomainName>, RuleError> {
+    let own = ctx.keys(&DOMAIN_SPONSOR, (from, first)..from.name_keys().end);
     let mut names = Vec::new();
     for key in own.take(10 * max) {
         let name = key?.1;
@@ -104,7 +105,7 @@ pub(crate) fn move_batch(
         write(ctx, name, Some(old), Some(&mut new))?;
     }
 
-    Ok(names.len())
+    Ok(names)
 }
 
 /// Checks that every domain of a registrar has a renewal price for another one.

@@ -41,6 +41,8 @@ pub(crate) fn write(
     ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
     ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
     ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
+    let by = ctx.by;
+    crate::indexes::on_domain_write(ctx, by, name, old, new)?;
 
     // These objects were in use until now, so an older mark must not count toward their purge.
     let lost_contacts = contacts(old).filter(|id| contacts(new).all(|kept| kept != *id)).map(|id| id.0);
@@ -103,7 +105,7 @@ fn index_restore_report(
 }
 
 fn contacts(domain: Option<&Domain>) -> impl Iterator<Item = ContactId> {
-    domain.into_iter().flat_map(|d| d.registrant.into_iter().chain(d.contacts.iter().map(|(_, id)| *id)))
+    domain.into_iter().flat_map(Domain::contact_ids)
 }
 
 fn hosts(domain: Option<&Domain>) -> impl Iterator<Item = HostId> {

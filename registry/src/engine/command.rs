@@ -353,6 +353,7 @@ commands! {
     BankAccept(billing::BankAccept) "bank_accept" since 5, approval bank_acceptance, locks unrelated;
     ApprovalSettingsSet(ApprovalSettingsSet) "approval_settings_set" since 5, approval settings_change, locks unrelated;
     AuctionAllocate(crate::launch::AuctionAllocate) "auction_allocate" since 5, approval auction, locks unrelated;
+    IndexBuild(crate::indexes::IndexBuild) "index_build" since 5, approval never, locks unrelated;
 }
 
 impl Command {

@@ -196,6 +196,9 @@ features! {
     DisputeCover = 5,
         "The lock of a dispute or a court order also covers the registrant and the sponsor's name servers. The \
          refusal for a covered object says that staff can change it.";
+    SizeIndexes = 5,
+        "The leader builds indexes of links, sponsors, cases, history and the ledger. Once they are complete, no rule stops \
+         at 10,000 links, and none reads all objects. A registrar with an application is told when its host is renamed.";
 }
 
 impl Feature {

@@ -111,6 +111,9 @@ impl Rule for LevelRaise {
         if begins(Feature::DisputeCover) {
             crate::restriction::cover_earlier_disputes(ctx)?;
         }
+        if begins(Feature::SizeIndexes) {
+            crate::indexes::start(ctx)?;
+        }
 
         match ctx.get(&LEVEL, &0)? {
             Some(old) => ctx.replace(&LEVEL, &0, &old, &u64::from(self.to))?,

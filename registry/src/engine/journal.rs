@@ -245,6 +245,7 @@ impl JournalWriter {
         self.step = self.step.checked_add(1).expect("one log entry writes fewer than 65,536 journal rows");
         if self.writes {
             tx.insert(&JOURNAL, &key, row)?;
+            crate::indexes::update(tx, &key, None, Some(row))?;
             event::enqueue_messages(tx, key, &row.events)?;
         } else {
             // Messages and objects share one counter, and a dry run must give objects their real numbers.

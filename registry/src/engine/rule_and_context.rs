@@ -117,6 +117,11 @@ impl<'t> RuleContext<'t> {
         }
     }
 
+    /// The key in the due table of the task that is running; `None` for a command.
+    pub(crate) fn task_key(&self) -> Option<(i64, u8, TaskTarget)> {
+        self.task.map(|(kind, object)| ScheduledTask { at: self.at, kind }.key(object))
+    }
+
     /// Does calendar arithmetic for a task. A domain that is being aged gets the result that it would get by waiting:
     /// a year has 366 days if it would then contain 29 February.
     pub(crate) fn by_calendar(

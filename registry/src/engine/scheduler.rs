@@ -37,6 +37,8 @@ pub const RETRY_MS: i64 = DAY_MS;
 pub const TICK_MAX: u16 = 500;
 /// How many overdue tasks one command runs first, at most. A contact may be linked to more domains than that.
 pub(crate) const OVERDUE_MAX: u16 = 500;
+/// How many overdue tasks a rule examines. It is more than one task can make due, or that task would wait for itself.
+const EARLIER_MAX: usize = 1000;
 
 /// An object with scheduled tasks. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -297,6 +299,32 @@ pub(crate) fn ensure_none_before(
         }
     }
     Ok(())
+}
+
+/// The objects with a task that must run before this rule. It is for rules that depend on too many objects to check each
+/// of them: they look for those objects in this list instead.
+///
+/// # Errors
+/// [`RuleError::Overdue`] with the oldest task, while there are too many.
+pub(crate) fn earlier_tasks(ctx: &RuleContext<'_>) -> Result<Vec<TaskTarget>, RuleError> {
+    let own = ctx.task_key();
+    let mut earlier = Vec::new();
+    for row in overdue(ctx, ctx.at)?.take(EARLIER_MAX + 1) {
+        let row = row?;
+        if own.as_ref().is_some_and(|own| row >= *own) {
+            break;
+        }
+        earlier.push(row.2);
+    }
+
+    if earlier.len() > EARLIER_MAX {
+        for object in earlier.iter().filter(|object| !object.is_invisible()) {
+            if next_task(ctx, object)?.is_some_and(|next| ctx.comes_after(next, || object.clone())) {
+                return Err(RuleError::Overdue(object.clone()));
+            }
+        }
+    }
+    Ok(earlier)
 }
 
 /// Whether the next task of an object was postponed because of a bug.

@@ -11,6 +11,7 @@ use crate::{
     crypto::document,
     delivery::{Channel, DeliveryState},
     disclosure::Requester,
+    indexes,
     integrity::{
         Check, Stage,
         declaration::Declare,
@@ -353,6 +354,19 @@ declare! {
         .deadline(|db, name, _| task_of(db, &TaskTarget::RegistryLock(name.clone())));
     // Domains can't be found by their numbers. Those are never used again, so a stray row is harmless.
     STAFF_STATUSES: none();
+    INDEX_BUILD: totals(DOMAIN_GROUP.meta(), indexes::compare)
+        .rebuild("builds the indexes again, which `cluster status` shows", indexes::restart);
+    // Any object may be counted or not.
+    COUNTED_OBJECT: none();
+    LINK_COUNT: built_by(&INDEX_BUILD);
+    REGISTRANT_DOMAIN: built_by(&INDEX_BUILD);
+    DOMAIN_GROUP: built_by(&INDEX_BUILD);
+    SPONSORED: built_by(&INDEX_BUILD);
+    HOST_SUFFIX: built_by(&INDEX_BUILD);
+    REFERENCE: built_by(&INDEX_BUILD);
+    CASE_QUEUE: built_by(&INDEX_BUILD);
+    REGISTRAR_JOURNAL: built_by(&INDEX_BUILD);
+    LEDGER_SUM: built_by(&INDEX_BUILD);
     DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
     // The past: it names what existed then.
     JOURNAL: none();

@@ -31,6 +31,7 @@ use crate::{
     host::Host,
     idn::{IdnLabel, IdnSource, IdnState, IdnTable, VariantSet},
     import::Import,
+    indexes,
     mail::{
         RecipientQuota, outbox,
         outbox::{DeferredMail, MailKey},
@@ -380,10 +381,34 @@ pub const LOCK_REQUEST_COUNT: Table<RegistrarId, (u64, u16)> = Table::new(178, "
 pub const REGISTRY_LOCK: Table<DomainName, crate::registry_lock::RegistryLock> =
     Table::new(177, "registry_lock");
 
+/// 0 → how far the tables below are built ([`crate::indexes`]).
+pub const INDEX_BUILD: Table<u8, indexes::BuildProgress> = Table::new(109, "index_build").cached();
+/// Contact or host with many links → 1. It is a table, because only those are cached.
+pub const COUNTED_OBJECT: Table<u64, u64> = Table::new(110, "counted_object").cached();
+/// How many links each group of such an object has.
+pub const LINK_COUNT: Table<indexes::LinkGroup, u64> = Table::new(111, "link_count");
+/// (group, domain): the domains that have such a contact as their registrant, except deleted ones.
+pub const REGISTRANT_DOMAIN: Index<(indexes::LinkGroup, DomainName)> = Index::new(112, "registrant_domain");
+/// (group, expiry in ms, name) of every domain.
+pub const DOMAIN_GROUP: Index<indexes::DomainKey> = Index::new(113, "domain_group");
+/// (sponsor, kind, folded handle or name) of every contact and host.
+pub const SPONSORED: Index<(RegistrarId, u8, String)> = Index::new(114, "sponsored");
+/// (whether it is subordinate, labels from the right) of every host.
+pub const HOST_SUFFIX: Index<(bool, String)> = Index::new(115, "host_suffix");
+/// (registrar or TLD, kind, name or number): what else prevents its deletion.
+pub const REFERENCE: Index<(String, u8, String)> = Index::new(116, "reference");
+/// Open verification cases by urgency, for staff and for each registrar that sees them.
+pub const CASE_QUEUE: Index<indexes::CaseRank> = Index::new(117, "case_queue");
+/// (registrar, journal row or stretch of the log): where the journal concerns a registrar.
+pub const REGISTRAR_JOURNAL: Index<(RegistrarId, JournalKey)> = Index::new(118, "registrar_journal");
+/// The ledger's entries, added up by account, month and kind.
+pub const LEDGER_SUM: Table<indexes::LedgerGroup, indexes::LedgerSum> = Table::new(119, "ledger_sum");
+
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
 pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
 /// The same for tables that only creates search. They get the memory that DAS leaves.
-pub const FINGERPRINTED_IF_ROOM: &[TableMeta] = &[ZONE_NODE.meta(), IDEMPOTENCY_KEY.meta()];
+pub const FINGERPRINTED_IF_ROOM: &[TableMeta] =
+    &[COUNTED_OBJECT.meta(), ZONE_NODE.meta(), IDEMPOTENCY_KEY.meta()];
 
 // Each table also needs its line there, which says what it links to and what it is derived from.
 pub use super::table_declarations::ALL;

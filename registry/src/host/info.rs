@@ -55,14 +55,15 @@ pub fn find_effective(db: &View, name: &DomainName) -> Result<Option<(HostId, Ho
         .map(|domain| (id, Host { sponsor: domain.sponsor, ..host })))
 }
 
-/// How many links are examined. Links from domains whose purge is overdue don't count.
+/// For how many links an overdue purge is taken into account. Behind that many, a link counts until its purge has run.
 const LINKS_MAX: usize = 100;
 
 /// Whether a domain delegates to the host.
 pub fn is_linked(db: &View, id: HostId) -> Result<bool, StorageError> {
     let links = db.keys(&DOMAIN_HOST, id.name_keys());
-    for link in links.take(LINKS_MAX) {
-        if domain::find_effective(db, &link?.1)?.is_some() {
+    for (n, link) in links.enumerate() {
+        let (_, name) = link?;
+        if n == LINKS_MAX || domain::find_effective(db, &name)?.is_some() {
             return Ok(true);
         }
     }

@@ -6,8 +6,10 @@ use crate::{
     engine::{
         refusal::RuleError,
         rule_and_context::RuleContext,
-        tables::{DOMAIN_HOST, HOST_SUPERORDINATE},
+        scheduler::{self, TaskTarget},
+        tables::{APPLICATION_LINK, DOMAIN_HOST, HOST_SUPERORDINATE},
     },
+    indexes, launch,
     poll::message::PollMessage,
     tld,
     types::domain_name::DomainName,
@@ -16,7 +18,8 @@ use storage::{Read, StorageError};
 
 /// From how many domains one step removes name servers, at most. Any number of domains may use a host.
 const UNLINK_MAX: usize = 100;
-/// How many applications of a host are examined. The others lose it without a message.
+/// How many applications of a host are examined one by one. Until the indexes are complete, the others lose it without
+/// a message.
 const APPLICATIONS_MAX: usize = 1000;
 
 /// The ids of a domain's subordinate hosts.
@@ -40,10 +43,7 @@ pub(crate) fn first_subordinate(
 pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName) -> Result<bool, RuleError> {
     let mut left = UNLINK_MAX;
     for id in subordinate_ids(ctx, domain)? {
-        // An allocation that was due earlier makes one more domain that uses the host.
-        for application in crate::launch::linking(ctx, id.0).take(APPLICATIONS_MAX) {
-            application?.ensure_current(ctx)?;
-        }
+        ensure_applications_current(ctx, id)?;
 
         let users = ctx.keys(&DOMAIN_HOST, id.name_keys());
         let others = users.filter(|user| user.as_ref().map_or(true, |(_, name)| name != domain));
@@ -55,6 +55,28 @@ pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName
         }
     }
     Ok(true)
+}
+
+/// An allocation that was due earlier makes one more domain that uses the host.
+fn ensure_applications_current(ctx: &RuleContext<'_>, id: HostId) -> Result<(), RuleError> {
+    let mut examined = 0;
+    for application in launch::linking(ctx, id.0).take(APPLICATIONS_MAX) {
+        application?.ensure_current(ctx)?;
+        examined += 1;
+    }
+    if examined < APPLICATIONS_MAX || !indexes::has_objects(ctx)? {
+        return Ok(());
+    }
+
+    for task in scheduler::earlier_tasks(ctx)? {
+        if let TaskTarget::Application(_, number) = task
+            && ctx.contains(&APPLICATION_LINK, &(id.0, number))?
+            && let Some(application) = launch::by_id(ctx, number)?
+        {
+            application.ensure_current(ctx)?;
+        }
+    }
+    Ok(())
 }
 
 fn unlink(ctx: &mut RuleContext<'_>, id: HostId, user: &DomainName) -> Result<(), RuleError> {

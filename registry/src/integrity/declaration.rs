@@ -119,6 +119,21 @@ impl<K: Key + Debug + 'static, V: 'static> Declaration<K, V> {
         self
     }
 
+    /// The totals of another table compare this one with its sources, and their repair rebuilds it.
+    pub(crate) fn built_by<BK, BV>(self, _: &Table<BK, BV>) -> Self {
+        self
+    }
+
+    /// The repair of the last totals. It gets no rows, because comparing again would take too long for a rule. The table
+    /// must have a row with the key 0.
+    pub(crate) fn rebuild(
+        self,
+        remedy: &'static str,
+        start: fn(&mut RuleContext<'_>) -> Result<(), RuleError>,
+    ) -> Self {
+        self.correcting(Stage::Index, remedy, move |ctx, _| start(ctx))
+    }
+
     /// The next task of each row is in the table of deadlines. A postponed task is not, so its repair runs it.
     pub(crate) fn deadline(self, task: Lookup<K, V, Option<TaskKey>>) -> Self {
         let declared = self.inspecting("deadline", DUE.meta(), move |db, key, value| {

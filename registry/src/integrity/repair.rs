@@ -3,7 +3,7 @@
 //! The checks and their repairs are therefore rules: to change what one does in a released version needs a
 //! [`crate::Feature`].
 
-use super::check::{Check, checks};
+use super::check::{Check, Row, checks};
 use crate::{
     Refusal, Reply, RuleError, Timestamp,
     engine::{
@@ -152,7 +152,9 @@ fn step(ctx: &mut RuleContext<'_>, checks: &[Check], mut state: RepairState) -> 
 }
 
 fn repair_row(ctx: &mut RuleContext<'_>, check: &Check, key: &RawKey, value: &[u8]) -> Result<(), RuleError> {
-    let (Some(decode), Some((_, correct))) = (check.decoder(), &check.repair) else { return Ok(()) };
+    let Some((_, correct)) = &check.repair else { return Ok(()) };
+    // Totals have no rows to inspect.
+    let Some(decode) = check.decoder() else { return correct(ctx, &Row::of_index::<RawKey>(key, value)?) };
     let row = decode(key, value)?;
     match check.inspect(ctx, &row) {
         Ok(Some(_)) => correct(ctx, &row),

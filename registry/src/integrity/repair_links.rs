@@ -112,6 +112,7 @@ pub(crate) fn remove_case(
     case: &VerificationCase,
 ) -> Result<(), RuleError> {
     ctx.remove(&CASE, key, case)?;
+    crate::indexes::on_case_write(ctx, key, Some(case), None)?;
     let links: Vec<_> =
         ctx.keys(&DOMAIN_CONTACT, key.0.name_keys()).take(REPUBLISHED_MAX).collect::<Result<_, _>>()?;
     links.iter().try_for_each(|(_, name)| republish(ctx, name))

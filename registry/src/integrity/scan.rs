@@ -200,7 +200,11 @@ impl<'s> Scan<'s> {
             return Ok(());
         }
         for (row, problem) in totals(&db, &mut || self.proceed(check.compared.name))? {
-            self.note(tally, row, problem, false);
+            self.note(tally, row, problem, check.repair.is_some());
+        }
+        if tally.findings > 0 && check.repair.is_some() {
+            let key = RawKey::of(&0u8);
+            tally.spans.push(RepairSpan { check: check.name.clone(), first: key.clone(), last: key });
         }
         Ok(())
     }

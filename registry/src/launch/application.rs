@@ -377,6 +377,7 @@ pub(super) fn write(
     let Some(any) = old.or(new) else { return Ok(()) };
     let id = any.id();
     ctx.set_row(&APPLICATION, &id, old, new)?;
+    let [before, after] = [old, new];
 
     let old = old.filter(|it| !it.status.is_final());
     let new = new.filter(|it| !it.status.is_final());
@@ -392,6 +393,7 @@ pub(super) fn write(
     let link = |object: &u64| (*object, id);
     ctx.reindex(&APPLICATION_LINK, old_links.iter().map(link), new_links.iter().map(link))?;
     old_links.iter().try_for_each(|object| crate::retention::forget_unused(ctx, *object))?;
+    crate::indexes::update(ctx, &id, before, after)?;
 
     let old_task = old.and_then(Application::next_task);
     scheduler::reschedule(ctx, &any.target(), old_task, new.and_then(Application::next_task))

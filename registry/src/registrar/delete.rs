@@ -2,16 +2,19 @@
 
 use super::{fold_handle, fold_name, load_as_operator};
 use crate::{
-    Refusal, RegistrarId, Reply, RuleError, auth,
+    ObjectId, Refusal, RegistrarId, Reply, RuleError,
+    audit::history::ObjectKind,
+    auth,
     billing::{AccountOwner, Currency},
     engine::{
         rule_and_context::{Rule, RuleContext},
         scheduler,
         tables::{
-            ACCOUNT, BULK_MOVE, CONTACT, DOMAIN, HOST, POLL, POLL_QUEUE, REGISTRAR, REGISTRAR_HANDLE,
-            REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED, TOKEN,
+            ACCOUNT, BULK_MOVE, CONTACT, DOMAIN, DOMAIN_SPONSOR, HOST, POLL, POLL_QUEUE, REGISTRAR,
+            REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED, TOKEN,
         },
     },
+    indexes::{self, Referrer},
     tld,
     types::transfer::Transfer,
 };
@@ -82,8 +85,7 @@ impl Rule for RegistrarDelete {
     }
 }
 
-/// Something that still names the registrar. The last checks read all objects of the repository, which is acceptable for
-/// so rare a command.
+/// Something that still names the registrar.
 fn first_use(db: &impl Read, id: RegistrarId, handle: &str) -> Result<Option<String>, StorageError> {
     if let Some(user) = auth::users_of_tenant(db, Some(id))?.first() {
         return Ok(Some(format!("it has the user {}", user.name)));
@@ -91,22 +93,42 @@ fn first_use(db: &impl Read, id: RegistrarId, handle: &str) -> Result<Option<Str
     if let Some((name, _)) = tld::all(db)?.into_iter().find(|(_, tld)| tld.policy.names_registrar(handle)) {
         return Ok(Some(format!("the policy of {name} names it")));
     }
+    for row in db.range(&BULK_MOVE, ..) {
+        let (from, bulk) = row?;
+        if from == id || bulk.to == id {
+            return Ok(Some("a bulk transfer is under way".into()));
+        }
+    }
+    if indexes::has_objects(db)? { first_indexed_object(db, id) } else { first_scanned_object(db, id) }
+}
 
+fn first_indexed_object(db: &impl Read, id: RegistrarId) -> Result<Option<String>, StorageError> {
+    let referring = |kind| indexes::first_reference(db, &id, kind);
+    let domain =
+        db.keys(&DOMAIN_SPONSOR, id.name_keys()).next().transpose()?.map(|(_, name)| name.to_string());
+    let contact = indexes::sponsored_names(db, id, ObjectKind::Contact, String::new()).next().transpose()?;
+    let found = [
+        ("allocation token", referring(Referrer::Token)?),
+        ("the domain", domain.or(referring(Referrer::Domain)?)),
+        ("application", referring(Referrer::Application)?),
+        ("the host", referring(Referrer::Host)?),
+        ("the contact", contact.or(referring(Referrer::Contact)?)),
+    ];
+    Ok(found.into_iter().find_map(|(kind, name)| name.map(|name| format!("{kind} {name} names it"))))
+}
+
+/// Reads all objects of the repository.
+fn first_scanned_object(db: &impl Read, id: RegistrarId) -> Result<Option<String>, StorageError> {
     let is_named = |sponsor, creator, updater, transfer: Option<Transfer>| {
         let is_party = transfer.is_some_and(|transfer| transfer.gaining == id || transfer.losing == id);
         id == sponsor || id == creator || Some(id) == updater || is_party
     };
-    db.range(&BULK_MOVE, ..)
+    db.range(&TOKEN, ..)
         .map(|row| {
-            row.map(|(from, bulk)| {
-                (from == id || bulk.to == id).then(|| "a bulk transfer is under way".into())
-            })
-        })
-        .chain(db.range(&TOKEN, ..).map(|row| {
             row.map(|(_, token)| {
                 token.registrars.contains(&id).then(|| format!("allocation token {} names it", token.id))
             })
-        }))
+        })
         .chain(db.range(&DOMAIN, ..).map(|row| {
             row.map(|(name, it)| {
                 is_named(it.sponsor, it.creator, it.updater, it.transfer)

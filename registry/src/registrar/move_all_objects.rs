@@ -7,14 +7,16 @@
 
 use super::{acting_for, by_handle, handle_of, load_as_operator};
 use crate::{
-    ContactId, HostId, ObjectId, RegistrarId, contact, domain,
+    ContactId, DomainName, HostId, ObjectId, RegistrarId,
+    audit::history::ObjectKind,
+    contact, domain,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
         tables::{BULK_MOVE, CONTACT, HOST},
     },
-    host,
+    host, indexes,
     poll::message::PollMessage,
     tld,
 };
@@ -24,7 +26,7 @@ use storage::{Read, Record, StorageError, Table, View};
 
 /// How many domains one command moves at most; this takes some milliseconds.
 const DOMAINS_MAX: usize = 100;
-/// How many contacts or hosts one command examines. There is no index of them by sponsor.
+/// How many contacts or hosts one command examines. Until the indexes are complete, they are those of all registrars.
 const SCANNED_MAX: usize = 500;
 
 /// Must be sent again while the reply says that there is more.
@@ -36,7 +38,7 @@ pub struct RegistrarMoveAll {
 }
 
 /// The progress of a move.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BulkMove {
     /// The registrar that gets the objects.
     pub to: RegistrarId,
@@ -46,6 +48,10 @@ pub struct BulkMove {
     /// The last contact and the last host examined.
     last_contact: ContactId,
     last_host: HostId,
+    /// With the indexes: the kind and the name of the last object that was moved. The next batch begins there, because
+    /// the keys that were removed before it slow a search down until the next flush.
+    #[serde(with = "storage::Since::<5>")]
+    last_moved: Option<(ObjectKind, String)>,
 }
 
 impl Record for BulkMove {}
@@ -87,8 +93,9 @@ impl Rule for RegistrarMoveAll {
         }
 
         let old = ctx.get(&BULK_MOVE, &from)?;
-        let mut new = old.filter(|old| old.to == to).unwrap_or(BulkMove { to, ..BulkMove::default() });
-        if let Some(other) = old.filter(|old| old.to != to) {
+        let mut new =
+            old.clone().filter(|old| old.to == to).unwrap_or(BulkMove { to, ..BulkMove::default() });
+        if let Some(other) = old.as_ref().filter(|old| old.to != to) {
             other.notify(ctx, from)?;
         }
 
@@ -115,8 +122,19 @@ impl BulkMove {
             return Ok(true);
         }
 
+        if indexes::has_objects(&*ctx)? {
+            // The registrar may have got new objects behind the position, so the last search begins at the start.
+            let position = self.last_moved.take();
+            let is_start = position.is_none();
+            self.last_moved = self.move_from(ctx, from, position)?;
+            if self.last_moved.is_none() && !is_start {
+                self.last_moved = self.move_from(ctx, from, None)?;
+            }
+            return Ok(self.last_moved.is_some());
+        }
+
         let to = self.to;
-        let domains = domain::move_batch(ctx, from, self.to, DOMAINS_MAX)?;
+        let domains = domain::move_batch(ctx, from, to, DomainName::lowest(), DOMAINS_MAX)?.len();
         self.domains += domains as u64;
         if domains > 0 {
             return Ok(true);
@@ -141,6 +159,59 @@ impl BulkMove {
         }
         self.last_host = rows.last().map_or(self.last_host, |(last, _)| *last);
         Ok(!rows.is_empty())
+    }
+
+    /// Moves the next domains, or else contacts, or else hosts. Returns the last one; `None`: there were no more.
+    fn move_from(
+        &mut self,
+        ctx: &mut RuleContext<'_>,
+        from: RegistrarId,
+        position: Option<(ObjectKind, String)>,
+    ) -> Result<Option<(ObjectKind, String)>, RuleError> {
+        let (kind, name) = position.unwrap_or((ObjectKind::Domain, String::new()));
+        let first = |of: ObjectKind| if of == kind { name.clone() } else { String::new() };
+
+        if kind == ObjectKind::Domain {
+            let moved = domain::move_batch(ctx, from, self.to, DomainName::prefix_bound(&name), DOMAINS_MAX)?;
+            self.domains += moved.len() as u64;
+            if let Some(last) = moved.last() {
+                return Ok(Some((ObjectKind::Domain, last.to_string())));
+            }
+        }
+
+        if kind != ObjectKind::Host {
+            let mut contacts = Vec::new();
+            for handle in
+                indexes::sponsored_names(&*ctx, from, ObjectKind::Contact, first(ObjectKind::Contact))
+            {
+                contacts.extend(contact::by_handle(&*ctx, &handle?)?.filter(|(_, it)| it.sponsor == from));
+                if contacts.len() == SCANNED_MAX {
+                    break;
+                }
+            }
+            for (id, contact) in &contacts {
+                contact::reassign(ctx, *id, contact, self.to)?;
+                self.contacts += 1;
+            }
+            if let Some((_, last)) = contacts.last() {
+                return Ok(Some((ObjectKind::Contact, contact::fold_handle(&last.handle))));
+            }
+        }
+
+        // a subordinate host moves together with its domain
+        let mut hosts = Vec::new();
+        for name in indexes::sponsored_names(&*ctx, from, ObjectKind::Host, first(ObjectKind::Host)) {
+            let found = host::by_name(&*ctx, &DomainName::prefix_bound(&name?))?;
+            hosts.extend(found.filter(|(_, it)| it.sponsor == from && it.superordinate.is_none()));
+            if hosts.len() == SCANNED_MAX {
+                break;
+            }
+        }
+        for (id, host) in &hosts {
+            host::reassign(ctx, *id, host, self.to)?;
+            self.hosts += 1;
+        }
+        Ok(hosts.last().map(|(_, last)| (ObjectKind::Host, last.name.to_string())))
     }
 
     /// Sends one message to each of the two registrars, however many objects there were.

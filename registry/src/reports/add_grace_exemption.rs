@@ -15,7 +15,7 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::{AGP_EXEMPTION, REFUNDED},
     },
-    registrar,
+    indexes, registrar,
     tld::Tld,
     types::time::Month,
 };
@@ -72,7 +72,18 @@ pub fn exemptable_charges(
 ) -> Result<Vec<EventKey>, StorageError> {
     let mut found = Vec::new();
     for &currency in &tld.policy.currencies {
-        let last = account(db, registrar, currency)?.and_then(|account| account.last);
+        let last = match indexes::stored_sums(db, registrar, currency)? {
+            Some(sums) => {
+                let wanted = (LedgerEntryKind::AddGrace, tld.id, month.next());
+                let own = sums.iter().filter(|(group, _)| (group.kind, group.tld, group.month) == wanted);
+                own.map(|(_, sum)| sum.last).max()
+            }
+            None => account(db, registrar, currency)?.and_then(|account| account.last),
+        };
+        if last.is_none() {
+            continue;
+        }
+
         for posted in entries(db, registrar, currency, last) {
             let posted = posted?;
             if posted.row.at < month.next().start() {

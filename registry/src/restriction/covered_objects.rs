@@ -7,20 +7,23 @@
 
 use super::{Origin, Restrictions, by_name, write};
 use crate::{
-    DomainName, Feature, RegistrarId, cases, domain,
+    ContactId, DomainName, Feature, HostId, RegistrarId, cases, domain,
     domain::Domain,
     engine::{
         refusal::{Refusal, RuleError},
         rule_and_context::RuleContext,
-        tables::{RESTRICTION, RESTRICTION_COVER},
+        scheduler::{self, TaskTarget},
+        tables::{DOMAIN_CONTACT, DOMAIN_HOST, RESTRICTION, RESTRICTION_COVER},
     },
-    registry_lock,
+    indexes, registry_lock,
     types::epp_status::{Status, Statuses},
 };
 use storage::{Read, StorageError};
 
-/// How many domains are examined for one object. With more, it counts as covered.
+/// How many domains are examined for one object until the indexes are complete. With more, it counts as covered.
 const SCANNED_MAX: usize = 10_000;
+/// How many are examined afterwards. With more, the object's links decide.
+const FEW_DOMAINS: usize = 100;
 
 /// The objects that may be covered. Ids are unique across all kinds of objects.
 pub(super) fn ids(row: &Restrictions, domain: &Domain) -> Vec<u64> {
@@ -58,7 +61,7 @@ fn candidates(db: &impl Read, id: u64) -> impl Iterator<Item = Result<DomainName
     keys.map(|key| key.map(|(_, name)| name))
 }
 
-/// A domain that covers an object now. `host_sponsor` is `None` for a contact.
+/// A domain that covers an object now, or among very many, one that may. `host_sponsor` is `None` for a contact.
 fn covering(
     db: &impl Read,
     id: u64,
@@ -66,8 +69,11 @@ fn covering(
 ) -> Result<Option<DomainName>, StorageError> {
     for (n, name) in candidates(db, id).enumerate() {
         let name = name?;
+        if n == FEW_DOMAINS && indexes::has_objects(db)? {
+            return Ok(has_covering_link(db, id, host_sponsor)?.then_some(name));
+        }
         let (Some(row), Some(domain)) = (by_name(db, &name)?, domain::by_name(db, &name)?) else { continue };
-        let is_locked = row.has_dispute_lock() || row.of(Origin::RegistryLock).is_some_and(|it| it.lock);
+        let is_locked = row.has_covering_lock();
         let covers = match host_sponsor {
             Some(sponsor) => sponsor == domain.sponsor && (is_locked || row.saved.is_some()),
             None => is_locked,
@@ -77,6 +83,19 @@ fn covering(
         }
     }
     Ok(None)
+}
+
+fn has_covering_link(
+    db: &impl Read,
+    id: u64,
+    host_sponsor: Option<RegistrarId>,
+) -> Result<bool, StorageError> {
+    match host_sponsor {
+        Some(own) => {
+            indexes::any_link(db, &DOMAIN_HOST, HostId(id), |it| it.is_covering && it.sponsor == own)
+        }
+        None => indexes::any_link(db, &DOMAIN_CONTACT, ContactId(id), |it| it.is_covering),
+    }
 }
 
 /// The statuses to show for a host or a contact. `host_sponsor` is `None` for a contact.
@@ -109,6 +128,18 @@ pub(crate) fn ensure_not_covered(
     if ctx.by.registrar().is_none() {
         return Ok(());
     }
+
+    let has_many = candidates(ctx, id).nth(FEW_DOMAINS).transpose()?.is_some() && indexes::has_objects(ctx)?;
+    if has_many {
+        for task in scheduler::earlier_tasks(ctx)? {
+            if let TaskTarget::Domain(name) | TaskTarget::RegistryLock(name) = task
+                && ctx.contains(&RESTRICTION_COVER, &(id, name.clone()))?
+            {
+                domain::find(ctx, &name)?;
+            }
+        }
+    }
+
     if let Some(name) = covering(ctx, id, host_sponsor)? {
         // The domain's overdue tasks run first, because its purge would end the cover.
         if Feature::CoverEndsWithOverduePurge.is_on(ctx)? {
@@ -121,6 +152,9 @@ pub(crate) fn ensure_not_covered(
             true => Refusal::ObjectCovered { name, status }.into(),
             false => Refusal::StatusProhibits { name, status }.into(),
         });
+    }
+    if has_many {
+        return Ok(());
     }
     candidates(ctx, id).try_for_each(|name| registry_lock::ensure_current(ctx, &name?))
 }

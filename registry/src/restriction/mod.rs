@@ -117,6 +117,11 @@ impl Restrictions {
         self.all.iter().any(|(_, it)| it.is_dispute && (it.lock || it.name_servers.is_some()))
     }
 
+    /// Whether a lock protects the registrant and the sponsor's name servers now.
+    pub(crate) fn has_covering_lock(&self) -> bool {
+        self.has_dispute_lock() || self.of(Origin::RegistryLock).is_some_and(|it| it.lock)
+    }
+
     /// The client statuses of `statuses`, and every server status that somebody wants.
     fn union(&self, statuses: Statuses) -> Statuses {
         let imposed = self.all.iter().flat_map(|(_, restriction)| restriction.statuses().iter());
@@ -260,6 +265,7 @@ pub(crate) fn write(
     new: Option<&Restrictions>,
 ) -> Result<(), StorageError> {
     ctx.set_row(&RESTRICTION, name, old, new)?;
+    crate::indexes::on_restriction_write(ctx, name, old, new)?;
     let keys = |row: Option<&Restrictions>| -> Vec<(u64, DomainName)> {
         row.into_iter().flat_map(|row| &row.covered).map(|id| (*id, name.clone())).collect()
     };

@@ -16,7 +16,7 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::{APPROVAL, CONTACT, DOMAIN_CONTACT, FORMER_CONTACT},
     },
-    restriction,
+    indexes, restriction,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -25,6 +25,7 @@ use storage::{Read, StorageError};
 pub const ERASE_MAX: usize = 2000;
 
 /// How many domains of a contact are searched for a case or a registry lock. With more, it counts as held.
+/// This applies until the indexes are complete.
 const DOMAINS_MAX: usize = 1000;
 
 /// How many handles the journal names.
@@ -70,15 +71,27 @@ pub struct SubjectErase {
 /// Why a contact's former versions can't be erased: somebody may still need them as evidence.
 pub fn legal_hold(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
     let Some(contact) = db.get(&CONTACT, &id)? else { return Ok(None) };
+    if let Some(reason) = hold_by_domains(db, id)? {
+        return Ok(Some(reason));
+    }
+    Ok(contact_use(db, id, &contact)?.filter(|reason| !matches!(reason, InUse::Domain | InUse::Pending)))
+}
+
+fn hold_by_domains(db: &impl Read, id: ContactId) -> Result<Option<InUse>, StorageError> {
+    if indexes::is_counted(db, id)? {
+        let is_held = indexes::any_link(db, &DOMAIN_CONTACT, id, |group| group.is_restricted)?;
+        return Ok(is_held.then_some(InUse::Locked));
+    }
+    let max = indexes::scan_limit(db, DOMAINS_MAX)?;
     for (seen, link) in db.keys(&DOMAIN_CONTACT, id.name_keys()).enumerate() {
-        if seen == DOMAINS_MAX {
+        if seen == max {
             return Ok(Some(InUse::Domain));
         }
         if restriction::is_restricted(db, &link?.1)? {
             return Ok(Some(InUse::Locked));
         }
     }
-    Ok(contact_use(db, id, &contact)?.filter(|reason| !matches!(reason, InUse::Domain | InUse::Pending)))
+    Ok(None)
 }
 
 impl Rule for SubjectErase {

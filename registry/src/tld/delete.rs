@@ -12,7 +12,9 @@ use crate::{
             TLD, TOKEN, ZONE,
         },
     },
-    idn, zone,
+    idn,
+    indexes::{self, Referrer},
+    zone,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -67,8 +69,7 @@ impl Rule for TldDelete {
     }
 }
 
-/// Something that still needs the TLD. The last checks read all names of the repository, which is acceptable for so rare
-/// a command.
+/// Something that still needs the TLD.
 fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<String>, StorageError> {
     let first_account = AccountOwner::Tld(tld.id).key(Currency::default());
     let account = db.row_keys(&ACCOUNT, first_account..).next().transpose()?;
@@ -88,11 +89,17 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
     let below = |kind: &str, other: &DomainName| {
         other.is_subdomain_of(name).then(|| format!("the {kind} {other} is below it"))
     };
+
+    // The indexes take the place of the scans of large tables.
+    let is_indexed = indexes::has_objects(db)?;
+    let indexed = is_indexed.then(|| first_indexed_use(db, name, tld));
+    let scanned = if is_indexed { 0 } else { usize::MAX };
     db.row_keys(&TLD, ..)
         .map(|row| row.map(|other| below("TLD", &other)))
-        .chain(db.row_keys(&DOMAIN, ..).map(|row| row.map(|other| below("domain", &other))))
-        .chain(db.row_keys(&HOST_NAME, ..).map(|row| row.map(|other| below("host", &other))))
-        .chain(db.range(&TOKEN, ..).map(|row| {
+        .chain(indexed)
+        .chain(db.row_keys(&DOMAIN, ..).take(scanned).map(|row| row.map(|other| below("domain", &other))))
+        .chain(db.row_keys(&HOST_NAME, ..).take(scanned).map(|row| row.map(|other| below("host", &other))))
+        .chain(db.range(&TOKEN, ..).take(scanned).map(|row| {
             row.map(|(_, token)| {
                 (token.tld == tld.id).then(|| format!("allocation token {} is for it", token.id))
             })
@@ -107,10 +114,10 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
                 (other == *name).then(|| format!("it has the destination {}", channel.as_str()))
             })
         }))
-        .chain(db.row_keys(&CASE, ..).map(|row| {
+        .chain(db.row_keys(&CASE, ..).take(scanned).map(|row| {
             row.map(|(_, other)| (other == *name).then(|| "a verification case is open in it".to_owned()))
         }))
-        .chain(db.range(&DISCLOSURE, ..).map(|row| {
+        .chain(db.range(&DISCLOSURE, ..).take(scanned).map(|row| {
             row.map(|(number, request)| {
                 request
                     .name
@@ -120,4 +127,20 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
         }))
         .find_map(Result::transpose)
         .transpose()
+}
+
+fn first_indexed_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<String>, StorageError> {
+    let domain = indexes::sample_domains(db, name)?.pop_first();
+    let host = super::first_host_below(db, name)?;
+    let token = indexes::first_reference(db, &tld.id, Referrer::Token)?;
+    let case = indexes::first_reference(db, name, Referrer::Case)?;
+    let request = indexes::first_reference(db, name, Referrer::Disclosure)?;
+    let reasons = [
+        domain.map(|other| format!("the domain {other} is below it")),
+        host.map(|other| format!("the host {other} is below it")),
+        token.map(|id| format!("allocation token {id} is for it")),
+        case.map(|_| "a verification case is open in it".to_owned()),
+        request.map(|number| format!("disclosure request {number} is about a name in it")),
+    ];
+    Ok(reasons.into_iter().flatten().next())
 }

@@ -136,9 +136,6 @@ impl Transfer {
     }
 }
 
-/// How many changes of an object a query searches for an earlier transfer.
-const CHANGES_SEARCHED: usize = 100;
-
 impl Transfer {
     fn has_party(&self, registrar: RegistrarId) -> bool {
         self.gaining == registrar || self.losing == registrar
@@ -150,14 +147,14 @@ impl Transfer {
     }
 
     /// The last transfer before this one to which `by` was a party. `earlier` has the transfers in the object's history,
-    /// newest first.
+    /// newest first. The search ends at the object's first transfer.
     pub(crate) fn earlier_of(
         self,
         by: &Actor,
         earlier: impl Iterator<Item = Result<Option<Transfer>, StorageError>>,
     ) -> Result<Option<Transfer>, StorageError> {
         let mut next = self;
-        for transfer in earlier.take(CHANGES_SEARCHED) {
+        for transfer in earlier {
             let Some(mut transfer) = transfer? else { break };
             if by.registrar().is_some_and(|id| transfer.has_party(id)) {
                 // the operator's move cancels a pending transfer and replaces it in the same step

@@ -15,16 +15,18 @@ use crate::{
         scheduler::TaskTarget,
         tables::{CASE, DOMAIN_CONTACT, TLD},
     },
+    indexes,
     tld::{Policy, Tld, TldCache},
     types::{domain_name::DomainName, time::Timestamp},
 };
 use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 use storage::{Read, StorageError, Tx, View};
 
-/// How many links of a contact are examined at most; this takes some hundredths of a second.
+/// How many links of a contact one batch examines; this takes some hundredths of a second. Until the indexes are complete,
+/// no later link is counted.
 pub(super) const SCANNED_MAX: usize = 10_000;
 
-/// The domains that a case affects. Very long lists are not examined to the end.
+/// The domains that a case affects.
 #[derive(Clone, Debug, Default)]
 pub(super) struct AffectedDomains {
     pub count: u32,
@@ -45,18 +47,15 @@ impl AffectedDomains {
     }
 }
 
-/// The domains of a registrant in a TLD after the name `after`, except deleted ones.
+/// The domains of a registrant in a TLD, except deleted ones.
 fn domains_of<'d>(
     db: &'d impl Read,
     contact: ContactId,
     tld_name: &'d DomainName,
-    after: Option<DomainName>,
+    links_max: usize,
 ) -> impl Iterator<Item = Result<(DomainName, Domain), StorageError>> + 'd {
-    let from = after
-        .map_or(Bound::Included((contact, DomainName::lowest())), |name| Bound::Excluded((contact, name)));
-    let links =
-        db.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((contact.successor(), DomainName::lowest()))));
-    let names = links.take(SCANNED_MAX).map(|link| link.map(|(_, name)| name));
+    let links = db.keys(&DOMAIN_CONTACT, contact.name_keys());
+    let names = links.take(links_max).map(|link| link.map(|(_, name)| name));
     let here = names.filter(|name| name.as_ref().map_or(true, |name| name.is_child_of(tld_name)));
     let domains = here.filter_map(|name| match name {
         Ok(name) => domain::by_name(db, &name).map(|found| found.map(|domain| (name, domain))).transpose(),
@@ -75,13 +74,52 @@ pub(super) fn affected(
     tld_name: &DomainName,
     case: Option<&VerificationCase>,
 ) -> Result<AffectedDomains, StorageError> {
+    if indexes::is_counted(db, contact)? {
+        return affected_by_groups(db, contact, tld_name, case);
+    }
     let mut names = AffectedDomains::default();
-    for item in domains_of(db, contact, tld_name, None) {
+    for item in domains_of(db, contact, tld_name, indexes::scan_limit(db, SCANNED_MAX)?) {
         let (name, domain) = item?;
         if case.is_none_or(|case| case.affects(&domain)) {
             names.add(&name, domain.sponsor, !case.is_some_and(|case| case.suspends(&domain)));
         }
     }
+    Ok(names)
+}
+
+/// The same for a contact with many links.
+fn affected_by_groups(
+    db: &impl Read,
+    contact: ContactId,
+    tld_name: &DomainName,
+    case: Option<&VerificationCase>,
+) -> Result<AffectedDomains, StorageError> {
+    let mut names = AffectedDomains::default();
+    for item in indexes::link_groups(db, &DOMAIN_CONTACT, contact)? {
+        let (group, count) = item?;
+        if !group.is_registered() || group.tld != *tld_name {
+            continue;
+        }
+
+        // A case treats all domains of a group alike, so the first one stands for them.
+        let Some(name) = indexes::first_registered(db, &group)? else { continue };
+        let domain = domain::by_name(db, &name)?;
+        let Some(domain) = domain.filter(|domain| case.is_none_or(|case| case.affects(domain))) else {
+            continue;
+        };
+        let count = u32::try_from(count).unwrap_or(u32::MAX);
+        names.count += count;
+        if !case.is_some_and(|case| case.suspends(&domain)) {
+            names.inside += count;
+        }
+
+        let (first, own) = names.sponsors.entry(group.sponsor).or_insert_with(|| (name.clone(), 0));
+        *own += count;
+        if name < *first {
+            *first = name;
+        }
+    }
+    names.first = names.sponsors.values().map(|(first, _)| first).min().cloned();
     Ok(names)
 }
 
@@ -94,9 +132,15 @@ pub(super) fn current_affected(
     key: &CaseKey,
     case: Option<&VerificationCase>,
 ) -> Result<AffectedDomains, RuleError> {
-    for item in domains_of(ctx, key.contact, &key.tld, None) {
-        let (name, domain) = item?;
-        domain::ensure_current(ctx, &name, &domain)?;
+    if indexes::is_counted(ctx, key.contact)? {
+        domain::ensure_links_current(ctx, &DOMAIN_CONTACT, key.contact, |name, domain| {
+            name.is_child_of(&key.tld) && domain.registrant == Some(key.contact) && !domain.stage.is_deleted()
+        })?;
+    } else {
+        for item in domains_of(ctx, key.contact, &key.tld, indexes::scan_limit(ctx, SCANNED_MAX)?) {
+            let (name, domain) = item?;
+            domain::ensure_current(ctx, &name, &domain)?;
+        }
     }
     Ok(affected(ctx, key.contact, &key.tld, case)?)
 }
@@ -151,7 +195,13 @@ pub(super) fn verifying_tlds(
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     let mut found = Vec::new();
     for (tld_name, tld) in tlds.names().filter(|(_, tld)| !tld.policy.verify.is_empty()) {
-        if domains_of(ctx, contact, &tld_name, None).next().transpose()?.is_some() {
+        let has_domain = if indexes::is_counted(ctx, contact)? {
+            indexes::any_link(ctx, &DOMAIN_CONTACT, contact, |it| it.is_registered() && it.tld == tld_name)?
+        } else {
+            let links_max = indexes::scan_limit(ctx, SCANNED_MAX)?;
+            domains_of(ctx, contact, &tld_name, links_max).next().transpose()?.is_some()
+        };
+        if has_domain {
             found.push((tld_name, Arc::new(tld.clone())));
         }
     }

@@ -172,6 +172,11 @@ impl VerificationCase {
         self.delete.is_some()
     }
 
+    /// Whether staff must act.
+    pub fn needs_staff(&self) -> bool {
+        self.review.is_some() || self.is_throttled
+    }
+
     /// Whether the case concerns a name of its registrant.
     pub fn affects(&self, domain: &Domain) -> bool {
         self.all
@@ -284,6 +289,7 @@ pub(super) fn write(
         (Some(old), None) => ctx.remove(&CASE, &key.row_key(), old)?,
         (None, None) => {}
     }
+    crate::indexes::on_case_write(ctx, &key.row_key(), old, new)?;
     scheduler::reschedule(
         ctx,
         &key.object(),

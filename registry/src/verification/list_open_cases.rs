@@ -8,13 +8,14 @@ use crate::{
         defect,
         tables::{CASE, DOMAIN_CONTACT},
     },
+    indexes,
     types::domain_name::DomainName,
     view::paged_lists::{ListPage, paginate},
 };
 use storage::{Read, StorageError, View};
 
-/// How many cases one request examines.
-const SCANNED_MAX: usize = 20_000;
+/// The registrant and the TLD of a case.
+type Key = (ContactId, DomainName);
 
 /// An open case in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +30,7 @@ pub struct CaseItem {
 impl CaseItem {
     /// Whether staff must act.
     pub fn needs_staff(&self) -> bool {
-        self.case.review.is_some() || self.case.is_throttled
+        self.case.needs_staff()
     }
 }
 
@@ -41,47 +42,56 @@ pub fn list(
     tld_name: Option<&DomainName>,
     max: usize,
 ) -> Result<Vec<CaseItem>, StorageError> {
-    let mut found = Vec::new();
-    for row in db.range(&CASE, ..).take(SCANNED_MAX) {
-        let ((id, at), case) = row?;
-        if tld_name.is_none_or(|tld_name| *tld_name == at) {
-            found.push((id, at, case));
-        }
-    }
-    found.sort_by_key(|(id, _, case)| (case.review.is_none() && !case.is_throttled, case.deadline(), *id));
-
     let mut items = Vec::new();
-    for (id, tld_name, case) in found {
+    for key in ranked(db, registrar)? {
         if items.len() == max {
             break;
         }
-        items.extend(item(db, registrar, id, tld_name, case)?);
+        let key = key?;
+        if tld_name.is_none_or(|tld_name| *tld_name == key.1) {
+            items.extend(item(db, registrar, &key)?);
+        }
     }
-
     Ok(items)
+}
+
+type Keys<'d> = Box<dyn Iterator<Item = Result<Key, StorageError>> + 'd>;
+
+/// The keys in the order of [`list`]. Until the indexes are complete, they include those of other registrars.
+fn ranked(db: &View, registrar: Option<RegistrarId>) -> Result<Keys<'_>, StorageError> {
+    if indexes::has_objects(db)? {
+        return Ok(Box::new(indexes::ranked_cases(db, registrar)));
+    }
+    let mut all = Vec::new();
+    for row in db.range(&CASE, ..) {
+        let (key, case) = row?;
+        all.push((!case.needs_staff(), case.deadline(), key));
+    }
+    all.sort_unstable();
+    Ok(Box::new(all.into_iter().map(|(.., key)| Ok(key))))
 }
 
 /// The open cases that a registrar sees, by contact and TLD, from the key `from` on.
 pub fn page(
     db: &View,
     registrar: RegistrarId,
-    from: Option<(ContactId, DomainName)>,
+    from: Option<Key>,
     max: usize,
-) -> Result<ListPage<CaseItem, (ContactId, DomainName)>, StorageError> {
+) -> Result<ListPage<CaseItem, Key>, StorageError> {
     let from = from.unwrap_or((ContactId(0), DomainName::lowest()));
-    paginate(db.row_keys(&CASE, from..), max, |key| {
-        db.get(&CASE, key)?.map_or(Ok(None), |case| item(db, Some(registrar), key.0, key.1.clone(), case))
-    })
+    if !indexes::has_objects(db)? {
+        return paginate(db.row_keys(&CASE, from..), max, |key| item(db, Some(registrar), key));
+    }
+    let mut own: Vec<Key> = indexes::ranked_cases(db, Some(registrar)).collect::<Result<_, _>>()?;
+    own.retain(|key| *key >= from);
+    own.sort_unstable();
+    paginate(own.into_iter().map(Ok), max, |key| item(db, Some(registrar), key))
 }
 
 /// `None` if the registrar may not see the case.
-fn item(
-    db: &View,
-    registrar: Option<RegistrarId>,
-    id: ContactId,
-    tld_name: DomainName,
-    case: VerificationCase,
-) -> Result<Option<CaseItem>, StorageError> {
+fn item(db: &View, registrar: Option<RegistrarId>, key: &Key) -> Result<Option<CaseItem>, StorageError> {
+    let Some(case) = db.get(&CASE, key)? else { return Ok(None) };
+    let (id, tld_name) = key.clone();
     let object = format!("contact {id}");
     let contact = defect::contain(db, defect::READ, &object, contact::load_linked(db, id))?;
     if let Some(own) = registrar

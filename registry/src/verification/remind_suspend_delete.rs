@@ -7,7 +7,7 @@ use super::{
     notifications::{email_registrant, notify},
 };
 use crate::{
-    ContactId, DAY_MS, contact,
+    ContactId, DAY_MS, Feature, contact,
     contact::Contact,
     domain,
     engine::{
@@ -221,6 +221,10 @@ fn delete(
 
     // The task stays due, so it runs again for the next batch.
     if last.is_some() {
+        // Reading thousands of links is a tick's work, even if few of them were deleted.
+        if Feature::SizeIndexes.is_on(&*ctx)? {
+            ctx.count_changed(scheduler::TICK_MAX.into());
+        }
         write(ctx, key, Some(old), Some(&VerificationCase { after: last, ..old.clone() }))?;
         return Ok("verify_delete");
     }

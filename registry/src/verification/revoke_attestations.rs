@@ -6,7 +6,7 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    ContactId, DAY_MS, RegistrarId, contact,
+    ContactId, DAY_MS, Feature, RegistrarId, contact,
     contact::Contact,
     engine::{
         outcome::Reply,
@@ -134,7 +134,9 @@ pub(crate) fn run_revocation_task(
         last = contact_id;
     }
 
-    ctx.count_changed(asked);
+    // Reading thousands of contacts is a tick's work, even if few of them were changed.
+    let is_full = !is_over && Feature::SizeIndexes.is_on(&*ctx)?;
+    ctx.count_changed(if is_full { scheduler::TICK_MAX.into() } else { asked });
     write(ctx, id, Some(old), (!is_over).then_some(AttestationRevocation { after: last, ..old }))?;
     Ok("distrust")
 }

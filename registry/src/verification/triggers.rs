@@ -19,6 +19,7 @@ use crate::{
         scheduler::{TaskKind, TaskTarget},
         tables::{CONTACT, DOMAIN_CONTACT},
     },
+    indexes,
     mail::MailNoticeKind,
     registrar,
     tld::{PendingState, Policy, RiskFactor, RiskRule, Tld, VerificationLevel, VerifyOn},
@@ -74,9 +75,15 @@ impl Policy {
                 let handle = registrar::handle_of(db, sponsor)?;
                 risk.any.iter().any(|known| known.eq_ignore_ascii_case(&handle))
             }
+            RiskFactor::Names if indexes::is_counted(db, id)? => {
+                indexes::count_links(db, &DOMAIN_CONTACT, id, |group| !group.is_application)?
+                    > u64::from(risk.over)
+            }
             RiskFactor::Names => {
                 let links = db.keys(&DOMAIN_CONTACT, id.name_keys());
-                let max = usize::try_from(risk.over).unwrap_or(usize::MAX).min(SCANNED_MAX);
+                let max = usize::try_from(risk.over)
+                    .unwrap_or(usize::MAX)
+                    .min(indexes::scan_limit(db, SCANNED_MAX)?);
                 links.take(max + 1).count() > max
             }
             RiskFactor::Lapsed => contact.verification.lapsed.is_some_and(|lapsed| lapsed.plus_years(1) > at),

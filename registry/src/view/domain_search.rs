@@ -12,12 +12,12 @@ use crate::{
         scheduler::{self, TaskTarget},
         tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DUE},
     },
-    host, registrar, tld,
+    host, indexes, registrar, tld,
     tld::{HostModel, NameLocation},
     types::epp_status::Status,
     verification,
 };
-use std::ops::Range;
+use std::ops::{Bound, Range};
 use storage::{Index, Read, StorageError, View};
 
 /// How many domains a page has at most.
@@ -121,8 +121,8 @@ pub fn domains(
     Ok(DomainPage { domains, next })
 }
 
-/// Like [`domains`], for the active domains, next expiry first. It needs no index of its own, because the expiry is the
-/// scheduled task of such a domain.
+/// Like [`domains`], for the active domains, next expiry first. Those of one registrar have an index. The others are
+/// found by their scheduled task, which is their expiry.
 ///
 /// # Errors
 /// As [`domains`].
@@ -141,11 +141,15 @@ pub fn domains_by_expiry(
         .unwrap_or_else(|| (search.expiry.start.0.max(db.header().state_time), DomainName::lowest()));
 
     let lifecycle = scheduler::TaskKind::Lifecycle as u8;
+    let as_task = move |(at, name): (i64, DomainName)| (at, lifecycle, TaskTarget::Domain(name));
+    let is_indexed = search.sponsor.is_some() && indexes::has_objects(db)?;
+    let own = is_indexed.then(|| indexes::active_by_expiry(db, search.sponsor, &first)).transpose()?;
+    let due = (!is_indexed).then(|| db.keys(&DUE, as_task(first.clone())..));
+    let keys = own.into_iter().flatten().map(|key| key.map(as_task)).chain(due.into_iter().flatten());
+
     let mut domains = Vec::new();
     let mut end = None;
-    for (scanned, key) in
-        db.keys(&DUE, (first.0, lifecycle, TaskTarget::Domain(first.1.clone()))..).enumerate()
-    {
+    for (scanned, key) in keys.enumerate() {
         let (at, kind, target) = key?;
         if at >= search.expiry.end.0 {
             break;
@@ -159,15 +163,15 @@ pub fn domains_by_expiry(
             end = Some((at, name));
             break;
         }
-        if let Some(domain) =
-            search.active(&name)?.filter(|it| it.expiry.0 == at && it.pending_transfer().is_none())
-        {
+        let is_listed = |it: &Domain| it.expiry.0 == at && (is_indexed || it.pending_transfer().is_none());
+        if let Some(domain) = search.active(&name)?.filter(is_listed) {
             domains.extend(search.item(name, &domain)?);
         }
     }
 
     // The task of a domain with a pending transfer is usually the transfer's deadline.
-    for row in super::paged_lists::transfers(db, search.sponsor) {
+    let transfers = (!is_indexed).then(|| super::paged_lists::transfers(db, search.sponsor));
+    for row in transfers.into_iter().flatten() {
         let (name, domain) = row?;
         let key = (domain.expiry.0, name);
         if key >= first && end.as_ref().is_none_or(|end| key < *end) && search.active(&key.1)?.is_some() {
@@ -352,6 +356,8 @@ impl<'s> Search<'s> {
     /// The candidates from a name on, from the index with the fewest names, or else all domains.
     fn names(&self, from: DomainName) -> Names<'_> {
         match (self.contact, self.host(), self.sponsor) {
+            (Some(id), _, Some(sponsor)) => self.sponsored(&DOMAIN_CONTACT, id, sponsor, from),
+            (_, Some(id), Some(sponsor)) => self.sponsored(&DOMAIN_HOST, id, sponsor, from),
             (Some(id), ..) => self.indexed(&DOMAIN_CONTACT, id, from),
             (_, Some(id), _) => self.indexed(&DOMAIN_HOST, id, from),
             (.., Some(id)) => self.indexed(&DOMAIN_SPONSOR, id, from),
@@ -367,6 +373,30 @@ impl<'s> Search<'s> {
     ) -> Names<'_> {
         let keys = self.db.keys(index, (id, from)..id.name_keys().end);
         Box::new(keys.map(|key| key.map(|(_, name)| name)))
+    }
+
+    /// The links of an object, except long runs that a registrar doesn't sponsor. Both indexes are sorted by name, so each
+    /// step skips to the next name that can be in both.
+    fn sponsored<I: ObjectId>(
+        &self,
+        index: &'static Index<(I, DomainName)>,
+        id: I,
+        sponsor: RegistrarId,
+        from: DomainName,
+    ) -> Names<'_> {
+        let db = self.db;
+        let step = move |from: Bound<DomainName>| -> Result<Option<DomainName>, StorageError> {
+            let own = (from.map(|name| (sponsor, name)), Bound::Excluded(sponsor.name_keys().end));
+            let Some((_, own)) = db.keys(&DOMAIN_SPONSOR, own).next().transpose()? else { return Ok(None) };
+            let linked = db.keys(index, (id, own)..id.name_keys().end).next().transpose()?;
+            Ok(linked.map(|(_, name)| name))
+        };
+        let mut from = Some(Bound::Included(from));
+        Box::new(std::iter::from_fn(move || {
+            let found = step(from.take()?).transpose()?;
+            from = found.as_ref().ok().cloned().map(Bound::Excluded);
+            Some(found)
+        }))
     }
 
     /// Passes each match to `take`, with the domain if it was read. Returns the name at which to continue.

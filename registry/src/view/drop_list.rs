@@ -5,6 +5,7 @@ use crate::{
     DomainName, Timestamp,
     domain::{self, DomainStage},
     engine::{scheduler::TaskTarget, tables::DUE},
+    indexes,
     tld::{self, Tld},
 };
 use std::collections::BTreeSet;
@@ -23,27 +24,30 @@ pub struct DroppingName {
 
 /// The names that will be free, earliest first. Reserved and blocked ones won't.
 ///
-/// The list has no index, so that commands write nothing for it. It reads the scheduled tasks as far ahead as the TLD's
-/// periods reach, which takes seconds in a large registry.
+/// Until the indexes are complete, this reads the scheduled tasks as far ahead as the TLD's periods reach, which takes
+/// seconds in a large registry.
 pub fn drop_list(
     db: &View,
     tld_name: &DomainName,
     tld: &Tld,
 ) -> Result<BTreeSet<DroppingName>, StorageError> {
     let policy = &tld.policy;
-    let horizon = policy.release_time(state_time(db).plus_days(policy.redemption_days));
+    let now = state_time(db);
+    let is_indexed = indexes::has_objects(db)?;
+
+    // The index lacks only the domains that an overdue task will delete.
+    let horizon = if is_indexed { now } else { policy.release_time(now.plus_days(policy.redemption_days)) };
+    let tasks = db.keys(&DUE, ..(horizon.plus_ms(1).0, 0, TaskTarget::Domain(DomainName::lowest())));
+    let due = tasks.filter_map(|key| match key {
+        Ok((.., TaskTarget::Domain(name))) => name.is_child_of(tld_name).then_some(Ok(name)),
+        Ok(_) => None,
+        Err(error) => Some(Err(error)),
+    });
+    let deleted = is_indexed.then(|| indexes::dropping_domains(db, tld_name));
 
     let mut list = BTreeSet::new();
-    for key in db.keys(&DUE, ..) {
-        let (due, _, object) = key?;
-        if due > horizon.0 {
-            break;
-        }
-        let TaskTarget::Domain(name) = object else { continue };
-        if !name.is_child_of(tld_name) {
-            continue;
-        }
-
+    for name in due.chain(deleted.into_iter().flatten()) {
+        let name = name?;
         let entry = match domain::find_effective(db, &name)?.map(|domain| domain.stage) {
             Some(DomainStage::Redemption { until, .. }) => {
                 DroppingName { release: policy.release_time(until), name, is_restorable: true }

@@ -2,26 +2,36 @@
 
 use super::row_lookups::{indexed_domains, state_time};
 use crate::{
-    RegistrarId,
+    DomainName, RegistrarId,
     domain::{self, Domain, DomainStage},
     engine::{
         scheduler::TaskTarget,
         tables::{DOMAIN_SPONSOR, DUE},
     },
+    indexes,
     types::time::DAY_MS,
 };
 use storage::{Read, StorageError, View};
 
 const WEEK_MS: i64 = 7 * DAY_MS;
 
-/// How many active domains expire in each of the next weeks: those of one registrar, or all. Takes seconds in a large
-/// registry.
+/// How many active domains expire in each of the next weeks: those of one registrar, or all. This reads a key for each of
+/// them, and until the indexes are complete, many domains.
 pub fn expiries_by_week<const WEEKS: usize>(
     db: &View,
     registrar: Option<RegistrarId>,
 ) -> Result<[u64; WEEKS], StorageError> {
     let now = state_time(db);
     let mut weeks = [0; WEEKS];
+    if indexes::has_objects(db)? {
+        for item in indexes::active_by_expiry(db, registrar, &(now.0, DomainName::lowest()))? {
+            let week = usize::try_from((item?.0 - now.0) / WEEK_MS).unwrap_or(WEEKS);
+            let Some(count) = weeks.get_mut(week) else { break };
+            *count += 1;
+        }
+        return Ok(weeks);
+    }
+
     let mut add = |domain: Option<Domain>| {
         let expiry =
             domain.filter(|domain| matches!(domain.stage, DomainStage::Active)).map(|domain| domain.expiry);

@@ -1,9 +1,10 @@
 //! Lists for users who work with the registry, page by page: contacts, hosts, transfers, messages, and the journal.
 //! Each page begins at a key, examines a limited number of rows, and says where to continue. Registrars see only their
-//! own objects.
+//! own objects. Once the [`indexes`] are complete, their pages examine no others.
 
 use crate::{
     DomainName, ObjectId, RegistrarId, Timestamp,
+    audit::history::ObjectKind,
     billing::{AccountKey, AccountOwner, Currency, LedgerAccount, account_in},
     contact,
     contact::Contact,
@@ -15,15 +16,16 @@ use crate::{
         },
     },
     host::{Host, info},
+    indexes,
     tld::TldCache,
 };
 use std::ops::Bound;
 use storage::{Read, StorageError, View};
 
-/// How many rows one request examines.
-const SCANNED_MAX: usize = 20_000;
-/// The same, where each row must be looked up by its key.
+/// How many rows one page looks up.
 const LOOKUPS_MAX: usize = 7000;
+
+type Rows<'d, T> = Box<dyn Iterator<Item = Result<T, StorageError>> + 'd>;
 
 /// The accounts of a registrar, by currency.
 pub fn accounts(
@@ -83,7 +85,7 @@ pub fn contacts(
     from: Option<&str>,
     max: usize,
 ) -> Result<ListPage<Contact>, StorageError> {
-    paginate(contact_keys(db, prefix, from), max, |handle| {
+    paginate(contact_keys(db, registrar, prefix, from), max, |handle| {
         let found = contact::by_handle(db, handle)?.map(|(_, contact)| contact);
         Ok(found.filter(|contact| registrar.is_none_or(|own| contact.sponsor == own)))
     })
@@ -96,21 +98,40 @@ pub fn contact_matches(
     prefix: &str,
     from: &str,
 ) -> impl Iterator<Item = Result<bool, StorageError>> {
-    contact_keys(db, prefix, Some(from)).map(move |key| match registrar {
+    contact_keys(db, registrar, prefix, Some(from)).map(move |key| match registrar {
         Some(own) => Ok(contact::by_handle(db, &key?)?.is_some_and(|(_, found)| found.sponsor == own)),
         None => key.map(|_| true),
     })
 }
 
+/// The names of a registrar's objects from `from` on. `None`: the caller must read those of all registrars.
+fn own_names<'d>(
+    db: &'d View,
+    registrar: Option<RegistrarId>,
+    kind: ObjectKind,
+    from: &str,
+) -> Option<Rows<'d, String>> {
+    let own = registrar?;
+    match indexes::has_objects(db) {
+        Ok(true) => Some(Box::new(indexes::sponsored_names(db, own, kind, from.to_owned()))),
+        Ok(false) => None,
+        Err(error) => Some(Box::new(std::iter::once(Err(error)))),
+    }
+}
+
 fn contact_keys(
     db: &View,
+    registrar: Option<RegistrarId>,
     prefix: &str,
     from: Option<&str>,
 ) -> impl Iterator<Item = Result<String, StorageError>> {
     let prefix = contact::fold_handle(prefix);
     let from = from.map_or_else(|| prefix.clone(), contact::fold_handle).max(prefix.clone());
-    db.row_keys(&CONTACT_HANDLE, from..)
-        .take_while(move |key| key.as_ref().map_or(true, |handle| handle.starts_with(&prefix)))
+    let keys: Rows<'_, String> = match own_names(db, registrar, ObjectKind::Contact, &from) {
+        Some(own) => own,
+        None => Box::new(db.row_keys(&CONTACT_HANDLE, from..)),
+    };
+    keys.take_while(move |key| key.as_ref().map_or(true, |handle| handle.starts_with(&prefix)))
 }
 
 /// Hosts whose names begin with `prefix`, sorted by name, from the name `from` on.
@@ -121,7 +142,7 @@ pub fn hosts(
     from: Option<&DomainName>,
     max: usize,
 ) -> Result<ListPage<Host, DomainName>, StorageError> {
-    paginate(host_keys(db, prefix, from), max, |name| {
+    paginate(host_keys(db, registrar, prefix, from), max, |name| {
         let found = info::find_effective(db, name)?.map(|(_, host)| host);
         Ok(found.filter(|host| registrar.is_none_or(|own| host.sponsor == own)))
     })
@@ -134,7 +155,7 @@ pub fn host_matches(
     prefix: &str,
     from: &DomainName,
 ) -> impl Iterator<Item = Result<bool, StorageError>> {
-    host_keys(db, prefix, Some(from)).map(move |key| match registrar {
+    host_keys(db, registrar, prefix, Some(from)).map(move |key| match registrar {
         Some(own) => Ok(info::find_effective(db, &key?)?.is_some_and(|(_, found)| found.sponsor == own)),
         None => key.map(|_| true),
     })
@@ -142,6 +163,7 @@ pub fn host_matches(
 
 fn host_keys(
     db: &View,
+    registrar: Option<RegistrarId>,
     prefix: &str,
     from: Option<&DomainName>,
 ) -> impl Iterator<Item = Result<DomainName, StorageError>> {
@@ -150,8 +172,11 @@ fn host_keys(
     let prefix = prefix.to_ascii_lowercase();
     let first = DomainName::prefix_bound(&prefix);
     let from = from.map_or_else(|| first.clone(), Clone::clone).max(first);
-    db.row_keys(&HOST_NAME, from..)
-        .take_while(move |key| key.as_ref().map_or(true, |name| name.as_str().starts_with(&prefix)))
+    let keys: Rows<'_, DomainName> = match own_names(db, registrar, ObjectKind::Host, from.as_str()) {
+        Some(own) => Box::new(own.map(|name| name.map(|name| DomainName::prefix_bound(&name)))),
+        None => Box::new(db.row_keys(&HOST_NAME, from..)),
+    };
+    keys.take_while(move |key| key.as_ref().map_or(true, |name| name.as_str().starts_with(&prefix)))
 }
 
 /// Domains with pending transfers, next deadline first. For a registrar, these are its own domains, and those that it
@@ -166,7 +191,7 @@ pub fn transfers(
         let domain = find_effective(db, &name)?.filter(|domain| domain.pending_transfer().is_some());
         Ok(domain.map(|domain| (name, domain)))
     };
-    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id.successor())).take(SCANNED_MAX);
+    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id.successor()));
     keys.filter_map(move |key| key.and_then(pending).transpose())
 }
 
@@ -195,4 +220,27 @@ pub fn journal_rows(
     let forward = oldest_first.then(|| db.range(&JOURNAL, (bound, Bound::Unbounded)));
     let backward = (!oldest_first).then(|| db.range_rev(&JOURNAL, (Bound::Unbounded, bound)));
     forward.into_iter().flatten().chain(backward.into_iter().flatten())
+}
+
+/// Like [`journal_rows`], without the rows that don't concern a registrar: those that are neither its own command, nor
+/// have a poll message or an invoice for it. Until the indexes are complete none is left out, so callers must filter.
+pub fn journal_rows_of(
+    db: &View,
+    registrar: Option<RegistrarId>,
+    after: Option<JournalKey>,
+    oldest_first: bool,
+) -> Result<impl Iterator<Item = Result<(JournalKey, JournalRow), StorageError>>, StorageError> {
+    let from = after.map_or(Bound::Unbounded, Bound::Excluded);
+    let rows: Rows<'_, (JournalKey, JournalRow)> = match registrar {
+        Some(own) if indexes::has_journal(db)? => {
+            Box::new(indexes::registrar_rows(db, own, from, oldest_first))
+        }
+        _ => Box::new(journal_rows(db, after, oldest_first)),
+    };
+    Ok(rows)
+}
+
+/// One row of the journal, such as one that an object's history names.
+pub fn journal_row(db: &View, key: JournalKey) -> Result<Option<JournalRow>, StorageError> {
+    db.get(&JOURNAL, &key)
 }

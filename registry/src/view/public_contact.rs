@@ -5,13 +5,15 @@ use crate::{
     ContactId, RuleError,
     contact::{self, Contact, ContactData, ContactRole, Disclose, DiscloseItem, public_data},
     domain::find_effective,
+    engine::tables::DOMAIN_CONTACT,
+    indexes,
     tld::Policy,
     verification::{Claim, Claims, RegistrantKind},
 };
 use std::collections::BTreeSet;
 use storage::View;
 
-/// How many domains of a contact are examined for its roles.
+/// How many domains of a contact are examined for its roles, until the indexes are complete.
 const LINKS_MAX: usize = 20;
 /// The same, while none of them has it as registrant.
 const OTHER_LINKS_MAX: usize = 500;
@@ -47,22 +49,40 @@ pub(super) fn entity_in(
     let mut roles = BTreeSet::new();
     let mut publish = BTreeSet::new();
 
-    for name in domains_of_contact(db, id).take(OTHER_LINKS_MAX) {
-        if is_registrant && reads >= LINKS_MAX {
-            break;
+    if indexes::is_counted(db, id)? {
+        for item in indexes::link_groups(db, &DOMAIN_CONTACT, id)? {
+            let (group, _) = item?;
+            reads += 1;
+            let Some(tld) =
+                tlds.get(&group.tld).filter(|tld| !group.is_application && is_selected(&tld.policy))
+            else {
+                continue;
+            };
+            if group.is_registrant {
+                is_registrant = true;
+                publish.extend(tld.policy.publish.iter().copied());
+            }
+            roles.extend(ContactRole::ALL.into_iter().filter(|role| group.has_role(*role)));
         }
+    } else {
+        for name in domains_of_contact(db, id) {
+            let max = if is_registrant { LINKS_MAX } else { OTHER_LINKS_MAX };
+            if reads >= max && !indexes::has_objects(db)? {
+                break;
+            }
 
-        let name = name?;
-        reads += 1;
-        let Some(found) = tlds.registrable(name.as_str().as_bytes()) else { continue };
-        let Some(domain) = find_effective(db, &name)?.filter(|_| is_selected(&found.tld.policy)) else {
-            continue;
-        };
-        if domain.registrant == Some(id) {
-            is_registrant = true;
-            publish.extend(found.tld.policy.publish.iter().copied());
+            let name = name?;
+            reads += 1;
+            let Some(found) = tlds.registrable(name.as_str().as_bytes()) else { continue };
+            let Some(domain) = find_effective(db, &name)?.filter(|_| is_selected(&found.tld.policy)) else {
+                continue;
+            };
+            if domain.registrant == Some(id) {
+                is_registrant = true;
+                publish.extend(found.tld.policy.publish.iter().copied());
+            }
+            roles.extend(domain.contacts.iter().filter(|(_, other)| *other == id).map(|(role, _)| *role));
         }
-        roles.extend(domain.contacts.iter().filter(|(_, other)| *other == id).map(|(role, _)| *role));
     }
 
     let suffix = &cache.repository(db)?.roid_suffix;

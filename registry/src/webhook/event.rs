@@ -13,9 +13,11 @@ use crate::{
         record_with_history::{PreviousValues, RecordChange},
         tables::{INVOICE, JOURNAL},
     },
+    indexes,
     launch::ApplicationStatus,
     poll::message::{OperatorAction, PollMessage},
 };
+use std::ops::Bound;
 use storage::{Read, StorageError};
 
 /// How many rows of the journal one scan reads.
@@ -145,8 +147,40 @@ pub fn scan(
     limit: usize,
     is_wanted: impl Fn(&RegistrarEvent) -> bool,
 ) -> Result<EventScan, StorageError> {
+    scan_rows(db, db.range(&JOURNAL, after.row..), after, limit, is_wanted)
+}
+
+/// Like [`scan`], for the events of one registrar. Once the indexes are complete, only its own rows count.
+pub fn scan_registrar(
+    db: &impl Read,
+    registrar: RegistrarId,
+    after: EventKey,
+    limit: usize,
+) -> Result<EventScan, StorageError> {
+    let is_own = |event: &RegistrarEvent| event.registrar == registrar;
+    if !indexes::has_journal(db)? {
+        return scan(db, after, limit, is_own);
+    }
+
+    let rows = indexes::registrar_rows(db, registrar, Bound::Included(after.row), true);
+    let mut found = scan_rows(db, rows, after, limit, is_own)?;
+    if !found.has_more
+        && let Some((last, _)) = db.range_rev(&JOURNAL, after.row..).next().transpose()?
+    {
+        found.cursor = end_of(last);
+    }
+    Ok(found)
+}
+
+fn scan_rows(
+    db: &impl Read,
+    rows: impl Iterator<Item = Result<(JournalKey, JournalRow), StorageError>>,
+    after: EventKey,
+    limit: usize,
+    is_wanted: impl Fn(&RegistrarEvent) -> bool,
+) -> Result<EventScan, StorageError> {
     let mut found = EventScan { events: Vec::new(), cursor: after, has_more: true };
-    for (scanned, item) in db.range(&JOURNAL, after.row..).enumerate() {
+    for (scanned, item) in rows.enumerate() {
         if scanned == SCANNED_MAX {
             return Ok(found);
         }

@@ -359,6 +359,7 @@ pinned! { commands Command {
     BankAccept = crate::payments::accept(1),
     ApprovalSettingsSet = crate::users_and_sessions::set_approval(Some(true), Some(false)),
     AuctionAllocate = crate::launch::auction(&[("a.example", 1, "2.00 EUR")]),
+    IndexBuild = crate::indexes::build(1),
 } }
 
 pinned! { number_series NumberSeries {

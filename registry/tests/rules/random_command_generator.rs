@@ -93,7 +93,7 @@ fn sponsor(object: usize, view: &View) -> Actor {
 }
 
 /// How many kinds of commands [`command`] can create.
-const COMMAND_KINDS: usize = 39;
+const COMMAND_KINDS: usize = 40;
 /// Where the numbers of the other modules' commands begin.
 const FIRST_VERIFICATION: usize = COMMAND_KINDS + users_and_sessions::COMMAND_KINDS;
 const FIRST_LAUNCH: usize = FIRST_VERIFICATION + random_verification_commands::COMMAND_KINDS;
@@ -159,14 +159,7 @@ fn command(number: usize, object: usize, view: &View) -> Command {
             })
         }
         25 => statuses(living, object),
-        26 if object > 5 => {
-            let test = DomainName::parse("test").unwrap();
-            let old = tld::by_name(view, &test).unwrap().unwrap();
-            let policy = random_verification_commands::policy(old.policy, if object == 7 { 3 } else { 1 });
-            let tld = "test".into();
-            let revision = old.row;
-            Command::PolicySet(Box::new(PolicySet { tld, revision, policy, checked_at: None }))
-        }
+        26 if object > 5 => verification_policy(object, view),
         26 => Command::PolicySet(Box::new(PolicySet {
             tld: "example".into(),
             revision: tld::by_name(view, &DomainName::parse("example").unwrap())
@@ -187,6 +180,7 @@ fn command(number: usize, object: usize, view: &View) -> Command {
         36 => move_all(["alpha", "beta"][object % 2], ["beta", "gamma"][object / 4]),
         37 => crate::import::random(object, view),
         38 => crate::integrity::random(object),
+        39 => crate::indexes::build(1),
         29 => {
             Command::ContactDelete(ContactDelete { handle: ["reg-1", "other-1", "adm-1"][object % 3].into() })
         }
@@ -195,6 +189,18 @@ fn command(number: usize, object: usize, view: &View) -> Command {
             domain_lifecycle::renew(living, &from, 1 + u16::try_from(object / 6).unwrap())
         }
     }
+}
+
+fn verification_policy(object: usize, view: &View) -> Command {
+    let test = DomainName::parse("test").unwrap();
+    let old = tld::by_name(view, &test).unwrap().unwrap();
+    let policy = random_verification_commands::policy(old.policy, if object == 7 { 3 } else { 1 });
+    Command::PolicySet(Box::new(PolicySet {
+        tld: "test".into(),
+        revision: old.row,
+        policy,
+        checked_at: None,
+    }))
 }
 
 /// Sets a status, or removes it.
@@ -385,8 +391,8 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
         }
         COMMAND_KINDS.. => users_and_sessions::random(kind - COMMAND_KINDS, object, view),
         _ if author < 5 => (actor(author), command(kind, object, view)),
-        // reserved labels, TLDs, moves, policies, imports and repairs are commands of the operator
-        10..=12 | 19 | 26 | 36..=38 => (operator(), command(kind, object, view)),
+        // reserved labels, TLDs, moves, policies, imports, repairs and index builds are commands of the operator
+        10..=12 | 19 | 26 | 36..=39 => (operator(), command(kind, object, view)),
         _ => (sponsor(object, view), command(kind, object, view)),
     }
 }

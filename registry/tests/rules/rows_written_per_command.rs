@@ -38,7 +38,8 @@ fn counts(view: &View) -> Counts {
         TMCH_TRUST TMCH_LIST TMCH_ENTRY LORDN_LINE LORDN_FILE LORDN_TEXT
         DELIVERY IMPORT ROLE DRAFT DRILL REVOCATION VERIFY_COUNT CONTACT_ROID REGISTRANT_MESSAGE IDN_TABLE
         IDN_SOURCE IDN_STATE IDN_LABEL VARIANT_SET RESTRICTION STAFF_STATUSES DOMAIN_CASE FEED_LISTED LOCK_REQUEST_COUNT
-        REGISTRY_LOCK SKIPPED_NUMBERS ACCEPTED_FINDING);
+        REGISTRY_LOCK SKIPPED_NUMBERS ACCEPTED_FINDING DATA_REPAIR APPROVAL_SETTINGS
+        INDEX_BUILD COUNTED_OBJECT LINK_COUNT LEDGER_SUM);
     count!(keys:
         APPLICATION_LABEL APPLICATION_LINK APPLICATION_SPONSOR APPLICATION_PENDING
         RESTORE_REPORT_DUE
@@ -48,7 +49,8 @@ fn counts(view: &View) -> Counts {
         CDS_OPT_OUT DELEGATION_FINDINGS_SPONSOR DISCLOSURE_BY_REQUESTER DISCLOSURE_OPEN DISCLOSURE_BY_REGISTRANT
         CONTACT_TRANSFER
         BANK_UNASSIGNED REPORT_QUEUE PENDING_CREATE RESTRICTION_COVER DOMAIN_CASE_NAME DOMAIN_CASE_REGISTRAR
-        DOMAIN_CASE_QUEUE PAYMENT_ORDER);
+        DOMAIN_CASE_QUEUE PAYMENT_ORDER STAFF_TOKEN
+        REGISTRANT_DOMAIN DOMAIN_GROUP SPONSORED HOST_SUFFIX REFERENCE CASE_QUEUE REGISTRAR_JOURNAL);
     assert_eq!(counts.len(), ALL.len(), "a table is not counted");
     counts
 }
@@ -73,13 +75,15 @@ fn cost(fixture: &Fixture, action: impl FnOnce(&Fixture)) -> (Vec<(&'static str,
 }
 
 #[test]
-fn a_bare_domain_is_three_rows_and_the_journal() {
+fn a_bare_domain_is_four_rows_and_the_journal() {
     let fixture = Fixture::new();
+    // A registrar's first command in a stretch of the log also writes the key of that stretch.
+    assert_eq!(cost(&fixture, |fixture| drop(fixture.done(&ALPHA, create(domain("b.example"))))).1, 6);
     let (rows, written) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, create(domain("a.example")));
     });
-    assert_eq!(rows, [("domain", 1), ("domain_sponsor", 1), ("due", 1), ("journal", 1)]);
-    assert_eq!(written, 4);
+    assert_eq!(rows, [("domain", 1), ("domain_group", 1), ("domain_sponsor", 1), ("due", 1), ("journal", 1)]);
+    assert_eq!(written, 5);
 }
 
 #[test]
@@ -90,7 +94,7 @@ fn an_idempotency_key_adds_two() {
     let (_, written) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, order("b.example"));
     });
-    assert_eq!(written, 4 + 2);
+    assert_eq!(written, 5 + 2);
 }
 
 #[test]
@@ -108,13 +112,14 @@ fn each_contact_and_name_server_adds_one() {
         [
             ("domain", 1),
             ("domain_contact", 3),
+            ("domain_group", 1),
             ("domain_host", 3),
             ("domain_sponsor", 1),
             ("due", 1),
             ("journal", 1)
         ]
     );
-    assert_eq!(written, 10);
+    assert_eq!(written, 11);
 }
 
 #[test]
@@ -128,9 +133,16 @@ fn a_contact_in_three_roles_is_one_row_and_ds_records_are_none() {
     });
     assert_eq!(
         rows,
-        [("domain", 1), ("domain_contact", 1), ("domain_sponsor", 1), ("due", 1), ("journal", 1)]
+        [
+            ("domain", 1),
+            ("domain_contact", 1),
+            ("domain_group", 1),
+            ("domain_sponsor", 1),
+            ("due", 1),
+            ("journal", 1)
+        ]
     );
-    assert_eq!(written, 5);
+    assert_eq!(written, 6);
 }
 
 #[test]
@@ -140,20 +152,39 @@ fn hosts_and_contacts() {
     let (outside, _) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, create_host("ns1.a.invalid", &[]));
     });
-    assert_eq!(outside, [("host", 1), ("host_name", 1), ("journal", 1)]);
+    assert_eq!(
+        outside,
+        [
+            ("host", 1),
+            ("host_name", 1),
+            ("host_suffix", 1),
+            ("journal", 1),
+            ("reference", 1),
+            ("sponsored", 1)
+        ]
+    );
     let (inside, written) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196", "208.77.190.197"]));
     });
     assert_eq!(
         inside,
-        [("host", 1), ("host_count", 1), ("host_name", 1), ("host_superordinate", 1), ("journal", 1)]
+        [
+            ("host", 1),
+            ("host_count", 1),
+            ("host_name", 1),
+            ("host_suffix", 1),
+            ("host_superordinate", 1),
+            ("journal", 1),
+            ("reference", 1),
+            ("sponsored", 1)
+        ]
     );
-    assert_eq!(written, 5);
+    assert_eq!(written, 8);
     let (contact, written) = cost(&fixture, |fixture| {
         fixture.done(&ALPHA, create_contact(contact("sh8013")));
     });
-    assert_eq!(contact, [("contact", 1), ("contact_handle", 1), ("journal", 1)]);
-    assert_eq!(written, 3);
+    assert_eq!(contact, [("contact", 1), ("contact_handle", 1), ("journal", 1), ("sponsored", 1)]);
+    assert_eq!(written, 4);
 }
 
 /// The total number of rows written: the record, its journal row, and everything that depends on it.
@@ -163,20 +194,21 @@ fn domain_lifecycle() {
     let written = |command: Command, by: &Actor| cost(&fixture, |fixture| drop(fixture.done(by, command))).1;
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let year = |n| START.plus_years(n).date();
-    // the due row moves, too
-    assert_eq!(written(domain_lifecycle::renew("a.example", &year(1), 1), &ALPHA), 4);
+    // the due row and the key by expiry move, too
+    assert_eq!(written(domain_lifecycle::renew("a.example", &year(1), 1), &ALPHA), 6);
     assert_eq!(written(domain_lifecycle::statuses("a.example", &["clientHold"], &[]), &ALPHA), 2);
     assert_eq!(written(domain_lifecycle::statuses("a.example", &[], &["clientHold"]), &ALPHA), 2);
-    // includes a message to the other registrar, the start of its queue, and three keys of the pending transfer
+    // includes a message to the other registrar, the start of its queue, three keys of the pending transfer, the
+    // reference to the gaining registrar, and that registrar's first key in the history
     let ask = |op| domain_lifecycle::transfer("a.example", op, domain_lifecycle::valid_proof(), None);
-    assert_eq!(written(ask(TransferOp::Request), &BETA), 9);
-    // the index by sponsor changes, too
-    assert_eq!(written(ask(TransferOp::Approve), &ALPHA), 11);
-    assert_eq!(written(domain_lifecycle::delete("a.example"), &BETA), 4);
-    assert_eq!(written(domain_lifecycle::restore("a.example", RestoreOp::Report), &BETA), 5);
+    assert_eq!(written(ask(TransferOp::Request), &BETA), 11);
+    // the keys by sponsor and by expiry change, too, and so does the reference
+    assert_eq!(written(ask(TransferOp::Approve), &ALPHA), 15);
+    assert_eq!(written(domain_lifecycle::delete("a.example"), &BETA), 6);
+    assert_eq!(written(domain_lifecycle::restore("a.example", RestoreOp::Report), &BETA), 7);
     fixture.done(&ALPHA, create(domain("b.example")));
     // the key in `ended` leads to the name's history
-    assert_eq!(written(domain_lifecycle::delete("b.example"), &ALPHA), 5);
+    assert_eq!(written(domain_lifecycle::delete("b.example"), &ALPHA), 6);
 }
 
 #[test]
@@ -184,6 +216,7 @@ fn a_refused_command_is_its_journal_row_alone() {
     let fixture = Fixture::new().with_contacts();
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&operator(), reserve_label("held", ReservationType::Reserved));
+    fixture.done(&BETA, create(domain("beta.example")));
     let refused = [
         create(domain("a.example")),
         create(domain("held.example")),
@@ -227,12 +260,12 @@ fn overdue_tasks_are_outside_of_the_budget() {
     let (rows, written) = cost(&fixture, |fixture| {
         assert_eq!(fixture.refused(&BETA, create(domain("a.example"))), exists);
     });
-    assert_eq!(rows, [("journal", 2), ("poll", 1), ("poll_queue", 1)]);
-    // also counted: the domain, and its due row that moved
-    assert_eq!(written, 7);
+    assert_eq!(rows, [("journal", 2), ("poll", 1), ("poll_queue", 1), ("registrar_journal", 1)]);
+    // also counted: the domain, and its due row and its key by expiry, which moved
+    assert_eq!(written, 10);
     fixture.advance(366 * DAY);
     let (rows, written) = cost(&fixture, |fixture| assert_eq!(fixture.tick(500), (1, false)));
     // a tick also notes where the next one begins
     let expected = [("due_head", 1), ("journal", 1), ("poll", 1)];
-    assert_eq!((rows.as_slice(), written), (expected.as_slice(), 7));
+    assert_eq!((rows.as_slice(), written), (expected.as_slice(), 9));
 }

@@ -121,7 +121,7 @@ fn unused_registrar_is_deleted_and_its_clid_is_free() {
 #[test]
 fn registrar_in_use_is_not_deleted() {
     let fixture = Fixture::new().with_contacts();
-    assert_in_use(&fixture, delete_registrar("alpha"), "the contact reg-1 names it");
+    assert_in_use(&fixture, delete_registrar("alpha"), "the contact adm-1 names it");
     fixture.done(&operator(), add("olga", Role::Owner));
     assert_in_use(&fixture, delete_registrar("alpha"), "it has the user olga");
 

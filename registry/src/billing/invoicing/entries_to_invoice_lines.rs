@@ -15,7 +15,7 @@ use crate::{
         event::EventKey,
         tables::{ACCOUNT, BILLED, INVOICE},
     },
-    tld,
+    indexes, tld,
     types::time::Month,
 };
 use std::collections::{BTreeMap, BTreeSet, btree_map};
@@ -124,10 +124,16 @@ fn for_each_price(
     mut visit: impl FnMut(&PostedEntry, i64) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
     let (registrar, currency, month) = key;
+
+    // If the account has later entries, the sums say where to begin instead.
+    let sums = indexes::stored_sums(db, registrar, currency)?.unwrap_or_default();
+    let last = sums.iter().filter(|(group, _)| group.invoiced == month).map(|(_, sum)| sum.last).max();
+    let last = last.filter(|last| sums.iter().any(|(_, sum)| sum.last > *last));
+
     let mut refunded = BTreeMap::<EventKey, i64>::new();
     let mut reversed = BTreeSet::new();
     // the newest entries come first, so a refund is known before its charge
-    for posted in entries(db, registrar, currency, None) {
+    for posted in entries(db, registrar, currency, last) {
         let posted = posted?;
         if posted.row.at < month.start() {
             break;

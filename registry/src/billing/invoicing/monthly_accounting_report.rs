@@ -12,16 +12,13 @@ use crate::{
         event::{Event, EventKey},
         journal::{JournalKey, JournalRow},
         refusal::RuleError,
-        tables::{ACCOUNT, INVOICE, JOURNAL},
+        tables::{ACCOUNT, INVOICE, JOURNAL, LEDGER_SUM},
     },
-    registrar, tld,
+    indexes, registrar, tld,
     types::time::{Month, Timestamp},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, StorageError, View};
-
-/// How many entries are followed back to find out since when a balance is below zero.
-const BACK_MAX: usize = 10_000;
 
 /// An account in a month.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -124,18 +121,47 @@ impl Sums {
             *self.sold.entry((registrar, currency)).or_default() -= units;
         }
     }
+
+    /// Adds what was posted after the month, from the stored sums.
+    fn add_later(&mut self, view: &View, month: Month) -> Result<(), StorageError> {
+        for row in view.range(&LEDGER_SUM, ..) {
+            let (group, sum) = row?;
+            if group.posted <= month {
+                continue;
+            }
+            *self.later.entry(AccountOwner::Registrar(group.registrar).key(group.currency)).or_default() +=
+                sum.units;
+            *self.later.entry(group.kind.counterparty(group.tld).key(group.currency)).or_default() -=
+                sum.units;
+            if group.kind.is_invoiced() && group.invoiced == month {
+                *self.sold.entry((group.registrar, group.currency)).or_default() -= sum.units;
+            }
+        }
+        Ok(())
+    }
 }
 
 pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageError> {
     let mut sums = Sums::default();
     let mut report = MonthReport::default();
+    let has_sums = indexes::has_journal(view)?;
+    let end = month.next().start();
     for posted in posted_since(view, month)? {
-        sums.add(month, &posted?);
+        let posted = posted?;
+        if has_sums && posted.row.at >= end {
+            break;
+        }
+        sums.add(month, &posted);
+    }
+    if has_sums {
+        sums.add_later(view, month)?;
     }
     report.compare_accounts(view, month, &sums)?;
 
-    let invoices: Vec<Invoice> = view
-        .range(&INVOICE, ..)
+    // An invoice has the year in which it is issued, which is never before its month.
+    let since = |series: u8| view.range(&INVOICE, (series, month.year(), 0)..(series + 1, 0, 0));
+    let invoices: Vec<Invoice> = since(0)
+        .chain(since(1))
         .map(|item| item.map(|(_, invoice)| invoice))
         .filter(|invoice| invoice.as_ref().map_or(true, |i| i.month == month || Month::of(i.issued) == month))
         .collect::<Result<_, _>>()?;
@@ -201,7 +227,7 @@ impl MonthReport {
                     .push(format!("{name}: goes from {from} to {to}, its entries say {first} to {last}"));
             }
             if key.0 == 0 && closing < 0 {
-                let since = below_zero_since(view, RegistrarId(key.1), key.2, month.next().start())?;
+                let since = below_zero_since(view, RegistrarId(key.1), key.2, month)?;
                 self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
             }
 
@@ -301,15 +327,21 @@ impl MonthReport {
     }
 }
 
-/// Since when an account that is below zero before an instant has been so.
+/// Since when an account that is below zero at the end of a month has been so.
 fn below_zero_since(
     view: &View,
     registrar: RegistrarId,
     currency: Currency,
-    before: Timestamp,
+    month: Month,
 ) -> Result<Timestamp, StorageError> {
+    let before = month.next().start();
+    if let Some(sums) = indexes::stored_sums(view, registrar, currency)? {
+        let until_then = sums.iter().filter(|(group, _)| group.posted <= month);
+        return Ok(until_then.filter_map(|(_, sum)| sum.overdrawn).max().unwrap_or(before));
+    }
+
     let mut since = before;
-    for posted in entries(view, registrar, currency, None).take(BACK_MAX) {
+    for posted in entries(view, registrar, currency, None) {
         let posted = posted?;
         if posted.row.at >= before {
             continue;

@@ -44,6 +44,16 @@ impl LedgerEntryKind {
     pub fn is_invoiced(self) -> bool {
         !matches!(self, LedgerEntryKind::Payment | LedgerEntryKind::Vat)
     }
+
+    /// The account on the other side of such an entry in a TLD.
+    pub fn counterparty(self, tld: TldId) -> AccountOwner {
+        match self {
+            LedgerEntryKind::Payment => AccountOwner::Bank,
+            LedgerEntryKind::Vat => AccountOwner::Tax,
+            LedgerEntryKind::Manual => AccountOwner::Corrections,
+            _ => AccountOwner::Tld(tld),
+        }
+    }
 }
 
 impl From<BillableService> for LedgerEntryKind {
@@ -103,12 +113,7 @@ impl LedgerEntry {
 
     /// The account on the other side.
     pub fn counterparty(&self) -> AccountOwner {
-        match self.kind {
-            LedgerEntryKind::Payment => AccountOwner::Bank,
-            LedgerEntryKind::Vat => AccountOwner::Tax,
-            LedgerEntryKind::Manual => AccountOwner::Corrections,
-            _ => AccountOwner::Tld(self.tld),
-        }
+        self.kind.counterparty(self.tld)
     }
 }
 

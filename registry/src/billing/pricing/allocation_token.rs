@@ -339,6 +339,7 @@ impl Rule for TokenCreate {
             uses_left: self.uses,
         };
         ctx.insert(&TOKEN, &self.hash.0, &token)?;
+        crate::indexes::update(ctx, &self.hash.0, None, Some(&token))?;
         Ok(Reply::TokenCreated { id })
     }
 }
@@ -359,6 +360,7 @@ impl Rule for TokenRemove {
         let missing = || Refusal::NotFound { about: CommandField::Object, object: "the token".into() };
         let old = ctx.get(&TOKEN, &self.hash.0)?.ok_or_else(missing)?;
         ctx.remove(&TOKEN, &self.hash.0, &old)?;
+        crate::indexes::update(ctx, &self.hash.0, Some(&old), None)?;
         Ok(Reply::Ok)
     }
 }

@@ -84,7 +84,8 @@ impl Policy {
         (old.dnssec, self.dnssec) == (DnssecInterface::Ds, DnssecInterface::Key)
     }
 
-    /// Why this domain prevents the change from `old` to this policy.
+    /// Why this domain prevents the change from `old` to this policy. It may depend only on what the domains of a
+    /// [`crate::indexes::DomainGroup`] have in common.
     pub(super) fn obstacle(
         &self,
         db: &impl Read,

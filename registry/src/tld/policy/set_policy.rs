@@ -19,18 +19,18 @@ use crate::{
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
         scheduler,
-        tables::{DOMAIN, HOST_NAME, JOURNAL},
+        tables::{DOMAIN, JOURNAL},
     },
-    host, idn, registrar,
-    tld::{AdmittedRegistrars, Policy, PolicyError, PriceChange, Tld, by_name, write},
+    host, idn, indexes, registrar,
+    tld::{AdmittedRegistrars, Policy, PolicyError, PriceChange, Tld, by_name, first_host_below, write},
     types::{domain_name::DomainName, time::Timestamp},
     verification,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
-/// How many journal rows one policy change examines; this takes some hundredths of a second, in which nothing else is
-/// written.
+/// How many journal rows one policy change examines until the indexes are complete; this takes some hundredths of a
+/// second, in which nothing else is written.
 const ROWS_MAX: usize = 10_000;
 
 /// Replaces the policy that was set at `revision`.
@@ -40,8 +40,8 @@ pub struct PolicySet {
     /// [`Tld::row`] of the policy that was edited.
     pub revision: JournalKey,
     pub policy: Policy,
-    /// Needed if [`Policy::key_needing_domain_scan`]: the log index at which [`first_obstacle`] found no obstacle. Checking all
-    /// names takes too long for a command, so the rule checks only those that changed since.
+    /// Needed if [`Policy::key_needing_domain_scan`]: the log index at which [`first_obstacle`] found no obstacle. Without
+    /// the indexes, checking all names takes too long for a command, so the rule checks only those that changed since.
     pub checked_at: Option<u64>,
 }
 
@@ -191,6 +191,10 @@ impl PolicySet {
             let reason = "must wait until somebody has looked through all names".into();
             return Err(Refusal::TldInvalid { field: key.into(), reason }.into());
         };
+        if indexes::has_objects(ctx)? {
+            return first_obstacle(ctx, tld_name, old, &self.policy)?.map_or(Ok(()), |no| Err(no.into()));
+        }
+
         for (n, item) in ctx.range(&JOURNAL, (seen + 1, 0)..).enumerate() {
             let (_, row) = item?;
             if n == ROWS_MAX {
@@ -226,8 +230,8 @@ impl PolicySet {
     }
 }
 
-/// The first object in a TLD that prevents the change from `old` to `new`. This may read every domain of the
-/// repository, and every host name.
+/// An object in a TLD that prevents the change from `old` to `new`. Until the indexes are complete, this may read every
+/// domain of the repository, and every host name.
 pub fn first_obstacle(
     db: &impl Read,
     tld_name: &DomainName,
@@ -237,18 +241,28 @@ pub fn first_obstacle(
     if new.key_needing_domain_scan(old).is_none() {
         return Ok(None);
     }
-    for item in domains(db, tld_name) {
-        let (name, domain) = item?;
-        if let Some(no) = new.obstacle(db, old, &name, &domain)? {
-            return Ok(Some(no));
+
+    if indexes::has_objects(db)? {
+        for name in indexes::sample_domains(db, tld_name)? {
+            if let Some(domain) = domain::by_name(db, &name)?
+                && let Some(no) = new.obstacle(db, old, &name, &domain)?
+            {
+                return Ok(Some(no));
+            }
+        }
+    } else {
+        for item in domains(db, tld_name) {
+            let (name, domain) = item?;
+            if let Some(no) = new.obstacle(db, old, &name, &domain)? {
+                return Ok(Some(no));
+            }
         }
     }
+
     if new.hosts == old.hosts {
         return Ok(None);
     }
-    let hosts = db.range(&HOST_NAME, ..).map(|item| item.map(|(name, _)| name));
-    let mut below = hosts.filter(|name| name.as_ref().map_or(true, |name| name.is_subdomain_of(tld_name)));
-    Ok(below.next().transpose()?.and_then(|host| new.host_obstacle(old, &host)))
+    Ok(first_host_below(db, tld_name)?.and_then(|host| new.host_obstacle(old, &host)))
 }
 
 /// All domains of a TLD. This reads every domain of the repository, because names are sorted from the left.

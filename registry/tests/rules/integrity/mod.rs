@@ -1,6 +1,6 @@
 //! `data check` finds rows that contradict each other, and `data repair` corrects what needs no guess.
 
-mod seeded;
+pub mod seeded;
 
 use crate::{
     charges_and_refunds::open,
@@ -98,7 +98,14 @@ fn a_lost_host_is_unlinked_and_the_postponed_renewal_runs() {
 
     assert_eq!(
         found(&fixture),
-        ["domain.deadline shop.example", "domain.hosts shop.example", "host_name.source ns.x.invalid"]
+        [
+            "domain.deadline shop.example",
+            "domain.hosts shop.example",
+            "host_name.source ns.x.invalid",
+            "index_build.totals host_suffix",
+            "index_build.totals reference",
+            "index_build.totals sponsored"
+        ]
     );
     assert!(!defect::recent(&fixture.view()).is_empty());
     fixture.done(&operator(), plan(&fixture));

@@ -183,7 +183,7 @@ fn live_with(check: &Check, site: &Site, commands: &[CommittedEntry]) -> bool {
     bystander.is_some()
 }
 
-fn random_log(rng: &mut Rng) -> Vec<CommittedEntry> {
+pub fn random_log(rng: &mut Rng) -> Vec<CommittedEntry> {
     let seed: Vec<u8> = (0..4).flat_map(|_| rng.next_u64().to_be_bytes()).collect();
     let mut runner =
         TestRunner::new_with_rng(Config::default(), TestRng::from_seed(RngAlgorithm::ChaCha, &seed));
