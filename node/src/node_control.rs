@@ -92,6 +92,8 @@ impl NodeControl for NodeController {
         };
         let reported = own.members.iter().map(|(id, node)| self.member_status(*id, node, leader.as_ref()));
         let members = futures_util::future::join_all(reported).await;
+        // The store reports a failed read itself, and the members are worth showing even then.
+        let index_build = operations::IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default();
         ClusterStatus {
             cluster_id: self.bootstrap.cluster_id.clone(),
             cluster_name: self.bootstrap.cluster_name.clone(),
@@ -99,6 +101,7 @@ impl NodeControl for NodeController {
             leader: own.leader.filter(|id| has_quorum(*id, &members)),
             term: own.term,
             level: own.level,
+            index_build,
             members,
         }
     }

@@ -14,6 +14,7 @@ mod dns_checks;
 mod domain_count;
 mod error;
 mod inbox_mail;
+mod index_build;
 mod log_leader_and_peer_changes;
 mod log_purge;
 mod month_end;
@@ -122,6 +123,7 @@ impl Jobs {
         self.start_deliveries(tasks, bundle.dir.join(config::paths::DEPOSITS));
         tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
+        tasks.spawn(self.clone().build_indexes());
         tasks.spawn(self.clone().apply_retention());
         self.start_feeds(tasks, file);
         self.start_webhooks(tasks, file);

@@ -1,10 +1,11 @@
 //! The cluster's state: its leader, and each member's progress.
 
 use crate::{ApiError, Context, DateTime, Open, Query};
-use registry::cluster::node::NodeRole;
+use registry::{cluster::node::NodeRole, indexes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storage::{StorageError, View};
 
 /// Shows the leader, the feature level and every member, as this node sees them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -29,8 +30,36 @@ pub struct ClusterStatus {
     /// The feature level: what new versions bring is used from their level on.
     #[serde(default)]
     pub level: u8,
+    /// Present while the leader builds the indexes that came with the feature level.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub index_build: Option<IndexBuildStatus>,
     /// By id.
     pub members: Vec<MemberStatus>,
+}
+
+/// How far the indexes are. The build reads one table after the other.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct IndexBuildStatus {
+    /// The table that is being read.
+    pub table: String,
+    /// Its number, from 1 to `tables`.
+    pub position: u64,
+    pub tables: u64,
+    /// How many rows of all tables were read so far.
+    pub rows: u64,
+}
+
+impl IndexBuildStatus {
+    /// `None` if no build is under way.
+    pub fn of(view: &View) -> Result<Option<IndexBuildStatus>, StorageError> {
+        let Some(progress) = indexes::progress(view)? else { return Ok(None) };
+        Ok(progress.table().map(|table| IndexBuildStatus {
+            table: table.name.into(),
+            position: u64::from(progress.tables) + 1,
+            tables: indexes::SOURCES.len() as u64,
+            rows: progress.rows,
+        }))
+    }
 }
 
 /// One member. Indexes are log indexes. They are absent if the answering node doesn't know them.

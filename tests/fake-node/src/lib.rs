@@ -59,6 +59,7 @@ pub fn cluster_status(name: &str, term: u64, members: Vec<MemberStatus>) -> Clus
         leader: Some(1),
         term,
         level: feature_level::NEWEST,
+        index_build: None,
         members,
     }
 }

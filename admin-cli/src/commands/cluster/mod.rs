@@ -220,6 +220,14 @@ fn render_status(status: &ClusterStatus) -> String {
         status.cluster_name, status.cluster_id, status.term, status.level, status.node
     );
 
+    if let Some(build) = &status.index_build {
+        let _ = writeln!(
+            out,
+            "building indexes: reading table {} of {} ({}), {} rows so far\n",
+            build.position, build.tables, build.table, build.rows
+        );
+    }
+
     let rows: Vec<_> = status.members.iter().map(|member| member_row(status, member)).collect();
     let heading = [
         "NODE",
@@ -300,6 +308,26 @@ mod tests {
 
     fn verdicts(report: &DigestReport) -> Vec<String> {
         report.members.iter().map(|member| digest_row(report, member)[2].clone()).collect()
+    }
+
+    #[test]
+    fn the_status_shows_a_build_of_indexes() {
+        let build = operations::IndexBuildStatus { table: "host".into(), position: 4, tables: 8, rows: 7000 };
+        let status = ClusterStatus {
+            cluster_id: String::new(),
+            cluster_name: String::new(),
+            node: 1,
+            leader: None,
+            term: 1,
+            level: 5,
+            index_build: Some(build),
+            members: Vec::new(),
+        };
+        assert!(
+            render_status(&status)
+                .contains("building indexes: reading table 4 of 8 (host), 7000 rows so far")
+        );
+        assert!(!render_status(&ClusterStatus { index_build: None, ..status }).contains("indexes"));
     }
 
     #[test]

@@ -93,6 +93,7 @@ mod tests {
             leader: None,
             term: 1,
             level,
+            index_build: None,
             members,
         })
     }
