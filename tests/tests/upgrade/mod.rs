@@ -3,6 +3,7 @@
 
 mod before_feature_levels;
 mod data_formats;
+mod index_build;
 mod released_data;
 
 use registry::engine::feature_level::NEWEST;

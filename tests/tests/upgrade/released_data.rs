@@ -254,9 +254,10 @@ const FILES: [(&str, &str); 6] = [
     ("statement.csv", "date,amount,payer,description\n2027-01-09,7.00,Ada Example,thanks\n"),
 ];
 
-const DOMAIN: &str = "xmlns:domain='urn:ietf:params:xml:ns:domain-1.0'";
+pub const DOMAIN: &str = "xmlns:domain='urn:ietf:params:xml:ns:domain-1.0'";
 const HOST: &str = "xmlns:host='urn:ietf:params:xml:ns:host-1.0'";
-const AUTH_INFO: &str = "<domain:authInfo><domain:pw>4sT-9kq.Xw2!vLm7Rz_0Bc</domain:pw></domain:authInfo>";
+pub const AUTH_INFO: &str =
+    "<domain:authInfo><domain:pw>4sT-9kq.Xw2!vLm7Rz_0Bc</domain:pw></domain:authInfo>";
 
 /// What registrars do over EPP, at two nodes: a name with everything, and a transfer that waits.
 fn register(registry: &TestCluster) {
