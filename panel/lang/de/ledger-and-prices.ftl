@@ -35,7 +35,6 @@ entry = Beschreibung
 how-many = Anzahl
 balance-after = Neuer Saldo
 balance-before = Alter Saldo
-balance-earlier = Saldovortrag
 entry-create = Registrierung
 entry-renew = Verlängerung
 entry-auto-renew = Automatische Verlängerung

@@ -35,7 +35,6 @@ entry = Description
 how-many = Quantity
 balance-after = Closing balance
 balance-before = Opening balance
-balance-earlier = Balance brought forward
 entry-create = Registration
 entry-renew = Renewal
 entry-auto-renew = Automatic renewal

@@ -35,7 +35,6 @@ entry = Libellé
 how-many = Quantité
 balance-after = Nouveau solde
 balance-before = Ancien solde
-balance-earlier = Solde reporté
 entry-create = Enregistrement
 entry-renew = Renouvellement
 entry-auto-renew = Renouvellement automatique

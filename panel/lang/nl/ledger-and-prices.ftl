@@ -35,7 +35,6 @@ entry = Omschrijving
 how-many = Aantal
 balance-after = Nieuw saldo
 balance-before = Beginsaldo
-balance-earlier = Overgedragen saldo
 entry-create = Registratie
 entry-renew = Verlenging
 entry-auto-renew = Automatische verlenging

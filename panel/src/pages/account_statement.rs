@@ -1,4 +1,4 @@
-//! A registrar's account statement: the balance, and every ledger entry of a month. All amounts on the page add up.
+//! A registrar's account statement: the balance, the sums of a month, and its ledger entries by day.
 
 use super::{billing::payment_details, domains::unicode, invoices, registrars};
 use crate::{
@@ -23,6 +23,7 @@ use registry::{
         PostedEntry,
     },
     engine::event::EventKey,
+    indexes::{self, MonthSums},
     registrar::{self, Registrar},
     tld,
     types::time::Month,
@@ -92,7 +93,8 @@ struct Statement {
     month: Month,
     entries: Vec<PostedEntry>,
     older: Option<EventKey>,
-    is_complete: bool,
+    /// Whether the oldest day has more entries, on the next page.
+    is_day_cut: bool,
 }
 
 /// The newest entry that the link asks for. `None`: the newest of all.
@@ -106,7 +108,7 @@ fn load_statement(
     currency: Currency,
 ) -> Result<Option<Statement>, PageError> {
     let from = start_cursor(ctx)?;
-    let mut entries = Vec::new();
+    let mut entries: Vec<PostedEntry> = Vec::new();
     let mut month = None;
     for posted in billing::entries(&ctx.view, id, currency, from) {
         let posted = posted?;
@@ -115,12 +117,16 @@ fn load_statement(
         }
         let own = Month::of(posted.at());
         if *month.get_or_insert(own) != own || entries.len() == ENTRIES_MAX {
-            let is_complete = entries.len() < ENTRIES_MAX;
-            return Ok(month.map(|month| Statement { month, entries, older: Some(posted.key), is_complete }));
+            let is_day_cut = entries.last().is_some_and(|last| is_same_day(last, &posted));
+            return Ok(month.map(|month| Statement { month, entries, older: Some(posted.key), is_day_cut }));
         }
         entries.push(posted);
     }
-    Ok(month.map(|month| Statement { month, entries, older: None, is_complete: true }))
+    Ok(month.map(|month| Statement { month, entries, older: None, is_day_cut: false }))
+}
+
+fn is_same_day(one: &PostedEntry, other: &PostedEntry) -> bool {
+    one.at().0.div_euclid(DAY_MS) == other.at().0.div_euclid(DAY_MS)
 }
 
 /// Parses the cursor in a link: `ROW-STEP-EVENT`.
@@ -195,19 +201,20 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
         return Ok(with_billing_forms(ctx, owner, Some(currency), page).into());
     };
 
-    if let Some(first) = found.entries.first() {
-        let to = format!("{}&as=csv", cursor_url(&owner.path, currency, first.key));
-        page = page.button(Button::export(to)).button(Button::print(ctx.t("print")));
-    }
+    // A month has no sums only if the cursor is of the registrar's account in another currency.
+    let months = indexes::month_sums(&ctx.view, owner.id, currency)?;
+    let month = months.iter().find(|sums| sums.month == found.month).ok_or(PageError::NotFound)?;
+    let to = format!("{}&as=csv", cursor_url(&owner.path, currency, month.total.last));
+    page = page.button(Button::export(to)).button(Button::print(ctx.t("print")));
 
     let title = month_name(ctx, found.month);
     page.blocks.insert(0, letterhead(ctx, owner, currency, &title)?);
     let mut list = Card::new("entries", ctx.t_args("entries-of", &[("month", title.clone().into())]))
-        .section(daily_table(ctx, currency, &found.entries)?);
+        .section(daily_table(ctx, currency, &found)?);
     if let Some(older) = found.older {
         list = list.footer(Inline::link(cursor_url(&owner.path, currency, older), ctx.t("older")));
     }
-    let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, &found, title));
+    let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, month, title));
     page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into(), pay_in.into()]));
     Ok(with_billing_forms(ctx, owner, Some(currency), page).into())
 }
@@ -260,12 +267,16 @@ pub fn kind_label(ctx: &RequestContext, kind: LedgerEntryKind) -> String {
 }
 
 pub(super) fn entry_label(ctx: &RequestContext, entry: &LedgerEntry) -> String {
-    let is_refund = entry.money.units > 0
-        && !matches!(entry.kind, LedgerEntryKind::Payment | LedgerEntryKind::Manual | LedgerEntryKind::Vat);
+    group_label(ctx, entry.kind, entry.money.units > 0)
+}
+
+fn group_label(ctx: &RequestContext, kind: LedgerEntryKind, is_credit: bool) -> String {
+    let is_refund = is_credit
+        && !matches!(kind, LedgerEntryKind::Payment | LedgerEntryKind::Manual | LedgerEntryKind::Vat);
     if is_refund {
         return ctx.t("entry-refund");
     }
-    kind_label(ctx, entry.kind)
+    kind_label(ctx, kind)
 }
 
 /// The entries of one kind on one day.
@@ -282,11 +293,7 @@ fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<TldId, DomainName>, PageEr
 }
 
 /// The sums of each day, newest first.
-fn daily_table(
-    ctx: &RequestContext,
-    currency: Currency,
-    entries: &[PostedEntry],
-) -> Result<Table, PageError> {
+fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> Result<Table, PageError> {
     let tlds = tld_names(ctx)?;
     let columns = vec![
         Column::key(ctx.t("entry")),
@@ -296,7 +303,8 @@ fn daily_table(
     ];
     let mut table = Table::new(ctx.t("entries"), columns);
 
-    for day in entries.chunk_by(|a, b| a.at().0.div_euclid(DAY_MS) == b.at().0.div_euclid(DAY_MS)) {
+    let mut days = found.entries.chunk_by(is_same_day).peekable();
+    while let Some(day) = days.next() {
         let mut groups: Vec<DayGroup> = Vec::new();
         for PostedEntry { entry, .. } in day {
             let name = entry_label(ctx, entry);
@@ -314,11 +322,13 @@ fn daily_table(
             }
         }
 
+        // The sum of a part would pass for that of the day.
+        let is_cut = found.is_day_cut && days.peek().is_none();
         let sum: i64 = groups.iter().map(|group| group.units).sum();
         let head = vec![
             Cell::from(day.first().map(|first| ctx.texts.date(first.at())).unwrap_or_default()),
             Cell::default(),
-            Inline::Strong(format_signed(currency, sum)).into(),
+            if is_cut { Cell::default() } else { Inline::Strong(format_signed(currency, sum)).into() },
             Cell::default(),
         ];
         table.push(Row::from(head).class("day"));
@@ -337,23 +347,22 @@ fn daily_table(
 }
 
 /// A summary of the month, from the opening to the closing balance.
-fn summary_table(ctx: &RequestContext, currency: Currency, found: &Statement, caption: String) -> Table {
+fn summary_table(ctx: &RequestContext, currency: Currency, month: &MonthSums, caption: String) -> Table {
     let columns =
         vec![Column::key(ctx.t("entry")), Column::number(ctx.t("how-many")), Column::number(ctx.t("amount"))];
     let mut kinds: BTreeMap<String, (u64, i64)> = BTreeMap::new();
-    for PostedEntry { entry, .. } in &found.entries {
-        let known = kinds.entry(entry_label(ctx, entry)).or_default();
-        known.0 += 1;
-        known.1 += entry.money.units;
+    for ((kind, is_credit), sum) in &month.by_kind {
+        let known = kinds.entry(group_label(ctx, *kind, *is_credit)).or_default();
+        known.0 += sum.entries;
+        known.1 += sum.units;
     }
-    let first = found.entries.last().map_or(0, |posted| posted.entry.balance - posted.entry.money.units);
-    let last = found.entries.first().map_or(0, |posted| posted.entry.balance);
+    let first = month.opening;
+    let last = month.opening + month.total.units;
     let line = |name: String, number: String, units: String| {
         vec![Cell::from(name), Inline::Muted(number).into(), units.into()]
     };
-    let before = if found.is_complete { "balance-before" } else { "balance-earlier" };
     let mut table = Table::new(caption, columns).headless();
-    table.push(line(ctx.t(before), String::new(), format_amount(currency, first)));
+    table.push(line(ctx.t("balance-before"), String::new(), format_amount(currency, first)));
     for (name, (number, units)) in kinds {
         table.push(line(name, format_count(number), format_signed(currency, units)));
     }

@@ -13,14 +13,10 @@ use crate::{
 use registry::{
     Actor, Outcome, RuleError,
     audit::history::{self as changes, ObjectKind, field_text},
-    engine::{
-        journal::{JournalKey, JournalRow},
-        tables::JOURNAL,
-    },
+    engine::journal::{JournalKey, JournalRow},
     view::{self, paged_lists},
 };
 use std::collections::BTreeSet;
-use storage::Read;
 
 /// How many rows a page examines. The filters have no index.
 const SCANNED_MAX: usize = 10_000;
@@ -99,7 +95,9 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
     let description = query.describe();
     csv_export::stream(ctx, "journal", &description, head, move |ctx, rows| {
         let is_match = filter(ctx, &query);
-        for found in paged_lists::journal_rows(&ctx.view, None, query.get("sort") == "time") {
+        for found in
+            paged_lists::journal_rows_of(&ctx.view, ctx.registrar(), None, query.get("sort") == "time")?
+        {
             let (key, row) = found?;
             if !is_match(&row) {
                 continue;
@@ -156,7 +154,7 @@ fn object_changes(ctx: &RequestContext, query: &ListQuery) -> Result<BTreeSet<Jo
 fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card>), PageError> {
     let is_match = filter(ctx, query);
     let from = query.from.as_deref().and_then(parse_key);
-    let rows = paged_lists::journal_rows(&ctx.view, from, query.get("sort") == "time");
+    let rows = paged_lists::journal_rows_of(&ctx.view, ctx.registrar(), from, query.get("sort") == "time")?;
     let found = query.scan(rows, SCANNED_MAX, |(_, row)| is_match(row), |(key, _)| key_text(*key))?;
 
     let columns = |time: Column| {
@@ -178,7 +176,9 @@ fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card
     if !found.is_exact && from.is_none() && !query.get("q").trim().is_empty() {
         for key in object_changes(ctx, query)?.into_iter().rev() {
             let is_listed = found.items.iter().any(|(listed, _)| *listed == key);
-            if let Some(row) = ctx.view.get(&JOURNAL, &key)?.filter(|row| !is_listed && is_match(row)) {
+            if let Some(row) =
+                paged_lists::journal_row(&ctx.view, key)?.filter(|row| !is_listed && is_match(row))
+            {
                 earlier.push(cells(ctx, key, &row)?);
             }
         }

@@ -60,7 +60,13 @@ impl Call {
         Ok(Success::ok(Page { items, next }))
     }
 
-    /// A page of the registrar's own objects, from a table that has no index by registrar.
+    /// The registrar, if its contacts and hosts can be read without those of others. Until then a step must return
+    /// everybody's, because a short one ends the list.
+    pub fn indexed_sponsor(&self, view: &View) -> Result<Option<RegistrarId>, StorageError> {
+        Ok(registry::indexes::has_objects(view)?.then_some(self.registrar))
+    }
+
+    /// A page of the registrar's own objects, from rows that may include those of others.
     ///
     /// `step` returns the next [`SCAN_STEP`] keys with their registrars, at or after a key. `render` may leave one out.
     pub async fn scan_page<T: Send, K: PartialEq + Serialize + DeserializeOwned + Send>(

@@ -97,7 +97,8 @@ struct Filter {
 async fn list(call: Arc<Call>, filter: Filter) -> Answer<Page<Host>> {
     call.scan_page(
         |view, from: Option<&DomainName>| {
-            let page = paged_lists::hosts(view, None, &filter.prefix, from, SCAN_STEP)?;
+            let page =
+                paged_lists::hosts(view, call.indexed_sponsor(view)?, &filter.prefix, from, SCAN_STEP)?;
             Ok(page.items.into_iter().map(|host| (host.name, host.sponsor)).collect())
         },
         |view, name: &DomainName| Ok(Some(render(view, name.as_str())?.body)),

@@ -96,8 +96,13 @@ pub(super) struct Filter {
 pub(super) async fn list(call: Arc<Call>, filter: Filter) -> Answer<Page<Contact>> {
     call.scan_page(
         |view, from: Option<&String>| {
-            let page =
-                paged_lists::contacts(view, None, &filter.prefix, from.map(String::as_str), SCAN_STEP)?;
+            let page = paged_lists::contacts(
+                view,
+                call.indexed_sponsor(view)?,
+                &filter.prefix,
+                from.map(String::as_str),
+                SCAN_STEP,
+            )?;
             Ok(page.items.into_iter().map(|contact| (contact.handle, contact.sponsor)).collect())
         },
         |view, handle: &String| match render(&call, view, handle) {
