@@ -78,14 +78,14 @@ fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r Tran
     })
 }
 
-/// Past transfers, newest first. They are read from the journal, so they need no index.
+/// Past transfers, newest first. They are read from the journal.
 fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
     let query = ListQuery::new("/transfers", &["list"], &ctx.query).or_cursor("before", &ctx.query);
 
-    // The scan isn't limited to this registrar's rows, because the other party or a deadline can end a transfer.
-    let rows =
-        paged_lists::journal_rows(&ctx.view, query.from.as_deref().and_then(journal::parse_key), false);
+    // A party either ends a transfer itself or gets a poll message of its end, so the row is among its own.
+    let from = query.from.as_deref().and_then(journal::parse_key);
+    let rows = paged_lists::journal_rows_of(&ctx.view, ctx.registrar(), from, false)?;
     let found = query.scan(
         rows,
         SCANNED_MAX,

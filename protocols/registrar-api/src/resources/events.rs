@@ -53,7 +53,7 @@ async fn list(call: Arc<Call>, filter: Filter) -> Answer<EventPage> {
         None => event::cursor_at(&view, filter.since.map_or(default, |since| since.0))?,
     };
 
-    let scan = move || event::scan(&view, after, call.limit, |event| event.registrar == call.registrar);
+    let scan = move || event::scan_registrar(&view, call.registrar, after, call.limit);
     let found = net::blocking(scan).await.map_err(|error| Problem::internal(&error))??;
     let cursor = event::id_text(found.cursor);
     let items = found.events.iter().map(EventPayload::from).collect();
