@@ -8,6 +8,7 @@ use crate::{
     audit::history::ObjectKind,
     contact, domain,
     engine::{
+        defect,
         idempotency_key::IdempotencyKey,
         implicit_hosts,
         journal::JournalKey,
@@ -136,8 +137,9 @@ fn related_rows(db: &impl Read, kind: ObjectKind, object: &str) -> Result<u64, S
             }
         }
         (ObjectKind::Domain, Ok(name)) => {
-            for id in domain::by_name(db, &name)?.map(|domain| domain.hosts).unwrap_or_default() {
-                hash.update(host::name_of(db, id)?.as_str().as_bytes());
+            let ids = domain::by_name(db, &name)?.map(|domain| domain.hosts).unwrap_or_default();
+            for server in host::existing_names(db, defect::READ, &name, &ids)? {
+                hash.update(server.as_str().as_bytes());
                 hash.update(b" ");
             }
             // Only their numbers: reading a thousand names would slow down every write to this domain.

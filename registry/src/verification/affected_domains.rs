@@ -10,6 +10,7 @@ use crate::{
     domain,
     domain::{Domain, DomainStage},
     engine::{
+        defect,
         refusal::RuleError,
         rule_and_context::RuleContext,
         scheduler::TaskTarget,
@@ -292,8 +293,11 @@ pub(crate) fn overdue(
     let Some(case) = case_of(db, name, domain, &tld.policy)? else { return Ok(None) };
     let at = Timestamp(db.header().state_time);
     let (Some(id), Some(tld_name)) = (domain.registrant, name.parent()) else { return Ok(None) };
-    match case.next().is_some_and(|next| next.at <= at) {
-        true => Ok(Some(TaskTarget::Case(fold_handle(&contact::load_linked(db, id)?.handle), tld_name))),
-        false => Ok(None),
+    if case.next().is_none_or(|next| next.at > at) {
+        return Ok(None);
     }
+
+    // The case of a missing contact never runs, so it stays overdue. Lists and exports must get past it.
+    let handle = defect::contain(db, defect::READ, name, contact::linked_handle(db, id))?;
+    Ok(handle.map(|handle| TaskTarget::Case(fold_handle(&handle), tld_name)))
 }

@@ -11,12 +11,14 @@ use crate::{
 };
 use registry::{
     Actor, Command, Outcome, RegistrarId, Reply,
+    audit::history::ObjectKind,
     billing::{
         AccountOwner, ExchangeRates, LedgerAccount, MissingInvoiceData, blocked_invoices, prepare_month_end,
     },
     domain::{self, Domain, DomainCreate, DomainDecide, info},
     engine::{
         apply::early_refusal,
+        conditional::Revision,
         defect,
         event::EventKey,
         feature_level::{LevelRaise, NEWEST},
@@ -137,6 +139,12 @@ fn the_zone_and_queries_show_a_domain_without_its_missing_name_server() {
     let (shop, found, visibility) = info::find(&view, &ALPHA, "shop.example").unwrap();
     let shown = info::info(&view, &cache, shop, found, visibility, info::HostsFilter::All).unwrap();
     assert_eq!(shown.hosts, [name(EXTERNAL)]);
+
+    // From level 5, the API's entity tag covers the name servers.
+    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: NEWEST }));
+    let row = stored(&fixture, "shop.example").row;
+    let revision = Revision::new(&fixture.view(), ObjectKind::Domain, "shop.example", row).unwrap();
+    assert!(revision.related.is_some());
 
     let shop = || "shop.example".to_owned();
     assert_eq!(reported(&fixture), [(defect::READ, shop()), ("zone_publish", shop())]);

@@ -6,6 +6,7 @@ use registry::{
         DomainState, HostAttribute,
         info::{self, DomainInfo, HostsFilter, Visibility},
     },
+    engine::defect,
     host,
     launch::{ApplicationMessage, application_info, registration_info},
 };
@@ -79,8 +80,9 @@ async fn execute(
     let mut found = info::info(ctx.view, &ctx.service.cache, name, domain, visibility, hosts)?;
     if with_subordinates {
         let hosts = info::subordinate_ids(ctx.view, &found.name).map_err(RuleError::from)?;
-        let name = |id| host::load_linked(ctx.view, id).map(|host| host.name).map_err(RuleError::from);
-        found.subordinates = map_yielding(hosts, name).await?;
+        let name =
+            |id| host::existing_names(ctx.view, defect::READ, &found.name, &[id]).map_err(RuleError::from);
+        found.subordinates = map_yielding(hosts, name).await?.into_iter().flatten().collect();
         found.subordinates.sort_unstable();
     }
 
