@@ -41,6 +41,7 @@ macro_rules! declare {
 }
 
 const NO_AMOUNT: &str = "amounts are never guessed; `namingo-admin billing reconcile` shows more";
+const ADD_ENDPOINT: &str = "delete the endpoint, and have the registrar add it again";
 
 /// One key or none, as a list.
 fn when<T>(condition: bool, key: T) -> Vec<T> {
@@ -74,8 +75,9 @@ declare! {
         |name, it| list(it.pending_create().map(|pending| (pending.until.0, name.clone()))),
         |key| key.1.clone()
     );
-    // Its name servers may go with their superordinate domains. Decided ones have no contacts.
+    // Its name servers may go with their superordinate domains. Decided ones outlive their contacts and TLDs.
     APPLICATION: link_registrars("sponsor", |_, it| vec![it.domain.sponsor])
+        .link("tld", &TLD, |_, it| list(it.name.parent().filter(|_| !it.status.is_final())))
         .link("contacts", &CONTACT, |_, it| list(contacts_of(&it.domain).filter(|_| !it.status.is_final())))
         .advice("reject the application")
         .deadline(|db, id, it| task_of(db, &TaskTarget::Application(it.name.clone(), *id)));
@@ -181,8 +183,10 @@ declare! {
     STAFF_TOKEN: none();
     API_REFUSED: link("registrar", &REGISTRAR, |id, _| vec![*id]);
     WEBHOOK: link("registrar", &REGISTRAR, |key, _| vec![key.0])
-        .link("documents", &SEALED_VALUE, |_, it| list(it.sealed_url.into_iter().chain([it.secret]).map(document::key)))
-        .advice("delete the endpoint, and have the registrar add it again");
+        .link("secret", &SEALED_VALUE, |_, it| vec![document::key(it.secret)])
+        .advice(ADD_ENDPOINT)
+        .link("url", &SEALED_VALUE, |_, it| list(it.sealed_url.map(document::key)))
+        .advice(ADD_ENDPOINT);
     KEY_EPOCH: none();
     NODE: none();
     RESTORE_REPORT: link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);
@@ -356,7 +360,7 @@ declare! {
     STAFF_STATUSES: none();
     INDEX_BUILD: totals(DOMAIN_GROUP.meta(), indexes::compare)
         .rebuild("builds the indexes again, which `cluster status` shows", indexes::restart);
-    // Any object may be counted or not.
+    // Any object may be counted or not. A lost or stray mark shows in the counts of its links.
     COUNTED_OBJECT: none();
     LINK_COUNT: built_by(&INDEX_BUILD);
     REGISTRANT_DOMAIN: built_by(&INDEX_BUILD);

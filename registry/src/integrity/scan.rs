@@ -199,7 +199,14 @@ impl<'s> Scan<'s> {
         if !check.applies(&db)? {
             return Ok(());
         }
-        for (row, problem) in totals(&db, &mut || self.proceed(check.compared.name))? {
+        let wrong = match totals(&db, &mut || self.proceed(check.compared.name)) {
+            Err(error) if error.is_defect() => {
+                self.note(tally, check.scanned.name.to_owned(), error.to_string(), false);
+                return Ok(());
+            }
+            other => other?,
+        };
+        for (row, problem) in wrong {
             self.note(tally, row, problem, check.repair.is_some());
         }
         if tally.findings > 0 && check.repair.is_some() {
