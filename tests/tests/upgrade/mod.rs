@@ -5,6 +5,7 @@ mod before_feature_levels;
 mod data_formats;
 mod index_build;
 mod released_data;
+mod webhook_urls;
 
 use registry::engine::feature_level::NEWEST;
 use std::time::Duration;
