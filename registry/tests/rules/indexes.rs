@@ -14,9 +14,10 @@ use registry::{
     contact::{ContactData, ContactRole},
     domain::{self, DomainCreate, DomainMove},
     engine::{
+        apply::apply_batch,
         feature_level::{self, LevelRaise, NEWEST},
         scheduler::TICK_MAX,
-        tables::{CONTACT, COUNTED_OBJECT, DOMAIN, HOST, INDEX_BUILD, LINK_COUNT},
+        tables::{ALL, CONTACT, COUNTED_OBJECT, DOMAIN, HOST, INDEX_BUILD, JOURNAL, LINK_COUNT},
     },
     host::{HostDelete, HostUpdate},
     indexes::{self, IndexBuild},
@@ -28,7 +29,7 @@ use registry::{
     webhook::event,
 };
 use std::ops::Bound;
-use storage::{RawKey, Read, TableMeta, View};
+use storage::{RawKey, Read, Store, TableMeta, View};
 use test_support::Rng;
 
 const ALPHA_ID: RegistrarId = RegistrarId(3);
@@ -53,11 +54,11 @@ fn finish_build(fixture: &Fixture) {
 }
 
 /// The part of `data check` that is about these indexes.
-fn check(fixture: &Fixture) -> Report {
+fn check(view: &View) -> Report {
     let mut checks = integrity::checks();
     checks.retain(|check| check.name == "index_build.totals");
     assert_eq!(checks.len(), 1);
-    integrity::check_with(&fixture.view(), &checks).unwrap()
+    integrity::check_with(view, &checks).unwrap()
 }
 
 /// A domain of beta's, which all have the same technical contact.
@@ -178,7 +179,7 @@ fn rules_stop_at_their_limits_until_the_indexes_are_complete() {
 
     move_to_gamma(&fixture, "name-10049.test");
     assert_eq!(fixture.run(&BETA, rename("ns2.hoster.invalid", EXTERNAL)), by_others("ns2.hoster.invalid"));
-    assert_eq!(check(&fixture).findings, []);
+    assert_eq!(check(&fixture.view()).findings, []);
 }
 
 #[test]
@@ -219,7 +220,7 @@ fn answers(view: &View, id: RegistrarId) -> [String; 7] {
 
 /// Below their limits, the scans of a registry without indexes are right, too.
 fn assert_same_as_scans(fixture: &Fixture) {
-    assert_eq!(check(fixture).findings, []);
+    assert_eq!(check(&fixture.view()).findings, []);
     let mut draft = fixture.view().draft();
     draft.set_raw(INDEX_BUILD.meta(), &RawKey::of(&0u8), None).unwrap();
     draft.keep();
@@ -250,14 +251,14 @@ fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
     let last = replies.find(|reply| matches!(reply, Reply::RegistrarMoved { more: false, .. }));
     assert_eq!(last, Some(Reply::RegistrarMoved { domains: 999, contacts: 2, hosts: 1, more: false }));
     assert_eq!((cases(BETA_ID), cases(GAMMA_ID)), (vec![], vec![1000]));
-    assert_eq!(check(&fixture).findings, []);
+    assert_eq!(check(&fixture.view()).findings, []);
 
     damage(&fixture, LINK_COUNT.meta(), None);
-    fixture.done(&operator(), Command::DataRepair(Box::new(check(&fixture).repair)));
+    fixture.done(&operator(), Command::DataRepair(Box::new(check(&fixture.view()).repair)));
     assert!(!indexes::has_objects(&fixture.view()).unwrap());
     finish_build(&fixture);
     assert_eq!(cases(GAMMA_ID), [1000]);
-    assert_eq!(check(&fixture).findings, []);
+    assert_eq!(check(&fixture.view()).findings, []);
 }
 
 #[test]
@@ -273,6 +274,44 @@ fn an_account_has_sums_by_month() {
     let sums: Vec<_> = months.iter().map(|it| (it.opening, it.total.entries, it.total.units)).collect();
     assert_eq!(sums, [(0, 2, 8800), (8800, 1, -1200)]);
     assert_same_as_scans(&fixture);
+}
+
+/// Has the links of all objects of a short history counted, as if they had many. None may be indexed yet.
+fn count_all_objects(store: &Store) {
+    let mut tx = store.begin();
+    for id in 1..1000 {
+        tx.insert(&COUNTED_OBJECT, &id, &1).unwrap();
+    }
+    let header = tx.header().clone();
+    tx.commit(header.index, header.meta);
+}
+
+#[test]
+fn counted_links_give_the_same_answers_as_read_ones() {
+    let mut has_counted = false;
+    for seed in test_support::seeds(15) {
+        let [read, counted] = [(); 2].map(|()| Store::memory(ALL));
+        for mut step in random_log(&mut Rng::new(seed)) {
+            // Its reply is the digest, which includes the counts.
+            step.entry.take_if(|entry| matches!(entry.request.command, Command::Checkpoint));
+
+            let outcomes = [&read, &counted].map(|it| apply_batch(it, std::slice::from_ref(&step)).unwrap());
+            assert_eq!(outcomes[0], outcomes[1], "seed {seed}, {step:?}");
+            assert_eq!(check(&counted.view()).findings, [], "seed {seed}, {step:?}");
+            if step.index == 1 {
+                count_all_objects(&counted);
+            }
+        }
+
+        let [read, counted] = [read.view(), counted.view()];
+        let journal = |view: &View| -> Vec<_> { view.range(&JOURNAL, ..).map(Result::unwrap).collect() };
+        assert_eq!(journal(&read), journal(&counted), "seed {seed}");
+        for id in [ALPHA_ID, BETA_ID, GAMMA_ID] {
+            assert_eq!(answers(&read, id), answers(&counted, id), "seed {seed}");
+        }
+        has_counted |= counted.range(&LINK_COUNT, ..).next().is_some();
+    }
+    test_support::assert_reached(has_counted, "a counted link");
 }
 
 #[test]
@@ -296,10 +335,13 @@ fn each_write_during_the_build_counts_once() {
             }
 
             if position == upgrade {
+                if seed.is_multiple_of(2) {
+                    count_all_objects(fixture.backend.store());
+                }
                 fixture.done(&operator(), raise(NEWEST));
             } else if position > upgrade {
                 fixture.done(&Actor::System, build(*rng.choose(&[1, 1, 2, 5])));
-                assert_eq!(check(&fixture).findings, [], "seed {seed}, entry {position}");
+                assert_eq!(check(&fixture.view()).findings, [], "seed {seed}, entry {position}");
             }
         }
 

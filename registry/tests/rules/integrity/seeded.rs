@@ -367,8 +367,13 @@ impl Cluster {
         results.remove(0).0
     }
 
-    /// Does what the leader does: builds the indexes, runs the tasks that are due, and publishes the zones.
+    /// Does what the leader does: builds the indexes, builds the indexes, runs the tasks that are due, and publishes the zones.
     fn settle(&mut self) {
+        while !indexes::has_journal(&self.view()).unwrap() {
+            let outcome = self.run(&Actor::System, crate::indexes::build(IndexBuild::ROWS_MAX));
+            assert_eq!(outcome, Outcome::Done(Reply::Ok));
+        }
+
         while !indexes::has_journal(&self.view()).unwrap() {
             let build = Command::IndexBuild(IndexBuild { rows: IndexBuild::ROWS_MAX });
             assert_eq!(self.run(&Actor::System, build), Outcome::Done(Reply::Ok));
