@@ -7,6 +7,7 @@
 mod commands;
 mod help_groups;
 mod input;
+mod long_request;
 mod output;
 mod target_node;
 #[cfg(test)]

@@ -130,6 +130,7 @@ catalog! {
     Mutation "contact/delete" => DeleteContact -> Receipt, [ContactWrite];
     Query "value/list-invalid" => ListInvalidValues -> InvalidValueList, [ContactRead];
     Workflow "privacy/request" => ShowDataSubject -> Vec<SubjectRecord>, [ContactReveal];
+    Stream "privacy/request-stream" => StreamDataSubject -> String, [ContactReveal];
     Mutation "privacy/erase" => EraseDataSubject -> Receipt, [ContactWrite];
     Workflow "privacy/registrant" => ShowRegistrantHistory -> Vec<HoldingView>, [ContactReveal];
 
@@ -156,6 +157,7 @@ catalog! {
     Mutation "money/accept" => AcceptStatement -> Receipt, [AccountCredit];
     Mutation "money/ignore" => IgnoreTransaction -> Receipt, [AccountCredit];
     Query "money/check" => ReconcileLedger -> Vec<String>, [AccountRead];
+    Stream "money/check-stream" => StreamReconciliation -> String, [AccountRead];
     Query "money/check-month" => ReconcileMonth -> MonthReconciled, [AccountRead];
     Query "money/report" => ShowReport -> BillingReport, [AccountRead];
     Query "report/figures" => ShowFigures -> Vec<FiguresView>, [AccountRead];

@@ -1,6 +1,7 @@
 //! `namingo-admin privacy …`
 
 use crate::{
+    long_request::call_with_progress,
     output::{
         columns::KeyValues,
         output_and_error::{CliError, CommandOutput},
@@ -10,7 +11,7 @@ use crate::{
 use clap::Subcommand;
 use operations::{
     EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
-    SubjectRecord, UpdateSettings,
+    StreamDataSubject, SubjectRecord, UpdateSettings,
 };
 use serde_json::json;
 
@@ -56,7 +57,8 @@ impl PrivacyCommand {
         match self {
             PrivacyCommand::Request { subject, erase } => {
                 // The records are read first, because they can't be shown once they are erased.
-                let records = client.call(&subject).await?;
+                let streamed = StreamDataSubject { subject: subject.clone() };
+                let records = call_with_progress(&client, &streamed, &subject).await?;
                 let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count();
                 let receipt = match erase && erasable > 0 {
                     true => Some(client.call(&EraseDataSubject { subject }).await?),

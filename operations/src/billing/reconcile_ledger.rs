@@ -1,10 +1,15 @@
 //! Compares accounts, ledger entries and invoices with each other.
 
 use super::close_month_and_invoices::parse_month;
-use crate::{ApiError, Context, Query, context::scan};
+use crate::{
+    ApiError, Chunks, Context, Query, Stream,
+    context::scan,
+    progress_stream::{ROWS_PER_LINE, RowCounter, stream_progress},
+};
 use registry::billing::{self, Reconciliation};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::View;
 
 /// Compares accounts, entries and invoices of a month.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -64,6 +69,29 @@ pub struct ReconcileLedger {}
 
 impl Query for ReconcileLedger {
     async fn run(self, context: &Context) -> Result<Vec<String>, ApiError> {
-        scan(context.view().await?, |view| Ok(Reconciliation::default().advance(view)?)).await
+        scan(context.view().await?, |view| reconcile(view, &RowCounter::default())).await
     }
+}
+
+/// Like `money/check`, for a journal that takes longer to read than a request may. Each line is a JSON object. Those with
+/// `rows` show the progress, and the last one has `reply` or `error`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct StreamReconciliation {}
+
+impl Stream for StreamReconciliation {
+    async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
+        let view = context.view().await?;
+        Ok(stream_progress(|counter| scan(view, move |view| reconcile(view, &counter))))
+    }
+}
+
+fn reconcile(view: &View, counter: &RowCounter) -> Result<Vec<String>, ApiError> {
+    let mut reconciliation = Reconciliation::default();
+    let mut mismatches = Vec::new();
+    while reconciliation.read(view, ROWS_PER_LINE, &mut mismatches)? == ROWS_PER_LINE {
+        counter.add(ROWS_PER_LINE)?;
+    }
+    mismatches.extend(reconciliation.advance(view)?);
+    Ok(mismatches)
 }

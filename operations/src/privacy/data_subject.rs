@@ -4,7 +4,11 @@ use super::{
     PersonalField,
     find_records::{Findings, Subject},
 };
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow, context::scan};
+use crate::{
+    ApiError, Chunks, Context, DateTime, Mutation, Prepared, Stream, Workflow,
+    context::scan,
+    progress_stream::{RowCounter, stream_progress},
+};
 use clap::Args;
 use registry::{Command, EmailAddress, auth::Permission, retention::data_subject::SubjectAccess};
 use schemars::JsonSchema;
@@ -33,6 +37,15 @@ impl std::fmt::Debug for ShowDataSubject {
     }
 }
 
+/// Like `privacy/request`, for a journal that takes longer to read than a request may. Each line is a JSON object. Those
+/// with `rows` show the progress, and the last one has `reply` or `error`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct StreamDataSubject {
+    /// The person, and the reason.
+    pub subject: ShowDataSubject,
+}
+
 /// Erases a person's unused contacts and former versions. This can't be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -56,7 +69,12 @@ pub struct SubjectRecord {
 }
 
 impl ShowDataSubject {
-    async fn find(&self, context: &Context, with_history: bool) -> Result<Findings, ApiError> {
+    async fn find(
+        &self,
+        context: &Context,
+        with_history: bool,
+        counter: RowCounter,
+    ) -> Result<Findings, ApiError> {
         if self.emails.len() + self.contacts.len() == 0
             || !self.emails.iter().all(|email| EmailAddress::parse(email).is_some())
         {
@@ -64,26 +82,37 @@ impl ShowDataSubject {
                 "enter the data subject's e-mail address, such as ada@example.com, or a contact's handle";
             return Err(ApiError::bad_request("email", message));
         }
-        let subject = Subject::new(context.clone(), &self.emails, &self.contacts, with_history);
+        let subject = Subject::new(context.clone(), &self.emails, &self.contacts, with_history, counter);
         let view = context.view().await?;
         context.ensure_permission(&view, Permission::ContactReveal)?;
         scan(view, move |view| subject.find(view)).await
     }
-}
 
-impl Workflow for ShowDataSubject {
     /// Shows the data only after the journal has recorded the access.
-    async fn execute(self, context: &Context) -> Result<Vec<SubjectRecord>, ApiError> {
-        let Findings { records, handles, .. } = self.find(context, true).await?;
+    async fn show(self, context: &Context, counter: RowCounter) -> Result<Vec<SubjectRecord>, ApiError> {
+        let Findings { records, handles, .. } = self.find(context, true, counter).await?;
         let access = Command::SubjectAccess(SubjectAccess { handles: handles.into_values().collect() });
         context.submit(Prepared::with_reason(access, self.reason)).await?;
         Ok(records)
     }
 }
 
+impl Workflow for ShowDataSubject {
+    async fn execute(self, context: &Context) -> Result<Vec<SubjectRecord>, ApiError> {
+        self.show(context, RowCounter::default()).await
+    }
+}
+
+impl Stream for StreamDataSubject {
+    async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
+        let context = context.clone();
+        Ok(stream_progress(|counter| async move { self.subject.show(&context, counter).await }))
+    }
+}
+
 impl Mutation for EraseDataSubject {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let mut erase = self.subject.find(context, false).await?.erase;
+        let mut erase = self.subject.find(context, false, RowCounter::default()).await?.erase;
         if erase.contacts.is_empty() && erase.versions.is_empty() {
             return Err(ApiError::bad_request(
                 "nothing_to_erase",

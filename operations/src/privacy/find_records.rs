@@ -1,7 +1,7 @@
 //! Finds a person's records. No index has personal data in clear, so this opens every sealed record.
 
 use super::{PersonalField, SubjectRecord, contact_fields, field};
-use crate::{ApiError, Context, DateTime};
+use crate::{ApiError, Context, DateTime, progress_stream::RowCounter};
 use registry::{
     ContactId, Timestamp,
     audit::history::{self, ObjectKind},
@@ -47,6 +47,7 @@ pub(super) struct Subject {
     handles: BTreeSet<String>,
     /// Whether the journal is searched for former domains. That reads all of it.
     with_history: bool,
+    counter: RowCounter,
 }
 
 #[derive(Default)]
@@ -114,6 +115,7 @@ impl Subject {
         emails: &[String],
         handles: &[String],
         with_history: bool,
+        counter: RowCounter,
     ) -> Subject {
         let emails = emails.iter().map(|email| view::ascii_email(email).to_lowercase()).collect();
         Subject {
@@ -121,6 +123,7 @@ impl Subject {
             emails,
             handles: handles.iter().map(|handle| fold_handle(handle)).collect(),
             with_history,
+            counter,
         }
     }
 
@@ -137,7 +140,7 @@ impl Subject {
         self.contacts(view, &mut found)?;
         self.former_versions(view, &mut found)?;
         if self.with_history && !found.names.is_empty() {
-            former_domains(view, &mut found)?;
+            former_domains(view, &self.counter, &mut found)?;
         }
         self.disclosure_requests(view, &mut found)?;
         self.correspondents(view, &mut found)?;
@@ -150,6 +153,7 @@ impl Subject {
 
         for row in view.range(&CONTACT, ..) {
             let (id, contact) = row?;
+            self.counter.add(1)?;
             let open = |sealed| contact::open(keys, repository, &contact.handle, sealed);
             let data = open(&contact.sealed)?;
             let pending = contact.pending_email.as_ref().map(|new| open(&new.data.sealed)).transpose()?;
@@ -243,6 +247,7 @@ impl Subject {
         let settings = RetentionSettings::load(view)?;
         for row in view.range(&FORMER_CONTACT, ..) {
             let (key, version) = row?;
+            self.counter.add(1)?;
             let data = version.open(self.keys())?;
             let is_own = self.has_address(&data.email)
                 || self.handles.contains(&fold_handle(&version.handle))
@@ -415,9 +420,10 @@ impl Subject {
 }
 
 /// The domains that once named one of the person's contacts. The journal has only the contact's number.
-fn former_domains(view: &View, found: &mut Findings) -> Result<(), ApiError> {
+fn former_domains(view: &View, counter: &RowCounter, found: &mut Findings) -> Result<(), ApiError> {
     let mut named: BTreeMap<ContactId, BTreeSet<_>> = BTreeMap::new();
     for row in view.range(&JOURNAL, ..) {
+        counter.add(1)?;
         for event in row?.1.events {
             let Event::Domain { name, change } = event else { continue };
             let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {

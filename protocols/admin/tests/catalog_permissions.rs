@@ -29,7 +29,8 @@ use std::{
 use storage::View;
 
 /// Operations that act on the node and submit no command.
-const WITHOUT_COMMAND: [&str; 7] = [
+const WITHOUT_COMMAND: [&str; 8] = [
+    "money/check-stream",
     "data/check",
     "clock/accept",
     "cluster/transfer-leader",
@@ -91,7 +92,9 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "person/add" => vec![json!({"role": "auditor"})],
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],
-        "privacy/erase" => vec![json!({"subject": {"contacts": ["ada-1"], "reason": "test"}})],
+        "privacy/erase" | "privacy/request-stream" => {
+            vec![json!({"subject": {"contacts": ["ada-1"], "reason": "test"}})]
+        }
         "privacy/registrant" => {
             vec![json!({"name": "shop.example", "on": "2020-01-01T00:00:00Z", "reason": "test"})]
         }
@@ -293,7 +296,10 @@ async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
         let mut required = BTreeSet::new();
         for request in requests(route, &fixture) {
             let body = complete(request, parse).to_string();
-            let result = operations::dispatch(context.clone(), route, body.as_bytes()).await;
+            let mut result = operations::dispatch(context.clone(), route, body.as_bytes()).await;
+            if let Ok(operations::OperationOutput::Stream(chunks)) = &mut result {
+                while chunks.recv().await.is_some() {}
+            }
             match submitted.lock().unwrap().take() {
                 Some(command) => required.extend(auth::required_permission(&command, context.actor())),
                 None => differences.push(format!("{route} {body} submits no command: {result:?}")),

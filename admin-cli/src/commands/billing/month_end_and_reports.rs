@@ -2,6 +2,7 @@
 
 use crate::{
     commands::billing::render_invoices,
+    long_request::call_with_progress,
     output::{
         columns::columns,
         output_and_error::{CliError, CommandOutput},
@@ -10,7 +11,9 @@ use crate::{
 use admin::Client;
 use clap::Args;
 use config::command_hint;
-use operations::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport};
+use operations::{
+    CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport, StreamReconciliation,
+};
 use std::fmt::Write;
 
 #[derive(Debug, Args)]
@@ -63,7 +66,8 @@ impl CloseArgs {
 impl ReconcileArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let Some(month) = self.month else {
-            let discrepancies = client.call(&ReconcileLedger {}).await?;
+            let discrepancies =
+                call_with_progress(client, &StreamReconciliation {}, &ReconcileLedger {}).await?;
             let text = if discrepancies.is_empty() {
                 "the ledger balances".into()
             } else {

@@ -65,18 +65,31 @@ impl Reconciliation {
     /// Reads the rows written since the last call, and returns every mismatch.
     pub fn advance(&mut self, db: &impl Read) -> Result<Vec<String>, StorageError> {
         let mut mismatches = Vec::new();
-        for item in db.range(&JOURNAL, self.next..) {
-            let (row, found) = item?;
-            self.next = (row.0, row.1 + 1);
-            for (n, event) in (0..).zip(&found.events) {
-                if let Event::LedgerEntry(entry) = event {
-                    self.add(db, EventKey { row, n }, entry, &mut mismatches)?;
-                }
-            }
-        }
+        self.read(db, usize::MAX, &mut mismatches)?;
         self.compare_accounts(db, &mut mismatches)?;
         self.compare_domains(db, &mut mismatches)?;
         Ok(mismatches)
+    }
+
+    /// Reads at most `max` further rows, and returns how many there were.
+    pub fn read(
+        &mut self,
+        db: &impl Read,
+        max: usize,
+        mismatches: &mut Vec<String>,
+    ) -> Result<usize, StorageError> {
+        let mut rows = 0;
+        for item in db.range(&JOURNAL, self.next..).take(max) {
+            let (row, found) = item?;
+            rows += 1;
+            self.next = (row.0, row.1 + 1);
+            for (n, event) in (0..).zip(&found.events) {
+                if let Event::LedgerEntry(entry) = event {
+                    self.add(db, EventKey { row, n }, entry, mismatches)?;
+                }
+            }
+        }
+        Ok(rows)
     }
 
     fn add(
