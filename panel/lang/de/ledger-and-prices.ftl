@@ -30,6 +30,7 @@ warn-at = Warnschwelle
 warned-at-hint = Leer lassen, um die Warnung abzuschalten.
 entries = Buchungen
 entries-of = Buchungen im { $month }
+entries-part-of-day = Teil des Tages
 entries-none = Noch keine Buchungen.
 entry = Beschreibung
 how-many = Anzahl

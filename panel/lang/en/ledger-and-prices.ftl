@@ -30,6 +30,7 @@ warn-at = Low balance alert
 warned-at-hint = Leave empty to turn the alert off.
 entries = Transactions
 entries-of = Transactions in { $month }
+entries-part-of-day = Part of the day
 entries-none = No transactions yet.
 entry = Description
 how-many = Quantity

@@ -30,6 +30,7 @@ warn-at = Seuil d’alerte
 warned-at-hint = Laissez vide pour désactiver l’alerte.
 entries = Écritures
 entries-of = Écritures de { $month }
+entries-part-of-day = Partie de la journée
 entries-none = Aucune écriture pour le moment.
 entry = Libellé
 how-many = Quantité

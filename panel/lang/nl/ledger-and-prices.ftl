@@ -30,6 +30,7 @@ warn-at = Waarschuwingsgrens
 warned-at-hint = Laat leeg om de waarschuwing uit te zetten.
 entries = Transacties
 entries-of = Transacties in { $month }
+entries-part-of-day = Deel van de dag
 entries-none = Nog geen transacties.
 entry = Omschrijving
 how-many = Aantal

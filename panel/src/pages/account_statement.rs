@@ -212,7 +212,8 @@ fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
     let mut list = Card::new("entries", ctx.t_args("entries-of", &[("month", title.clone().into())]))
         .section(daily_table(ctx, currency, &found)?);
     if let Some(older) = found.older {
-        list = list.footer(Inline::link(cursor_url(&owner.path, currency, older), ctx.t("older")));
+        let rest = if found.is_day_cut { "&day=rest" } else { "" };
+        list = list.footer(Inline::link(cursor_url(&owner.path, currency, older) + rest, ctx.t("older")));
     }
     let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, month, title));
     page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into(), pay_in.into()]));
@@ -303,6 +304,7 @@ fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> R
     ];
     let mut table = Table::new(ctx.t("entries"), columns);
 
+    let mut began_earlier = ctx.query.get("day") == "rest";
     let mut days = found.entries.chunk_by(is_same_day).peekable();
     while let Some(day) = days.next() {
         let mut groups: Vec<DayGroup> = Vec::new();
@@ -323,12 +325,16 @@ fn daily_table(ctx: &RequestContext, currency: Currency, found: &Statement) -> R
         }
 
         // The sum of a part would pass for that of the day.
-        let is_cut = found.is_day_cut && days.peek().is_none();
+        let is_cut = std::mem::take(&mut began_earlier) || (found.is_day_cut && days.peek().is_none());
         let sum: i64 = groups.iter().map(|group| group.units).sum();
         let head = vec![
             Cell::from(day.first().map(|first| ctx.texts.date(first.at())).unwrap_or_default()),
             Cell::default(),
-            if is_cut { Cell::default() } else { Inline::Strong(format_signed(currency, sum)).into() },
+            Cell::from(if is_cut {
+                Inline::Muted(ctx.t("entries-part-of-day"))
+            } else {
+                Inline::Strong(format_signed(currency, sum))
+            }),
             Cell::default(),
         ];
         table.push(Row::from(head).class("day"));

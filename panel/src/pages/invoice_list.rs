@@ -21,7 +21,7 @@ use registry::{
 };
 use std::collections::BTreeMap;
 
-/// How many documents a page examines: a year of invoices to 400 registrars.
+/// How many matching documents a page sums and sorts: a year of invoices to 400 registrars.
 const SCAN_MAX: usize = 5000;
 
 /// The documents that a request asks for.
@@ -97,18 +97,18 @@ impl<'c> Documents<'c> {
             .as_ref()
             .map(|text| InvoiceNumber::parse(text).ok_or(PageError::NotFound))
             .transpose()?;
-        let mut all = self.before(from).take(SCAN_MAX + 1).collect::<Result<Vec<_>, _>>()?;
+        let matches = self.before(from).filter(|row| row.as_ref().map_or(true, |one| self.is_match(one)));
+        let mut all = matches.take(SCAN_MAX + 1).collect::<Result<Vec<_>, _>>()?;
 
         let is_short = from.is_none() && all.len() <= SCAN_MAX;
         let mut sums = Vec::new();
         let found = if is_short {
-            all.retain(|invoice| self.is_match(invoice));
             self.sort(&mut all);
             sums = self.sums(&all);
             query.slice(all)
         } else {
             let rows = all.into_iter().map(Ok::<_, PageError>);
-            query.scan(rows, SCAN_MAX, |one| self.is_match(one), |one| one.number.to_string())?
+            query.scan(rows, SCAN_MAX, |_| true, |one| one.number.to_string())?
         };
 
         let empty = match query.get("kind") {

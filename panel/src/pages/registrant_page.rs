@@ -8,7 +8,7 @@ use super::{
     domains,
 };
 use crate::{
-    components::{Card, Cell, Column, Form, Page, Section, Table},
+    components::{Card, Cell, Column, Form, Inline, Page, Section, Table},
     forms::{Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -21,7 +21,7 @@ use registry::{
 };
 use std::collections::BTreeSet;
 
-/// How many of the domains that use a contact are examined.
+/// How many of the domains that use a contact are examined for one page.
 const DOMAINS_MAX: usize = 1000;
 
 form! {
@@ -106,7 +106,9 @@ fn domains_card(
     columns.extend(["status", "expiry", "registrar"].map(|id| Column::new(ctx.t(id))));
     let mut table = Table::new(title.clone(), columns);
 
-    let mut names = view::domains_of_contact(&ctx.view, id);
+    // The link has an offset, because a cursor could be the name of a domain that has another registrant.
+    let skip = ctx.query.get("skip").parse::<u32>().unwrap_or_default() as usize;
+    let mut names = view::domains_of_contact(&ctx.view, id).skip(skip);
     for name in names.by_ref().take(DOMAINS_MAX) {
         let name = name?;
         if let Some(found) =
@@ -124,5 +126,9 @@ fn domains_card(
     }
 
     let card = Card::new("domains", title).section(table.or_text(ctx.t("own-data-no-domains")));
-    Ok(if names.next().is_some() { card.footer(ctx.t("own-data-more-domains")) } else { card })
+    if names.next().is_none() {
+        return Ok(card);
+    }
+    let next = format!("/registrant/{}?skip={}", ctx.path.get("link"), skip + DOMAINS_MAX);
+    Ok(card.footer(ctx.t("own-data-more-domains")).footer(Inline::link(next, ctx.t("list-next"))))
 }

@@ -28,9 +28,8 @@ use registry::{
     },
 };
 
-const SCANNED_MAX: usize = 10_000;
-const LISTED: Limits = Limits { hits: 10, scanned: SCANNED_MAX, has_all_references: true };
-const SUGGESTED: Limits = Limits { hits: 3, scanned: 1000, has_all_references: false };
+const LISTED: Limits = Limits { hits: 10, has_all_references: true };
+const SUGGESTED: Limits = Limits { hits: 3, has_all_references: false };
 
 pub async fn show(ctx: RequestContext) -> PageResult {
     let typed = ctx.query.get("q");

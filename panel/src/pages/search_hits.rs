@@ -19,6 +19,8 @@ use std::{collections::BTreeSet, net::IpAddr, sync::PoisonError};
 const APPROVALS_SCANNED: usize = 500;
 /// Cases among which it looks for the beginning of a domain, newest first.
 const CASES_SCANNED: usize = 1000;
+/// Invoices and payments among which the suggestions look, newest first.
+const REFERENCES_SCANNED: usize = 1000;
 
 pub struct Hit {
     pub href: String,
@@ -44,9 +46,7 @@ pub struct HitGroup {
 pub struct Limits {
     /// Of each kind.
     pub hits: usize,
-    /// How many of the newest invoices and payments are examined.
-    pub scanned: usize,
-    /// Whether the references of all older cases and payments are searched too.
+    /// Whether the references of all older cases, invoices and payments are searched too.
     pub has_all_references: bool,
 }
 
@@ -102,6 +102,10 @@ impl Search<'_> {
     /// One or two characters are part of too many references.
     fn is_in_reference(&self, reference: &str) -> bool {
         self.text.len() > 2 && self.is_in(reference)
+    }
+
+    fn references_max(&self) -> usize {
+        if self.limits.has_all_references { usize::MAX } else { REFERENCES_SCANNED }
     }
 
     /// By name, e-mail address or network.
@@ -241,7 +245,7 @@ impl Search<'_> {
     fn invoices(&self) -> Hits {
         let ctx = self.ctx;
         let mut hits = Vec::new();
-        let newest = |is_credit| billing::invoices(&ctx.view, is_credit, None).take(self.limits.scanned);
+        let newest = |is_credit| billing::invoices(&ctx.view, is_credit, None).take(self.references_max());
         for invoice in newest(false).chain(newest(true)) {
             let invoice = invoice?;
             let name = invoice.number.to_string();
@@ -267,8 +271,7 @@ impl Search<'_> {
     /// By the bank's reference.
     fn payments(&self) -> Hits {
         let mut hits = Vec::new();
-        let max = if self.limits.has_all_references { usize::MAX } else { self.limits.scanned };
-        for row in paged_lists::bank_references(&self.ctx.view).take(max) {
+        for row in paged_lists::bank_references(&self.ctx.view).take(self.references_max()) {
             let (reference, number) = row?;
             if self.is_in_reference(&reference)
                 && let Some(found) = billing::bank_transaction(&self.ctx.view, number)?

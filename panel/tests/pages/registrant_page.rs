@@ -69,6 +69,9 @@ async fn a_link_shows_one_contact_for_an_hour() {
     assert!(!page.text.contains("beta") && !page.text.contains("alpha-dns"), "{}", page.text);
     assert_eq!((&*page.headers["cache-control"], harness.index()), ("no-store", index));
 
+    let later = harness.get("", &format!("{path}?skip=1000")).await;
+    assert!(later.text.contains(NAME) && !later.text.contains("alpha-name.test"), "{}", later.text);
+
     harness.advance(2 * MINUTE_MS);
     assert_refused(&harness, &path).await;
     assert_refused(&harness, &format!("{path}0")).await;

@@ -24,7 +24,7 @@ use registry::{
 };
 
 const PATH: &str = "/applications";
-/// How many applications one page examines.
+/// How many applications one page examines. Those of other registrars don't count.
 const SCANNED_MAX: usize = 50_000;
 const STATUSES: [ApplicationStatus; 4] = [
     ApplicationStatus::PendingAllocation,
@@ -131,12 +131,10 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
 fn build_list(ctx: &RequestContext, query: &ListQuery) -> Result<List, PageError> {
     let from = query.from.as_deref().and_then(|id| id.parse().ok()).unwrap_or(0);
-    let found = query.scan(
-        launch::all(&ctx.view, from),
-        SCANNED_MAX,
-        |it| is_match(ctx, query, it),
-        |it| (it.id() + 1).to_string(),
-    )?;
+    let visible =
+        launch::all(&ctx.view, from).filter(|row| row.as_ref().map_or(true, |it| is_visible(ctx, it)));
+    let found =
+        query.scan(visible, SCANNED_MAX, |it| is_match(ctx, query, it), |it| (it.id() + 1).to_string())?;
 
     let table = table(ctx, ctx.t("applications-title"), &found.items)?;
     let mut list = List::new(query, &found, table, ctx.t("applications-none"));
