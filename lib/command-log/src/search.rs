@@ -25,6 +25,14 @@ pub struct CommandQuery {
 }
 
 impl CommandQuery {
+    /// What the line of a matching record must contain, in lower case. Words that JSON could escape are left out.
+    fn required_texts(&self) -> Vec<String> {
+        let is_plain =
+            |word: &&str| word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte));
+        let words = self.words.iter().map(|word| word.strip_prefix("command:").unwrap_or(word));
+        words.filter(is_plain).map(str::to_ascii_lowercase).collect()
+    }
+
     fn matches(&self, record: &CommandRecord) -> bool {
         let has = |word: &String| {
             word.strip_prefix("command:") == Some(record.verb.as_str())
@@ -65,6 +73,7 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
     let mut found = CommandMatches::default();
     let mut read = 0;
     let max = query.most.clamp(1, RESULTS_MAX);
+    let required = query.required_texts();
 
     for path in list_files(dir)?.into_iter().rev() {
         let text = match fs::read(&path) {
@@ -75,9 +84,15 @@ pub(crate) fn search(dir: &Path, query: &CommandQuery) -> io::Result<CommandMatc
         };
         read += text.len() as u64;
 
-        for line in text.split(|byte| *byte == b'\n').rev() {
+        for line in String::from_utf8_lossy(&text).lines().rev() {
+            // Parsing costs far more than this test.
+            let lowercase = line.to_ascii_lowercase();
+            if !required.iter().all(|word| lowercase.contains(word.as_str())) {
+                continue;
+            }
+
             // the last line may be incomplete
-            let Ok(mut record) = serde_json::from_slice::<CommandRecord>(line) else { continue };
+            let Ok(mut record) = serde_json::from_str::<CommandRecord>(line) else { continue };
             if !query.matches(&record) {
                 continue;
             }
@@ -159,6 +174,11 @@ mod tests {
             [3]
         );
         assert_eq!(find(CommandQuery { words: vec!["1-00-2".into()], ..CommandQuery::default() }), [2]);
+
+        log.append(CommandRecord { cltrid: "Order-7".into(), ..record(4, 3, "a\"b.test", 1000) });
+        wait_for_records(&log, 4);
+        let words = ["oRDER-7", "a\"b", "command:domain:create"].map(String::from).to_vec();
+        assert_eq!(find(CommandQuery { words, ..CommandQuery::default() }), [4]);
     }
 
     #[test]

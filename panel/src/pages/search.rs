@@ -63,19 +63,26 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
     let is_empty = groups.is_empty() && people.is_none();
 
-    // These are tried last, because they read the most.
+    let mut is_roid_pending = false;
+    if is_empty && searches_roid_index(&ctx, text) {
+        match search_indexes::find_roid(&ctx, text).await? {
+            RoidLookup::Pending => is_roid_pending = true,
+            RoidLookup::Done(found) => {
+                if let Some(to) = page_of(&ctx, found)? {
+                    return Ok(PageResponse::Redirect(to));
+                }
+            }
+        }
+    }
+
+    // The command log is tried last, because that reads the most.
     if is_empty && let Some(to) = find_by_cltrid(&ctx, text).await {
         return Ok(PageResponse::Redirect(to));
     }
 
     let mut page = Page::new("search", ctx.t_args("search-title", &[("text", typed.into())]));
-    if is_empty && searches_roid_index(&ctx, text) {
-        let RoidLookup::Done(found) = search_indexes::find_roid(&ctx, text).await? else {
-            return Ok(page.block(pending_alert(&ctx, "search-indexing")).into());
-        };
-        if let Some(to) = page_of(&ctx, found)? {
-            return Ok(PageResponse::Redirect(to));
-        }
+    if is_roid_pending {
+        return Ok(page.block(pending_alert(&ctx, "search-indexing")).into());
     }
 
     if are_people_pending {
