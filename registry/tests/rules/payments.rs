@@ -242,7 +242,7 @@ fn accepting_a_statement_posts_only_its_own_clear_payments() {
     ));
     assert_eq!(balance(&fixture), -2904 + 800 + 1100);
     assert_eq!(fixture.refused(&operator(), accept(3)).reason(), "not_found");
-    crate::random_bank_commands::assert_consistent(&fixture.view());
+    crate::determinism::assert_consistent(&fixture.view());
 }
 
 #[test]
@@ -278,7 +278,7 @@ fn a_correction_replaces_a_waiting_transaction_from_its_feature_level_on() {
         assert_eq!((balance(&fixture), unassigned_count(&fixture.view()).unwrap()), (50_000, 0));
     }
     assert_eq!(fixture.refused(&operator(), correction("600.00")).reason(), "money_invalid");
-    crate::random_bank_commands::assert_consistent(&fixture.view());
+    crate::determinism::assert_consistent(&fixture.view());
 }
 
 #[test]

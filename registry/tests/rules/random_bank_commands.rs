@@ -13,7 +13,7 @@ use registry::{
         NewBankTransaction, Payer, SellerSet,
     },
     crypto::sealed_values,
-    engine::tables::{INVOICE, SELLER},
+    engine::tables::{BANK_TRANSACTION, INVOICE, SELLER},
     registrar::RegistrarUpdate,
     types::time::Month,
 };
