@@ -169,6 +169,18 @@ fn an_earlier_end_of_a_certificate_is_repeated() {
     assert_eq!(alpha.certificates, [ending]);
 }
 
+#[test]
+fn an_approved_password_is_listed() {
+    let mut restore = Restore::after(|fixture| {
+        for name in ["ada", "bob"] {
+            fixture.done(&operator(), add(name, Role::Administrator));
+        }
+    });
+    let number = request_as_ada(&restore.lost, new_password("bob"));
+    assert!(matches!(restore.lose(&staff("bob"), grant(number)), Outcome::Done(_)));
+    assert_eq!(restore.repeat(), ["listed password: credentials of user bob"]);
+}
+
 /// Erases a contact with all its former versions.
 fn erase(fixture: &Fixture, handle: &str) -> SubjectErase {
     let view = fixture.view();

@@ -1,12 +1,14 @@
-//! Revocations and erasures that only their command describes: the lost state has no trace of what they removed.
+//! Changes that only their command describes. The lost state has no trace of what was revoked or erased, and a new
+//! sealing key changes every stored password too. The journal won't do: its row for an approval doesn't name the command.
 
 use super::{LostChange, LostKind};
 use crate::{
     Actor, Command, ContactId, Outcome, Refusal,
     engine::{
         apply::dry_run,
-        tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN},
+        tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN, USER},
     },
+    registrar,
     retention::data_subject::SubjectErase,
     view::state_time,
     webhook,
@@ -17,7 +19,9 @@ use storage::{Read, StorageError, View};
 /// Whether [`of_command`] can find something for a command.
 pub fn is_examined(command: &Command) -> bool {
     let command = command.unconditional();
-    matches!(command, Command::ApprovalGrant(_) | Command::SubjectErase(_)) || describe(command).is_some()
+    matches!(command, Command::ApprovalGrant(_) | Command::SubjectErase(_))
+        || describe(command).is_some()
+        || secret_of(command).is_some()
 }
 
 /// Whether the command of a log entry was carried out.
@@ -31,7 +35,7 @@ pub fn has_succeeded(lost: &View, index: u64) -> Result<bool, StorageError> {
     Ok(false)
 }
 
-/// What a lost command removes from the restored state, if it succeeds. `lost` is the state right before it.
+/// What a lost command removes or replaces in the restored state, if it succeeds. `lost` is the state right before it.
 pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec<LostChange>, StorageError> {
     match command.unconditional() {
         Command::ApprovalGrant(grant) => {
@@ -42,8 +46,52 @@ pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec
             }
         }
         Command::SubjectErase(erase) => of_erasure(restored, lost, erase),
-        other => Ok(Vec::from_iter(of_removal(restored, other)?)),
+        other => match secret_of(other) {
+            Some(secret) => Ok(Vec::from_iter(of_secret(restored, secret, &other.object())?)),
+            None => Ok(Vec::from_iter(of_removal(restored, other)?)),
+        },
     }
+}
+
+/// Whose secret a command replaces.
+#[derive(Clone, Copy)]
+enum Secret {
+    Registrar,
+    User,
+    Webhook,
+    Requester,
+    Provider,
+}
+
+fn secret_of(command: &Command) -> Option<Secret> {
+    Some(match command {
+        Command::RegistrarPassword(_) | Command::RegistrarOnboard(_) => Secret::Registrar,
+        Command::UserSecrets(_)
+        | Command::CredentialsUpdate(_)
+        | Command::UserInvite(_)
+        | Command::UserLinkUse(_)
+        | Command::UserEmailSet(_) => Secret::User,
+        Command::WebhookRotate(_) => Secret::Webhook,
+        Command::RequesterToken(_) => Secret::Requester,
+        Command::ProviderSet(_) => Secret::Provider,
+        _ => return None,
+    })
+}
+
+/// `None` for a registrar or a user that the restored state doesn't have yet.
+fn of_secret(restored: &View, secret: Secret, owner: &str) -> Result<Option<LostChange>, StorageError> {
+    let object = match secret {
+        Secret::Registrar => {
+            registrar::by_handle(restored, owner)?.map(|_| format!("password of registrar {owner}"))
+        }
+        Secret::User => {
+            restored.has(&USER, &owner.to_owned())?.then(|| format!("credentials of user {owner}"))
+        }
+        Secret::Webhook => Some(format!("secret of webhook {owner}")),
+        Secret::Requester => Some(format!("token of {owner}")),
+        Secret::Provider => Some(format!("key and addresses of {owner}")),
+    };
+    Ok(object.map(|object| LostChange::new(LostKind::Password, object)))
 }
 
 /// What a command removes, if it can be repeated as it is.

@@ -10,12 +10,12 @@ mod commands;
 pub use commands::{has_succeeded, is_examined, of_command};
 
 use crate::{
-    Command, DomainName, Outcome, RegistrarId,
+    Command, DomainName, RegistrarId,
     billing::{self, InvoiceNumber},
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
-        tables::{CASE, CONTACT, DOMAIN, JOURNAL, USER},
+        tables::{CASE, CONTACT, DOMAIN, JOURNAL},
     },
     types::epp_status::Status,
 };
@@ -83,16 +83,13 @@ pub fn compare(
     }
     all.listed.extend(suspended_registrants(restored, lost)?);
 
-    let mut passwords = BTreeSet::new();
     let mut holds = Vec::new();
     for item in lost.range(&JOURNAL, (restored.header().index + 1, 0)..) {
         let (key, row) = item?;
-        passwords.extend(changed_password(restored, &row)?);
         holds.extend(new_holds(restored, lost, key, &row)?);
         all.unlisted_holds += holds.len().saturating_sub(HOLDS_MAX);
         holds.truncate(HOLDS_MAX);
     }
-    all.listed.extend(passwords.into_iter().map(|object| LostChange::new(LostKind::Password, object)));
     all.listed.extend(holds);
     all.listed.sort_by_key(|change| change.kind);
 
@@ -104,24 +101,6 @@ pub fn compare(
         }
     }
     Ok(all)
-}
-
-/// Goes by the command, because a new sealing key changes every stored password too.
-fn changed_password(restored: &View, row: &JournalRow) -> Result<Option<String>, StorageError> {
-    if !matches!(row.outcome, Outcome::Done(_)) {
-        return Ok(None);
-    }
-    let object = &*row.object;
-    Ok(match &*row.command {
-        "registrar_password" => Some(format!("password of registrar {object}")),
-        "person_secrets" | "credentials_update" | "user_invite" | "user_link_use" | "user_email_set" => {
-            restored.has(&USER, &object.to_owned())?.then(|| format!("credentials of user {object}"))
-        }
-        "webhook_rotate" => Some(format!("secret of webhook {object}")),
-        "requester_token" => Some(format!("token of {object}")),
-        "provider_set" => Some(format!("key and addresses of {object}")),
-        _ => None,
-    })
 }
 
 /// The holds and the registry's locks that a domain has in the end, but not in the restored state. They are reported
