@@ -101,7 +101,7 @@ fn operation(route: &Route, generator: &mut SchemaGenerator) -> Value {
     });
     if route.has_body() && fields["properties"].as_object().is_some_and(|members| !members.is_empty()) {
         operation["requestBody"] = json!({
-            "required": fields.get("required").is_some(),
+            "required": route.method != Method::PATCH && fields.get("required").is_some(),
             "content": { JSON: { "schema": (route.input_schema)(generator) } },
         });
     }

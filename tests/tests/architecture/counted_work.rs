@@ -18,7 +18,7 @@ const HANDLERS: [&str; 5] = [
 const ESCAPES: [&str; 5] = ["block_in_place", "spawn", "spawn_blocking", "spawn_local", "uncounted"];
 
 /// File, word, and why a registrar gains nothing from it.
-const EXCEPTIONS: [(&str, &str, &str); 14] = [
+const EXCEPTIONS: [(&str, &str, &str); 13] = [
     ("operations/src/doctor/value_check.rs", "spawn_blocking", "one scan at a time, for staff"),
     ("operations/src/migration/export_stream.rs", "spawn_blocking", "for staff"),
     ("operations/src/progress_stream.rs", "spawn", "for staff"),
@@ -34,7 +34,6 @@ const EXCEPTIONS: [(&str, &str, &str); 14] = [
         "spawn_blocking",
         "its cache limits it to a two-hundredth of a core",
     ),
-    ("protocols/epp/src/password_hashing_pool.rs", "spawn", "logins have a pool with limits of its own"),
     (
         "protocols/epp/src/password_hashing_pool.rs",
         "spawn_blocking",

@@ -44,8 +44,10 @@ fn a_date_that_is_read_can_be_sent_back() {
 fn a_patch_has_nothing_that_a_client_would_send_unasked() {
     let document = document();
     let patches = operations(&document).into_iter().filter(|(method, _)| *method == "patch");
-    let bodies =
-        patches.map(|(_, operation)| &operation["requestBody"]["content"]["application/json"]["schema"]);
+    let bodies = patches.map(|(_, operation)| {
+        assert_eq!(operation["requestBody"]["required"], false, "{}", operation["operationId"]);
+        &operation["requestBody"]["content"]["application/json"]["schema"]
+    });
     let mut schemas: Vec<&Value> = bodies.map(|body| resolve(&document, body).unwrap()).collect();
     assert!(!schemas.is_empty());
 
