@@ -10,7 +10,7 @@ use escrow::{
 use job::JobProgress;
 use operations::DepositScope;
 use registry::{
-    Timestamp,
+    DomainName, Timestamp,
     crypto::seal::Keys,
     delivery::{self, DeliveryId, DeliveryKind},
     engine::defect,
@@ -135,8 +135,11 @@ impl DepositOrder {
     /// The objects that were written without a link, because it leads to nothing.
     fn defects(&self) -> Vec<String> {
         let at = registry::view::state_time(&self.view).0;
-        let own =
-            defect::recent(&self.view).into_iter().filter(|it| it.action == defect::EXPORT && it.at == at);
+        // The deposits of other TLDs have the same time.
+        let is_in_tld =
+            |object: &str| DomainName::parse(object).is_ok_and(|name| name.is_subdomain_of(&self.id.tld));
+        let all = defect::recent(&self.view).into_iter();
+        let own = all.filter(|it| it.action == defect::EXPORT && it.at == at && is_in_tld(&it.object));
         own.map(|it| format!("{}: {}", it.object, it.reason)).collect()
     }
 

@@ -12,7 +12,7 @@ use registry::{
     billing::{AccountSet, ManualEntry, Money},
     contact::{self, ContactTransfer, ContactUpdate},
     domain::{DomainDelete, DomainRestore, DomainTransfer, DomainUpdate, RestoreOp, TransferOp},
-    engine::feature_level,
+    engine::{defect, feature_level},
     registrar::{AcceptedCertificate, RegistrarUpdate},
     reports,
     tld::{Policy, TldCreate},
@@ -269,6 +269,17 @@ async fn task(harness: &Harness, user: &str, kind: &str) -> Option<String> {
     let (_, path) = items(&harness.get(user, "/").await).into_iter().find(|(own, _)| own == kind)?;
     assert_eq!(harness.get(user, &path).await.status, 200, "{user} {path}");
     Some(path)
+}
+
+#[tokio::test]
+async fn the_operator_learns_which_object_has_a_defect() {
+    let harness = Harness::new();
+    assert_eq!(task(&harness, "operator", "defect").await, None);
+    defect::report(&harness.backend.store().view(), defect::TASK, &"shop.example", &"its host is missing");
+
+    assert_eq!(task(&harness, "operator", "defect").await.as_deref(), Some("/readiness"));
+    assert_has(&harness.get("operator", "/").await, &["shop.example", "task: its host is missing"]);
+    assert_eq!(task(&harness, "alpha-owner", "defect").await, None);
 }
 
 #[tokio::test]

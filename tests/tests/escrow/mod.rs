@@ -1,5 +1,6 @@
 //! Escrow deposits, with Debian's `sshd`, `gpg`, `tar` and `xmllint` as the agent, and a mock of ICANN's interface.
 
+mod broken_links;
 mod failover;
 mod icann_cases;
 mod nightly;
