@@ -62,7 +62,8 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
     if has_at(0, b"BZh") && has_at(4, b"1AY&SY") {
         return Some(FileKind::Compressed);
     }
-    if has_at(257, b"ustar\0") || has_at(257, b"ustar  \0") {
+    // After the first line, a cell can put any text at this place.
+    if (has_at(257, b"ustar\0") || has_at(257, b"ustar  \0")) && !start[..257].contains(&b'\n') {
         return Some(FileKind::Tar);
     }
 

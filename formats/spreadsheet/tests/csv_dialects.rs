@@ -176,3 +176,10 @@ fn reports_have_no_formulas() {
     let cells = ["-12.00", "-2+3", "=1", " @a", "a;=b", "a\"b", "-", "7"].map(CsvCell::number_or_text);
     assert_eq!(spreadsheet::line(cells), "-12.00,'-2+3,'=1,' @a,\"a;=b\",\"a\"\"b\",'-,7\n");
 }
+
+#[test]
+fn a_cell_does_not_make_a_table_a_tar_archive() {
+    let kind = |start: &str| spreadsheet::file_kind(format!("{start:x<257}ustar\0").as_bytes());
+    assert_eq!(kind("domains.csv\0"), Some(spreadsheet::FileKind::Tar));
+    assert_eq!(kind("name,note\na.test,"), None);
+}
