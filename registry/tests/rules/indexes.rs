@@ -11,6 +11,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, Reply,
+    billing::month_report,
     contact::{ContactData, ContactRole},
     domain::{self, DomainCreate, DomainMove},
     engine::{
@@ -24,6 +25,7 @@ use registry::{
     integrity::{self, Report},
     poll::queue,
     tld::{self, DnssecInterface, HostModel, PendingState, Policy, VerificationLevel},
+    types::time::Month,
     verification::{self, Claim},
     view::{self, paged_lists},
     webhook::event,
@@ -228,6 +230,10 @@ fn assert_same_as_scans(fixture: &Fixture) {
     assert!(indexes::has_journal(&fixture.view()).unwrap() && !indexes::has_objects(&without).unwrap());
     for id in [ALPHA_ID, BETA_ID, GAMMA_ID] {
         assert_eq!(answers(&fixture.view(), id), answers(&without, id));
+    }
+    for month in [START, fixture.now()].map(Month::of) {
+        let report = |view: &View| format!("{:?}", month_report(view, month).unwrap());
+        assert_eq!(report(&fixture.view()), report(&without));
     }
 }
 
