@@ -75,6 +75,7 @@ did-webhook-rotate = Webhook-Geheimnis erneuert
 did-webhook-test = Testereignis vorgemerkt
 did-webhook-retry = Wiederholung vorgemerkt
 did-webhook-record = Webhook-Zustellungen erfasst
+did-webhook-seal-url = Webhook-URL verschlüsselt
 did-webhooks-skip = Wartende Webhooks verworfen
 refusal-api-refused = Die HTTP-API ist für Ihr Konto abgeschaltet. Wenden Sie sich an die Registry.
 refusal-api-token-name = Geben Sie einen Namen mit 1 bis { $max } Zeichen ein.

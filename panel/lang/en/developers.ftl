@@ -75,6 +75,7 @@ did-webhook-rotate = Webhook secret rotated
 did-webhook-test = Test event queued
 did-webhook-retry = Retry queued
 did-webhook-record = Webhook deliveries recorded
+did-webhook-seal-url = Webhook URL encrypted
 did-webhooks-skip = Waiting webhooks dropped
 refusal-api-refused = The HTTP API is turned off for your account. Contact the registry to use it.
 refusal-api-token-name = Enter a name of 1 to { $max } characters.

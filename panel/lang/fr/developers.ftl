@@ -75,6 +75,7 @@ did-webhook-rotate = Secret du webhook renouvelé
 did-webhook-test = Événement de test mis en file
 did-webhook-retry = Nouvelle tentative mise en file
 did-webhook-record = Envois de webhook enregistrés
+did-webhook-seal-url = URL du webhook chiffrée
 did-webhooks-skip = Webhooks en attente abandonnés
 refusal-api-refused = L’API HTTP est désactivée pour votre compte. Contactez le registre.
 refusal-api-token-name = Saisissez un nom de 1 à { $max } caractères.

@@ -75,6 +75,7 @@ did-webhook-rotate = Webhookgeheim vernieuwd
 did-webhook-test = Testgebeurtenis klaargezet
 did-webhook-retry = Nieuwe poging klaargezet
 did-webhook-record = Webhookleveringen vastgelegd
+did-webhook-seal-url = Webhook-URL versleuteld
 did-webhooks-skip = Wachtende webhooks verwijderd
 refusal-api-refused = De HTTP-API staat uit voor uw account. Neem contact op met de registry.
 refusal-api-token-name = Voer een naam van 1 tot { $max } tekens in.
