@@ -33,8 +33,11 @@ pub(super) fn retention(view: &View) -> Result<Vec<DoctorFinding>, StorageError>
         ("host", settings.unused_host_days, view.row_keys(&HOST, ..).next().transpose()?.is_some()),
     ];
     let finding = |kind: &str| {
-        let flag = format!("--unused-{kind}-days DAYS");
-        let step = format!("Choose a period, and run `namingo-admin privacy retention` with `{flag}`.");
+        let command = match kind {
+            "contact" => "namingo-admin privacy retention --unused-contact-days DAYS",
+            _ => "namingo-admin privacy retention --unused-host-days DAYS",
+        };
+        let step = format!("Choose a period, and run `{command}`.");
         Retention.warning(&format!("{kind}s"), format!("Unused {kind}s are kept forever.")).with_step(step)
     };
     Ok(kinds
