@@ -106,9 +106,9 @@ async fn power_lost_everywhere_loses_nothing_acknowledged() {
         harness.start(i).await;
     }
 
-    // It is asked first, while all votes are still for it.
+    // Its followers read first: they still ask it for the index, and all votes are still for it.
     let mut nodes = harness.nodes();
-    nodes.sort_by_key(|node| node.id() != leader.id());
+    nodes.sort_by_key(|node| node.id() == leader.id());
     for node in nodes {
         let view = node.view(Freshness::Linearizable).await.unwrap();
         for n in 0..300 {
