@@ -201,7 +201,11 @@ impl Jobs {
         };
         match summary.findings() {
             0 => {
-                tracing::info!(rows = summary.rows, took_ms = summary.took_ms, "the data check found nothing");
+                tracing::info!(
+                    rows = summary.rows,
+                    took_ms = summary.took_ms,
+                    "the data check found nothing"
+                );
             }
             findings => {
                 tracing::error!(findings, "rows contradict each other; run `namingo-admin data check`");
