@@ -34,10 +34,10 @@ pub(super) fn retention(view: &View) -> Result<Vec<DoctorFinding>, StorageError>
     ];
     let finding = |kind: &str| {
         let command = match kind {
-            "contact" => "namingo-admin privacy retention --unused-contact-days DAYS",
-            _ => "namingo-admin privacy retention --unused-host-days DAYS",
+            "contact" => "namingo-admin privacy retention --unused-contact-days 365",
+            _ => "namingo-admin privacy retention --unused-host-days 365",
         };
-        let step = format!("Choose a period, and run `{command}`.");
+        let step = format!("Choose a period. For one year, run `{command}`.");
         Retention.warning(&format!("{kind}s"), format!("Unused {kind}s are kept forever.")).with_step(step)
     };
     Ok(kinds

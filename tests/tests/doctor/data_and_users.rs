@@ -130,7 +130,7 @@ fn findings_about_growth_go_with_their_remedies() {
 
     admin(&registry, 1, "clock advance 2d");
     expect(&registry, &["warning poll:alpha: the oldest from 2026-03-01"]);
-    apply_remedy(&registry, "warning retention:contacts", &[("DAYS", "365")]);
+    apply_remedy(&registry, "warning retention:contacts", &[]);
     let mut session = registry.session(1, "alpha");
     loop {
         let response = session.command("<poll op=\"req\"/>").unwrap();
