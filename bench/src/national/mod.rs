@@ -26,6 +26,8 @@ use tests::epp_session::Session;
 
 /// How long the other registrar waits between two creates.
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
+/// For how long it sends an expired create again.
+const RESEND_LIMIT: Duration = Duration::from_secs(60);
 
 type Job = fn(&mut Site) -> BenchResult;
 
@@ -137,7 +139,12 @@ fn write_until(mut session: Session, is_done: &AtomicBool) -> io::Result<Percent
     let mut samples = Samples::default();
     while !is_done.load(Ordering::Relaxed) {
         let sent = Instant::now();
-        let response = session.create(&format!("{}.example", site::unique_label()))?;
+        let name = format!("{}.example", site::unique_label());
+        let mut response = session.create(&name)?;
+        // A job moves the clock by a month, which expires the command in flight. The latency includes its repetition.
+        while response.xml.contains("not carried out in time") && sent.elapsed() < RESEND_LIMIT {
+            response = session.create(&name)?;
+        }
         if response.code != 1000 {
             return Err(io::Error::other(format!("the other registrar's create: {}", response.xml)));
         }
