@@ -54,7 +54,11 @@ impl ImportedRegistrar {
             password: self.password.clone(),
             certificates: Vec::new(),
             allow_from: Vec::new(),
-            suspended: self.suspended.clone().map(|note| Suspension { since: ctx.at, note }),
+            suspended: self.suspended.clone().map(|note| Suspension {
+                since: ctx.at,
+                note,
+                is_freeze: false,
+            }),
             sessions_max: SESSIONS_DEFAULT,
             maximum_data: false,
             billing: BillingProfile::default(),

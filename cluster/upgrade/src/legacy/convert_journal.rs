@@ -226,8 +226,9 @@ fn previous_registrar(changes: &old::Changes) -> Result<RegistrarPrevious, Stora
             // "no", or "since INSTANT: NOTE"
             "suspended" => {
                 let parts = text.strip_prefix("since ").and_then(|rest| rest.split_once(": "));
-                let suspension = parts
-                    .map(|(since, note)| instant(since).map(|since| Suspension { since, note: note.into() }));
+                let suspension = parts.map(|(since, note)| {
+                    instant(since).map(|since| Suspension { since, note: note.into(), is_freeze: false })
+                });
                 previous.suspended = Some(suspension.transpose()?);
             }
             _ => {}

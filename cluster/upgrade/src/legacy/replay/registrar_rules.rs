@@ -68,7 +68,7 @@ impl ReplayContext<'_> {
             was.map_or_else(|| "no".into(), |was| format!("since {}: {}", was.since, was.note)),
         );
         let since = was.map_or(self.at, |was| was.since);
-        let suspended = note.map(|note| Suspension { since, note: note.clone() });
+        let suspended = note.map(|note| Suspension { since, note: note.clone(), is_freeze: false });
         self.store_registrar(id, Some(&old), &Registrar { suspended, updated: Some(self.at), ..old.clone() })
     }
 
