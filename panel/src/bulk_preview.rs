@@ -71,6 +71,8 @@ struct BulkTicket {
     at: Timestamp,
     /// Whether the commands need four-eyes approval.
     needs_approval: bool,
+    /// What the review left out. The result file lists it too.
+    skipped: Vec<Skipped>,
 }
 
 form! {
@@ -81,6 +83,7 @@ form! {
 }
 
 /// A domain that is skipped, and the reason.
+#[derive(Serialize, Deserialize)]
 struct Skipped {
     name: String,
     reason: String,
@@ -173,7 +176,7 @@ fn preview_page(
         .block(preview::steps_block(ctx, needs_approval))
         .block(Block::Stats(summary_stats(ctx, &included, skipped.len(), needs_approval)?));
     if !skipped.is_empty() {
-        page = page.block(skipped_card(ctx, skipped));
+        page = page.block(skipped_card(ctx, &skipped));
     }
     if included.is_empty() {
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
@@ -185,7 +188,7 @@ fn preview_page(
     }
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
 
-    let ticket = BulkTicket { batch, before, planned, at, needs_approval };
+    let ticket = BulkTicket { batch, before, planned, at, needs_approval, skipped };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
 }
 
@@ -243,11 +246,13 @@ fn folded(ctx: &RequestContext, table: Table, rows: usize) -> Section {
     Section::Folded(ctx.t("search-show-all"), table)
 }
 
-fn skipped_card(ctx: &RequestContext, skipped: Vec<Skipped>) -> Card {
+fn skipped_card(ctx: &RequestContext, skipped: &[Skipped]) -> Card {
     let title = ctx.t_args("batch-left-out", &[("n", (skipped.len() as u64).into())]);
     let columns = vec![Column::key(ctx.t("name")), Column::new(ctx.t("why"))];
     let count = skipped.len();
-    let rows = skipped.into_iter().map(|item| vec![Cell::from(item.name), Inline::Muted(item.reason).into()]);
+    let rows = skipped
+        .iter()
+        .map(|item| vec![Cell::from(item.name.as_str()), Inline::Muted(item.reason.clone()).into()]);
     Card::new("left-out", title.clone()).section(folded(
         ctx,
         Table::new(title, columns).with_rows(rows),
@@ -435,7 +440,12 @@ fn result_page(
             let (outcome, error) = words(item);
             vec![name.clone().into(), outcome.into(), error.into()]
         });
-        return Ok(PageResponse::Csv { name: "names".into(), text: csv([head].into_iter().chain(rows)) });
+        let skipped = ticket
+            .skipped
+            .iter()
+            .map(|item| vec![item.name.clone().into(), ctx.t("not-done").into(), item.reason.clone().into()]);
+        let text = csv([head].into_iter().chain(rows).chain(skipped));
+        return Ok(PageResponse::Csv { name: "names".into(), text });
     }
 
     let number =

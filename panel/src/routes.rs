@@ -187,6 +187,8 @@ fn routes() -> Vec<Route> {
         post("/domains/{name}/move", Staff(DomainWrite), domains::move_to_registrar::submit),
         get("/bulk", Either(DomainWrite, DomainHold), domains::bulk_form),
         post("/bulk", Either(DomainWrite, DomainHold), domains::bulk_submit),
+        page("/bulk/transfer", Portal(DomainWrite), domains::bulk_transfer::page),
+        post("/bulk/transfer", Portal(DomainWrite), domains::bulk_transfer::submit),
         get("/sandbox", RegistrarRead, crate::pages::sandbox::show),
         post("/sandbox", Portal(DomainWrite), crate::pages::sandbox::submit),
         get("/applications", DomainRead, applications::list),

@@ -39,7 +39,7 @@ pub const COOKIE: &str = "__Host-s";
 /// The largest form, in bytes.
 const FORM_BYTES_MAX: usize = 256 << 10;
 /// The routes that take the larger forms of a bulk action from a signed-in user.
-const BULK_ROUTES: [&str; 4] = ["/bulk", "/apply-all", "/prove", "/back"];
+const BULK_ROUTES: [&str; 5] = ["/bulk", "/bulk/transfer", "/apply-all", "/prove", "/back"];
 /// A node that is further behind may not know that a session has ended, so it accepts none.
 const LAG_MAX_MS: i64 = 30_000;
 

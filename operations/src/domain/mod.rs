@@ -10,6 +10,7 @@ mod pending_creates;
 mod show;
 mod staff_actions;
 mod status_preset;
+mod transfer_list;
 
 pub use create::*;
 pub use expiry_exemption::*;
@@ -22,3 +23,4 @@ pub use show::*;
 pub use staff_actions::*;
 pub use status_preset::StatusPreset;
 pub(crate) use status_preset::staff_measure;
+pub use transfer_list::*;

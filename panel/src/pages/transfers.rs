@@ -2,7 +2,7 @@
 
 use super::{domains, journal, registrar_link};
 use crate::{
-    components::{Block, Cell, Column, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table},
+    components::{Block, Button, Cell, Column, Form, Inline, Line, List, Page, Severity, Shape, Tab, Table},
     forms::{Text, form},
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     list_query::{Found, ListQuery},
@@ -160,7 +160,8 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     }
 
     let form = Form::review(ctx, "/transfers", RequestForm::fields(ctx));
-    let mut object = ObjectPage::new(ctx, page, "/transfers");
+    let list = Button::new(domains::bulk_transfer::PATH, ctx.t("bulk-transfer"));
+    let mut object = ObjectPage::new(ctx, page.button(list), "/transfers");
     object.primary_form("request", ctx.t("transfer-in"), String::new(), form);
     Ok(object.finish())
 }
@@ -182,7 +183,7 @@ pub async fn request(ctx: RequestContext) -> PageResult {
 }
 
 /// Checks the authinfo. Each wrong one delays the next attempt.
-async fn check_authinfo(
+pub async fn check_authinfo(
     ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,

@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use operations::{FeedScanner, ListKind, NameList, defang, defang_text};
+use operations::{FeedScanner, ListKind, NameList, defang, defang_text, parse_transfer_list};
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let view = storage::Store::memory(registry::engine::tables::ALL).view();
@@ -11,6 +11,9 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     drop(scanner.finish(&view).unwrap());
     let text = String::from_utf8_lossy(input);
     assert!(!defang_text(&text).contains("https://"));
+    for line in parse_transfer_list(&text).unwrap_or_default() {
+        assert!(!line.code.expose().is_empty() && !line.code.expose().contains('\n'));
+    }
     for kind in [ListKind::Reported, ListKind::Domains, ListKind::Candidates, ListKind::Labels] {
         for name in NameList::parse(&text, kind, None).unwrap_or_default().names {
             assert!(!defang(&name).contains("http://"));

@@ -2,24 +2,26 @@
 
 use super::{
     actions::{self, ACTIONS, DomainAction, Years},
+    bulk_transfer,
     matches::{self, Matches},
     new_hosts,
 };
 use crate::{
     bulk_preview::{self, BulkProposal, EDITED_MAX},
-    components::{Form, ListAction, Page},
+    components::{Button, Form, ListAction, Page},
     forms::{Optional, OrShow, StaffReason, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::contact_picker,
     pasted_domain_names,
     request_context::RequestContext,
+    routes::can_open,
 };
 use operations::ListKind;
 use registry::{DomainName, auth::Permission, domain};
 
 /// The other actions need details for each domain.
-const BULK_ACTIONS: [DomainAction; 10] = [
+const BULK_ACTIONS: [DomainAction; 11] = [
     DomainAction::Renew,
     DomainAction::Hold,
     DomainAction::SetNameServers,
@@ -29,6 +31,7 @@ const BULK_ACTIONS: [DomainAction; 10] = [
     DomainAction::Unlock,
     DomainAction::Approve,
     DomainAction::Reject,
+    DomainAction::Cancel,
     DomainAction::Delete,
 ];
 
@@ -77,7 +80,10 @@ fn allowed_actions(ctx: &RequestContext) -> impl Iterator<Item = (DomainAction, 
 
 /// The buttons of the list's action bar.
 pub(super) fn list_actions(ctx: &RequestContext) -> Vec<ListAction> {
-    let buttons = allowed_actions(ctx).map(|(action, word)| ListAction {
+    // A registrar cancels transfers of domains that its list doesn't have.
+    let for_listed =
+        allowed_actions(ctx).filter(|(action, _)| ctx.is_staff() || *action != DomainAction::Cancel);
+    let buttons = for_listed.map(|(action, word)| ListAction {
         url: "/bulk",
         name: "act",
         value: word.into(),
@@ -116,6 +122,10 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
             0 => ctx.t_args("names-at-a-time", &[("n", EDITED_MAX.into())]),
             n => ctx.t_args("batch-names", &[("n", n.into())]),
         })
+        .button(
+            can_open(ctx, bulk_transfer::PATH)
+                .then(|| Button::new(bulk_transfer::PATH, ctx.t("bulk-transfer"))),
+        )
         .form(form);
     contact_picker::add(ctx, page, ctx.registrar(), "picker-same-registrant").await
 }

@@ -4,6 +4,7 @@ mod actions;
 mod availability;
 mod banner;
 mod bulk;
+pub mod bulk_transfer;
 mod charges_card;
 mod create;
 mod create_form;
