@@ -5,22 +5,28 @@ use std::fmt::Write;
 
 /// Rows below a heading. Each column is as wide as its widest cell.
 pub fn columns<const N: usize>(heading: [&str; N], rows: &[[String; N]]) -> String {
-    let widths: [usize; N] = std::array::from_fn(|i| {
-        let cells = rows.iter().map(|row| row[i].as_str());
+    table(&heading, rows)
+}
+
+/// The same for columns that are chosen at run time. Each row has a cell for each heading.
+pub fn table<R: AsRef<[String]>>(heading: &[&str], rows: &[R]) -> String {
+    let width = |i: usize| {
+        let cells = rows.iter().map(|row| row.as_ref()[i].as_str());
         cells.chain([heading[i]]).map(|cell| one_line(cell).chars().count()).max().unwrap_or(0)
-    });
+    };
+    let widths: Vec<usize> = (0..heading.len()).map(width).collect();
     let mut out = String::new();
-    write_line(&mut out, &heading, &widths);
+    write_line(&mut out, heading, &widths);
     for row in rows {
-        write_line(&mut out, &std::array::from_fn(|i| row[i].as_str()), &widths);
+        write_line(&mut out, row.as_ref(), &widths);
     }
     out
 }
 
-fn write_line<const N: usize>(out: &mut String, cells: &[&str; N], widths: &[usize; N]) {
+fn write_line<C: AsRef<str>>(out: &mut String, cells: &[C], widths: &[usize]) {
     let start = out.len();
     for (cell, width) in cells.iter().zip(widths) {
-        let _ = write!(out, "{:<width$}  ", one_line(cell));
+        let _ = write!(out, "{:<width$}  ", one_line(cell.as_ref()));
     }
     out.truncate(start + out[start..].trim_end().len());
     out.push('\n');

@@ -3,6 +3,7 @@
 
 pub(crate) mod columns;
 pub(crate) mod generated_secrets;
+pub(crate) mod list;
 pub(crate) mod output_and_error;
 pub(crate) mod streamed_list;
 

@@ -19,6 +19,8 @@ pub struct CommandOutput {
     pub status: u8,
     /// Whether the text is the content of a file.
     pub is_data: bool,
+    /// For standard error, after the output. With `--json`, it is JSON.
+    pub note: Option<String>,
 }
 
 impl CommandOutput {
@@ -30,6 +32,7 @@ impl CommandOutput {
             json,
             status,
             is_data: false,
+            note: None,
         })
     }
 
@@ -45,20 +48,26 @@ impl CommandOutput {
         if !text.ends_with('\n') {
             text.push('\n');
         }
-        Ok(CommandOutput { json: json + "\n", text, status: 0, is_data: true })
+        Ok(CommandOutput { json: json + "\n", text, status: 0, is_data: true, note: None })
     }
 
     /// The output of a command that has printed everything already.
     pub fn empty() -> CommandOutput {
-        CommandOutput { json: String::new(), text: String::new(), status: 0, is_data: false }
+        CommandOutput { json: String::new(), text: String::new(), status: 0, is_data: false, note: None }
     }
 
     pub fn print(&self, as_json: bool) -> io::Result<()> {
         match (as_json, self.is_data) {
-            (true, _) => output::json(&self.json),
-            (false, true) => output::data(self.text.as_bytes()),
-            (false, false) => output::text(&self.text),
+            (true, _) => output::json(&self.json)?,
+            (false, true) => output::data(self.text.as_bytes())?,
+            (false, false) => output::text(&self.text)?,
         }
+        match &self.note {
+            Some(note) if as_json => output::json_error(note),
+            Some(note) => output::note(note),
+            None => {}
+        }
+        Ok(())
     }
 
     #[must_use]

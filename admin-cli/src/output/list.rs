@@ -1,0 +1,369 @@
+//! What all lists share: `--limit`, `--cursor`, `--columns` and `--format`, and the note that a list is cut.
+//!
+//! A command holds [`ListArgs`]. [`ListOptions::show`] prints a reply that has all items. For anything else, get a
+//! [`List`] from [`ListOptions::cut`] or [`ListOptions::fetch`].
+
+use super::{
+    IS_JSON,
+    columns::{KeyValues, table},
+    output_and_error::{CliError, CommandOutput},
+};
+use clap::{Args, ValueEnum};
+use config::command_hint::quote;
+use registry::view::both_forms;
+use serde::Serialize;
+use serde_json::{Value, json};
+use spreadsheet::CsvCell;
+use std::sync::atomic::Ordering;
+
+/// How a table shows that there is no value.
+const ABSENT: &str = "-";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum ListFormat {
+    Table,
+    Csv,
+    Jsonl,
+}
+
+#[derive(Debug, Default, Args)]
+#[group(skip)]
+pub struct ListOptions {
+    /// How many to list at most
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub limit: Option<u32>,
+    /// Continue a list that was cut; its end names the cursor
+    #[arg(long, value_name = "CURSOR")]
+    pub cursor: Option<String>,
+    /// Only these columns, by their headings, with commas between them
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    pub columns: Vec<String>,
+    /// A table, CSV, or one JSON object for each row
+    #[arg(long, value_name = "FORMAT")]
+    pub format: Option<ListFormat>,
+    /// For `show`: the first cell of the item that is shown instead of the list.
+    #[arg(skip)]
+    pub only: Option<String>,
+}
+
+// The arguments of a `list` command. A doc comment would become the command's help.
+#[derive(Debug, Args)]
+#[group(skip)]
+pub struct ListArgs<R: Args> {
+    #[command(flatten)]
+    pub request: R,
+    #[command(flatten)]
+    pub options: ListOptions,
+}
+
+// The arguments of a `show` command that takes its item from a list.
+#[derive(Debug, Args)]
+#[group(skip)]
+pub struct ShowArgs<R: Args> {
+    #[command(flatten)]
+    request: R,
+    /// Which one, as in the first column of the list
+    #[arg(value_name = "ID")]
+    item: String,
+}
+
+impl<R: Args> From<ShowArgs<R>> for ListArgs<R> {
+    fn from(show: ShowArgs<R>) -> ListArgs<R> {
+        ListArgs { request: show.request, options: ListOptions::only(show.item) }
+    }
+}
+
+/// The items of one reply, and where the node's next page begins.
+pub type Page<T> = (Vec<T>, Option<String>);
+
+/// The page of a node that sends up to `page_max` items, and continues after an item's `key`.
+pub fn page_by_key<T>(mut items: Vec<T>, wanted: usize, page_max: usize, key: fn(&T) -> String) -> Page<T> {
+    let has_more = items.len() > wanted || items.len() >= page_max;
+    items.truncate(wanted);
+    let next = items.last().filter(|_| has_more).map(key);
+    (items, next)
+}
+
+/// A cursor is the node's own, or `SKIP:START` for a place inside the page that begins at `START`.
+fn decode_cursor(cursor: &str) -> (usize, Option<String>) {
+    match cursor.split_once(':').and_then(|(skip, start)| Some((skip.parse::<usize>().ok()?, start))) {
+        Some((skip, "")) => (skip, None),
+        Some((skip, start)) => (skip, Some(start.to_owned())),
+        None => (0, Some(cursor.to_owned())),
+    }
+}
+
+fn encode_cursor(skip: usize, start: &str) -> String {
+    let is_plain = skip == 0 && !start.starts_with('-') && decode_cursor(start).1.as_deref() == Some(start);
+    if is_plain { start.to_owned() } else { format!("{skip}:{start}") }
+}
+
+/// The number in a cursor.
+pub fn parse_cursor<N: std::str::FromStr>(cursor: &str) -> Result<N, CliError> {
+    cursor.parse().map_err(|_| {
+        CliError::Usage(format!("--cursor {cursor} is not of this list: use the one that its end names"))
+    })
+}
+
+impl ListOptions {
+    pub fn only(item: String) -> ListOptions {
+        ListOptions { only: Some(item), limit: Some(u32::MAX), ..ListOptions::default() }
+    }
+
+    /// Whether none of the options is given.
+    pub fn is_default(&self) -> bool {
+        self.limit.is_none() && self.cursor.is_none() && self.columns.is_empty() && self.format.is_none()
+    }
+
+    /// Whether the output is a table, which people read.
+    pub fn is_table(&self) -> bool {
+        self.only.is_none() && self.format.is_none_or(|format| format == ListFormat::Table)
+    }
+
+    /// The cell for a domain name. Only a table has the U-label beside the A-label.
+    pub fn name(&self, name: &str) -> String {
+        if self.is_table() { both_forms(name).into_owned() } else { name.to_owned() }
+    }
+
+    /// The output for a reply that is the whole list.
+    pub fn show<T: Serialize, const N: usize>(
+        &self,
+        mut items: Vec<T>,
+        heading: [&'static str; N],
+        row: impl Fn(&T) -> [String; N],
+    ) -> Result<CommandOutput, CliError> {
+        self.cut(&mut items)?.rows(heading, &items, row).output(&items)
+    }
+
+    /// Drops the items of a whole list that are before the cursor or beyond the limit.
+    pub fn cut<T>(&self, items: &mut Vec<T>) -> Result<List<'_>, CliError> {
+        let skip: usize = self.cursor.as_deref().map_or(Ok(0), parse_cursor)?;
+        let end = self.limit.map_or(usize::MAX, |limit| skip.saturating_add(limit as usize));
+        let next = (items.len() > end).then(|| end.to_string());
+        items.truncate(end);
+        items.drain(..skip.min(items.len()));
+        Ok(List::new(self, next))
+    }
+
+    /// Requests pages until there are enough items, or no more. `request` gets where its page begins, and how many
+    /// items are wanted; it may return more or fewer. `start` and `default_limit` apply without the options.
+    pub async fn fetch<T>(
+        &self,
+        start: Option<String>,
+        default_limit: usize,
+        mut request: impl AsyncFnMut(Option<String>, usize) -> Result<Page<T>, CliError>,
+    ) -> Result<(Vec<T>, List<'_>), CliError> {
+        let limit = self.limit.map_or(default_limit, |limit| limit as usize);
+        let (mut skip, mut start) = self.cursor.as_deref().map_or((0, start), decode_cursor);
+        let mut items = Vec::new();
+        let next = loop {
+            let wanted = skip.saturating_add(limit - items.len());
+            let (page, next) = request(start.clone(), wanted).await?;
+            let count = page.len();
+            items.extend(page.into_iter().take(wanted).skip(skip));
+            if count > wanted {
+                break Some(encode_cursor(wanted, &start.unwrap_or_default()));
+            }
+            if next.is_none() || items.len() == limit {
+                break next.map(|next| encode_cursor(0, &next));
+            }
+            skip = skip.saturating_sub(count);
+            start = next;
+        };
+        Ok((items, List::new(self, next)))
+    }
+}
+
+/// The part of a list that is printed.
+#[must_use]
+pub struct List<'o> {
+    options: &'o ListOptions,
+    /// The cursor for the rest, if the list is cut.
+    pub next: Option<String>,
+    heading: Vec<&'static str>,
+    rows: Vec<Vec<String>>,
+    /// The item that `show` asks for.
+    found: Option<Value>,
+    /// The sentence that names the cursor.
+    more: String,
+    if_empty: Option<String>,
+    above: String,
+    below: String,
+}
+
+impl<'o> List<'o> {
+    fn new(options: &'o ListOptions, next: Option<String>) -> List<'o> {
+        List {
+            options,
+            more: next.iter().map(|next| format!("There are more: use --cursor {}\n", quote(next))).collect(),
+            next,
+            heading: Vec::new(),
+            rows: Vec::new(),
+            found: None,
+            if_empty: None,
+            above: String::new(),
+            below: String::new(),
+        }
+    }
+
+    /// One row for each item.
+    pub fn rows<T: Serialize, const N: usize>(
+        self,
+        heading: [&'static str; N],
+        items: &[T],
+        row: impl Fn(&T) -> [String; N],
+    ) -> List<'o> {
+        self.row_groups(heading, items, |item| vec![row(item)])
+    }
+
+    /// Several rows for each item. The limit counts items.
+    pub fn row_groups<T: Serialize, const N: usize>(
+        mut self,
+        heading: [&'static str; N],
+        items: &[T],
+        rows_of: impl Fn(&T) -> Vec<[String; N]>,
+    ) -> List<'o> {
+        self.heading = heading.to_vec();
+        for item in items {
+            let rows: Vec<Vec<String>> = rows_of(item).into_iter().map(Vec::from).collect();
+            if let Some(only) = &self.options.only {
+                if self.found.is_some() || rows.first().and_then(|row| row.first()) != Some(only) {
+                    continue;
+                }
+                self.found = serde_json::to_value(item).ok();
+            }
+            self.rows.extend(rows);
+        }
+        self
+    }
+
+    /// The sentence that stands for a table without rows.
+    pub fn if_empty(self, sentence: &str) -> List<'o> {
+        List { if_empty: Some(format!("{sentence}\n")), ..self }
+    }
+
+    /// Lines above and below a table. The other formats have only rows.
+    pub fn between(self, above: &str, below: &str) -> List<'o> {
+        List { above: above.to_owned(), below: below.to_owned(), ..self }
+    }
+
+    /// For a list that also has a flag of its own to continue: the lines that name it, if no option is given.
+    pub fn own_hint(mut self, lines: impl FnOnce(&str) -> String) -> List<'o> {
+        if let Some(next) = self.next.as_deref().filter(|_| self.options.is_default()) {
+            self.more = lines(next);
+        }
+        self
+    }
+
+    /// `reply` is what `--json` prints.
+    pub fn output<R: Serialize>(mut self, reply: &R) -> Result<CommandOutput, CliError> {
+        if let Some(only) = &self.options.only {
+            return self.item(only);
+        }
+        let is_json = IS_JSON.load(Ordering::Relaxed);
+        if is_json && (self.options.format.is_some() || !self.options.columns.is_empty()) {
+            return Err(CliError::Usage(
+                "--json prints every field: leave it out to use --format or --columns".into(),
+            ));
+        }
+
+        self.select_columns()?;
+        let mut output = match self.options.format.unwrap_or(ListFormat::Table) {
+            ListFormat::Table => CommandOutput::new(reply, self.table())?,
+            ListFormat::Csv => CommandOutput::data(reply, self.csv())?,
+            ListFormat::Jsonl => CommandOutput { text: self.json_lines(), ..CommandOutput::data(reply, "")? },
+        };
+
+        // Programs read standard output, so the cursor goes to standard error, unless the reply has it.
+        if is_json {
+            let is_in_reply = || serde_json::to_value(reply).is_ok_and(|reply| reply["next"].is_string());
+            output.note =
+                self.next.filter(|_| !is_in_reply()).map(|next| json!({ "next": next }).to_string());
+        } else if self.next.is_some() && !self.options.is_table() {
+            output.note = Some(self.more);
+        }
+        Ok(output)
+    }
+
+    fn item(&self, id: &str) -> Result<CommandOutput, CliError> {
+        let Some(found) = &self.found else {
+            let first = self.heading.first().copied().unwrap_or_default();
+            return Err(CliError::Failed(format!(
+                "{id} is not found: `list` has them in its column {first}"
+            )));
+        };
+        let mut fields = KeyValues::default();
+        for row in &self.rows {
+            for (heading, cell) in self.heading.iter().zip(row).filter(|(_, cell)| !cell.is_empty()) {
+                fields = fields.with(&heading.to_lowercase(), cell);
+            }
+        }
+        CommandOutput::new(found, fields.text())
+    }
+
+    fn select_columns(&mut self) -> Result<(), CliError> {
+        let names: Vec<String> = self.heading.iter().copied().map(column_name).collect();
+        let mut chosen = Vec::new();
+        for column in &self.options.columns {
+            let Some(at) = names.iter().position(|name| *name == column_name(column)) else {
+                let names = names.join(", ");
+                return Err(CliError::Usage(format!("this list has no column \"{column}\": use {names}")));
+            };
+            if !chosen.contains(&at) {
+                chosen.push(at);
+            }
+        }
+
+        if !chosen.is_empty() {
+            self.heading = chosen.iter().map(|at| self.heading[*at]).collect();
+            for row in &mut self.rows {
+                *row = chosen.iter().map(|at| row[*at].clone()).collect();
+            }
+        }
+        Ok(())
+    }
+
+    fn table(&self) -> String {
+        // Beyond the last item, the sentence would be untrue.
+        let sentence =
+            self.if_empty.clone().filter(|_| self.rows.is_empty() && self.options.cursor.is_none());
+        let table = sentence.unwrap_or_else(|| table(&self.heading, &self.rows));
+        format!("{}{table}{}{}", self.above, self.more, self.below)
+    }
+
+    fn csv(&self) -> String {
+        let names: Vec<String> = self.heading.iter().copied().map(column_name).collect();
+        let line = |row: &Vec<String>| spreadsheet::line(row.iter().map(String::as_str).map(csv_cell));
+        [&names].into_iter().chain(&self.rows).map(line).collect()
+    }
+
+    /// Written by hand, because a map would sort the columns.
+    fn json_lines(&self) -> String {
+        let mut text = String::new();
+        for row in &self.rows {
+            let fields = self.heading.iter().zip(row).map(|(heading, cell)| {
+                let value = if cell.is_empty() || cell == ABSENT { Value::Null } else { json!(cell) };
+                format!("\"{}\":{value}", column_name(heading))
+            });
+            text += &format!("{{{}}}\n", fields.collect::<Vec<_>>().join(","));
+        }
+        super::escape_json(&text)
+    }
+}
+
+/// `USES LEFT` gives `uses_left`.
+fn column_name(heading: &str) -> String {
+    heading.trim().to_lowercase().replace([' ', '-'], "_")
+}
+
+/// A number, also one with a currency, may keep its sign. Anything else could be a formula.
+fn csv_cell(cell: &str) -> CsvCell<'_> {
+    let is_currency = |word: &str| word.len() == 3 && word.bytes().all(|byte| byte.is_ascii_uppercase());
+    let number =
+        cell.split_once(' ').filter(|(_, unit)| is_currency(unit)).map_or(cell, |(number, _)| number);
+    match CsvCell::number_or_text(number) {
+        _ if cell == ABSENT => CsvCell::Plain(""),
+        CsvCell::Plain(_) => CsvCell::Plain(cell),
+        CsvCell::Text(_) => CsvCell::Text(cell),
+    }
+}
