@@ -90,6 +90,7 @@ pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
 
     found.extend(certificates::preflight(file, id).err());
     found.extend(mail_settings_and_job::settings(file, id).err());
+    found.extend(crate::jobs::stripe_account(file, id).err());
     found.extend(file.translations_dir().and_then(|dir| translation_files::load(&dir).err()));
     let fonts = finance::load_fallback_fonts(&file.invoice_fonts());
     found.extend(fonts.err().map(|error| FatalError::with_context("cluster.invoice_fonts", error)));

@@ -61,6 +61,7 @@ pub struct ServerDependencies {
     pub command_log: Option<CommandLog>,
     /// The external provider that verifies registrants.
     pub verification_provider: Option<mail::VerificationProvider>,
+    pub stripe: Option<Arc<stripe::Stripe>>,
     /// Opens the control panel's login links. Only `dev` has one.
     pub login_key: Option<String>,
 }
@@ -106,6 +107,7 @@ fn panel_context(file: &ClusterFile, node: u64, deps: &ServerDependencies) -> pa
         cache: ViewCache::default(),
         memory: deps.login_key.as_deref().map(panel::PanelMemory::with_login_links).unwrap_or_default(),
         provider: deps.verification_provider.clone(),
+        stripe: deps.stripe.clone(),
         lookup_url: crate::deliveries::rdap_url(file),
     }
 }

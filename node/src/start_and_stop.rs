@@ -15,7 +15,7 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
     health_and_metrics_http::StatusServer,
-    jobs::Jobs,
+    jobs::{Jobs, stripe_account},
     join_and_step_down::{bootstrap_or_join, catch_up, step_down},
     keys::KeyRing,
     mail_metrics::MailCollector,
@@ -225,6 +225,7 @@ async fn serve_until_stopped(
     let peers = raft_startup::listen(section.addresses.raft.listen_address()).await?;
     public_servers::preflight(file, bundle.node).await?;
     let mail_settings = mail_settings_and_job::settings(file, bundle.node)?;
+    let stripe = stripe_account(file, bundle.node)?;
     let data = open_data(file, bundle, &node_metrics, error_sender)?;
     let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
 
@@ -241,6 +242,7 @@ async fn serve_until_stopped(
     let command_log = open_command_log(bundle, &cluster, section.addresses.epp.is_some());
     let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
     jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());
+    tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
     if demo != DevMode::Off {
         tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir()));
     }
@@ -280,6 +282,7 @@ async fn serve_until_stopped(
             watch,
             command_log,
             verification_provider: mail_settings.and_then(|settings| settings.provider),
+            stripe,
             login_key: demo.login_key(),
         };
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);

@@ -282,6 +282,7 @@ fn routes() -> Vec<Route> {
         post("/access/password", Portal(RegistrarAccess), registrar_epp_access::change_password),
 
         get("/account", Portal(AccountRead), account_statement::show),
+        post("/account", Portal(AccountRead), account_statement::start_top_up),
         get("/invoices", AccountRead, crate::pages::invoice_list::list),
         get("/invoices/{id}", AccountRead, invoices::show),
         get("/balances", Staff(AccountRead), billing::balances::list),

@@ -22,6 +22,8 @@ pub struct PanelContext {
     pub cache: ViewCache,
     /// The external provider that verifies registrants.
     pub provider: Option<VerificationProvider>,
+    /// `None` if registrars can't pay by card.
+    pub stripe: Option<Arc<stripe::Stripe>>,
     /// The public look-up page, to which the public forms link.
     pub lookup_url: Option<String>,
     pub memory: PanelMemory,
@@ -43,6 +45,8 @@ pub struct PanelMemory {
     pub(crate) registrant_link_throttle: LinkThrottle<3600>,
     /// Requests for a password reset, by the hour.
     pub(crate) reset_throttle: LinkThrottle<3600>,
+    /// Requests to Stripe.
+    pub(crate) top_up_throttle: LinkThrottle,
     /// Held while the checks run that the inbox has started.
     pub(crate) first_doctor_run: Arc<tokio::sync::Mutex<()>>,
     pub(crate) exports: ExportSlots,

@@ -6,6 +6,7 @@ mod alerts;
 mod architecture;
 mod background_jobs;
 mod backups;
+mod card_top_up;
 mod cases;
 mod cleared_contact_fields;
 mod clearinghouse;

@@ -180,6 +180,7 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
         cache: ViewCache::default(),
         memory: PanelMemory::default(),
         provider: None,
+        stripe: None,
     })
 }
 

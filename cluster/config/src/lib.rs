@@ -33,8 +33,8 @@ pub use crate::{
         dns_checks::DnsChecksConfig,
         file::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-            FeedConfig, NodeSection, PARTITIONS_MAX, PartitionSection, PartitionsFile, TermsOfUse,
-            WebhooksConfig,
+            FeedConfig, NodeSection, PARTITIONS_MAX, PartitionSection, PartitionsFile, StripeConfig,
+            TermsOfUse, WebhooksConfig,
         },
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},
         limits::{EppLimits, LimitsConfig, ServiceLimits},

@@ -157,6 +157,13 @@ fn a_written_file_reads_back() {
             staff: None,
             pages: "https://registry.example/".into(),
         }),
+        stripe: Some(config::StripeConfig {
+            key_file: "stripe.key".into(),
+            limits: vec![
+                ["10.00 EUR", "500.00 EUR"].map(|it| registry::billing::Money::parse(it).unwrap()).into(),
+            ],
+            url: "https://stripe.example".into(),
+        }),
         feeds: [(
             "phish".to_owned(),
             config::FeedConfig {

@@ -218,6 +218,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         mail: None,
         service: None,
         feeds: std::collections::BTreeMap::new(),
+        stripe: None,
         acme: None,
         panel_url: nodes.values().find_map(|node| node.addresses.panel).map(|at| format!("https://{at}/")),
         nodes,

@@ -4,6 +4,7 @@
 
 mod abuse_feeds;
 mod api_token_use;
+mod card_payments;
 mod contact_copy;
 mod das_index;
 mod data_check;
@@ -28,6 +29,7 @@ mod usage_statistics;
 mod webhooks;
 mod zone_publish;
 
+pub use card_payments::stripe_account;
 pub use data_check::DataChecker;
 pub use dns_checks::DnsChecks;
 pub use error::JobError;

@@ -1,6 +1,10 @@
 //! A registrar's account statement: the balance, the sums of a month, and its ledger entries by day.
 
-use super::{billing::payment_details, domains::unicode, invoices, registrars};
+use super::{
+    billing::{payment_details, top_up},
+    domains::unicode,
+    invoices, registrars,
+};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Row, Severity, Stat, Tab, Table,
@@ -80,8 +84,19 @@ fn account_in_path(ctx: &RequestContext) -> Result<AccountOwner, PageError> {
     Ok(AccountOwner { id, registrar, path })
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    statement_page(&ctx, &own_account(&ctx)?)
+pub async fn show(mut ctx: RequestContext) -> PageResult {
+    let owner = own_account(&ctx)?;
+    let Some(session) = ctx.query.non_empty("checkout") else { return statement_page(&ctx, &owner) };
+    let result = top_up::finish(&ctx, &owner.registrar.handle, &session).await?;
+    ctx.view = ctx.latest_view().await;
+    let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
+    Ok(page.alert(result).into())
+}
+
+pub async fn start_top_up(ctx: RequestContext) -> PageResult {
+    let owner = own_account(&ctx)?;
+    let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
+    top_up::start(&ctx, &owner.registrar.handle, *page).await
 }
 
 pub async fn show_for_registrar(ctx: RequestContext) -> PageResult {
@@ -454,14 +469,17 @@ fn csv_row(
     cells.map(Into::into).to_vec()
 }
 
-/// Adds the forms for payments and for the credit limit, for staff who may use them.
+/// Adds the forms for payments and for the credit limit, for staff who may use them, or the registrar's top-up.
 fn with_billing_forms(
     ctx: &RequestContext,
     owner: &AccountOwner,
     currency: Option<Currency>,
     page: Page,
 ) -> Page {
-    if !ctx.is_staff() || !ctx.has_permission(Permission::AccountCredit) {
+    if !ctx.is_staff() {
+        return top_up::with_form(ctx, page, currency);
+    }
+    if !ctx.has_permission(Permission::AccountCredit) {
         return page;
     }
 

@@ -196,6 +196,7 @@ impl Harness {
             cache: ViewCache::default(),
             memory,
             provider: Some(provider()),
+            stripe: None,
         };
         let app = TowerToHyperService::new(panel::app(Arc::new(context)));
         let harness = Harness {

@@ -42,6 +42,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "registry",
             "storage",
             "spreadsheet",
+            "stripe",
             "translations",
         ],
     ),
@@ -70,6 +71,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("openpgp", &[]),
     ("delivery", &["bounded-xml", "escrow", "http-client", "openpgp"]),
     ("mail", &["finance", "http-client", "job", "registry", "storage", "translations"]),
+    ("stripe", &["http-client", "registry", "storage"]),
     ("epp-client", &["bounded-xml", "tls-provider"]),
     ("rst", &["delivery", "escrow", "openpgp", "epp-client"]),
     (

@@ -1,6 +1,7 @@
 //! Backups of real nodes.
 
 mod alerts;
+mod card_payments;
 mod clock_jump;
 mod damaged_state;
 mod local_directory;

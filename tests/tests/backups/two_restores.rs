@@ -104,7 +104,7 @@ impl Witness {
 }
 
 /// Restores into a new directory, and starts the node at the old addresses. It archives no log during the test.
-fn restore(registry: &TestCluster, shell: &Shell, dir: &str, options: &str) -> (Value, Process) {
+pub(super) fn restore(registry: &TestCluster, shell: &Shell, dir: &str, options: &str) -> (Value, Process) {
     let restored = shell.json(&format!(
         "mkdir {dir}; sed 's/^log_every_s.*/log_every_s = 3600/' cluster.toml > {dir}/cluster.toml; \
          namingo-admin backup restore --from backup --keys exported.keys --config {dir}/cluster.toml {options}"

@@ -5,7 +5,7 @@ use config::{ClusterFile, LimitsConfig};
 use std::{collections::BTreeMap, path::Path};
 
 /// Every section, with the keys that it needs.
-const SECTIONS: [(&str, &str); 16] = [
+const SECTIONS: [(&str, &str); 17] = [
     ("cluster", "name = 'c'\ndata_dir = 'data'"),
     ("repository", "name = 'main'\nroid_suffix = 'TEST'"),
     ("node.1", "role = 'voter'\nraft = '127.0.0.1:7001'\nadmin = '127.0.0.1:7091'"),
@@ -22,6 +22,7 @@ const SECTIONS: [(&str, &str); 16] = [
     ("limits.das", ""),
     ("limits.rdap", ""),
     ("feed.name", "url = 'https://feeds.example/'\ncategory = 'spam'"),
+    ("stripe", "key_file = 'key'\namount_max = ['5.00 EUR']"),
 ];
 
 /// Parses the smallest file that has every section, with one more line in one of them.
@@ -70,6 +71,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
             ("backup.keep_days", backup.keep_days.to_string()),
             ("backup.log_every_s", backup.log_every_s.to_string()),
             ("feed.NAME.every_minutes", file.feeds["name"].every_minutes.to_string()),
+            ("stripe.url", quoted(&file.stripe.as_ref().unwrap().url)),
             ("mail.port", mail.port.to_string()),
             ("mail.tls", quoted(&mail.tls)),
             ("limits.writes", writes.to_string()),

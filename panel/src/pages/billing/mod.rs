@@ -9,6 +9,7 @@ pub mod reminder;
 pub mod seller;
 mod statement_columns;
 pub mod tasks;
+pub mod top_up;
 
 use crate::{
     components::{Inline, Severity, Shape},

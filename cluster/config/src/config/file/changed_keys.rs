@@ -7,11 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use toml::{Table, Value};
 
 /// How the keys begin whose effect must not depend on which voter leads or answers.
-const SHARED: [&str; 10] = [
+const SHARED: [&str; 11] = [
     "backup.",
     "mail.",
     "service.",
     "feed.",
+    "stripe.",
     "dns_checks.",
     "webhooks.",
     "repository.",

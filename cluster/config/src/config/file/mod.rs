@@ -15,6 +15,7 @@ mod limits_section;
 mod mail_and_service_sections;
 mod parse;
 mod partitions_file;
+mod stripe_section;
 mod validate;
 mod webhooks_section;
 mod write;
@@ -23,6 +24,7 @@ pub use error::ConfigError;
 
 pub use feed_sections::FeedConfig;
 pub use partitions_file::{PARTITIONS_MAX, PartitionSection, PartitionsFile};
+pub use stripe_section::StripeConfig;
 pub use webhooks_section::WebhooksConfig;
 
 use crate::{
@@ -81,6 +83,8 @@ pub struct ClusterFile {
     pub service: Option<ServiceConfig>,
     /// Abuse feeds, by name.
     pub feeds: BTreeMap<String, FeedConfig>,
+    /// `None` if registrars can't pay by card.
+    pub stripe: Option<StripeConfig>,
     /// `None` if no certificate comes from an ACME server.
     pub acme: Option<AcmeConfig>,
     /// As written in the file; see [`ClusterFile::panel_url`].

@@ -29,6 +29,7 @@ const SECTIONS: &[&str] = &[
     "mail",
     "service",
     "feed",
+    "stripe",
     "acme",
     "node",
 ];
@@ -173,6 +174,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
         mail: mail_and_service_sections::read(root)?,
         service: mail_and_service_sections::read_service(root)?,
         feeds: super::feed_sections::read(root)?,
+        stripe: super::stripe_section::read(root)?,
         acme: https_keys::read_acme(root)?,
         panel_url: cluster.optional_text("panel_url")?.map(str::to_owned),
         nodes: nodes(root)?,

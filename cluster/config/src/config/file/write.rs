@@ -96,6 +96,7 @@ impl Display for ClusterFile {
             https_keys::write_acme(f, config)?;
         }
         super::feed_sections::write(f, &self.feeds)?;
+        self.stripe.iter().try_for_each(|config| super::stripe_section::write(f, config))?;
 
         self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
     }

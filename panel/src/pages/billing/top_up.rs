@@ -1,0 +1,122 @@
+//! Top-up by card: the form on a registrar's account, the way to Stripe's page, and the way back.
+
+use super::format_money;
+use crate::{
+    components::{Alert, Button, Form, Page, Severity},
+    forms::{Amount, OrShow, Text, form},
+    object_page::ObjectPage,
+    page_error::PageError,
+    page_response::PageResponse,
+    request_context::RequestContext,
+};
+use registry::{
+    Actor, Refusal,
+    billing::{Currency, Money},
+    view::paged_lists,
+};
+use stripe::{Merchant, Stripe, StripeError};
+
+form! {
+    struct TopUpForm(ctx, code: &str) {
+        amount: Amount => hint("amount-hint").required(),
+        currency: Text => hidden(code),
+    }
+}
+
+/// The smallest and the largest top-up in a currency, and the sentence that states them.
+fn limits(ctx: &RequestContext, currency: Currency) -> Option<(Money, Money, String)> {
+    let (min, max) = *ctx.panel.stripe.as_ref()?.limits.iter().find(|(min, _)| min.currency == currency)?;
+    let args = [
+        ("min", format_money(currency, min.units).into()),
+        ("max", format_money(currency, max.units).into()),
+    ];
+    Some((min, max, ctx.t_args("billing-top-up-limits", &args)))
+}
+
+/// Adds the form to a registrar's own account, if its currency is offered.
+pub fn with_form(ctx: &RequestContext, page: Page, currency: Option<Currency>) -> Page {
+    let Some((min, _, text)) = currency.and_then(|currency| limits(ctx, currency)) else { return page };
+    let code = min.currency.as_str();
+    let mut object = ObjectPage::new(ctx, page, format!("/account?in={code}"));
+    let form = Form::review(ctx, "/account", TopUpForm::fields(ctx, code));
+    object.primary_form("top-up", ctx.t("billing-top-up"), text, form);
+    object.finish()
+}
+
+/// Each call is a request to Stripe, so they are limited.
+fn account(ctx: &RequestContext) -> Result<(&Stripe, Merchant), PageError> {
+    let stripe = ctx.panel.stripe.as_deref().ok_or(PageError::NotFound)?;
+    ctx.panel.memory.top_up_throttle.ensure_admitted(ctx.peer)?;
+    let repository = ctx.panel.cache.repository(&ctx.view)?;
+    // A restored cluster that is on hold may be only a copy.
+    if repository.held_since.is_some() {
+        return Err(PageError::Invalid(ctx.t("billing-top-up-unavailable")));
+    }
+    Ok((stripe, Merchant::new(&ctx.view, &repository)?))
+}
+
+/// Reviews the amount. The page links to Stripe, because a form may only lead to the panel.
+pub async fn start(ctx: &RequestContext, handle: &str, form: Page) -> Result<PageResponse, PageError> {
+    let TopUpForm { amount, .. } = TopUpForm::parse(ctx).or_show(&form)?;
+    let currency = amount.currency;
+    let (min, max, text) = limits(ctx, currency).ok_or(PageError::NotFound)?;
+    let accounts = paged_lists::accounts(&ctx.view, ctx.registrar().ok_or(PageError::Forbidden)?)?;
+    if !accounts.iter().any(|(own, _)| *own == currency) {
+        return Err(PageError::NotFound);
+    }
+    if !(min.units..=max.units).contains(&amount.units) {
+        return Err(form.error_at("amount", text));
+    }
+
+    let (stripe, merchant) = account(ctx)?;
+    let path = format!("/account?in={currency}");
+    let url = match stripe
+        .start_checkout(&merchant, handle, amount, &format!("https://{}{path}", ctx.host))
+        .await
+    {
+        Ok(url) => url,
+        Err(StripeError::Amount(_)) => return Err(form.error_at("amount", ctx.t("billing-top-up-round"))),
+        Err(error) => {
+            tracing::error!(%error, "a top-up could not be started");
+            return Ok(PageResponse::form_error(form, ctx.t("billing-top-up-unavailable")));
+        }
+    };
+
+    let text =
+        ctx.t_args("billing-top-up-review", &[("amount", format_money(currency, amount.units).into())]);
+    let page = Page::new("account", ctx.t("billing-top-up")).breadcrumb(path, ctx.t("menu-account"));
+    let pay = Button::new(url, ctx.t("billing-top-up-continue")).primary();
+    Ok(page.button(pay).block(Alert::new(Severity::Info, text)).into())
+}
+
+/// Posts the payment of a payer who has returned. The URL proves nothing: only Stripe's answer counts.
+pub async fn finish(ctx: &RequestContext, handle: &str, session: &str) -> Result<Alert, PageError> {
+    let pending = Alert::new(Severity::Info, ctx.t("billing-top-up-pending"));
+    let (stripe, merchant) = account(ctx)?;
+    let checkout = match stripe.checkout(&merchant, session).await {
+        Ok(found) => found.filter(|found| found.registrar == handle).ok_or(PageError::NotFound)?,
+        Err(error) => {
+            tracing::warn!(%error, "a top-up could not be fetched");
+            return Ok(pending);
+        }
+    };
+    if checkout.has_failed {
+        return Ok(Alert::new(Severity::Error, ctx.t("billing-top-up-failed")));
+    }
+    let Some(payment) = checkout.payment else { return Ok(pending) };
+
+    // The job hands what can't be posted to staff.
+    let view = ctx.latest_view().await;
+    if payment.needs_staff(&view)? {
+        return Ok(pending);
+    }
+    if payment.is_missing(&view)? {
+        let posted = ctx.submit(payment.command(), Actor::System).await;
+        if !matches!(posted, Ok(Ok(_) | Err(Refusal::Exists { .. }))) {
+            return Ok(pending);
+        }
+    }
+    let Money { units, currency } = payment.booking.money;
+    let text = ctx.t_args("billing-top-up-done", &[("amount", format_money(currency, units).into())]);
+    Ok(Alert::new(Severity::Ok, text))
+}
