@@ -23,7 +23,10 @@ use futures_util::future::join_all;
 use operations::approval_request;
 use registry::{
     Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
-    audit::history::{CommandPreview, FieldChange},
+    audit::{
+        history::{CommandPreview, FieldChange},
+        selection::new_bulk_number,
+    },
     auth::approval::exceeds_daily_holds,
 };
 use serde::{Deserialize, Serialize};
@@ -66,6 +69,8 @@ struct BulkTicket {
     batch: BulkProposal,
     /// The commands that are executed first.
     before: Vec<Step>,
+    /// The bulk action's number in the journal.
+    number: Option<u64>,
     /// For each command, its svTRID and the fingerprint of its preview.
     planned: Vec<(SvTrid, [u8; 32])>,
     at: Timestamp,
@@ -188,7 +193,8 @@ fn preview_page(
     }
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
 
-    let ticket = BulkTicket { batch, before, planned, at, needs_approval, skipped };
+    let number = new_bulk_number(view, ctx.panel.services.svtrids.next())?;
+    let ticket = BulkTicket { batch, before, number, planned, at, needs_approval, skipped };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
 }
 
@@ -359,7 +365,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
             pending.push(execute(
                 &ctx,
                 &by,
-                command,
+                command.in_bulk(ticket.number),
                 *svtrid,
                 settled.clone().or_else(|| interrupted.clone()),
             ));

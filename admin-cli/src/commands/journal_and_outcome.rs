@@ -33,6 +33,7 @@ pub struct OutcomeArgs {
 #[command(after_long_help = "Examples:\n  \
     namingo-admin journal\n  \
     namingo-admin journal --user ada --since 2026-11-01 --until 2026-12-01\n  \
+    namingo-admin journal --registrar alpha --kind name_servers,delete --since 2026-11-24T09:00:00Z\n  \
     namingo-admin journal --command policy_set --object example --json\n  \
     namingo-admin journal --rows 100 --before 51234")]
 pub struct JournalArgs {
@@ -72,7 +73,8 @@ fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
 fn author(row: &JournalRowView) -> String {
     let approver = row.approver.iter().map(|approver| format!(", approved by {approver}"));
     let reason = Some(&row.reason).filter(|reason| !reason.is_empty()).map(|reason| format!(": {reason}"));
-    [row.by.clone()].into_iter().chain(approver).chain(reason).collect()
+    let bulk = row.bulk.map(|number| format!(", in bulk action {number}"));
+    [row.by.clone()].into_iter().chain(approver).chain(bulk).chain(reason).collect()
 }
 
 fn render_outcome(row: &JournalRowView) -> String {

@@ -1,6 +1,8 @@
 //! The outcome of a command, and the rows of the journal.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow, context::scan};
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, SelectChanges, Workflow, context::scan,
+};
 use clap::Args;
 use registry::{
     Command, DAY_MS, Outcome, SvTrid, Timestamp,
@@ -144,6 +146,23 @@ pub struct SearchJournal {
     #[serde(default)]
     #[arg(long = "command", alias = "verb", value_name = "NAME")]
     pub verb: Option<String>,
+    /// Done by this registrar: over EPP, with its API tokens or by its users
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "CLID")]
+    pub registrar: Option<String>,
+    /// Done with the API token of this name
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "NAME")]
+    pub token: Option<String>,
+    /// Only changes of these kinds: `name_servers`, `dnssec`, `glue`, `host_name`, `statuses`, `contacts`,
+    /// `contact_data`, `authinfo`, `create`, `renew`, `transfer`, `delete` or `restore`
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[arg(long = "kind", value_name = "KIND", value_delimiter = ',')]
+    pub kinds: Vec<String>,
+    /// Part of the bulk action with this number
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "NUMBER")]
+    pub bulk: Option<u64>,
 }
 
 impl SearchJournal {
@@ -162,10 +181,10 @@ impl Query for SearchJournal {
             Some(JournalCursor::Index(index)) => Some((*index, 0)),
             Some(JournalCursor::Text(text)) => Some(parse_cursor(text)?),
         };
+        let view = context.view().await?;
+        let SearchJournal { registrar, person: user, token, since, until, kinds, bulk, rows, .. } = self;
         let wanted = AuditFilter {
-            since: self.since.map(|at| at.0),
-            until: self.until.map(|at| at.0),
-            user: self.person,
+            changes: SelectChanges { registrar, user, token, since, until, kinds, bulk }.resolve(&view)?,
             // A handle can begin or end with a dot.
             object: self.object.map(|text| match registry::view::pasted_name(&text).into_owned() {
                 name if name.contains('.') || !text.is_ascii() => name,
@@ -174,8 +193,8 @@ impl Query for SearchJournal {
             command: self.verb,
         };
 
-        scan(context.view().await?, move |view| {
-            let page = journal_search::page(view, &wanted, before, self.rows.into())?;
+        scan(view, move |view| {
+            let page = journal_search::page(view, &wanted, before, rows.into())?;
             let rows = page.rows.into_iter().map(|((index, step), row)| {
                 Ok(PositionedJournalRow { index, step, row: to_view(view, row)? })
             });
@@ -247,6 +266,9 @@ pub struct JournalRowView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     pub changes: Vec<PreviousValueView>,
+    /// The number of the bulk action that it is part of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bulk: Option<u64>,
 }
 
 /// A field that changed, and its old value.
@@ -333,6 +355,7 @@ fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
         outcome: outcome.to_owned(),
         message,
         changes,
+        bulk: row.bulk,
     })
 }
 

@@ -8,12 +8,14 @@ use crate::{
     page_error::PageError,
     page_response::PageResult,
     refusal_messages,
-    request_context::RequestContext,
+    request_context::{Params, RequestContext},
 };
+use operations::{DateTime, SelectChanges};
 use registry::{
     Actor, Outcome, RuleError,
     audit::history::{self as changes, ObjectKind, field_text},
     engine::journal::{JournalKey, JournalRow},
+    registrar,
     view::{self, paged_lists},
 };
 use std::collections::BTreeSet;
@@ -35,6 +37,32 @@ const ROUTINE: &[&str] = &[
     "session_touch",
     "zone_publish",
 ];
+
+/// The parameters that select changes.
+pub const SELECTION: [&str; 7] = ["registrar", "user", "token", "since", "until", "change", "bulk"];
+
+/// The changes that the parameters of [`SELECTION`] select. A registrar's users get only its own.
+///
+/// # Errors
+/// A time or a number can't be read.
+pub fn selection(ctx: &RequestContext, params: &Params) -> Result<SelectChanges, PageError> {
+    let unreadable =
+        |text: String| PageError::Invalid(ctx.t_args("journal-unreadable", &[("text", text.into())]));
+    let time = |name: &str| {
+        params.non_empty(name).map(|text| text.parse::<DateTime>().map_err(|_| unreadable(text))).transpose()
+    };
+    let bulk = params.non_empty("bulk").map(|text| text.parse::<u64>().map_err(|_| unreadable(text)));
+    let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
+    Ok(SelectChanges {
+        registrar: own.or_else(|| params.non_empty("registrar")),
+        user: params.non_empty("user"),
+        token: params.non_empty("token"),
+        since: time("since")?,
+        until: time("until")?,
+        kinds: params.all("change").filter(|word| !word.is_empty()).map(str::to_owned).collect(),
+        bulk: bulk.transpose()?,
+    })
+}
 
 pub(super) fn parse_key(text: &str) -> Option<JournalKey> {
     let (index, step) = text.split_once('.')?;

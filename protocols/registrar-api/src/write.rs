@@ -129,6 +129,7 @@ impl Call {
                 key: self.key.as_ref().map(|key| key.key),
                 revision: revision.filter(|_| !self.is_dry_run),
                 creates_hosts: true,
+                bulk: None,
             }));
 
             let svtrid = self.activity().svtrid;

@@ -1,15 +1,14 @@
-//! Searches the journal by time, user, object and command. Rows come newest first, page by page.
+//! Searches the journal by a selection of changes, object and command. Rows come newest first, page by page.
 
+use super::selection::ChangeSelection;
 use crate::{
     engine::{
-        actor::Actor,
         journal::{JournalKey, JournalRow},
         tables::JOURNAL,
     },
     types::time::Timestamp,
 };
-use std::ops::Bound;
-use storage::{Read, StorageError};
+use storage::{Read, StorageError, View};
 
 /// How many rows one page examines. If that is not enough, the page ends early and says where to continue.
 const SCANNED_MAX: usize = 50_000;
@@ -17,12 +16,7 @@ const SCANNED_MAX: usize = 50_000;
 /// Search criteria. An absent one matches everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditFilter {
-    /// From this instant on, inclusive.
-    pub since: Option<Timestamp>,
-    /// Before this instant.
-    pub until: Option<Timestamp>,
-    /// Who did or approved it, by name.
-    pub user: Option<String>,
+    pub changes: ChangeSelection,
     /// The object's name in the journal; case doesn't matter.
     pub object: Option<String>,
     pub command: Option<String>,
@@ -38,30 +32,21 @@ pub struct AuditPage {
 
 /// The matching rows before `before`, at most `limit`.
 pub fn page(
-    db: &impl Read,
+    view: &View,
     filter: &AuditFilter,
     before: Option<JournalKey>,
     limit: usize,
 ) -> Result<AuditPage, StorageError> {
-    let end = filter.until.map(|until| first_at(db, until)).transpose()?;
-    let end = match (before, end) {
-        (Some(before), Some(end)) => Bound::Excluded(before.min(end)),
-        (before, end) => before.or(end).map_or(Bound::Unbounded, Bound::Excluded),
-    };
-
     let mut page = AuditPage::default();
-    for (seen, item) in db.range_rev(&JOURNAL, (Bound::Unbounded, end)).enumerate() {
+    for (seen, item) in filter.changes.rows(view, before, false)?.enumerate() {
         let (key, row) = item?;
-        if filter.since.is_some_and(|since| row.at < since) {
-            return Ok(AuditPage { next: None, ..page });
-        }
         if page.rows.len() >= limit || seen >= SCANNED_MAX {
             return Ok(page);
         }
 
         // the next page starts below the last row examined
         page.next = Some(key);
-        if filter.matches(&row) {
+        if filter.matches(key, &row) {
             page.rows.push((key, row));
         }
     }
@@ -70,22 +55,11 @@ pub fn page(
 }
 
 impl AuditFilter {
-    fn matches(&self, row: &JournalRow) -> bool {
+    fn matches(&self, key: JournalKey, row: &JournalRow) -> bool {
         let is = |filter: &Option<String>, found: &str| {
             filter.as_ref().is_none_or(|filter| filter.eq_ignore_ascii_case(found))
         };
-        let mut users = [Some(&row.by), row.approver.as_ref()].into_iter().flatten().filter_map(actor_name);
-        is(&self.command, &row.command)
-            && is(&self.object, &row.object)
-            && self.user.as_ref().is_none_or(|filter| users.any(|name| name == filter))
-    }
-}
-
-fn actor_name(by: &Actor) -> Option<&str> {
-    match by {
-        Actor::Operator { who, .. } => Some(who.name()),
-        Actor::User { name, .. } => Some(name),
-        Actor::Registrar(_) | Actor::Token { .. } | Actor::System => None,
+        is(&self.command, &row.command) && is(&self.object, &row.object) && self.changes.selects_row(key, row)
     }
 }
 

@@ -4,3 +4,4 @@ pub mod daily_usage_counts;
 pub mod history;
 pub mod journal_search;
 pub mod record_list_export;
+pub mod selection;

@@ -1,4 +1,5 @@
 //! A registrar's command with the conditions of its HTTP request: an idempotency key, and the revision of its object.
+//! Anybody's command can also name the bulk action that it is part of.
 //!
 //! If a condition fails, the outcome is `Superseded`, which leaves no trace. The accepting node then reads the newer
 //! state, and replays the first result, builds the command again, or reports the failed precondition.
@@ -30,6 +31,9 @@ pub struct Conditional {
     pub revision: Option<Revision>,
     /// Whether name servers that don't exist yet are created first: external ones, and those with glue.
     pub creates_hosts: bool,
+    /// The number of the bulk action that it is part of, for its journal row.
+    #[serde(with = "storage::Since::<5>")]
+    pub bulk: Option<u64>,
 }
 
 /// The journal row that last changed a domain, a host or a contact.
@@ -64,6 +68,26 @@ impl Revision {
 }
 
 impl Command {
+    /// The command as a part of a bulk action, if that has a number. A request for approval passes it on to its grant.
+    pub fn in_bulk(self, bulk: Option<u64>) -> Command {
+        if bulk.is_none() {
+            return self;
+        }
+        let command = Box::new(self);
+        Command::Conditional(Box::new(Conditional {
+            command,
+            key: None,
+            revision: None,
+            creates_hosts: false,
+            bulk,
+        }))
+    }
+
+    /// The number of the bulk action that the command is part of.
+    pub fn bulk(&self) -> Option<u64> {
+        if let Command::Conditional(conditional) = self { conditional.bulk } else { None }
+    }
+
     /// The command without the conditions of its request.
     pub fn unconditional(&self) -> &Command {
         match self {
@@ -87,12 +111,16 @@ impl Rule for Conditional {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        let registrar = ctx.by.registrar().ok_or(Refusal::SponsorRequired)?;
+        let registrar = ctx.by.registrar().ok_or(Refusal::SponsorRequired);
+        if self.bulk.is_none() {
+            registrar.clone()?;
+        }
+        ctx.bulk = self.bulk;
         let rule = self.command.rule().ok_or(Refusal::NotOperator)?;
 
         // A refusal undoes this too, so the key stays free for another attempt.
         if let Some(key) = &self.key {
-            key.claim(ctx, registrar)?;
+            key.claim(ctx, registrar?)?;
         }
         if let Some(revision) = self.revision
             && !revision.is_current(ctx, &rule.object())?

@@ -192,6 +192,7 @@ features! {
     StaffAccessNotices = 5,
         "A registrar gets a poll message when a staff user makes or changes one of its credentials. Histories say \
          which API tokens staff made.";
+    BulkActionNumbers = 5, "The journal's rows of a bulk action have its number, which selects them.";
     ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
     DisputeCover = 5,
         "The lock of a dispute or a court order also covers the registrant and the sponsor's name servers. The \

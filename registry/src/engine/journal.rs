@@ -55,6 +55,9 @@ pub struct JournalRow {
     pub outcome: Outcome,
     /// What was changed.
     pub events: Vec<Event>,
+    /// The number of the bulk action that it is part of.
+    #[serde(with = "storage::Since::<5>")]
+    pub bulk: Option<u64>,
 }
 
 impl Record for JournalRow {}
@@ -205,6 +208,7 @@ impl JournalWriter {
             object: task.object.into(),
             outcome: task.outcome,
             events: task.events,
+            bulk: None,
         };
         self.write(tx, &row)?;
         tx.keep();
@@ -231,6 +235,7 @@ impl JournalWriter {
             object: subject.object,
             outcome,
             events,
+            bulk: subject.bulk,
         };
 
         let key = self.write(tx, &row)?;
@@ -264,13 +269,20 @@ pub struct JournalSubject {
     pub approver: Option<Actor>,
     pub command: Box<str>,
     pub object: Box<str>,
+    pub bulk: Option<u64>,
 }
 
 impl JournalSubject {
     pub fn from_request(request: &Request) -> JournalSubject {
         let command = request.command.name().into();
         let object = request.command.object().into();
-        JournalSubject { by: request.by.clone(), approver: None, command, object }
+        JournalSubject {
+            by: request.by.clone(),
+            approver: None,
+            command,
+            object,
+            bulk: request.command.bulk(),
+        }
     }
 }
 

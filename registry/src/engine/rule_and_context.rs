@@ -82,6 +82,8 @@ pub struct RuleContext<'t> {
     pub(crate) objects_changed: u16,
     /// How far a sandbox has moved the dates of the task's domain back. 0 unless it is being aged.
     pub(crate) aged_ms: i64,
+    /// The number of the bulk action that the request names.
+    pub(crate) bulk: Option<u64>,
 }
 
 impl<'t> RuleContext<'t> {
@@ -104,6 +106,7 @@ impl<'t> RuleContext<'t> {
             terms: PurchaseTerms::default(),
             charges: PendingCharges::default(),
             aged_ms: aged.map_or(0, |(_, ms)| *ms),
+            bulk: None,
             objects_changed: 0,
         }
     }
@@ -171,6 +174,7 @@ impl<'t> RuleContext<'t> {
             terms,
             charges,
             aged_ms: self.aged_ms,
+            bulk: self.bulk,
             objects_changed: 0,
         };
 

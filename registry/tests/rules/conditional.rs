@@ -25,6 +25,7 @@ pub fn keyed(text: &str, command: Command) -> Command {
         key: Some(key(text)),
         revision: None,
         creates_hosts: true,
+        bulk: None,
     }))
 }
 
@@ -85,6 +86,7 @@ fn delete_as_it_is(fixture: &Fixture) -> Command {
         key: None,
         revision: Some(Revision::new(&view, ObjectKind::Domain, "a.example", row).unwrap()),
         creates_hosts: false,
+        bulk: None,
     }))
 }
 

@@ -55,7 +55,19 @@ pub fn convert(from: &View, to: &Store) -> Result<(), StorageError> {
         tx.insert(
             &JOURNAL,
             &key,
-            &JournalRow { at, due, issued, svtrid, by, approver: None, command, object, outcome, events },
+            &JournalRow {
+                at,
+                due,
+                issued,
+                svtrid,
+                by,
+                approver: None,
+                command,
+                object,
+                outcome,
+                events,
+                bulk: None,
+            },
         )
     })?;
 

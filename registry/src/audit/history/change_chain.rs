@@ -30,6 +30,8 @@ type Position<R> = (JournalKey, Option<<R as RecordWithHistory>::Previous>);
 pub(super) struct ChainLink<R: RecordWithHistory> {
     pub(super) key: JournalKey,
     pub(super) row: JournalRow,
+    /// The object's name after the row, in lower case.
+    pub(super) name: String,
     pub(super) before: Option<R::Previous>,
     pub(super) after: Option<R::Previous>,
     pub(super) secrets: Vec<&'static str>,
@@ -50,6 +52,27 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
             None => chain.end_before((u64::MAX, u16::MAX))?,
         };
         Ok(chain)
+    }
+
+    /// Starts at the row that removed an object. `name` is in lower case.
+    pub(super) fn from_end(view: &'v View, name: &str, row: JournalKey) -> ChangeChain<'v, R> {
+        let name = name.to_owned();
+        ChangeChain { view, requested_name: name.clone(), name, renamed_at: None, next: Some((row, None)) }
+    }
+
+    /// The changes from the row `since` on, without those of earlier objects of the same name.
+    pub(super) fn own_links_since(
+        mut self,
+        since: JournalKey,
+    ) -> impl Iterator<Item = Result<ChainLink<R>, StorageError>> {
+        std::iter::from_fn(move || {
+            let position = self.next.take().filter(|(key, _)| since <= *key)?;
+            let link = self.step(position).transpose()?;
+            if link.as_ref().is_ok_and(|link| link.before.is_none()) {
+                self.next = None;
+            }
+            Some(link)
+        })
     }
 
     /// Continues at a position that [`ChangeChain::cursor`] returned.
@@ -82,6 +105,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
         let (key, after) = position;
         let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
 
+        let name_after = self.name.clone();
         let mut before = after.clone();
         let mut secrets = Vec::new();
         let mut next = None;
@@ -116,7 +140,7 @@ impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
 
         secrets.sort_unstable();
         secrets.dedup();
-        Ok(Some(ChainLink { key, row, before, after, secrets }))
+        Ok(Some(ChainLink { key, row, name: name_after, before, after, secrets }))
     }
 }
 

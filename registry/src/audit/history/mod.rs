@@ -4,11 +4,14 @@
 //! Overdue tasks that have not run yet are not part of it. Refused commands are only in [`crate::engine::journal`].
 
 mod change_chain;
+mod changed_object;
 mod command_preview;
 pub mod field_text;
 
 pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
+pub(crate) use changed_object::ObjectFinder;
+pub use changed_object::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, host_name_before};
 pub use command_preview::{CommandPreview, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
@@ -30,7 +33,7 @@ use storage::View;
 pub const PAGE_MAX: usize = 100;
 
 /// Kinds of objects that have a history. The numbers are part of keys, so they are never reused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[repr(u8)]
 pub enum ObjectKind {
     Domain = 1,
@@ -155,7 +158,7 @@ fn entry<R: RecordWithHistory>(
     view: &View,
     link: ChainLink<R>,
 ) -> Result<HistoryEntry, storage::StorageError> {
-    let ChainLink { key, row, before, after, secrets } = link;
+    let ChainLink { key, row, before, after, secrets, .. } = link;
     let change_kind = match (&before, &after) {
         (None, _) => ChangeKind::Created,
         (_, None) => ChangeKind::Deleted,

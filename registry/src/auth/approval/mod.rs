@@ -60,6 +60,9 @@ pub struct Approval {
     /// What the command was to do, in lines of text. The decision keeps them in its place.
     #[serde(with = "storage::Since::<5>")]
     pub summary: Vec<String>,
+    /// The number of the bulk action that the command is part of.
+    #[serde(with = "storage::Since::<5>")]
+    pub bulk: Option<u64>,
 }
 
 impl Record for Approval {}
@@ -138,5 +141,6 @@ pub(crate) fn journal_subject(
         approver: Some(by.clone()),
         command: approval.command_name.into(),
         object: approval.object.into(),
+        bulk: approval.bulk,
     }))
 }

@@ -101,6 +101,7 @@ impl Rule for ApprovalRequest {
             fingerprint: plan,
             decision: None,
             summary: Vec::new(),
+            bulk: ctx.bulk,
         };
         ctx.insert(&APPROVAL, &number, &new)?;
 
