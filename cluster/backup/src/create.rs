@@ -100,10 +100,10 @@ struct PartWriter {
 impl PartWriter {
     fn send(&mut self) -> io::Result<()> {
         let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART_BYTES));
-        let unpacked_octets = self.is_compressed.then_some(part.len() as u64);
+        let unpacked_bytes = self.is_compressed.then_some(part.len() as u64);
         let stored = if self.is_compressed { compression::compress(&part)? } else { part };
         let info =
-            PartInfo { octets: stored.len() as u64, sha256: checksum::sha256_hex(&stored), unpacked_octets };
+            PartInfo { octets: stored.len() as u64, sha256: checksum::sha256_hex(&stored), unpacked_bytes };
 
         thread::sleep(self.began.elapsed().min(PAUSE_MAX));
         let sent = self.parts.blocking_send((info, stored));

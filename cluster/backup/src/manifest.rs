@@ -52,7 +52,7 @@ pub(crate) struct PartInfo {
     pub(crate) sha256: String,
     /// Its size once it is unpacked; `None`: it is not compressed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) unpacked_octets: Option<u64>,
+    pub(crate) unpacked_bytes: Option<u64>,
 }
 
 /// The content of the file: a manifest, and the hash of its text.
@@ -99,7 +99,7 @@ impl BackupManifest {
 
     /// The same once they are unpacked.
     pub fn unpacked_bytes(&self) -> u64 {
-        self.parts.iter().map(|part| part.unpacked_octets.unwrap_or(part.octets)).sum()
+        self.parts.iter().map(|part| part.unpacked_bytes.unwrap_or(part.octets)).sum()
     }
 
     /// Whether its writer checked the rows against the digest. This is no field, because older versions would take a

@@ -64,7 +64,7 @@ pub(crate) async fn into_store(
     let read = async {
         for number in 1..=manifest.parts.len() {
             let stored = read_part(location, manifest, number).await?;
-            if parts.send((stored, manifest.parts[number - 1].unpacked_octets)).await.is_err() {
+            if parts.send((stored, manifest.parts[number - 1].unpacked_bytes)).await.is_err() {
                 // the import has stopped, and returns the reason
                 break;
             }
