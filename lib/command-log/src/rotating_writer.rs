@@ -135,7 +135,10 @@ impl CommandLog {
     /// # Errors
     /// The files can't be read.
     pub fn search(&self, query: &CommandQuery) -> io::Result<CommandMatches> {
-        let mut found = search::search(&self.dir, query)?;
+        let mut found = match query.is_for_refused_logins() {
+            true => CommandMatches::default(),
+            false => search::search(&self.dir, query)?,
+        };
         found.merge(search::search(&self.dir.join(LOGINS_DIR), query)?, query.most);
         Ok(found)
     }

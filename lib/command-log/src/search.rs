@@ -25,6 +25,11 @@ pub struct CommandQuery {
 }
 
 impl CommandQuery {
+    /// Those have small files of their own, so this search is quick however many commands there are.
+    pub(crate) fn is_for_refused_logins(&self) -> bool {
+        self.refused && self.words == ["command:login"]
+    }
+
     /// What the line of a matching record must contain, in lower case. Words that JSON could escape are left out.
     fn required_texts(&self) -> Vec<String> {
         let is_plain =

@@ -85,8 +85,14 @@ pub async fn login_alert(ctx: &RequestContext, id: RegistrarId, handle: &str) ->
         most: 10,
         ..CommandQuery::default()
     };
-    let (found, _) = ctx.panel.services.control.command_log(query).await;
     let now = ctx.panel.services.backend.now();
+
+    // Finding an accepted login can mean reading the whole log, so that is left out for most registrars.
+    let (refused, _) =
+        ctx.panel.services.control.command_log(CommandQuery { refused: true, ..query.clone() }).await;
+    refused.records.first().filter(|newest| now.0 - newest.at <= RECENT_MS)?;
+
+    let (found, _) = ctx.panel.services.control.command_log(query).await;
     let last = found.records.into_iter().find(|record| record.verb == "login")?;
     if !last.is_refused() || now.0 - last.at > RECENT_MS {
         return None;

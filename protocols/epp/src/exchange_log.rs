@@ -22,7 +22,9 @@ impl<B: Backend> Session<B> {
         let cause = self.login_cause.take();
         let Some(log) = &self.service.command_log else { return };
         if let Some(client) = &self.client {
-            return log.append(CommandRecord { registrar: client.id.0, ..self.to_record(exchange) });
+            let record = CommandRecord { registrar: client.id.0, ..self.to_record(exchange) };
+            let is_refused_login = record.verb == "login" && record.is_refused();
+            return if is_refused_login { log.append_refused_login(record) } else { log.append(record) };
         }
         // Of a stranger's frames only logins are kept: a few of each connection, and none of a known flood.
         if self.is_known_flood || self.logged_logins >= self.service.limits.login_failures_max {
