@@ -17,7 +17,7 @@ use crate::{
     preview::{self, find_outcomes},
     refusal_messages,
     request_context::RequestContext,
-    review_summary,
+    review_summary, review_warnings,
 };
 use futures_util::future::join_all;
 use operations::approval_request;
@@ -28,6 +28,7 @@ use registry::{
         selection::new_bulk_number,
     },
     auth::approval::exceeds_daily_holds,
+    domain::TransferStatus,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -187,6 +188,7 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
 
+    page.blocks.extend(review_warnings::alerts(ctx, included.iter().map(|item| &item.effects))?);
     page = page.block(included_card(ctx, &included));
     if needs_approval && !before.is_empty() {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
@@ -299,6 +301,10 @@ fn included_card(ctx: &RequestContext, included: &[Included]) -> Card {
 #[derive(Clone)]
 enum ItemOutcome {
     Done,
+    Registered,
+    AppliedFor,
+    /// It was accepted, and takes effect when the registry or another registrar has decided, or a report is sent.
+    Pending,
     AwaitsApproval,
     /// It was refused, or the domain changed after the preview.
     Failed(String),
@@ -419,11 +425,43 @@ async fn execute(
 }
 
 fn item_outcome(ctx: &RequestContext, outcome: &Outcome) -> ItemOutcome {
-    match outcome {
-        Outcome::Done(RegistryReply::ApprovalRequested { .. }) => ItemOutcome::AwaitsApproval,
-        Outcome::Done(_) => ItemOutcome::Done,
-        failed => ItemOutcome::Failed(preview::failure_message(ctx, failed)),
+    let Outcome::Done(reply) = outcome else {
+        return ItemOutcome::Failed(preview::failure_message(ctx, outcome));
+    };
+    match reply.clone().split_fees().0 {
+        RegistryReply::ApprovalRequested { .. } => ItemOutcome::AwaitsApproval,
+        RegistryReply::DomainCreated { .. } => ItemOutcome::Registered,
+        RegistryReply::ApplicationCreated { .. } => ItemOutcome::AppliedFor,
+        RegistryReply::DomainCreatePending { .. }
+        | RegistryReply::DomainRestored { report_until: Some(_) } => ItemOutcome::Pending,
+        RegistryReply::DomainTransferred(it) if it.status == TransferStatus::Pending => ItemOutcome::Pending,
+        _ => ItemOutcome::Done,
     }
+}
+
+/// Says how many domains had each kind of success.
+fn result_alert(ctx: &RequestContext, outcomes: &[ItemOutcome]) -> Alert {
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for item in outcomes {
+        let id = match item {
+            ItemOutcome::Done => "batch-done",
+            ItemOutcome::Registered => "batch-registered",
+            ItemOutcome::AppliedFor => "batch-applied-for",
+            ItemOutcome::Pending => "batch-pending",
+            ItemOutcome::AwaitsApproval => "batch-waits",
+            ItemOutcome::Failed(_) | ItemOutcome::Unknown(_) => continue,
+        };
+        *counts.entry(id).or_default() += 1;
+    }
+    let severity =
+        if counts.values().sum::<usize>() == outcomes.len() { Severity::Ok } else { Severity::Warn };
+    if counts.is_empty() {
+        counts.insert("batch-done", 0);
+    }
+
+    let all = outcomes.len() as u64;
+    let sentence = |(id, n): (&str, usize)| ctx.t_args(id, &[("n", (n as u64).into()), ("all", all.into())]);
+    Alert::new(severity, counts.into_iter().map(sentence).collect::<Vec<_>>().join(" "))
 }
 
 fn result_page(
@@ -434,7 +472,9 @@ fn result_page(
 ) -> PageResult {
     let words = |item: &ItemOutcome| match item {
         ItemOutcome::Done => (ctx.t("done"), String::new()),
-        ItemOutcome::AwaitsApproval => (ctx.t("waits"), String::new()),
+        ItemOutcome::Registered => (ctx.t("outcome-registered"), String::new()),
+        ItemOutcome::AppliedFor => (ctx.t("outcome-applied-for"), String::new()),
+        ItemOutcome::Pending | ItemOutcome::AwaitsApproval => (ctx.t("waits"), String::new()),
         ItemOutcome::Failed(error) => (ctx.t("not-done"), error.clone()),
         ItemOutcome::Unknown(error) => (ctx.t("not-known-yet"), error.clone()),
     };
@@ -454,15 +494,10 @@ fn result_page(
         return Ok(PageResponse::Csv { name: "names".into(), text });
     }
 
-    let number =
-        |predicate: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|item| predicate(item)).count() as u64;
-    let done = number(|item| matches!(item, ItemOutcome::Done | ItemOutcome::AwaitsApproval));
-    let unknown = number(|item| matches!(item, ItemOutcome::Unknown(_)));
-    let id = if ticket.needs_approval { "batch-waits" } else { "batch-done" };
-    let text = ctx.t_args(id, &[("n", done.into()), ("all", (outcomes.len() as u64).into())]);
+    let unknown = outcomes.iter().filter(|item| matches!(item, ItemOutcome::Unknown(_))).count();
     let mut page = Page::new("domains", ticket.batch.title.clone())
         .breadcrumb("/domains", ctx.t("menu-domains"))
-        .block(Alert::new(if done == outcomes.len() as u64 { Severity::Ok } else { Severity::Warn }, text));
+        .block(result_alert(ctx, outcomes));
 
     let columns = vec![
         Column::key(ctx.t("name")),
@@ -471,8 +506,8 @@ fn result_page(
     ];
     let row = |((name, _), item): (&(String, Command), &ItemOutcome)| {
         let (outcome, error) = words(item);
-        let state =
-            if matches!(item, ItemOutcome::Done) { Inline::ok(outcome) } else { Inline::warning(outcome) };
+        let is_complete = matches!(item, ItemOutcome::Done | ItemOutcome::Registered);
+        let state = if is_complete { Inline::ok(outcome) } else { Inline::warning(outcome) };
         vec![
             Cell::from(crate::pages::domains::link_if_visible(ctx, name)).sub(error.as_str()),
             state.into(),

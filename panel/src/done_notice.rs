@@ -45,6 +45,9 @@ fn describe(ctx: &RequestContext, row: JournalRow) -> Option<String> {
             (id.to_owned(), Some(transfer.action))
         }
         Reply::DomainCreatePending { .. } => ("done-domain-create-pending".to_owned(), None),
+        Reply::DomainRestored { report_until: Some(until) } => {
+            ("done-restore-requested".to_owned(), Some(until))
+        }
         Reply::ApplicationCreated { .. } => ("done-application-create".to_owned(), None),
         Reply::ContactUpdatePending => ("done-contact-update-pending".to_owned(), None),
         _ => (format!("done-{command}"), None),

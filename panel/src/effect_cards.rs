@@ -49,7 +49,8 @@ pub async fn blocks(
     // a registrar's command can also post to the account of another registrar
     let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
     let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
-    let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
+    let mut blocks = crate::review_warnings::alerts(ctx, [preview])?;
+    blocks.extend(detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?));
     if let Command::UserRemove(it) = command
         && let Some(warning) = crate::pages::developers::tokens::removal_warning(ctx, &it.name)?
     {

@@ -38,6 +38,7 @@ mod public_frame;
 mod refusal_messages;
 mod request_context;
 mod review_summary;
+mod review_warnings;
 pub mod routes;
 mod search_indexes;
 pub mod server;

@@ -81,3 +81,4 @@ refusal-application-decided = Über den Antrag { $number } wurde bereits entschi
 refusal-too-many-applications = Ein Registrar kann bis zu { $max } Anträge für { $name } und seine Varianten haben.
 refusal-phase-running = Die Phase { $phase } nimmt bis { $until } Anträge an. Teilen Sie den Namen danach zu.
 refusal-auction-price = Der Preis muss mindestens { $amount } betragen, in dieser Währung.
+application-many-title = { $n } Domains beantragen

@@ -81,3 +81,4 @@ refusal-application-decided = Application { $number } has already been decided.
 refusal-too-many-applications = A registrar can have up to { $max } applications for { $name } and its variants.
 refusal-phase-running = The { $phase } phase takes applications until { $until }. Allocate the name after that.
 refusal-auction-price = The price must be at least { $amount }, in that currency.
+application-many-title = Apply for { $n } domains

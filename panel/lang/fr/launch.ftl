@@ -81,3 +81,4 @@ refusal-application-decided = La demande { $number } a déjà été tranchée.
 refusal-too-many-applications = Un bureau d’enregistrement peut avoir jusqu’à { $max } demandes pour { $name } et ses variantes.
 refusal-phase-running = La phase { $phase } accepte des demandes jusqu’au { $until }. Attribuez le nom ensuite.
 refusal-auction-price = Le prix doit être d’au moins { $amount }, dans cette devise.
+application-many-title = Demander { $n } domaines

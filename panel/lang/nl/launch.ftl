@@ -81,3 +81,4 @@ refusal-application-decided = Over aanvraag { $number } is al beslist.
 refusal-too-many-applications = Een registrar kan maximaal { $max } aanvragen hebben voor { $name } en zijn varianten.
 refusal-phase-running = De fase { $phase } accepteert aanvragen tot { $until }. Wijs de naam daarna toe.
 refusal-auction-price = De prijs moet minstens { $amount } zijn, in die valuta.
+application-many-title = { $n } domeinen aanvragen

@@ -38,7 +38,7 @@ async fn registers_many_domains_with_one_preview() {
     for wait in [0, 1000, 400_000] {
         harness.advance(wait);
         let done = confirm(&harness, user_name, &preview).await;
-        assert!(done.text.contains("3 of 3 domains completed"), "{wait}: {}", done.text);
+        assert!(done.text.contains("3 of 3 domains registered"), "{wait}: {}", done.text);
     }
     assert!(picks[..3].iter().all(|name| exists(&harness, name)));
     let other =

@@ -151,7 +151,7 @@ async fn register_domains(browser: &Browser) {
     browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register").await;
-    browser.wait_for_text("2 of 2 domains completed").await;
+    browser.wait_for_text("2 of 2 domains registered").await;
 }
 
 async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {

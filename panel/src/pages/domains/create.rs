@@ -345,7 +345,8 @@ async fn review(
         }
     }
 
-    let title = ctx.t_args("register-many-title", &count);
+    let title =
+        ctx.t_args(if are_applications { "application-many-title" } else { "register-many-title" }, &count);
     let batch =
         BulkProposal { title, button, reason, destructive: false, back, commands, missing: Vec::new() };
     bulk_preview::preview_with_steps(ctx, batch, before).await.map(Ok)
