@@ -103,7 +103,7 @@ impl Overview<'_> {
             ..Stat::new(ctx.t("names"), format(now), growth.unwrap_or_default()).link("/domains")
         });
 
-        let rate = match year.renews() + year.get(Figure::DeletedAfterGrace) {
+        let rate = match year.renews() + year.lapses() {
             ..=0 => "–".to_owned(),
             all => group_digits(&format!("{:.1}", 100.0 * year.renews() as f64 / all as f64)) + "%",
         };

@@ -264,6 +264,32 @@ async fn the_figures_cover_twelve_months_of_the_own_tenant() {
     assert!(!harness.get("support", "/").await.text.contains("EUR"));
 }
 
+#[tokio::test]
+async fn there_is_no_renewal_rate_while_nothing_was_due() {
+    let harness = Harness::with_old_domains(&["old.example"]);
+    let delete = DomainDelete { name: "old.example".into(), cltrid: None };
+    harness.run_ok(&Actor::operator("test").with_reason("agreed"), Command::DomainDelete(delete));
+    payments::advance_days(&harness, 60);
+    harness.run_ok(&Actor::System, Command::Tick { limit: 500 });
+    for count in reports::next_counts(&harness.backend.store().view()).unwrap().0 {
+        harness.run_ok(&Actor::System, Command::FiguresCount(Box::new(count)));
+    }
+
+    let view = harness.backend.store().view();
+    let tld = reports::load_tld(&view, "example").unwrap().1.id;
+    let month = registry::types::time::Month::of(harness.now()).previous();
+    assert_eq!(
+        reports::month_sums(&view, tld, month, None).unwrap().get(reports::Figure::DeletedAfterGrace),
+        1
+    );
+    let end = auth::SessionEnd { user: "auditor".into(), token: None };
+    harness.run_ok(&Actor::operator("test"), Command::SessionEnd(end));
+    harness.log_in("auditor", 1000);
+    let page = harness.get("auditor", "/").await.text;
+    let rate = page.split_once("data-stat=\"renewal-rate\"").unwrap().1.split_once("<dd>").unwrap().1;
+    assert!(rate.starts_with('–'), "{rate}");
+}
+
 /// Where the user's task of this kind leads, which must be a page that they can open.
 async fn task(harness: &Harness, user: &str, kind: &str) -> Option<String> {
     let (_, path) = items(&harness.get(user, "/").await).into_iter().find(|(own, _)| own == kind)?;

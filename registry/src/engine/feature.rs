@@ -177,6 +177,7 @@ features! {
         "A label on the DNL needs its own claims notice. A name that only has a listed variant is not reported.";
     ClaimsAfterRelease = 5,
         "With `icann = true`, a name that is released after the start of the claims period gets 90 days of claims.";
+    EarlyDeletionsCounted = 5, "The renewal rate leaves out domains that are purged before their expiry.";
     LordnRepeats = 5, "The other lines of a rejected LORDN file are sent again at once, also if newer lines wait.";
     LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
     LostRegistrantReplaced = 5, "A domain whose registrant is missing, as `data check` reports it, can be given another.";

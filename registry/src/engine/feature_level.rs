@@ -18,6 +18,7 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::LEVEL,
     },
+    reports::Figure,
 };
 use serde::{Deserialize, Serialize, Serializer};
 use std::sync::OnceLock;
@@ -35,6 +36,11 @@ fn required_level(command: &Command) -> u8 {
         Command::DestinationSet(set) if set.channel == Channel::Tmdb => Feature::TmdbAccounts.level(),
         Command::DestinationRemove(remove) if remove.channel == Channel::Tmdb => {
             Feature::TmdbAccounts.level()
+        }
+        Command::FiguresCount(count)
+            if count.rows.values().any(|row| row.get(Figure::DeletedBeforeExpiry) != 0) =>
+        {
+            Feature::EarlyDeletionsCounted.level()
         }
         Command::CommandWithTerms(purchase) => match purchase.command {
             Purchase::Create(_)

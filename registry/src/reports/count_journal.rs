@@ -5,7 +5,7 @@
 
 use super::figures::{self, Figure, FiguresCount, FiguresCursor};
 use crate::{
-    DomainName, Outcome, RegistrarId, Reply, TldId,
+    DomainName, Feature, Outcome, RegistrarId, Reply, TldId,
     audit::history::{self, ObjectKind},
     domain::{self, DomainPrevious, DomainStage, TransferInfo, TransferStatus},
     engine::{
@@ -94,6 +94,10 @@ impl JournalCounter<'_> {
                         graces.any(|it| it.service == BillableService::Create && it.until > effective(row));
                     let figure = if is_new { Figure::DeletedInGrace } else { Figure::DeletedAfterGrace };
                     self.add(name.as_str(), effective(row), was.sponsor, figure, 1);
+                    let is_early = !is_new && was.expiry.is_some_and(|expiry| effective(row) < expiry);
+                    if is_early && Feature::EarlyDeletionsCounted.is_on(self.view)? {
+                        self.add(name.as_str(), effective(row), was.sponsor, Figure::DeletedBeforeExpiry, 1);
+                    }
                 }
                 Event::Domain { name, change: RecordChange::Updated { was, .. } } => {
                     self.count_missed_report(name, row, was)?;

@@ -43,6 +43,8 @@ pub enum Figure {
     AttemptedAdds,
     /// How many registrars were admitted at the end of the month. It is in the row of [`RegistrarId::NONE`].
     Registrars,
+    /// Those of [`Figure::DeletedAfterGrace`] that were purged before their expiry. No report has this column.
+    DeletedBeforeExpiry,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +75,11 @@ impl Figures {
     /// The registrations of all periods.
     pub fn adds(&self) -> i64 {
         self.0.range(Figure::Adds(0)..=Figure::Adds(u8::MAX)).map(|(_, count)| count).sum()
+    }
+
+    /// The domains that were purged after their expiry, and so were not renewed.
+    pub fn lapses(&self) -> i64 {
+        self.get(Figure::DeletedAfterGrace) - self.get(Figure::DeletedBeforeExpiry)
     }
 
     /// The renewals of all periods.

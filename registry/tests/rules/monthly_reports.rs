@@ -112,6 +112,20 @@ fn an_automatic_renewal_counts_after_45_days() {
 }
 
 #[test]
+fn only_a_purge_after_the_expiry_is_a_lapse() {
+    for (deleted, purged, lapses) in [("2026-03-20", "2026-04", 0), ("2027-01-20", "2027-02", 1)] {
+        let fixture = Fixture::new();
+        register(&fixture, "2026-01-10", 1);
+        go_to(&fixture, deleted);
+        fixture.done(&ALPHA, delete("a.example"));
+        go_to(&fixture, "2027-04-01");
+        let sums =
+            registry::reports::month_sums(&fixture.view(), tld(&fixture).id, month(purged), None).unwrap();
+        assert_eq!(sums.lapses(), lapses, "{deleted}");
+    }
+}
+
+#[test]
 fn a_later_deletion_counts_at_the_purge() {
     let fixture = Fixture::new();
     register(&fixture, "2026-01-10", 1);

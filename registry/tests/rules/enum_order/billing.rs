@@ -92,6 +92,7 @@ pinned! { figures Figure {
     ExemptedDomains = Figure::ExemptedDomains,
     AttemptedAdds = Figure::AttemptedAdds,
     Registrars = Figure::Registrars,
+    DeletedBeforeExpiry = Figure::DeletedBeforeExpiry,
 } }
 
 pinned! { counters Counter {
