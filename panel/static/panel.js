@@ -164,6 +164,24 @@
   });
   addEventListener("pageshow", () => document.querySelectorAll("form[data-sent]").forEach((form) => delete form.dataset.sent));
 
+  // The steps of a registration are responses to POST, which browsers can't go back to. So the history gets a GET with
+  // the step's input, from which the server shows the step again. That changes nothing, and a review is never repeated.
+  const order = document.querySelector("form#register");
+  if (order) {
+    const path = "/domains/new";
+    const step = order.elements.step?.value;
+    const remember = () => history.replaceState(step && { step, input: [...new FormData(order)] }, "", path);
+    const earlier = performance.getEntriesByType("navigation")[0]?.type !== "navigate" && history.state;
+    if (earlier?.input) {
+      const form = Object.assign(document.createElement("form"), { method: "post", action: `${path}?step=${earlier.step}` });
+      for (const [name, value] of earlier.input) form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+      document.body.appendChild(form).submit();
+    } else {
+      remember();
+      order.addEventListener("submit", remember);
+    }
+  }
+
   // Keys: / searches, j and k go through the rows of a list.
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("input, textarea, select")) return;

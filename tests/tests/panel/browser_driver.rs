@@ -153,6 +153,10 @@ impl Browser {
             None => element.click().await.expect("something to click on"),
         }
         self.wait_until("another page", async || old.tag_name().await.is_err()).await;
+        self.wait_for_page_end().await;
+    }
+
+    async fn wait_for_page_end(&self) {
         // This is the last element of every page.
         self.wait_until("the end of the page", async || self.client.find(Locator::Id("said")).await.is_ok())
             .await;
@@ -226,6 +230,13 @@ impl Browser {
         let content = || fs::read_to_string(folder.path().join(file)).unwrap_or_default();
         self.wait_until(file, async || !content().is_empty()).await;
         content()
+    }
+
+    /// Presses the browser's Back button, and waits until a page with this text is complete.
+    pub async fn back_to(&self, text: &str) {
+        self.client.back().await.expect("an earlier page");
+        self.wait_for_text(text).await;
+        self.wait_for_page_end().await;
     }
 
     /// Goes one page back. If that page came from a form, the form is sent again.

@@ -47,7 +47,7 @@ async fn run_tasks(has_scripts: bool) {
     browser.log_out().await;
 
     browser.log_in("alpha").await;
-    register_domains(browser).await;
+    register_domains(browser, has_scripts).await;
     look_up_refusal(browser, &registry).await;
     rotate_certificate(browser).await;
     renew_by_keyboard(browser).await;
@@ -134,7 +134,7 @@ async fn change_policy_with_approval(browser: &Browser) {
     browser.wait_for_text("has 7 days to respond").await;
 }
 
-async fn register_domains(browser: &Browser) {
+async fn register_domains(browser: &Browser, has_scripts: bool) {
     browser.open("/").await;
     browser.search("saltworks.example").await;
     browser.follow("Check availability").await;
@@ -150,6 +150,11 @@ async fn register_domains(browser: &Browser) {
     browser.press("Continue").await;
     browser.press("Continue").await;
     browser.wait_for_text("Nothing has changed yet").await;
+    if has_scripts {
+        browser.back_to("Add name servers").await;
+        browser.press("Continue").await;
+        browser.wait_for_text("Nothing has changed yet").await;
+    }
     browser.press("Register").await;
     browser.wait_for_text("2 of 2 domains registered").await;
 }
