@@ -1,7 +1,7 @@
 //! The objects that match a text, for the search's suggestions and its page.
 
 use super::{
-    approvals,
+    applications, approvals,
     billing::{format_money, status_label},
     cases as case_pages, contacts, domains, invoices, registrars,
 };
@@ -69,9 +69,10 @@ type Finder<'c> = fn(&Search<'c>) -> Hits;
 
 pub fn find(ctx: &RequestContext, text: &str, limits: Limits) -> Result<Vec<HitGroup>, PageError> {
     let search = Search { ctx, text, lowercase: text.to_lowercase(), limits };
-    let kinds: [(&str, &'static str, Finder<'_>); 9] = [
+    let kinds: [(&str, &'static str, Finder<'_>); 10] = [
         ("registrars", "users", Search::registrars),
         ("domains", "globe", Search::domains),
+        ("applications", "flag", Search::applications),
         ("hosts", "host", Search::hosts),
         ("contacts", "user", Search::contacts),
         ("cases", "flag", Search::cases),
@@ -154,6 +155,10 @@ impl Search<'_> {
             status: domains::status(ctx, &item.statuses, item.is_unverified).into(),
         });
         Ok(hits.collect())
+    }
+
+    fn applications(&self) -> Hits {
+        applications::search(self.ctx, &self.lowercase, self.limits.hits)
     }
 
     fn hosts(&self) -> Hits {

@@ -3,7 +3,7 @@
 pub mod auction;
 pub mod show;
 
-use super::{domains, registrar_link};
+use super::{domains, registrar_link, search_hits::Hit};
 use crate::{
     components::{Button, Cell, Column, Inline, List, Page, Severity, Shape, Table},
     csv_export,
@@ -161,6 +161,31 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
         Ok(())
     })
     .await
+}
+
+/// The undecided applications for a name and its variants. A label without a TLD is tried in every TLD.
+pub fn search(ctx: &RequestContext, text: &str, max: usize) -> Result<Vec<Hit>, PageError> {
+    if !is_enabled(ctx) {
+        return Ok(Vec::new());
+    }
+    let names = match text.contains('.') {
+        true => vec![text.to_owned()],
+        false => tld::all(&ctx.view)?.iter().map(|(name, _)| format!("{text}.{name}")).collect(),
+    };
+
+    let mut hits = Vec::new();
+    for name in names.iter().filter_map(|name| view::parse_name(name).ok()) {
+        let all = launch::contenders(&ctx.view, &name)?;
+        for it in all.iter().filter(|it| is_visible(ctx, it)).take(max - hits.len()) {
+            hits.push(Hit {
+                href: path(it.id()),
+                name: domains::unicode(&it.name),
+                hint: format!("ID {} · {}", it.id(), registrar::handle_of(&ctx.view, it.domain.sponsor)?),
+                status: status_badge(ctx, it.status).into(),
+            });
+        }
+    }
+    Ok(hits)
 }
 
 /// The applications that wait for staff.
