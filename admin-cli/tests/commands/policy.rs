@@ -58,6 +58,24 @@ async fn a_policy_is_exported_planned_and_applied() {
 }
 
 #[tokio::test]
+async fn a_tld_is_created_closed_or_with_a_warning() {
+    let node = Node::start().await;
+    let warning = "Warning: The TLD is open and free";
+    assert_contains(&run_ok(&node, &["tld", "create", "free"]).await, &[warning]);
+    assert_contains(&run_ok(&node, &["tld", "show", "free"]).await, &["open: general availability", warning]);
+
+    assert_contains(&run_ok(&node, &["tld", "create", "shop", "--closed"]).await, &["It is closed"]);
+    let shown = run_ok(&node, &["tld", "show", "shop"]).await;
+    assert_contains(&shown, &["state closed: no registrar is admitted", "next set prices;"]);
+    write(&node, "zone = \"shop\"\nregistrars = []\n", "", "");
+    assert!(!(shown + &run_ok(&node, PLAN).await).contains(warning));
+
+    write(&node, "zone = \"shop\"\n", "", "");
+    assert_contains(&apply(&node).await, &["This opens the TLD", warning]);
+    assert_contains(&run_ok(&node, &["tld", "show", "shop", "--json"]).await, &["\"status\": \"open\""]);
+}
+
+#[tokio::test]
 async fn if_changed_makes_a_repeated_apply_succeed() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");

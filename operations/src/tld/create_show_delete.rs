@@ -1,13 +1,13 @@
 //! Creates, lists and shows TLDs.
 
 use crate::{
-    ApiError, ContactType, Context, DateTime, Mutation, ParseFieldError, Prepared, Query, Receipt, Workflow,
-    context::scan, migration::import_dry_run::adoption_hint,
+    ApiError, ContactType, Context, DateTime, Mutation, Open, ParseFieldError, Prepared, Query, Receipt,
+    Workflow, context::scan, migration::import_dry_run::adoption_hint,
 };
 use clap::Args;
 use registry::{
     Command, CommandField, DomainName, Refusal,
-    tld::{self, Tld},
+    tld::{self, SetupStep, Tld, TldReason, TldStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -72,6 +72,9 @@ pub struct CreateTld {
     /// Create it although hosts lie below it, and open an import that adopts them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub adopt_hosts: bool,
+    /// Admit no registrar yet: its policy gets `registrars = []`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub closed: bool,
 }
 
 impl Mutation for CreateTld {
@@ -80,6 +83,10 @@ impl Mutation for CreateTld {
         let policy = tld::Policy {
             data: self.model.into(),
             contacts: self.contacts_required.into_iter().map(Into::into).collect(),
+            registrars: match self.closed {
+                true => tld::AdmittedRegistrars::These(Vec::new()),
+                false => tld::AdmittedRegistrars::All,
+            },
             ..tld::Policy::for_new_tld(level)
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
@@ -152,6 +159,39 @@ pub struct TldView {
     pub reserved: u64,
     /// How many labels are blocked.
     pub blocked: u64,
+    /// Absent if the node is of an earlier version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<TldStateView>,
+}
+
+/// What state a TLD is in, why, and what comes next.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TldStateView {
+    /// `closed`, `launch` or `open`.
+    pub status: Open<TldStatus>,
+    /// Such as `no-registrars`, `import`, `quiet-period`, `landrush` or `general-availability`.
+    pub reason: Open<TldReason>,
+    /// Whether it has no prices.
+    pub is_free: bool,
+    /// When the reason next changes by itself.
+    pub next_at: Option<DateTime>,
+    /// The reason from then on.
+    pub next_reason: Option<Open<TldReason>>,
+    /// What is left to do, if it waits for staff to open it.
+    pub steps_left: Vec<Open<SetupStep>>,
+}
+
+impl From<tld::TldState> for TldStateView {
+    fn from(state: tld::TldState) -> TldStateView {
+        TldStateView {
+            status: state.reason.status().into(),
+            reason: state.reason.into(),
+            is_free: state.is_free,
+            next_at: state.next.map(|(at, _)| DateTime(at)),
+            next_reason: state.next.map(|(_, reason)| reason.into()),
+            steps_left: state.steps_left.into_iter().map(Open::from).collect(),
+        }
+    }
 }
 
 pub(crate) fn find_tld(view: &View, text: &str) -> Result<(DomainName, Tld), ApiError> {
@@ -176,6 +216,7 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
             None => {}
         }
     }
+    let state = tld.state(view, registry::view::state_time(view))?;
     Ok(TldView {
         name: name.to_string(),
         model: tld.policy.data.into(),
@@ -184,6 +225,7 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
         created: DateTime(tld.created),
         reserved,
         blocked,
+        state: Some(state.into()),
     })
 }
 

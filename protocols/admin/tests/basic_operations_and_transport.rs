@@ -31,6 +31,7 @@ fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
         contacts_required: vec![],
         roid_suffix: "TEST".into(),
         adopt_hosts: false,
+        closed: false,
     }
 }
 

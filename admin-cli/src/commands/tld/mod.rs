@@ -16,10 +16,13 @@ use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
     ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
-    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels,
-    ShowTld, TldView,
+    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, OPEN_AND_FREE, Open, ReleaseLabels,
+    ReservationKind, ReserveLabels, ShowTld, TldStateView, TldView,
 };
-use registry::view::both_forms;
+use registry::{
+    tld::{SetupStep, TldReason, TldStatus},
+    view::both_forms,
+};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
@@ -34,6 +37,8 @@ pub enum TldCommand {
     ///
     /// Its domains need a registrant, unless you give --minimum-data. To start with a different policy, write a policy
     /// file and use `tld plan`. A file has the opposite default: without `data = "maximum"`, domains have no contacts.
+    ///
+    /// Without --closed, the TLD is open at once, and its names are free until it has prices.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
@@ -46,7 +51,7 @@ pub enum TldCommand {
     /// List all TLDs.
     #[command(after_long_help = "Example:\n  namingo-admin tld list")]
     List,
-    /// Show a TLD: its policy, and how many names are reserved and blocked.
+    /// Show a TLD: its state and what comes next, its policy, and how many names are reserved and blocked.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld show example\n  \
         namingo-admin tld show example --names --json")]
@@ -128,6 +133,9 @@ pub struct CreateTldArgs {
     /// Create it although there are hosts in it. It stays closed until an import has adopted them and is finished
     #[arg(long)]
     adopt_hosts: bool,
+    /// Admit no registrar yet, like `registrars = []` in a policy file. `tld show` lists the steps that open it
+    #[arg(long)]
+    closed: bool,
 }
 
 #[derive(Debug, Args)]
@@ -196,6 +204,7 @@ impl CreateTldArgs {
             roid_suffix,
             name: self.tld,
             adopt_hosts: self.adopt_hosts,
+            closed: self.closed,
         };
 
         let receipt = client.call(&create).await?;
@@ -208,9 +217,17 @@ impl CreateTldArgs {
             );
             return CommandOutput::new(&receipt, text);
         }
+        let state = match self.closed {
+            true => format!(
+                "It is closed: `namingo-admin tld show {}` lists the steps that open it.",
+                create.name
+            ),
+            false => policy::render_warnings(&[OPEN_AND_FREE.to_owned()]),
+        };
+        let name = both_forms(&create.name);
         CommandOutput::new(
             &receipt,
-            format!("the TLD {} is created (svTRID {})", both_forms(&create.name), receipt.svtrid),
+            format!("the TLD {name} is created (svTRID {})\n{state}", receipt.svtrid),
         )
     }
 }
@@ -256,10 +273,29 @@ fn render_roles(roles: &[ContactType]) -> String {
     }
 }
 
+fn reason_text(reason: &Open<TldReason>) -> String {
+    reason.known().map_or_else(|| reason.to_string(), |known| known.text().to_owned())
+}
+
+/// The next change that comes by itself, or else the steps that open the TLD.
+fn render_next(state: &TldStateView) -> Option<String> {
+    if let (Some(at), Some(reason)) = (&state.next_at, &state.next_reason) {
+        return Some(format!("from {at}: {}", reason_text(reason)));
+    }
+    let steps: Vec<_> = state.steps_left.iter().filter_map(Open::known).map(SetupStep::text).collect();
+    (!steps.is_empty()).then(|| steps.join("; "))
+}
+
 async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandOutput, CliError> {
     let tld = client.call(&request).await?;
+    let state = tld.state.as_ref();
     let mut text = KeyValues::default()
         .with("TLD", &both_forms(&tld.name))
+        .with_optional(
+            "state",
+            state.map(|state| format!("{}: {}", state.status, reason_text(&state.reason))),
+        )
+        .with_optional("next", state.and_then(render_next))
         .with("data", &tld.model)
         .with("requires", &render_roles(&tld.contacts_required))
         .with("ROID suffix", &tld.roid_suffix)
@@ -267,6 +303,9 @@ async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandO
         .with("reserved", &tld.reserved)
         .with("blocked", &tld.blocked)
         .text();
+    if state.is_some_and(|state| state.is_free && state.status != TldStatus::Closed) {
+        text += &policy::render_warnings(&[OPEN_AND_FREE.to_owned()]);
+    }
 
     if !names {
         return CommandOutput::new(&tld, text);

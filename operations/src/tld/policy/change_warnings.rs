@@ -6,7 +6,7 @@ use registry::{
     DomainName, RegistrarId, Timestamp,
     billing::{Currency, PriceScope, Promotion, SUNRISE},
     host,
-    tld::{self, AtExpiry, Policy, PriceComparison, early_rise},
+    tld::{self, AtExpiry, Policy, PriceComparison, TldStatus, early_rise},
 };
 use std::{cmp::Reverse, collections::BTreeSet};
 use storage::{Read, StorageError, View};
@@ -22,6 +22,10 @@ pub(crate) fn general(old: &Policy, new: &Policy) -> Vec<String> {
     let lowers =
         |(currency, max): &(Currency, i64)| old.fee_over.get(*currency).is_none_or(|before| *max < before);
     let all = [
+        (
+            old.admits_nobody() && !new.admits_nobody(),
+            "This opens the TLD to registrars. To keep it closed, write registrars = [].",
+        ),
         (new.icann && has_own(new), "The contract with ICANN wants one renewal price for all registrars."),
         (
             old.at_expiry == AtExpiry::Renew && new.at_expiry == AtExpiry::Hold,
@@ -41,6 +45,32 @@ pub(crate) fn general(old: &Policy, new: &Policy) -> Vec<String> {
         ),
     ];
     all.into_iter().filter(|(is, _)| *is).map(|(_, warning)| warning.to_owned()).collect()
+}
+
+/// The warning for a TLD that registrars can use now, and that has no prices.
+pub const OPEN_AND_FREE: &str = "The TLD is open and free: registrars can take its names at no charge. Add prices to its \
+                                 policy, or close it with registrars = [].";
+
+/// Warns of a TLD that gives names away, now or once its import or its quiet period is over.
+pub(crate) fn open_and_free(policy: &Policy, is_importing: bool, now: Timestamp) -> Option<String> {
+    if policy.is_priced() || policy.admits_nobody() {
+        return None;
+    }
+    let opens_later =
+        is_importing || policy.launch_reason(policy.idn_only, now).status() == TldStatus::Closed;
+    Some(OPEN_AND_FREE.replacen(" is ", if opens_later { " will be " } else { " is " }, 1))
+}
+
+/// Warns that new prices bind: under the contract, no reason shortens the notice of an increase.
+pub(crate) fn binding_prices(old: Option<&Policy>, new: &Policy) -> Option<String> {
+    let has_new_price = new.price.iter().any(|row| old.is_none_or(|old| !old.price.contains(row)));
+    (new.icann && has_new_price).then(|| {
+        format!(
+            "Under the contract with ICANN, a price that is too low stays: raising it takes {} days of notice for \
+             creates, and {} for renewals.",
+            new.notice_days.create, new.notice_days.renew
+        )
+    })
 }
 
 /// Warns of changes that make registrars pay more, although no price rises. They get no message about these.

@@ -5,7 +5,7 @@ use registry::{
     Timestamp,
     billing::{LaunchPhase, SUNRISE, phase_at},
     launch::{CLAIMS_DAYS, PhaseKind},
-    tld::Policy,
+    tld::{Policy, TldReason},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -43,13 +43,7 @@ pub(super) fn periods(policy: &Policy, now: Timestamp) -> Vec<LaunchPeriod> {
             rules: who + claims,
         }
     };
-    starts(policy, now).into_iter().map(period).collect()
-}
-
-/// Now, and each later instant at which the rules can change.
-fn starts(policy: &Policy, now: Timestamp) -> BTreeSet<Timestamp> {
-    let edges = policy.phases.iter().flat_map(|phase| [phase.from, phase.until]);
-    edges.filter(|at| *at > now).chain([now]).collect()
+    policy.period_starts(now).into_iter().map(period).collect()
 }
 
 fn is_ahead(policy: &Policy, now: Timestamp) -> bool {
@@ -59,18 +53,9 @@ fn is_ahead(policy: &Policy, now: Timestamp) -> bool {
 const CLOSED: &str = "closed";
 
 fn rules(policy: &Policy, is_idn: bool, at: Timestamp) -> &'static str {
-    let Some(row) = phase_at(&policy.phases, at).filter(|row| is_idn || !row.idn_only) else {
-        let is_early = policy.general_availability(is_idn).is_some_and(|opens| at < opens);
-        return if is_early { CLOSED } else { "general availability" };
-    };
-    match row.kind {
-        Some(PhaseKind::StartDateSunrise) => "first come, with a signed mark",
-        Some(PhaseKind::EndDateSunrise) => "applications with a signed mark",
-        Some(PhaseKind::Landrush) => "applications",
-        Some(PhaseKind::Token) => "first come, with an allocation token",
-        Some(PhaseKind::Closed) => CLOSED,
-        None if *row.phase == *SUNRISE => CLOSED,
-        None | Some(PhaseKind::FirstCome | PhaseKind::Claims) => "first come",
+    match policy.launch_reason(is_idn, at) {
+        TldReason::QuietPeriod => CLOSED,
+        reason => reason.text(),
     }
 }
 
@@ -158,7 +143,7 @@ fn protection_gaps(
         gaps.insert("ICANN requires a sunrise before general availability.");
     }
 
-    for at in starts(new, now) {
+    for at in new.period_starts(now) {
         let has_marks =
             phase_at(&new.phases, at).is_some_and(|row| row.needs_mark() && (is_idn || !row.idn_only));
         if has_marks || rules(new, is_idn, at) == CLOSED {

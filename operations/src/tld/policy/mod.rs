@@ -19,6 +19,7 @@ mod sandbox_import;
 mod stage_long_lists;
 mod state_conflicts;
 
+pub use change_warnings::OPEN_AND_FREE;
 pub use diff::*;
 pub use file_diagnostic::*;
 pub use launch_timeline::LaunchPeriod;

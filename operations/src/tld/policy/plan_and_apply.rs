@@ -375,8 +375,9 @@ fn describe_policy(
     at: Timestamp,
 ) -> Result<PolicyDescription, ApiError> {
     let Ok(zone) = DomainName::parse(zone) else { return Ok(PolicyDescription::default()) };
-    let before = tld::by_name(view, &zone)?.map(|old| old.policy);
-    let old = before.as_ref();
+    let before = tld::by_name(view, &zone)?;
+    let is_importing = before.as_ref().is_some_and(|tld| tld.import.is_some());
+    let old = before.as_ref().map(|tld| &tld.policy);
 
     let releases = labels.frees_names() || old.is_some_and(|old| new.releases_names(old, &zone));
     let warnings = [
@@ -390,6 +391,8 @@ fn describe_policy(
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
         change_warnings::publication(view, &zone, old, new)?,
+        Vec::from_iter(change_warnings::binding_prices(old, new)),
+        Vec::from_iter(change_warnings::open_and_free(new, is_importing, at)),
     ];
 
     let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, old, new, tables)).transpose()?;

@@ -1,4 +1,4 @@
-//! The form that creates a TLD. It starts with the default policy.
+//! The form that creates a TLD. It starts closed, with the default policy.
 
 use super::policy_keys::value_label;
 use crate::{
@@ -53,6 +53,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         contacts_required: ROLES.into_iter().filter(is_required).map(ContactType::from).collect(),
         roid_suffix: input.roid_suffix.unwrap_or_else(|| suffix.to_ascii_uppercase()),
         adopt_hosts: false,
+        closed: true,
     };
     let title = ctx.t_args("tld-create-title", &[("name", typed.into())]);
     let dialog = Dialog::new(title, ctx.t("tld-create"), super::path(&name)).back("/new-tld");

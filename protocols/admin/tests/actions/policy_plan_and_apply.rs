@@ -20,6 +20,7 @@ async fn start() -> Node {
         contacts_required: vec![],
         roid_suffix,
         adopt_hosts: false,
+        closed: false,
     };
     node.client.call(&create).await.unwrap();
     node.create_registrars(&["alpha"]).await;
@@ -313,18 +314,38 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
           { phase = "sunrise", from = 2027-02-01T00:00:00Z, until = 2027-03-01T00:00:00Z },
         ]"#;
     let warnings = plan(&node, file).await.thoughts;
-    let [before, between] = &warnings[..] else { panic!("{warnings:?}") };
+    let [before, between, free] = &warnings[..] else { panic!("{warnings:?}") };
+    assert!(free.starts_with("The TLD is open and free"), "{free}");
     assert!(before.starts_with("The TLD is open from now until sunrise begins"), "{before}");
     assert!(between.starts_with("The TLD is open from 2027-03-01T00:00:00Z until landrush"), "{between}");
     let rows = [before, between].map(|warning| warning.split_once("phases: ").unwrap().1).join(", ");
     let file = file.replace('[', &format!("[{rows},"));
     let closed = plan(&node, &file).await;
-    assert_eq!(closed.thoughts, [""; 0]);
+    let [free] = &closed.thoughts[..] else { panic!("{closed:?}") };
+    assert!(free.starts_with("The TLD will be open and free"), "{free}");
     apply(&node, &file, &closed.number).await.unwrap();
     let view = node.backend.store().view();
     let alpha = crate::actions::domain_lifecycle::actor(&node, "alpha");
     let refusal = availability(&view, &ViewCache::default(), &alpha, "a.launch").unwrap().unwrap();
     assert!(refusal.to_string().contains("general availability begins on 2027-04-01"), "{refusal}");
+}
+
+#[tokio::test]
+async fn a_plan_says_that_prices_bind_under_the_contract_with_icann() {
+    let node = start().await;
+    for icann in [true, false] {
+        let file = format!(
+            "zone = 'shop'\nicann = {icann}\ncurrencies = ['EUR']\n\
+             price = [{{ currency = 'EUR', create = '1.00', renew = '1.00', transfer = '1.00', restore = '1.00' }}]"
+        );
+        let warnings = plan(&node, &file).await.thoughts.concat();
+        assert_eq!(
+            warnings.contains("30 days of notice for creates, and 180 for renewals"),
+            icann,
+            "{warnings}"
+        );
+        assert!(!warnings.contains("open and free"), "{warnings}");
+    }
 }
 
 #[tokio::test]

@@ -8,6 +8,7 @@ pub mod random;
 mod release;
 mod reports;
 mod secrecy_and_rounds;
+mod tld_state;
 
 use crate::{
     charges_and_refunds::{PRICES, open, sell},

@@ -136,6 +136,7 @@ impl StartArgs {
                 roid_suffix,
                 // this opens an import in the same command
                 adopt_hosts: true,
+                closed: false,
             });
         }
         creates.sort_by_key(|create| create.name.len());
