@@ -56,6 +56,11 @@ pub async fn blocks(
     {
         blocks.insert(0, Alert::new(Severity::Warn, warning).into());
     }
+    if let Command::PolicySet(set) = command
+        && details.policy.iter().any(|change| change.key == "phases")
+    {
+        blocks.extend(crate::pages::tlds::timeline(ctx, &set.policy).map(Block::Card));
+    }
     blocks.extend(crate::pages::notices::review_card(ctx, command).map(Block::Card));
     if let Command::DomainMove(it) = command
         && let Ok(name) = registry::DomainName::parse(&it.name)

@@ -91,6 +91,24 @@ impl Texts {
         self.t_args("date-and-time", &[("date", self.date(at).into()), ("time", time.into())])
     }
 
+    /// The start of a period: its day, with the time unless that is midnight.
+    pub fn first_day(self, from: Timestamp) -> String {
+        if from.0.rem_euclid(DAY_MS) == 0 { self.date(from) } else { self.date_time(from) }
+    }
+
+    /// The exclusive end of a period. One that ends on 20 March at 00:00 has the last day `19 Mar 2027`.
+    pub fn last_day(self, until: Timestamp) -> String {
+        if until.0.rem_euclid(DAY_MS) == 0 { self.date(until.plus_ms(-1)) } else { self.date_time(until) }
+    }
+
+    /// `1 Mar 2027 to 19 Mar 2027`. `until` is exclusive.
+    pub fn period(self, from: Timestamp, until: Timestamp) -> String {
+        self.t_args(
+            "from-until",
+            &[("from", self.first_day(from).into()), ("until", self.last_day(until).into())],
+        )
+    }
+
     /// `in 11 days`, `3 hours ago`
     pub fn relative_time(self, now: Timestamp, at: Timestamp) -> String {
         let away = at.0.saturating_sub(now.0);
@@ -144,6 +162,9 @@ mod tests {
         assert_eq!(amounts, ["50.00", "−1,234.50", "1,234,567.000", "1,200"]);
         let at = Timestamp::parse("2026-11-05T08:14:07Z").unwrap();
         assert_eq!((en.date(at), en.date_time(at)), ("5 Nov 2026".into(), "5 Nov 2026, 08:14".into()));
+        let midnight = Timestamp::parse("2026-11-20T00:00:00Z").unwrap();
+        assert_eq!(en.period(at, midnight), "5 Nov 2026, 08:14 to 19 Nov 2026");
+        assert_eq!(en.period(midnight, midnight.plus_ms(HOUR_MS)), "20 Nov 2026 to 20 Nov 2026, 01:00");
         let from = |ms: i64| en.relative_time(at, at.plus_ms(ms));
         assert_eq!(from(11 * DAY_MS), "in 11 days");
         assert_eq!(from(-3 * HOUR_MS), "3 hours ago");

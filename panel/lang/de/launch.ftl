@@ -82,3 +82,7 @@ refusal-too-many-applications = Ein Registrar kann bis zu { $max } Anträge für
 refusal-phase-running = Die Phase { $phase } nimmt bis { $until } Anträge an. Teilen Sie den Namen danach zu.
 refusal-auction-price = Der Preis muss mindestens { $amount } betragen, in dieser Währung.
 application-many-title = { $n } Domains beantragen
+draft-add-launch = Einführung planen
+launch-title = Einführung von .{ $zone }
+launch-lede = Eine Phase ohne Daten entfällt. Vor und zwischen Sunrise und Landrush nimmt die TLD keine Registrierungen an.
+until-day = bis { $date }

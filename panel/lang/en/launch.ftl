@@ -82,3 +82,7 @@ refusal-too-many-applications = A registrar can have up to { $max } applications
 refusal-phase-running = The { $phase } phase takes applications until { $until }. Allocate the name after that.
 refusal-auction-price = The price must be at least { $amount }, in that currency.
 application-many-title = Apply for { $n } domains
+draft-add-launch = Plan launch
+launch-title = Launch of .{ $zone }
+launch-lede = A phase without dates is left out. The TLD takes no registrations before or between sunrise and landrush.
+until-day = through { $date }

@@ -82,3 +82,7 @@ refusal-too-many-applications = Un bureau d’enregistrement peut avoir jusqu’
 refusal-phase-running = La phase { $phase } accepte des demandes jusqu’au { $until }. Attribuez le nom ensuite.
 refusal-auction-price = Le prix doit être d’au moins { $amount }, dans cette devise.
 application-many-title = Demander { $n } domaines
+draft-add-launch = Planifier le lancement
+launch-title = Lancement de .{ $zone }
+launch-lede = Une phase sans dates est omise. Le TLD n’accepte aucun enregistrement avant le sunrise et le landrush, ni entre les deux.
+until-day = jusqu’au { $date }

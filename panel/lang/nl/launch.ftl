@@ -82,3 +82,7 @@ refusal-too-many-applications = Een registrar kan maximaal { $max } aanvragen he
 refusal-phase-running = De fase { $phase } accepteert aanvragen tot { $until }. Wijs de naam daarna toe.
 refusal-auction-price = De prijs moet minstens { $amount } zijn, in die valuta.
 application-many-title = { $n } domeinen aanvragen
+draft-add-launch = Lancering plannen
+launch-title = Lancering van .{ $zone }
+launch-lede = Een fase zonder datums vervalt. Voor en tussen sunrise en landrush neemt de TLD geen registraties aan.
+until-day = tot en met { $date }

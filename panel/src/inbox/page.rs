@@ -5,7 +5,7 @@ use crate::{
     components::{Alert, Block, Button, Card, Icon, Inline, Line, Page, Section, Severity, Shape, TodoItem},
     page_error::PageError,
     page_response::PageResult,
-    pages::{cluster_status, doctor, registrar_activity},
+    pages::{cluster_status, doctor, registrar_activity, tlds},
     request_context::RequestContext,
     routes,
 };
@@ -28,6 +28,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page = page.subtitle(cluster_status::summary(&ctx, &health));
     }
 
+    page.blocks.extend(ctx.blocking(tlds::first_steps).await?.map(Block::Card));
     let items = ctx.blocking(counts::refresh).await?;
     page = page.block(card(&ctx, items, "waiting-none"));
     page.blocks.extend(ctx.blocking(figures::overview).await?);

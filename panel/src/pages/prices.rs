@@ -146,16 +146,12 @@ fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>
             .iter()
             .map(|on| ctx.t_args(&format!("service-{}", preview::service_name(*on)), &years));
         let classes = promotion.classes.iter().filter(|class| ***class != *STANDARD).map(ToString::to_string);
-        let days = [
-            ("from", ctx.texts.date(promotion.from).into()),
-            ("until", ctx.texts.date(promotion.until).into()),
-        ];
         let scope = services.chain(classes).collect::<Vec<_>>().join(", ");
         vec![
             Cell::from(name),
             format_discount(ctx, &promotion.discount).into(),
             scope.into(),
-            ctx.t_args("from-until", &days).into(),
+            ctx.texts.period(promotion.from, promotion.until).into(),
         ]
     };
 

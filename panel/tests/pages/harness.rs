@@ -144,6 +144,7 @@ struct Options<'a> {
     old_domains: &'a [&'a str],
     has_resolver: bool,
     is_sandbox: bool,
+    is_empty: bool,
 }
 
 impl Harness {
@@ -162,6 +163,11 @@ impl Harness {
 
     pub fn with_resolver() -> Harness {
         Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
+    }
+
+    /// Without TLDs and registrars. Its only user is `administrator`.
+    pub fn empty() -> Harness {
+        Harness::build(PanelMemory::default(), Options { is_empty: true, ..Options::default() })
     }
 
     pub fn sandbox() -> Harness {
@@ -211,7 +217,14 @@ impl Harness {
             responses_left,
             is_clock_wrong,
         };
-        harness.bootstrap(options.old_domains, options.is_sandbox);
+        harness.create_repository(options.is_sandbox);
+        if options.is_empty {
+            harness.advance(MONTH_MS);
+            harness.run_ok(&Actor::operator("test"), add_user("administrator", Role::Administrator, None));
+            harness.log_in("administrator", 10);
+        } else {
+            harness.bootstrap(options.old_domains);
+        }
         harness
     }
 
@@ -241,7 +254,7 @@ impl Harness {
         assert!(matches!(outcome, Outcome::Done(_)), "{what}: {outcome:?}");
     }
 
-    fn bootstrap(&self, old_domains: &[&str], is_sandbox: bool) {
+    fn create_repository(&self, is_sandbox: bool) {
         let operator = Actor::operator("test");
         let repository = RepositoryCreate {
             name: REPOSITORY.into(),
@@ -258,6 +271,10 @@ impl Harness {
         } else {
             self.run_ok(&operator, Command::RepositoryCreate(repository));
         }
+    }
+
+    fn bootstrap(&self, old_domains: &[&str]) {
+        let operator = Actor::operator("test");
         let level = VerificationLevel {
             level: "low".into(),
             from: 0,

@@ -110,6 +110,53 @@ async fn registrars_apply_and_staff_decide() {
 }
 
 #[tokio::test]
+async fn applications_are_reported_and_found_as_applications() {
+    let harness = launched("landrush", "landrush");
+    assert_shows(&harness.get(ALPHA, "/zones/shop").await, 200, &["In launch", "Only applications"]);
+    let review = harness.post(ALPHA, "/domains/new", &[("names", "tea.shop rum.shop")]).await;
+    assert_shows(&review, 200, &["Apply for 2 domains"]);
+    let result = confirm(&harness, ALPHA, &review).await;
+    assert_shows(&result, 200, &["2 of 2 domains applied for"]);
+
+    let other = format!("href=\"/applications/{}\"", apply_for(&harness, BETA, "tea.shop").await);
+    for query in ["/search?as=list&q=tea.shop", "/search?as=list&q=Tea"] {
+        assert_shows(&harness.get(STAFF, query).await, 200, &[other.as_str(), "· alpha"]);
+        let own = harness.get(ALPHA, query).await;
+        assert!(own.text.contains("· alpha") && !own.text.contains(&other), "{}", own.text);
+    }
+}
+
+#[tokio::test]
+async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
+    let harness = launched("limited", "first-come");
+    let register =
+        |name: &str| harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
+    register("a.shop");
+    register("b.shop");
+    harness.advance(10 * registry::DAY_MS);
+    harness.run_ok(&Actor::System, Command::Tick { limit: 100 });
+    harness.log_in(ALPHA, 1000);
+    register("new.shop");
+
+    let bulk = async |act: &str| {
+        harness.post(ALPHA, "/bulk", &[("names", "a.shop b.shop new.shop"), ("act", act)]).await
+    };
+    let stops = "stop working for a.shop, b.shop, new.shop.";
+    let lost = "Lost for good: new.shop.";
+    let restorable = "restored until 10 Feb 2026, 00:00: a.shop, b.shop.";
+    assert_shows(&bulk("delete").await, 200, &[stops, lost, restorable, "Restoring costs 24.00 EUR"]);
+    let hold = bulk("hold").await;
+    assert!(hold.text.contains(stops) && !hold.text.contains("Lost for good"), "{}", hold.text);
+
+    assert_shows(&harness.post(ALPHA, "/domains/new.shop/delete", &[]).await, 200, &[lost]);
+    assert_shows(
+        &harness.post(ALPHA, "/domains/a.shop/delete", &[]).await,
+        200,
+        &["Restoring costs 12.00 EUR"],
+    );
+}
+
+#[tokio::test]
 async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
     let sunrise = launched("sunrise", "start-date-sunrise");
     assert_shows(&sunrise.get(ALPHA, "/domains/new?names=famous.shop").await, 200, &["needs a signed mark"]);

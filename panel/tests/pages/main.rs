@@ -27,6 +27,7 @@ mod lists;
 mod login;
 mod long_reserved_lists;
 mod monthly_reports;
+mod new_tld;
 mod notices;
 mod object_pages;
 mod own_account;

@@ -37,6 +37,7 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/search?q=robin",
             "/zones/test/prices",
             "/zones/test/promotion",
+            "/zones/test/launch",
             "/zones/test/phase",
             "/drafts",
             "/roles",

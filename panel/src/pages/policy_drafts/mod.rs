@@ -1,12 +1,14 @@
 //! Drafts of a TLD's policy: prices, promotions, phases and all other keys. A draft is saved, and colleagues can continue
 //! it. Its page is the preview of what would change. From there the draft goes to four-eyes approval.
 
+mod launch_form;
 mod merge_and_save;
 mod policy_form;
 mod price_diff;
 mod price_form;
 mod promotion_and_phase_forms;
 
+pub use launch_form::{form as launch_form, save as save_launch};
 pub use policy_form::{form as policy_form, save as save_policy};
 pub use price_diff::price_changes;
 pub use price_form::{form as price_form, save as save_prices};
@@ -182,7 +184,13 @@ async fn with_differences(
 
 /// The forms that change the draft.
 fn with_edit_buttons(ctx: &RequestContext, page: Page, tld_name: &DomainName, number: u64) -> Page {
-    let links = [("prices", "tag"), ("promotion", "percent"), ("phase", "clock"), ("rules", "gear")];
+    let links = [
+        ("prices", "tag"),
+        ("promotion", "percent"),
+        ("launch", "flag"),
+        ("phase", "clock"),
+        ("rules", "gear"),
+    ];
     links.into_iter().fold(page, |page, (word, icon)| {
         let to = format!("{}/{word}?draft={number}", tlds::path(tld_name));
         page.more(Button::new(to, ctx.t(&format!("draft-add-{word}"))).icon(icon))

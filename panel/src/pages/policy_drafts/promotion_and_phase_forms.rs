@@ -2,7 +2,7 @@
 
 use super::merge_and_save::DraftEditor;
 use crate::{
-    components::{Field, Page},
+    components::{Block, Field, Page},
     forms::{Date, FieldType, Invalid, Number, Optional, Options, OrShow, Parsed, Text, Words, form},
     page_error::PageError,
     page_response::PageResult,
@@ -128,7 +128,9 @@ fn phase_page(ctx: &RequestContext, base: &DraftEditor) -> Page {
     let option = |word: &str| (word.to_owned(), ctx.t(&format!("phase-kind-{word}")));
     let mut kinds = vec![(String::new(), ctx.t("phase-kind-none"))];
     kinds.extend(PhaseKind::ALL.map(|kind| option(kind.as_str())));
-    page(ctx, base, "phase", PhaseForm::fields(ctx, kinds))
+    let mut page = page(ctx, base, "phase", PhaseForm::fields(ctx, kinds));
+    page.blocks.splice(..0, super::tlds::timeline(ctx, &base.policy).map(Block::Card));
+    page
 }
 
 pub fn phase_form(ctx: &RequestContext) -> Result<Page, PageError> {

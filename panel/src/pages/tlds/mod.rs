@@ -4,14 +4,17 @@ mod create;
 mod dns_card;
 pub mod policy_keys;
 mod price_outlook;
+mod setup;
+mod state;
 
 pub use create::{create, page as create_page};
+pub use setup::{first_steps, open};
+pub use state::timeline;
 
 use super::domains;
 use crate::{
     components::{
-        Banner, Block, Button, Card, Cell, CheckItem, Column, Inline, Line, Page, Section, Severity, Shape,
-        Stat, Table,
+        Banner, Block, Button, Card, Cell, Column, Inline, Line, Page, Section, Severity, Stat, Table,
     },
     forms::{self, Reason},
     history::History,
@@ -43,6 +46,7 @@ pub fn find(ctx: &RequestContext) -> Result<(DomainName, Tld), PageError> {
 pub async fn list(ctx: RequestContext) -> PageResult {
     let columns = vec![
         Column::key(ctx.t("zone")),
+        Column::new(ctx.t("status")),
         Column::number(ctx.t("names")),
         Column::new(ctx.t("at-expiry")).secondary(),
         Column::new(ctx.t("since-when")).secondary(),
@@ -52,6 +56,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let renews = matches!(tld.policy.at_expiry, tld::AtExpiry::Renew);
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(name), format!(".{}", domains::unicode(name)))),
+            state::badge(&ctx, &tld.state(&ctx.view, ctx.state_time())?).into(),
             domains::count_label(&ctx, &filter)?.into(),
             ctx.t(if renews { "expiry-renews" } else { "expiry-holds" }).into(),
             ctx.texts.date(tld.created).into(),
@@ -72,16 +77,17 @@ fn tenant_filter(ctx: &RequestContext) -> Result<DomainFilter, PageError> {
 }
 
 fn header(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Page, PageError> {
-    let since = ctx.t_args("since", &[("date", ctx.texts.date(tld.created).into())]);
+    let created = ctx.t_args("tld-created", &[("date", ctx.texts.date(tld.created).into())]);
     let mut page = Page::new("zones", format!(".{}", domains::unicode(name)))
         .breadcrumb("/zones", ctx.t("menu-zones"))
-        .subtitle(since);
+        .subtitle(created);
     if crate::routes::can_open(ctx, "/zones/{zone}/rules") {
         let button = |word: &str, id: &str| Button::new(format!("{}/{word}", path(name)), ctx.t(id));
         page = page
             .button(button("rules", "change-rules").icon("edit").primary())
             .more(button("prices", "change-prices").icon("tag"))
             .more(button("promotion", "draft-add-promotion").icon("percent"))
+            .more(button("launch", "draft-add-launch").icon("flag"))
             .more(button("phase", "draft-add-phase").icon("clock"));
     }
     if view::zone_state(&ctx.view, name)?.is_some_and(|zone| zone.is_stopped()) {
@@ -90,7 +96,8 @@ fn header(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Page, Pa
             Banner::new(Severity::Warn, ctx.t("banner-zone"), ctx.t("banner-zone-text")).button(details),
         );
     }
-    Ok(page)
+    let state = tld.state(&ctx.view, ctx.state_time())?;
+    Ok(page.status(state::badge(ctx, &state)).banner(state::banner(ctx, &state)))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -101,14 +108,15 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         object.delete_form(ctx.t("tld-delete"), ctx.t("tld-delete-text"));
     }
 
-    let mut main: Vec<Block> =
-        price_outlook::cards(&ctx, &tld.policy)?.into_iter().map(Block::Card).collect();
+    setup::add_open_form(&ctx, &mut object, &name, &tld.policy);
+
+    let mut main = Vec::from_iter(setup::checklist(&ctx, &name, &tld.policy)?.map(Block::Card));
+    main.extend(price_outlook::cards(&ctx, &tld.policy)?.into_iter().map(Block::Card));
     main.push(dns_card::card(&ctx, &name, &tld.policy)?.into());
     let summary = Card::new("short", ctx.t("rules-in-short"))
         .header_end(Inline::link(object.tab_url("policy"), ctx.t("search-show-all")))
         .section(Section::Definitions(policy_summary(&ctx, &tld.policy)));
-    let aside =
-        phases_card(&ctx, &tld.policy).into_iter().chain([summary.plain()]).map(Block::Card).collect();
+    let aside = timeline(&ctx, &tld.policy).into_iter().chain([summary.plain()]).map(Block::Card).collect();
     let overview = vec![Block::Stats(stats(&ctx, &name, &tld.policy)?), Block::Columns("aside", main, aside)];
     object.tab("overview", ctx.t("object-overview"), overview);
 
@@ -153,29 +161,6 @@ pub async fn delete(ctx: RequestContext) -> PageResult {
     let request =
         DeleteTld { name: name.to_string(), reason: forms::read::<Reason>(&ctx, "reason", "reason", None)? };
     preview::propose(&ctx, request, dialog, None).await
-}
-
-/// Launch phases that are not over, the next one first.
-fn phases_card(ctx: &RequestContext, policy: &Policy) -> Option<Card> {
-    let phase = |phase: &registry::billing::LaunchPhase| {
-        let id = format!("phase-{}", phase.phase);
-        let name = ctx.texts.find(&id, &[]).unwrap_or_else(|| phase.phase.to_string());
-        let rules = phase.kind.map(|kind| format!(" · {}", ctx.t(&format!("phase-kind-{}", kind.as_str()))));
-        (phase.from, phase.until, name + &rules.unwrap_or_default())
-    };
-    let all = policy.phases.iter().map(phase);
-    let mut all: Vec<_> = all.filter(|(_, until, _)| *until > ctx.state_time()).collect();
-    all.sort();
-
-    let item = |(from, until, name): (registry::Timestamp, registry::Timestamp, String)| {
-        let runs = from <= ctx.state_time();
-        let (severity, shape) =
-            if runs { (Severity::Ok, Shape::Half) } else { (Severity::Neutral, Shape::Ring) };
-        let args = [("from", ctx.texts.date(from).into()), ("until", ctx.texts.date(until).into())];
-        CheckItem { severity, shape, title: name.into(), text: ctx.t_args("from-until", &args).into() }
-    };
-    let items: Vec<CheckItem> = all.into_iter().map(item).collect();
-    (!items.is_empty()).then(|| Card::new("phases", ctx.t("phases-title")).section(Section::Checks(items)))
 }
 
 /// Whether the newest names are in the DNS.
