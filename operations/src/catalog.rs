@@ -66,6 +66,8 @@ catalog! {
     Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];
     Mutation "registrar/suspend" => SuspendRegistrar -> Receipt, [RegistrarManage];
     Mutation "registrar/resume" => ResumeRegistrar -> Receipt, [RegistrarManage];
+    Mutation "registrar/freeze" => FreezeRegistrar -> RegistrarFrozen, [RegistrarManage];
+    Mutation "registrar/unfreeze" => UnfreezeRegistrar -> Receipt, [RegistrarManage];
     Mutation "registrar/delete" => DeleteRegistrar -> Receipt, [RegistrarManage];
     Mutation "registrar/move-all" => MovePortfolio -> PortfolioMoved, [RegistrarManage];
     Mutation "registrar/set-api-access" => SetApiAccess -> Receipt, [RegistrarManage];

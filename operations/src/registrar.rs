@@ -258,7 +258,13 @@ impl Query for ShowRegistrar {
         let found = registrar::by_handle(&view, &self.handle)?;
         let (id, registrar) =
             found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.handle })?;
-        Ok(to_view(registrar, api_token::is_refused(&view, id)?))
+        let mut shown = to_view(registrar, api_token::is_refused(&view, id)?);
+        drop(view);
+        if let Some(freeze) = shown.suspended.as_mut().filter(|suspension| suspension.frozen) {
+            freeze.expiring =
+                crate::registrar_freeze::expiring_domains(context, shown.handle.clone()).await?;
+        }
+        Ok(shown)
     }
 }
 
@@ -300,7 +306,7 @@ impl Mutation for SuspendRegistrar {
     }
 }
 
-/// Ends a registrar's suspension.
+/// Ends a registrar's suspension, unless it is a freeze.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResumeRegistrar {
@@ -386,6 +392,13 @@ pub struct RegistrarAddress {
 pub struct SuspensionView {
     pub since: DateTime,
     pub note: String,
+    /// Whether it is a freeze, which also stops outgoing transfers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub frozen: bool,
+    /// When one frozen registrar is shown: the first 1,000 domains that expire within 30 days and are not renewed
+    /// automatically.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expiring: Vec<crate::ExpiringDomain>,
 }
 
 /// A registrar without its credentials.
@@ -465,7 +478,12 @@ fn to_view(registrar: Registrar, api_refused: bool) -> RegistrarView {
         allow_from: registrar.allow_from.iter().map(ToString::to_string).collect(),
         created: DateTime(registrar.created),
         updated: registrar.updated.map(DateTime),
-        suspended: registrar.suspended.map(|s| SuspensionView { since: DateTime(s.since), note: s.note }),
+        suspended: registrar.suspended.map(|s| SuspensionView {
+            since: DateTime(s.since),
+            note: s.note,
+            frozen: s.is_freeze,
+            expiring: Vec::new(),
+        }),
         sessions_max: registrar.sessions_max,
         maximum_data: registrar.maximum_data,
         attests: registrar.attests,

@@ -24,6 +24,11 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
             let id = if it.is_refused { "will-refuse-api" } else { "will-allow-api" };
             return Some(ctx.t_args(id, &[("name", registrar_name(ctx, &it.registrar).into())]));
         }
+        Command::RegistrarUnfreeze(it) if it.password.is_some() => {
+            return Some(
+                ctx.t_args("will-unfreeze-and-replace", &[("name", registrar_name(ctx, &it.handle).into())]),
+            );
+        }
         Command::ManualEntry(it) => return Some(manual_entry(ctx, &it.registrar, it.money)),
         Command::DomainCaseOpen(open) => return Some(measure(ctx, open.measure.as_ref()?, &open.names)),
         Command::DomainCaseAct(act) => {

@@ -61,6 +61,9 @@ pub async fn blocks(
     {
         blocks.extend(crate::pages::tlds::timeline(ctx, &set.policy).map(Block::Card));
     }
+    if let Command::RegistrarFreeze(it) = command {
+        blocks.extend(crate::pages::registrar_freeze::review_blocks(ctx, &it.handle).await?);
+    }
     blocks.extend(crate::pages::notices::review_card(ctx, command).map(Block::Card));
     if let Command::DomainMove(it) = command
         && let Ok(name) = registry::DomainName::parse(&it.name)

@@ -129,6 +129,8 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("level_not_higher", "the operator raises the feature level"),
     ("node_invalid", "nodes are added and removed by the operator"),
     ("not_suspended", "registrars are suspended and let act again by the operator"),
+    ("frozen", "staff freeze registrars; registry/tests/rules/freeze.rs shows it"),
+    ("not_frozen", "staff lift a freeze"),
     ("repository_founded", "the repository is founded by the operator"),
     ("repository_invalid", "the repository is founded by the operator"),
     ("clock_runs", "the clock of a registry for tests is moved by the operator"),

@@ -51,6 +51,7 @@ pub mod registrar_activity;
 pub mod registrar_credentials;
 pub mod registrar_edit_forms;
 pub mod registrar_epp_access;
+pub mod registrar_freeze;
 pub mod registrars;
 pub mod registry_lock;
 pub mod requester_accounts;

@@ -134,6 +134,7 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
     let password = Form::review(ctx, action, with_reason("password", EppPasswordForm::fields(ctx)));
     let password = password.hint(ctx.t("epp-password-change-hint"));
     object.form("password", ctx.t("epp-password"), String::new(), password);
+    object.page = object.page.more(super::registrar_freeze::button(ctx, registrar));
     object.finish()
 }
 

@@ -70,6 +70,7 @@ pub fn name_of(ctx: &RequestContext, handle: &str) -> String {
 
 fn status(ctx: &RequestContext, registrar: &Registrar) -> Inline {
     match registrar.suspended {
+        Some(_) if registrar.is_frozen() => Inline::Status(Severity::Error, Shape::Square, ctx.t("frozen")),
         Some(_) => Inline::Status(Severity::Error, Shape::Square, ctx.t("suspended")),
         None => Inline::ok(ctx.t("active")),
     }
@@ -145,7 +146,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
     let mut object = ObjectPage::new(&ctx, page, path(&registrar.handle));
     add_forms(&ctx, &mut object, &registrar);
-    if let Some(suspension) = &registrar.suspended {
+    object.page = object.page.more(super::registrar_freeze::button(&ctx, &registrar));
+    if let Some(freeze) = registrar.suspended.as_ref().filter(|it| it.is_freeze) {
+        object.page.banner = Some(super::registrar_freeze::banner(&ctx, &registrar, freeze));
+    } else if let Some(suspension) = &registrar.suspended {
         let since = texts.t_args("suspended-since", &[("date", texts.date_time(suspension.since).into())]);
         let note = if ctx.is_staff() { suspension.note.as_str() } else { "" };
         let resume =
@@ -154,6 +158,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let (mut overview, sessions) = super::registrar_activity::blocks(&ctx, id, &registrar).await?;
+    if registrar.is_frozen() {
+        overview
+            .splice(..0, super::registrar_freeze::expiring_card(&ctx, &registrar).await?.map(Block::Card));
+    }
     let history = History::load(&ctx, ObjectKind::Registrar, &registrar.handle)?;
     let main = sessions.into_iter().map(Block::Card).chain([history.recent(&ctx, &object)]).collect();
     overview.push(Block::Columns("aside", main, vec![profile_card(&ctx, &registrar.profile).plain().into()]));
@@ -272,7 +280,7 @@ fn add_forms(ctx: &RequestContext, object: &mut ObjectPage<'_>, registrar: &Regi
         (tolerance, manages, tolerance_text(ctx, registrar)),
         (attestation, manages && verifies, attestation_text(ctx, registrar)),
         ("distrust", may_revoke && verifies, String::new()),
-        (suspension, manages, ctx.t(&format!("registrar-{suspension}-text"))),
+        (suspension, manages && !registrar.is_frozen(), ctx.t(&format!("registrar-{suspension}-text"))),
     ] {
         if is_offered {
             let form = action_form(ctx, registrar, word);

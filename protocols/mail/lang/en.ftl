@@ -140,6 +140,14 @@ transfer =
     .subject = A transfer needs your response
     .text =
         Another registrar has requested the transfer of one or more of your domains. { details }
+freeze =
+    .subject = Your registrar account is frozen
+    .text = Your account at the registry is frozen, because somebody may have your credentials. You can't log in or change anything, and no domain can be transferred away. Your domains keep resolving. Contact the registry's staff: they can undo changes and lift the freeze.
+freeze-expiries =
+    .text = These domains expire within 30 days and are not renewed automatically (at most 1,000 are listed). Ask the registry to renew those that you want to keep: { $names }.
+freeze-lifted =
+    .subject = The freeze of your registrar account is lifted
+    .text = You can log in and manage your domains again. If the registry has replaced your credentials, its staff give you the new EPP password, and you need new API tokens.
 case-receipt =
     .subject = We received your report about { $name }
     .text = Thank you for your report about { $name }. It is case { $case }. Our staff will review it, and act if the evidence supports it. Quote this number if you contact us about it.

@@ -205,6 +205,7 @@ fn registrant_mail(
     parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
     parts.extend(crate::case_notices::sections(view, &notices, language)?);
     parts.extend(crate::dnssec_notices::sections(view, &notices)?);
+    parts.extend(crate::freeze_notices::sections(view, &notices, language)?);
     parts.extend(crate::loss_warnings::sections(view, &notices, language)?);
     if parts.is_empty() {
         return Ok(Ok(None));
@@ -310,6 +311,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::InvoiceReminder { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::Freeze { .. }
         | MailNoticeKind::Receipt { .. }
         | MailNoticeKind::CaseUpdate { .. }
         | MailNoticeKind::CaseMeasure { .. }
@@ -438,6 +440,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::InvoiceReminder { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::Freeze { .. }
         | MailNoticeKind::Receipt { .. }
         | MailNoticeKind::CaseUpdate { .. }
         | MailNoticeKind::CaseMeasure { .. }

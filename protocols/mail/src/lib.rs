@@ -12,6 +12,7 @@ mod case_notices;
 mod compose;
 mod dnssec_notices;
 mod error;
+mod freeze_notices;
 mod invoice_mail;
 mod loss_warnings;
 mod mime_message;

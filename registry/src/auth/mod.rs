@@ -25,6 +25,7 @@ pub use custom_roles::{
     ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, permissions, role_by_name, role_name,
     roles,
 };
+pub(crate) use panel_session::end_sessions_of_registrar;
 pub use panel_session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
     SessionTouch, last_code, session, sessions, token,

@@ -1,9 +1,9 @@
 //! Sessions of the control panel. They are valid on every node, and end on every node at once. Only the browser has the
 //! token; the registry stores its hash.
 
-use super::{User, active_user};
+use super::{User, active_user, users_of_tenant};
 use crate::{
-    HOUR_MS, MINUTE_MS,
+    HOUR_MS, MINUTE_MS, RegistrarId,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
@@ -260,6 +260,13 @@ fn end(ctx: &mut RuleContext<'_>, token: &SessionToken, session: &PanelSession) 
 
 pub(super) fn end_all(ctx: &mut RuleContext<'_>, user: &str) -> Result<(), StorageError> {
     sessions(ctx, user)?.iter().try_for_each(|(token, session)| end(ctx, token, session))
+}
+
+pub(crate) fn end_sessions_of_registrar(
+    ctx: &mut RuleContext<'_>,
+    id: RegistrarId,
+) -> Result<(), StorageError> {
+    users_of_tenant(ctx, Some(id))?.iter().try_for_each(|user| end_all(ctx, &user.name))
 }
 
 pub(super) fn end_others(

@@ -80,11 +80,14 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::WebhooksSkip(_) => Some(ClusterOperate),
         Command::CdsApply(_) | Command::DelegationReport(_) => Some(ClusterOperate),
         Command::RegistrarUpdate(update) if update.changes_only_access() => Some(RegistrarAccess),
+        Command::RegistrarFreeze(_) if by.registrar().is_some() => Some(UserManage),
         Command::RegistrarCreate(_)
         | Command::RegistrarDelete(_)
         | Command::RegistrarUpdate(_)
         | Command::RegistrarSuspend(_)
         | Command::RegistrarResume(_)
+        | Command::RegistrarFreeze(_)
+        | Command::RegistrarUnfreeze(_)
         | Command::RegistrarMoveAll(_) => Some(RegistrarManage),
         Command::TldCreate(_)
         | Command::TldDelete(_)
@@ -280,11 +283,13 @@ pub(super) fn required_permissions(
     }
     let is_fee_waiver = matches!(command, Command::CommandWithTerms(purchase) if purchase.terms.waives_fee)
         || matches!(command, Command::DomainSetClass(_) | Command::DomainExempt(_));
+    let sets_password = matches!(requested, Command::RegistrarUnfreeze(it) if it.password.is_some());
     Ok(required_permission(command, by)
         .into_iter()
         .chain(is_fee_waiver.then_some(Permission::DomainWrite))
         // An endpoint gets what the poll queue has.
         .chain(matches!(requested, Command::WebhookCreate(_)).then_some(Permission::DomainRead))
+        .chain(sets_password.then_some(Permission::RegistrarAccess))
         .chain(matches!(requested, Command::RegistrarAccredit(_)).then_some(Permission::UserManage))
         .collect())
 }

@@ -45,6 +45,7 @@ impl Rule for ContactTransfer {
         let (id, old) = find(ctx, &self.handle)?.ok_or_else(missing)?;
         let mut new = old.clone();
         if self.op == TransferOp::Request {
+            crate::registrar::ensure_not_frozen(ctx, old.sponsor)?;
             let asked = self.request(ctx, &old)?;
             let status = crate::types::epp_status::Status::ServerTransferProhibited;
             crate::restriction::ensure_not_covered(ctx, id.0, None, &old.handle, status)?;
@@ -215,7 +216,8 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, handle: &str) -> Result<&'stat
         write(ctx, id, Some(&old), Some(&mut new))?;
         return Ok("email_change_deadline");
     };
-    new.end_transfer(ctx, pending.unanswered, TransferEndCause::Deadline)?;
+    let (status, cause) = pending.at_deadline(ctx)?;
+    new.end_transfer(ctx, status, cause)?;
     write(ctx, id, Some(&old), Some(&mut new))?;
     Ok("transfer_deadline")
 }

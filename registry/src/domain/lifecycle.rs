@@ -117,7 +117,8 @@ pub(crate) fn run_task(
     // if both are due at the same instant, the transfer comes first
     if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) {
         let mut new = old.clone();
-        new.end_transfer(ctx, name, &tld, transfer.unanswered, TransferEndCause::Deadline)?;
+        let (status, cause) = transfer.at_deadline(ctx)?;
+        new.end_transfer(ctx, name, &tld, status, cause)?;
         write(ctx, name, Some(old), Some(&mut new))?;
         variant_sets::follow_transfer(ctx, &tld, name, old, &new)?;
         return Ok("transfer_deadline");

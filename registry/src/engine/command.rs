@@ -354,6 +354,9 @@ commands! {
     ApprovalSettingsSet(ApprovalSettingsSet) "approval_settings_set" since 5, approval settings_change, locks unrelated;
     AuctionAllocate(crate::launch::AuctionAllocate) "auction_allocate" since 5, approval auction, locks unrelated;
     IndexBuild(crate::indexes::IndexBuild) "index_build" since 5, approval never, locks unrelated;
+    RegistrarFreeze(crate::registrar::RegistrarFreeze) "registrar_freeze" since 5, approval never, locks unrelated;
+    RegistrarUnfreeze(Box<crate::registrar::RegistrarUnfreeze>) "registrar_unfreeze" since 5,
+        approval always, locks unrelated;
 }
 
 impl Command {

@@ -577,6 +577,9 @@ refusals! {
     ObjectCovered { name: String, status: String } =>
         "status_prohibits", 2304, None,
         "the status {status} of {name} prohibits it: a locked domain uses it; the registry's staff can still change it";
+    Frozen { registrar: String } =>
+        "frozen", 2304, None, "{registrar} is frozen; the registry's staff must lift the freeze first";
+    NotFrozen { registrar: String } => "not_frozen", 2303, None, "{registrar} is not frozen";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

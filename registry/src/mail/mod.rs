@@ -151,6 +151,8 @@ pub enum MailNoticeKind {
     RegistrantLink,
     /// A domain has expired or is deleted. It can be renewed or restored before `until`.
     LossWarning { is_deleted: bool },
+    /// To a registrar: it is frozen, or no longer.
+    Freeze { is_lifted: bool },
 }
 
 impl MailNoticeKind {
@@ -181,6 +183,8 @@ impl MailNoticeKind {
             MailNoticeKind::RegistrantLink => "registrant-link",
             MailNoticeKind::LossWarning { is_deleted: false } => "domain-expired",
             MailNoticeKind::LossWarning { is_deleted: true } => "domain-deleted",
+            MailNoticeKind::Freeze { is_lifted: false } => "freeze",
+            MailNoticeKind::Freeze { is_lifted: true } => "freeze-lifted",
             MailNoticeKind::Unverified => "unverified",
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
@@ -220,7 +224,16 @@ pub(crate) fn send_invoice(
     id: RegistrarId,
     number: InvoiceNumber,
 ) -> Result<(), StorageError> {
-    if let Some(notice) = registrar_notice(ctx, id, MailNoticeKind::Invoice { number })? {
+    to_registrar_at_once(ctx, id, MailNoticeKind::Invoice { number })
+}
+
+/// Like [`to_registrar`], in a mail of its own that doesn't wait for the quota.
+pub(crate) fn to_registrar_at_once(
+    ctx: &mut RuleContext<'_>,
+    id: RegistrarId,
+    kind: MailNoticeKind,
+) -> Result<(), StorageError> {
+    if let Some(notice) = registrar_notice(ctx, id, kind)? {
         ctx.emit(Event::Mail(Box::new(Mail { address: ValueHash::of_registrar(id), notices: vec![notice] })));
     }
     Ok(())

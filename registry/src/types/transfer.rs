@@ -107,6 +107,14 @@ impl Transfer {
         })
     }
 
+    /// How a pending transfer would end if its deadline were now. Nothing leaves a frozen registrar.
+    pub fn at_deadline(&self, db: &impl Read) -> Result<(TransferStatus, TransferEndCause), StorageError> {
+        Ok(match registrar::is_frozen(db, self.losing)? {
+            true => (TransferStatus::ServerCancelled, TransferEndCause::Lock),
+            false => (self.unanswered, TransferEndCause::Deadline),
+        })
+    }
+
     /// The new status after an answer to a pending transfer. The operator answers for the registry.
     ///
     /// # Errors

@@ -8,6 +8,7 @@ mod das_availability;
 mod domain_search;
 mod drop_list;
 mod expiry_counts;
+mod freeze_expiries;
 mod idn;
 pub mod paged_lists;
 mod public_contact;
@@ -27,6 +28,7 @@ pub use domain_search::{
 };
 pub use drop_list::{DROP_LIST_MAX, DroppingName, drop_list};
 pub use expiry_counts::expiries_by_week;
+pub use freeze_expiries::freeze_expiries;
 pub use idn::{
     ascii_email, both_forms, parse_name, pasted_name, search_text, to_ascii, to_unicode, unicode_name,
 };

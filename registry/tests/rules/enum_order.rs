@@ -360,6 +360,8 @@ pinned! { commands Command {
     ApprovalSettingsSet = crate::users_and_sessions::set_approval(Some(true), Some(false)),
     AuctionAllocate = crate::launch::auction(&[("a.example", 1, "2.00 EUR")]),
     IndexBuild = crate::indexes::build(1),
+    RegistrarFreeze = crate::freeze::freeze("alpha"),
+    RegistrarUnfreeze = crate::freeze::unfreeze("alpha", true),
 } }
 
 pinned! { number_series NumberSeries {

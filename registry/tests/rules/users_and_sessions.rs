@@ -555,6 +555,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
                 drill,
             }))
         }
+        17 if object > 2 => return (operator(), crate::freeze::random(object, view)),
         17 => Command::ListExport(ListExport { list: "domains".into(), filter: "zone:test".into() }),
         18 => set_approval(Some(object < 5), (object > 2).then_some(true)),
         _ => match object {

@@ -182,7 +182,7 @@ impl Crawler<'_> {
             );
         }
         with_forms.sort_by_key(|(_, kind)| {
-            ["delete", "remove", "suspend", "do=close"].iter().position(|word| kind.contains(word))
+            ["delete", "remove", "suspend", "do=close", "freeze"].iter().position(|word| kind.contains(word))
         });
         for (url, kind) in with_forms {
             let mut page = self.client.get(&url);

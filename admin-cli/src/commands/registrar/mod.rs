@@ -2,6 +2,7 @@
 
 pub(crate) mod api_token;
 mod checklist;
+mod freeze;
 pub(crate) mod move_all;
 mod onboard;
 
@@ -80,9 +81,20 @@ pub enum RegistrarCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin registrar suspend alpha --note \"invoice 2026-17 is unpaid\"")]
     Suspend(SuspendRegistrar),
-    /// End a suspension.
+    /// End a suspension. For a freeze, use `registrar unfreeze`.
     #[command(after_long_help = "Example:\n  namingo-admin registrar resume alpha")]
     Resume(ResumeRegistrar),
+    /// Freeze a registrar whose credentials may be stolen. This needs no approval.
+    ///
+    /// It is suspended, nothing can be transferred away from it, and it gets mail. A pending transfer is cancelled at its
+    /// deadline. The domains that would expire meanwhile are listed.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin registrar freeze alpha --note \"stolen password\""
+    )]
+    Freeze(operations::FreezeRegistrar),
+    /// Lift a freeze. This needs four-eyes approval.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar unfreeze alpha --replace-credentials")]
+    Unfreeze(freeze::UnfreezeArgs),
     /// Delete a registrar that has no objects, users or ledger entries.
     ///
     /// Its history stays, and its clID can be used again.
@@ -145,7 +157,8 @@ impl RegistrarCommand {
             RegistrarCommand::Credentials(request) => credentials(&client, &request).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;
-                CommandOutput::new(&reply, render(&reply))
+                let expiring = reply.suspended.as_ref().map(|it| freeze::render_expiring(&it.expiring));
+                CommandOutput::new(&reply, render(&reply) + &expiring.unwrap_or_default())
             }
             RegistrarCommand::SetPassword { mut request, password } => {
                 let chosen = password.choose()?;
@@ -161,6 +174,8 @@ impl RegistrarCommand {
                 &client.call(&request).await?,
                 &format!("registrar {} can act again", request.handle),
             ),
+            RegistrarCommand::Freeze(request) => freeze::run(&client, &request).await,
+            RegistrarCommand::Unfreeze(unfreeze) => unfreeze.run(&client).await,
             RegistrarCommand::Delete(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("registrar {} is deleted", request.handle),
@@ -210,7 +225,10 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             or_dash(r.iana_id),
             r.name.clone(),
             or_dash(r.abuse_email.as_ref()),
-            if r.suspended.is_some() { "suspended" } else { "active" }.to_owned(),
+            r.suspended
+                .as_ref()
+                .map_or("active", |it| if it.frozen { "frozen" } else { "suspended" })
+                .to_owned(),
             r.created.to_string(),
         ]
     };
@@ -284,6 +302,10 @@ fn render(r: &RegistrarView) -> String {
         .with("created", &r.created)
         .with_optional("updated", r.updated)
         .with_optional("suspended since", r.suspended.as_ref().map(|s| s.since))
+        .with_optional(
+            "frozen",
+            r.suspended.as_ref().and_then(|s| s.frozen.then_some("no outgoing transfers")),
+        )
         .with_optional("note", r.suspended.as_ref().map(|s| &s.note).filter(|note| !note.is_empty()))
         .text()
 }

@@ -167,9 +167,12 @@ pub(crate) fn networks(_: &impl Read, networks: &[IpNet]) -> FieldText {
 }
 
 pub(crate) fn suspension(_: &impl Read, suspended: &Option<Suspension>) -> FieldText {
-    Ok(suspended.as_ref().map(|s| match &*s.note {
-        "" => format!("since {}", s.since),
-        note => format!("since {}: {note}", s.since),
+    Ok(suspended.as_ref().map(|s| {
+        let kind = if s.is_freeze { "frozen " } else { "" };
+        match &*s.note {
+            "" => format!("{kind}since {}", s.since),
+            note => format!("{kind}since {}: {note}", s.since),
+        }
     }))
 }
 

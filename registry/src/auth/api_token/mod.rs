@@ -12,8 +12,8 @@ pub(super) use authenticate::current_scopes;
 pub use authenticate::{ApiCaller, authenticate, by_secret};
 pub use create::{ApiTokenCreate, LIFETIME_DEFAULT_DAYS, NAME_MAX, TOKENS_MAX};
 pub use record_use::ApiTokensUsed;
-pub(crate) use revoke::remove_all;
 pub use revoke::{ApiAccessSet, ApiTokenRevoke};
+pub(crate) use revoke::{remove_all, revoke_all};
 pub(crate) use staff_tokens::index_earlier_staff_tokens;
 pub use staff_tokens::orphaned;
 

@@ -65,8 +65,12 @@ fn remove(ctx: &mut RuleContext<'_>, token: &ApiToken) -> Result<(), StorageErro
     ctx.remove(&API_TOKEN_HASH, &token.hash, &ApiTokenKey { registrar: token.registrar, id: token.id })
 }
 
+pub(crate) fn revoke_all(ctx: &mut RuleContext<'_>, registrar: RegistrarId) -> Result<(), StorageError> {
+    of_registrar(ctx, registrar)?.iter().try_for_each(|token| remove(ctx, token))
+}
+
 /// Removes the rows of a registrar that is deleted.
 pub(crate) fn remove_all(ctx: &mut RuleContext<'_>, registrar: RegistrarId) -> Result<(), StorageError> {
-    of_registrar(ctx, registrar)?.iter().try_for_each(|token| remove(ctx, token))?;
+    revoke_all(ctx, registrar)?;
     set_refused(ctx, registrar, false)
 }

@@ -172,7 +172,9 @@ fn of_registrar(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
         found.push(revocation(format!("login from {from}"), access));
     }
 
-    if old.suspended.is_none() && new.suspended.is_some() {
+    if !old.is_frozen() && new.is_frozen() {
+        found.push(LostChange::new(LostKind::Suspension, format!("freeze of registrar {handle}")));
+    } else if old.suspended.is_none() && new.suspended.is_some() {
         found.push(LostChange::new(LostKind::Suspension, format!("registrar {handle}")));
     }
     found

@@ -4,6 +4,7 @@
 use super::{LostChange, LostKind};
 use crate::{
     Actor, Command, ContactId, Outcome, Refusal,
+    auth::api_token,
     engine::{
         apply::dry_run,
         tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN, USER},
@@ -46,6 +47,9 @@ pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec
             }
         }
         Command::SubjectErase(erase) => of_erasure(restored, lost, erase),
+        Command::RegistrarUnfreeze(unfreeze) if unfreeze.password.is_some() => {
+            of_replaced_credentials(restored, lost, &unfreeze.handle)
+        }
         other => match secret_of(other) {
             Some(secret) => Ok(Vec::from_iter(of_secret(restored, secret, &other.object())?)),
             None => Ok(Vec::from_iter(of_removal(restored, other)?)),
@@ -66,6 +70,7 @@ enum Secret {
 fn secret_of(command: &Command) -> Option<Secret> {
     Some(match command {
         Command::RegistrarPassword(_) | Command::RegistrarOnboard(_) => Secret::Registrar,
+        Command::RegistrarUnfreeze(unfreeze) if unfreeze.password.is_some() => Secret::Registrar,
         Command::UserSecrets(_)
         | Command::CredentialsUpdate(_)
         | Command::UserInvite(_)
@@ -92,6 +97,21 @@ fn of_secret(restored: &View, secret: Secret, owner: &str) -> Result<Option<Lost
         Secret::Provider => Some(format!("key and addresses of {owner}")),
     };
     Ok(object.map(|object| LostChange::new(LostKind::Password, object)))
+}
+
+/// The password, and each API token.
+fn of_replaced_credentials(
+    restored: &View,
+    lost: &View,
+    handle: &str,
+) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::from_iter(of_secret(restored, Secret::Registrar, handle)?);
+    let Some((id, _)) = registrar::by_handle(lost, handle)? else { return Ok(found) };
+    for token in api_token::of_registrar(lost, id)? {
+        let revoke = api_token::ApiTokenRevoke { registrar: handle.to_owned(), name: token.name };
+        found.extend(of_removal(restored, &Command::ApiTokenRevoke(revoke))?);
+    }
+    Ok(found)
 }
 
 /// What a command removes, if it can be repeated as it is.

@@ -92,4 +92,5 @@ pinned! { mail_notices MailNoticeKind {
     InvoiceReminder = MailNoticeKind::InvoiceReminder { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
     RegistrantLink = MailNoticeKind::RegistrantLink,
     LossWarning = MailNoticeKind::LossWarning { is_deleted: true },
+    Freeze = MailNoticeKind::Freeze { is_lifted: true },
 } }

@@ -1,0 +1,57 @@
+//! `namingo-admin registrar freeze` and `unfreeze`
+
+use crate::{
+    input::password,
+    output::{
+        columns::columns,
+        generated_secrets::{GeneratedSecrets, Submission},
+        output_and_error::{CliError, CommandOutput},
+    },
+};
+use admin::Client;
+use clap::Args;
+use operations::{ExpiringDomain, FreezeRegistrar, Secret, UnfreezeRegistrar};
+
+#[derive(Debug, Args)]
+pub struct UnfreezeArgs {
+    #[command(flatten)]
+    request: UnfreezeRegistrar,
+    /// Generate a new EPP password, revoke all API tokens, and sign out the registrar's users
+    #[arg(long, required_unless_present = "keep_credentials")]
+    replace_credentials: bool,
+    /// Leave the password and the API tokens as they are
+    #[arg(long, conflicts_with = "replace_credentials")]
+    keep_credentials: bool,
+}
+
+pub async fn run(client: &Client, request: &FreezeRegistrar) -> Result<CommandOutput, CliError> {
+    let reply = client.call(request).await?;
+    let done = format!("registrar {} is frozen (svTRID {})\n", request.handle, reply.svtrid);
+    CommandOutput::new(&reply, done + &render_expiring(&reply.expiring))
+}
+
+/// Empty if no domain expires.
+pub fn render_expiring(all: &[ExpiringDomain]) -> String {
+    if all.is_empty() {
+        return String::new();
+    }
+    let rows: Vec<_> = all.iter().map(|domain| [domain.name.clone(), domain.expiry.to_string()]).collect();
+    let table = columns(["DOMAIN", "EXPIRES"], &rows);
+    format!(
+        "\nThese domains expire within 30 days, and only staff can renew them now (at most 1,000 are listed):\n{table}"
+    )
+}
+
+impl UnfreezeArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let password =
+            (self.replace_credentials && !self.keep_credentials).then(password::generate).transpose()?;
+        let request = UnfreezeRegistrar { password, ..self.request };
+        let secrets = GeneratedSecrets {
+            password: request.password.as_ref().map(Secret::expose),
+            ..GeneratedSecrets::default()
+        };
+        let what = format!("registrar {} can act again", request.handle);
+        Submission::from_result(client.call(&request).await)?.render(&what, secrets)
+    }
+}

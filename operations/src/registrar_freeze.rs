@@ -1,0 +1,93 @@
+//! Freezes a registrar, and lifts the freeze.
+
+use crate::{
+    ApiError, Context, DateTime, Mutation, Prepared, Secret, SubmittedCommand, context::scan,
+    operation_traits::MutationReply,
+};
+use clap::Args;
+use registry::{
+    Command,
+    registrar::{RegistrarFreeze, RegistrarUnfreeze},
+    view::{DomainItem, freeze_expiries},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Suspends a registrar without approval, stops its outgoing transfers, and mails it.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FreezeRegistrar {
+    /// The clID of the registrar
+    pub handle: String,
+    /// Shown to operators only, at most 255 characters
+    #[serde(default)]
+    #[arg(long, alias = "reason", value_name = "TEXT", default_value = "", hide_default_value = true)]
+    pub note: String,
+}
+
+impl Mutation for FreezeRegistrar {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::RegistrarFreeze(RegistrarFreeze { handle: self.handle, note: self.note })))
+    }
+}
+
+/// A freeze that is in force.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RegistrarFrozen {
+    pub svtrid: String,
+    /// The first 1,000 domains that expire within 30 days and are not renewed automatically.
+    pub expiring: Vec<ExpiringDomain>,
+}
+
+/// A domain that its frozen registrar can't renew.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ExpiringDomain {
+    pub name: String,
+    pub expiry: DateTime,
+}
+
+impl MutationReply for RegistrarFrozen {
+    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<RegistrarFrozen, ApiError> {
+        let expiring = expiring_domains(context, submitted.command.object()).await?;
+        Ok(RegistrarFrozen { svtrid: submitted.svtrid.to_string(), expiring })
+    }
+}
+
+pub(crate) async fn expiring_domains(
+    context: &Context,
+    handle: String,
+) -> Result<Vec<ExpiringDomain>, ApiError> {
+    let found = scan(context.view().await?, move |view| Ok(freeze_expiries(view, &handle)?)).await?;
+    let describe =
+        |item: DomainItem| ExpiringDomain { name: item.name.to_string(), expiry: DateTime(item.expiry) };
+    Ok(found.into_iter().map(describe).collect())
+}
+
+/// Lifts a freeze. This needs four-eyes approval.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct UnfreezeRegistrar {
+    /// The clID of the registrar
+    pub handle: String,
+    /// A new EPP password. With it, the registrar's API tokens are revoked and its users' sessions end.
+    #[serde(default)]
+    #[arg(skip)]
+    pub password: Option<Secret>,
+    /// Kept in the journal
+    #[serde(default)]
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    pub reason: String,
+}
+
+impl Mutation for UnfreezeRegistrar {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let password = match self.password {
+            Some(password) => {
+                Some(context.services().hasher.seal_for_registrar(&self.handle, password).await?)
+            }
+            None => None,
+        };
+        let unfreeze = RegistrarUnfreeze { handle: self.handle, password };
+        Ok(Prepared::with_optional_reason(Command::RegistrarUnfreeze(Box::new(unfreeze)), self.reason))
+    }
+}

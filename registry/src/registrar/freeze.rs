@@ -1,0 +1,114 @@
+//! Freezes a registrar whose credentials may be stolen, and lifts the freeze.
+//!
+//! A freeze is a suspension that also stops outgoing transfers, because a thief may have set authInfo. It is urgent, so
+//! one user orders it. Lifting it removes a protection, and needs approval.
+
+use super::{
+    CredentialKind, Registrar, Suspension, by_id, handle_of, is_suspended, load_as_operator, load_own,
+    notify_of_staff_change, suspend::validate_note, write,
+};
+use crate::{
+    RegistrarId,
+    auth::{self, api_token},
+    crypto::seal::Sealed,
+    engine::{
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+    },
+    mail::{self, MailNoticeKind},
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// Freezes a registrar. A suspension becomes a freeze. Staff issue this, or a user of the registrar who manages its users.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrarFreeze {
+    pub handle: String,
+    /// For operators. If it is empty, an earlier note stays.
+    pub note: String,
+}
+
+/// Lifts a freeze, and so also ends the suspension.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrarUnfreeze {
+    pub handle: String,
+    /// A new EPP password, hashed and sealed. With it, the API tokens are revoked and the users' sessions end.
+    pub password: Option<Sealed>,
+}
+
+impl Registrar {
+    /// Whether its suspension is a freeze.
+    pub fn is_frozen(&self) -> bool {
+        self.suspended.as_ref().is_some_and(|suspension| suspension.is_freeze)
+    }
+}
+
+/// Whether a registrar is frozen. A frozen registrar is also suspended.
+pub fn is_frozen(db: &impl Read, registrar: RegistrarId) -> Result<bool, StorageError> {
+    // The index spares nearly all callers the row.
+    Ok(is_suspended(db, registrar)? && by_id(db, registrar)?.is_some_and(|found| found.is_frozen()))
+}
+
+/// # Errors
+/// [`Refusal::Frozen`].
+pub(crate) fn ensure_not_frozen(db: &impl Read, registrar: RegistrarId) -> Result<(), RuleError> {
+    if is_frozen(db, registrar)? {
+        return Err(Refusal::Frozen { registrar: handle_of(db, registrar)? }.into());
+    }
+    Ok(())
+}
+
+impl Rule for RegistrarFreeze {
+    fn object(&self) -> String {
+        self.handle.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        // A stolen password or token must not be enough to lock its owner out.
+        if ctx.by.is_client() {
+            return Err(Refusal::NotOperator.into());
+        }
+        let (id, old) = load_own(ctx, &self.handle)?;
+        validate_note(&self.note)?;
+
+        let earlier = old.suspended.as_ref();
+        let since = earlier.map_or(ctx.at, |it| it.since);
+        let note = earlier.filter(|_| self.note.is_empty()).map_or(&self.note, |it| &it.note).clone();
+        let suspended = Some(Suspension { since, note, is_freeze: true });
+        let mut new = Registrar { suspended, updated: Some(ctx.at), ..old.clone() };
+        write(ctx, id, Some(&old), &mut new)?;
+        if !old.is_frozen() {
+            mail::to_registrar_at_once(ctx, id, MailNoticeKind::Freeze { is_lifted: false })?;
+        }
+        Ok(Reply::Ok)
+    }
+}
+
+impl Rule for RegistrarUnfreeze {
+    fn object(&self) -> String {
+        self.handle.clone()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [self.password.as_ref().map(|password| password.epoch), None]
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (id, old) = load_as_operator(ctx, &self.handle)?;
+        if !old.is_frozen() {
+            return Err(Refusal::NotFrozen { registrar: old.handle }.into());
+        }
+
+        let password = self.password.as_ref().unwrap_or(&old.password).clone();
+        let mut new = Registrar { suspended: None, password, updated: Some(ctx.at), ..old.clone() };
+        write(ctx, id, Some(&old), &mut new)?;
+        if self.password.is_some() {
+            api_token::revoke_all(ctx, id)?;
+            auth::end_sessions_of_registrar(ctx, id)?;
+            notify_of_staff_change(ctx, id, CredentialKind::Password, "")?;
+        }
+        mail::to_registrar_at_once(ctx, id, MailNoticeKind::Freeze { is_lifted: true })?;
+        Ok(Reply::Ok)
+    }
+}

@@ -1,0 +1,177 @@
+//! Tests the freeze of a registrar, and its end.
+
+use crate::{
+    api_tokens::{ALPHA_ID, new_actor},
+    fixture::*,
+    refusals::{
+        Case,
+        domain_lifecycle::{transfer, valid_proof},
+    },
+    users_and_sessions::{add, begin, grant, registrar_user, request, staff},
+};
+use registry::{
+    Actor, Command, Refusal, Reply,
+    auth::{self, Role, api_token},
+    contact::{self, ContactCreate, ContactTransfer},
+    domain::{self, DomainCreate, TransferOp, TransferStatus},
+    engine::{event::Event, tables::JOURNAL},
+    mail::MailNoticeKind,
+    registrar::{self, RegistrarFreeze, RegistrarUnfreeze, RegistrarUpdate},
+    tld::{AtExpiry, Policy},
+    view,
+};
+use storage::{Read, View};
+
+pub fn freeze(handle: &str) -> Command {
+    Command::RegistrarFreeze(RegistrarFreeze { handle: handle.into(), note: String::new() })
+}
+
+pub fn unfreeze(handle: &str, replaces: bool) -> Command {
+    let password = replaces.then(|| password("another"));
+    Command::RegistrarUnfreeze(Box::new(RegistrarUnfreeze { handle: handle.into(), password }))
+}
+
+/// For the random histories.
+pub fn random(object: usize, view: &View) -> Command {
+    let is_frozen = registrar::by_handle(view, "gamma").unwrap().is_some_and(|(_, gamma)| gamma.is_frozen());
+    if is_frozen { unfreeze("gamma", object.is_multiple_of(2)) } else { freeze("gamma") }
+}
+
+/// The requests for `a.example` and for the contact `sh-1`.
+fn requests() -> [Command; 2] {
+    let op = TransferOp::Request;
+    let contact = ContactTransfer { handle: "sh-1".into(), op, proof: valid_proof() };
+    [transfer("a.example", op, valid_proof(), None), Command::ContactTransfer(contact)]
+}
+
+fn with_authinfo() -> Fixture {
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
+    fixture.done(&ALPHA, create_contact(ContactCreate { authinfo: strong(), ..contact("sh-1") }));
+    fixture
+}
+
+pub fn refusals() -> Vec<Case> {
+    let fixture = with_authinfo();
+    let mut cases = vec![
+        (
+            fixture.refused(&operator(), unfreeze("alpha", false)),
+            Refusal::NotFrozen { registrar: "alpha".into() },
+        ),
+        (fixture.refused(&ALPHA, freeze("alpha")), Refusal::NotOperator),
+    ];
+
+    fixture.done(&operator(), freeze("alpha"));
+    // Another note doesn't make it a plain suspension.
+    fixture.done(&operator(), suspend("alpha", "called them"));
+    let frozen = || Refusal::Frozen { registrar: "alpha".into() };
+    cases.extend(requests().map(|command| (fixture.refused(&BETA, command), frozen())));
+    cases.extend([
+        (fixture.refused(&operator(), resume("alpha")), frozen()),
+        (fixture.refused(&ALPHA, create(domain("b.example"))), Refusal::Suspended),
+        (fixture.refused(&BETA, unfreeze("alpha", false)), Refusal::NotOperator),
+    ]);
+    cases
+}
+
+#[test]
+fn a_freeze_refuses_writes_and_requests_for_transfers() {
+    for (found, expected) in refusals() {
+        assert_eq!(found, expected);
+    }
+}
+
+#[test]
+fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
+    for (stop, expected) in [
+        (freeze("alpha"), TransferStatus::ServerCancelled),
+        (suspend("alpha", ""), TransferStatus::ServerApproved),
+    ] {
+        let fixture = with_authinfo();
+        for command in requests() {
+            fixture.done(&BETA, command);
+        }
+        fixture.done(&operator(), stop);
+        fixture.advance(6 * DAY);
+        fixture.tick(100);
+
+        let view = fixture.view();
+        let domain = domain::find_effective(&view, &name("a.example")).unwrap().unwrap();
+        let (_, contact) = contact::find_effective(&view, "sh-1").unwrap().unwrap();
+        for (sponsor, transfer) in [(domain.sponsor, domain.transfer), (contact.sponsor, contact.transfer)] {
+            assert_eq!(transfer.unwrap().status, expected);
+            assert_eq!(sponsor == ALPHA_ID, !expected.is_approval());
+        }
+    }
+}
+
+fn mails(fixture: &Fixture) -> Vec<MailNoticeKind> {
+    let view = fixture.view();
+    let events: Vec<Event> = view.range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events).collect();
+    let kinds = events.iter().filter_map(|event| match event {
+        Event::Mail(mail) => Some(mail.notices[0].kind),
+        _ => None,
+    });
+    kinds.filter(|kind| matches!(kind, MailNoticeKind::Freeze { .. })).collect()
+}
+
+#[test]
+fn one_user_freezes_and_two_lift_it() {
+    for (by, replaces) in [(staff("ada"), false), (registrar_user("olga"), true)] {
+        let fixture = Fixture::new();
+        let email = Some(Some("ops@alpha.example".into()));
+        fixture.done(
+            &operator(),
+            update_registrar(RegistrarUpdate { handle: "alpha".into(), email, ..Default::default() }),
+        );
+        let administrator = Role::Administrator;
+        for (name, role) in
+            [("ada", administrator), ("bob", administrator), ("olga", Role::Owner), ("eve", Role::Engineer)]
+        {
+            fixture.done(&operator(), add(name, role));
+        }
+        fixture.done(&registrar_user("eve"), begin("eve", 1, 1));
+        let token = new_actor(&fixture, "shop", &[]);
+
+        let refused = |by: &Actor, command| fixture.refused(by, command);
+        assert!(matches!(refused(&token, freeze("alpha")), Refusal::ScopeMissing { .. }));
+        assert!(matches!(refused(&registrar_user("eve"), freeze("alpha")), Refusal::NotPermitted { .. }));
+        assert_eq!(refused(&registrar_user("olga"), freeze("beta")), Refusal::NotOperator);
+        fixture.done(&by, freeze("alpha"));
+        fixture.done(&staff("bob"), freeze("alpha"));
+
+        let lift = unfreeze("alpha", replaces);
+        assert_eq!(refused(&registrar_user("olga"), lift.clone()), Refusal::Suspended);
+        assert_eq!(refused(&staff("ada"), lift.clone()), Refusal::ApprovalRequired);
+        let Reply::ApprovalRequested { number, .. } = fixture.done(&staff("ada"), request(lift)) else {
+            panic!("nothing waits")
+        };
+        fixture.done(&staff("bob"), grant(number));
+
+        let view = fixture.view();
+        let alpha = registrar::by_id(&view, ALPHA_ID).unwrap().unwrap();
+        assert_eq!(alpha.suspended, None);
+        assert_eq!(alpha.password != password("alpha"), replaces);
+        assert_eq!(api_token::of_registrar(&view, ALPHA_ID).unwrap().is_empty(), replaces);
+        assert_eq!(auth::sessions(&view, "eve").unwrap().is_empty(), replaces);
+        assert_eq!(mails(&fixture), [false, true].map(|is_lifted| MailNoticeKind::Freeze { is_lifted }));
+    }
+}
+
+#[test]
+fn only_domains_that_nothing_renews_in_time_are_listed() {
+    let fixture = Fixture::new().with_contacts();
+    let policy = Policy { at_expiry: AtExpiry::Hold, ..Policy::default() };
+    fixture.done(&operator(), set_policy(&fixture, "example", policy));
+    fixture.done(&ALPHA, create(domain("soon.example")));
+    fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain("later.example") }));
+    fixture.done(&ALPHA, create(thick("renewed.test")));
+    fixture.done(&BETA, create(domain("foreign.example")));
+
+    for (days, expected) in [(330, vec![]), (10, vec![name("soon.example")])] {
+        fixture.advance(days * DAY);
+        fixture.heartbeat();
+        let listed = view::freeze_expiries(&fixture.view(), "alpha").unwrap();
+        assert_eq!(Vec::from_iter(listed.into_iter().map(|item| item.name)), expected);
+    }
+}
