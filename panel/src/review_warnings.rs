@@ -8,14 +8,13 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Outcome, Reply, Timestamp,
-    audit::history::{CommandPreview, FieldChange, ObjectDiff, ObjectKind},
+    DomainName, Timestamp,
+    audit::history::{CommandPreview, DomainLoss},
     billing::{
         Currency, LedgerEntryKind,
         pricing::fee_check::{self, FeeClient, FeeCommand, FeeQuery},
     },
-    domain::{self, check::parse_registrable},
-    view,
+    domain, view,
 };
 use std::collections::BTreeMap;
 
@@ -40,58 +39,31 @@ pub fn alerts<'p>(
     previews: impl IntoIterator<Item = &'p CommandPreview>,
 ) -> Result<Vec<Block>, PageError> {
     let mut found = Consequences::default();
-    for preview in previews {
-        let Outcome::Done(reply) = &preview.outcome else { continue };
-        let (reply, _) = reply.clone().split_fees();
-        for object in preview.objects.iter().filter(|object| object.kind == ObjectKind::Domain) {
-            match reply {
-                Reply::DomainDeleted { pending } => found.add_deletion(ctx, object, pending)?,
-                _ if object.changes.iter().any(ends_delegation) => found.stopped.push(&object.name),
-                _ => {}
-            }
+    for (name, loss) in previews.into_iter().flat_map(|preview| &preview.losses) {
+        match loss {
+            DomainLoss::Delegation => found.stopped.push(name.as_str()),
+            DomainLoss::Final => found.lost.push(name.as_str()),
+            DomainLoss::Years => found.shortened.push(name.as_str()),
+            DomainLoss::Restorable(until) => found.add_restorable(ctx, name, *until)?,
         }
     }
     Ok(found.into_alerts(ctx))
 }
 
-/// Whether a change sets the first hold, or removes the last name server.
-fn ends_delegation(change: &FieldChange) -> bool {
-    let [before, after] = [&change.before, &change.after].map(|value| value.as_deref().unwrap_or_default());
-    match change.field {
-        "statuses" => after.contains("Hold") && !before.contains("Hold"),
-        "name servers" | "name servers of its own" => after.is_empty() && !before.is_empty(),
-        _ => false,
-    }
-}
-
 impl<'p> Consequences<'p> {
-    /// `is_pending`: the name is not free at once.
-    fn add_deletion(
+    fn add_restorable(
         &mut self,
         ctx: &RequestContext,
-        object: &'p ObjectDiff,
-        is_pending: bool,
+        name: &'p DomainName,
+        until: Timestamp,
     ) -> Result<(), PageError> {
-        let name = object.name.as_str();
-        self.stopped.push(name);
-        let found = parse_registrable(&ctx.view, name)?;
-        let days = found.tld.policy.redemption_days;
-        if !is_pending || days == 0 {
-            self.lost.push(name);
-            return Ok(());
-        }
-
-        self.restorable.push(name);
-        let until = ctx.state_time().plus_days(days);
+        self.restorable.push(name.as_str());
         self.restore_until = Some(self.restore_until.map_or(until, |earlier| earlier.min(until)));
-        if object.changes.iter().any(|change| change.field == "expiry") {
-            self.shortened.push(name);
-        }
 
-        let Some(domain) = domain::find_effective(&ctx.view, &found.name)? else { return Ok(()) };
+        let Some(domain) = domain::by_name(&ctx.view, name)? else { return Ok(()) };
         let client = FeeClient { registrar: domain.sponsor, currency: None, token: None };
         let query = FeeQuery { command: FeeCommand::Restore, period: None, phase: None };
-        let prices = fee_check::check_fees(&ctx.view, &client, name, &[query])?;
+        let prices = fee_check::check_fees(&ctx.view, &client, name.as_str(), &[query])?;
         let mut lines = prices.fees.iter().flat_map(|fee| &fee.lines);
         let fee = lines.find(|line| line.kind == LedgerEntryKind::Restore);
         if let Some((currency, fee)) = prices.currency.zip(fee) {

@@ -129,19 +129,22 @@ async fn applications_are_reported_and_found_as_applications() {
 #[tokio::test]
 async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
     let harness = launched("limited", "first-come");
-    let register =
-        |name: &str| harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
-    register("a.shop");
-    register("b.shop");
+    let register = |name: &str, servers: Vec<String>| {
+        let Command::DomainCreate(mut create) = Harness::create_domain(name, "alpha") else { unreachable!() };
+        create.name_servers = registry::domain::NameServers::Objects(servers);
+        harness.run_ok(&Actor::operator("test"), Command::DomainCreate(create));
+    };
+    register("a.shop", vec!["ns1.alpha-dns.example".into()]);
+    register("b.shop", Vec::new());
     harness.advance(10 * registry::DAY_MS);
     harness.run_ok(&Actor::System, Command::Tick { limit: 100 });
     harness.log_in(ALPHA, 1000);
-    register("new.shop");
+    register("new.shop", vec!["ns1.alpha-dns.example".into()]);
 
     let bulk = async |act: &str| {
         harness.post(ALPHA, "/bulk", &[("names", "a.shop b.shop new.shop"), ("act", act)]).await
     };
-    let stops = "stop working for a.shop, b.shop, new.shop.";
+    let stops = "stop working for a.shop, new.shop.";
     let lost = "Lost for good: new.shop.";
     let restorable = "restored until 10 Feb 2026, 00:00: a.shop, b.shop.";
     assert_shows(&bulk("delete").await, 200, &[stops, lost, restorable, "Restoring costs 24.00 EUR"]);

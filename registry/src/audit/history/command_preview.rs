@@ -4,7 +4,8 @@ use super::{ChangeKind, FieldChange, ObjectKind, changes};
 use crate::{
     DomainName, RegistrarId, auth, billing,
     billing::{LedgerEntry, Money},
-    contact, domain,
+    contact,
+    domain::{self, DomainStage},
     engine::{
         actor::Actor,
         apply,
@@ -35,6 +36,20 @@ pub struct CommandPreview {
     pub reserved: Vec<(RegistrarId, Money)>,
     /// The numbers of the registrars that would get a message.
     pub notices: Vec<RegistrarId>,
+    pub losses: BTreeSet<(DomainName, DomainLoss)>,
+}
+
+/// What a command would take from a domain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum DomainLoss {
+    /// It is delegated, and would leave the zone.
+    Delegation,
+    /// It would be deleted, and could not be restored.
+    Final,
+    /// It would be deleted, and could be restored until then.
+    Restorable(Timestamp),
+    /// Its deletion would take back years, which a restore doesn't return.
+    Years,
 }
 
 /// An object that would change.
@@ -123,9 +138,11 @@ impl PreviewDraft {
             entries: Vec::new(),
             reserved: self.held(&parties)?.into_iter().filter_map(difference).collect(),
             notices: Vec::new(),
+            losses: BTreeSet::new(),
         };
 
         for event in events {
+            found.losses.extend(losses(&self.tx, &event)?);
             match event {
                 Event::Charge(payment) => found.charges.push(payment),
                 Event::Refund { payment, .. } => found.refunds.push(payment),
@@ -172,6 +189,35 @@ impl PreviewDraft {
         }
         Ok(held)
     }
+}
+
+fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, DomainLoss)>, StorageError> {
+    let (Event::Delegation { name } | Event::Domain { name, .. }) = event else { return Ok(Vec::new()) };
+    let now = domain::by_name(after, name)?;
+    let losses = match (event, now) {
+        // A zone has a delegation too, but no domain.
+        (Event::Delegation { .. }, now)
+            if now.as_ref().is_none_or(|now| now.delegation().is_none())
+                && tld::by_name(after, name)?.is_none() =>
+        {
+            vec![DomainLoss::Delegation]
+        }
+        (Event::Domain { change: RecordChange::Deleted { .. }, .. }, _) => vec![DomainLoss::Final],
+        (Event::Domain { change: RecordChange::Updated { was, .. }, .. }, Some(now))
+            if was.stage.is_some() =>
+        {
+            match now.stage {
+                DomainStage::Redemption { until, .. } if was.expiry.is_some_and(|was| now.expiry < was) => {
+                    vec![DomainLoss::Restorable(until), DomainLoss::Years]
+                }
+                DomainStage::Redemption { until, .. } => vec![DomainLoss::Restorable(until)],
+                DomainStage::PendingDelete { .. } => vec![DomainLoss::Final],
+                _ => Vec::new(),
+            }
+        }
+        _ => Vec::new(),
+    };
+    Ok(losses.into_iter().map(|loss| (name.clone(), loss)).collect())
 }
 
 fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageError> {

@@ -12,7 +12,7 @@ pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
 pub(crate) use changed_object::ObjectFinder;
 pub use changed_object::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, host_name_before};
-pub use command_preview::{CommandPreview, ObjectDiff, PreviewDraft, preview_command};
+pub use command_preview::{CommandPreview, DomainLoss, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
     auth, contact, domain,
