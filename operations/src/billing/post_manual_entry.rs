@@ -50,22 +50,34 @@ pub struct PostEntries {
     pub reason: String,
 }
 
-impl Workflow for PostEntries {
-    async fn execute(self, context: &Context) -> Result<EntryPosted, ApiError> {
-        let read = |entry: NewEntry| {
+impl PostEntries {
+    fn parse(&self) -> Result<Vec<billing::ManualEntry>, ApiError> {
+        let read = |entry: &NewEntry| {
             let of = entry.of.as_deref().map(parse_entry_key).transpose()?;
             Ok::<_, ApiError>(billing::ManualEntry {
-                registrar: entry.registrar,
+                registrar: entry.registrar.clone(),
                 money: parse_amount(&entry.amount)?,
                 corrects: of,
             })
         };
-        let numbered =
-            (1..).zip(self.entries).map(|(n, entry)| read(entry).map_err(|refusal| in_entry(n, refusal)));
-        let entries: Vec<_> = numbered.collect::<Result<_, _>>()?;
+        (1..)
+            .zip(&self.entries)
+            .map(|(n, entry)| read(entry).map_err(|refusal| in_entry(n, refusal)))
+            .collect()
+    }
+}
 
-        let batch = Command::ManualEntryBatch(billing::ManualEntryBatch { entries: entries.clone() });
-        let prepared = Prepared::with_optional_reason(batch, self.reason);
+impl Mutation for PostEntries {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let batch = billing::ManualEntryBatch { entries: self.parse()? };
+        Ok(Prepared::with_optional_reason(Command::ManualEntryBatch(batch), self.reason))
+    }
+}
+
+impl Workflow for PostEntries {
+    async fn execute(self, context: &Context) -> Result<EntryPosted, ApiError> {
+        let entries = self.parse()?;
+        let prepared = self.prepare(context).await?;
         let by = prepared.issuer(context.actor())?;
 
         match context.submit_or_store(prepared).await {

@@ -12,6 +12,20 @@ payment-title = Zahlung von { $name } erfassen
 currency = Währung
 currency-hint = Drei Buchstaben, etwa EUR.
 amount = Betrag
+waive-fee = Gebühr erlassen
+refund-select = Gebühren erstatten
+refund-charges = Gebühren
+refund-left = Nicht erstattet
+refund-filter = Nach Name, Tag oder Betrag filtern
+refund-button = Erstatten
+refund-title = { $n ->
+    [one] { $n } Gebühr erstatten
+   *[other] { $n } Gebühren erstatten
+}
+refund-text = Die Domains behalten ihre Laufzeit. Jede Erstattung gehört zu ihrer Gebühr, sodass nichts doppelt erstattet wird.
+refund-price = Richtiger Preis pro Jahr
+refund-price-hint = Was darüber hinaus bezahlt wurde, wird erstattet. Leer lassen, um alles zu erstatten.
+refund-nothing = Bei diesem Preis bleibt nichts zu erstatten.
 number-unreadable = { $field }: Geben Sie eine ganze Zahl im erlaubten Bereich ein, nur mit Ziffern.
 amount-hint = Zum Beispiel 1250,00
 amount-unreadable = Geben Sie Betrag und Währung gültig ein, etwa 1250,00 und EUR.

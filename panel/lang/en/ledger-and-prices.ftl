@@ -12,6 +12,20 @@ payment-title = Record a payment from { $name }
 currency = Currency
 currency-hint = Three-letter code, such as EUR.
 amount = Amount
+waive-fee = Waive the fee
+refund-select = Refund charges
+refund-charges = Charges
+refund-left = Not refunded
+refund-filter = Filter by name, day or amount
+refund-button = Refund
+refund-title = { $n ->
+    [one] Refund { $n } charge
+   *[other] Refund { $n } charges
+}
+refund-text = The domains keep their periods. Each refund is tied to its charge, so nothing is refunded twice.
+refund-price = Correct price per year
+refund-price-hint = What was paid above it is refunded. Leave it empty to refund everything.
+refund-nothing = Nothing is left to refund at this price.
 number-unreadable = { $field }: enter a whole number in the allowed range, using digits only.
 amount-hint = For example, 1250.00
 amount-unreadable = Enter a valid amount and currency, such as 1250.00 and EUR.

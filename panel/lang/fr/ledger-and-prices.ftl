@@ -12,6 +12,20 @@ payment-title = Enregistrer un paiement de { $name }
 currency = Devise
 currency-hint = Code à trois lettres, par exemple EUR.
 amount = Montant
+waive-fee = Ne pas facturer
+refund-select = Rembourser des frais
+refund-charges = Frais
+refund-left = Non remboursé
+refund-filter = Filtrer par nom, jour ou montant
+refund-button = Rembourser
+refund-title = { $n ->
+    [one] Rembourser { $n } débit
+   *[other] Rembourser { $n } débits
+}
+refund-text = Les domaines gardent leur durée. Chaque remboursement est lié à son débit : rien n’est remboursé deux fois.
+refund-price = Prix correct par an
+refund-price-hint = Ce qui a été payé en plus est remboursé. Laissez vide pour tout rembourser.
+refund-nothing = Il ne reste rien à rembourser à ce prix.
 number-unreadable = { $field } : saisissez un nombre entier dans la plage autorisée, en chiffres uniquement.
 amount-hint = Par exemple 1250,00
 amount-unreadable = Saisissez un montant et une devise valides, par exemple 1250,00 et EUR.

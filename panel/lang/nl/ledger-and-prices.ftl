@@ -12,6 +12,20 @@ payment-title = Betaling van { $name } boeken
 currency = Valuta
 currency-hint = Drie letters, bijvoorbeeld EUR.
 amount = Bedrag
+waive-fee = Kosten kwijtschelden
+refund-select = Kosten terugbetalen
+refund-charges = Kosten
+refund-left = Niet terugbetaald
+refund-filter = Filteren op naam, dag of bedrag
+refund-button = Terugbetalen
+refund-title = { $n ->
+    [one] { $n } afschrijving terugbetalen
+   *[other] { $n } afschrijvingen terugbetalen
+}
+refund-text = De domeinen houden hun looptijd. Elke terugbetaling hoort bij haar afschrijving, dus niets wordt twee keer terugbetaald.
+refund-price = Juiste prijs per jaar
+refund-price-hint = Wat meer is betaald, wordt terugbetaald. Laat leeg om alles terug te betalen.
+refund-nothing = Bij deze prijs valt er niets meer terug te betalen.
 number-unreadable = { $field }: voer een geheel getal binnen het toegestane bereik in, alleen cijfers.
 amount-hint = Bijvoorbeeld 1250,00
 amount-unreadable = Voer een geldig bedrag en een valuta in, zoals 1250,00 en EUR.

@@ -495,6 +495,8 @@ fn with_billing_forms(
 
     let credit = format!("{}?currency={code}", super::billing::credit::path(&owner.registrar.handle));
     object.page.more.push(Button::new(credit, ctx.t("credit-registrar")).icon("plus"));
+    let charges = super::billing::charges::path(&owner.registrar.handle, &code);
+    object.page.more.push(Button::new(charges, ctx.t("refund-select")).icon("undo"));
     let pay = PaymentForm::fields(ctx, &code);
     object.primary_form("payment", ctx.t("payment-enter"), ctx.t("payment-hint"), form(pay));
     object.form("limit", ctx.t("account-change"), ctx.t("account-change-hint"), form(allow));

@@ -20,6 +20,7 @@ mod duties;
 mod email_confirmation_links;
 mod fair_share;
 mod frame;
+mod freeze_and_refunds;
 mod harness;
 mod inbox;
 mod launch;

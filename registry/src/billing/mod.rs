@@ -34,7 +34,7 @@ pub use crate::billing::{
         account::{AccountKey, AccountOwner, BalanceAlert, LedgerAccount, account},
         add_grace_refund_limit::{AgpCounts, AgpRefund},
         charges_of_command::{FeeData, FeeLine},
-        entry::{LedgerEntry, LedgerEntryKind, PostedEntry, charge_of, entries, load_entry},
+        entry::{LedgerEntry, LedgerEntryKind, PostedEntry, charge_of, entries, find_entry, load_entry},
         manual_entry::{MANUAL_ENTRIES_MAX, ManualEntry, ManualEntryBatch},
         open_account::AccountSet,
         payment::RecordPayment,

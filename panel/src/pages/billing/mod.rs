@@ -1,6 +1,7 @@
 //! The pages of the finance team: who owes what, bank statements, the end of a month, and the seller's details.
 
 pub mod balances;
+pub mod charges;
 pub mod close_month;
 pub mod credit;
 pub mod payment_details;
@@ -21,6 +22,11 @@ use registry::billing::{Currency, InvoiceStatus, Money};
 /// `1,022.50 EUR`
 pub fn format_money(currency: Currency, units: i64) -> String {
     group_digits(&Money { units, currency }.to_string())
+}
+
+/// Whether the user may order a service for a registrar free of charge.
+pub fn may_waive_fees(ctx: &RequestContext) -> bool {
+    ctx.is_staff() && ctx.has_permission(registry::auth::Permission::AccountCredit)
 }
 
 pub fn status_label(ctx: &RequestContext, status: InvoiceStatus) -> Inline {

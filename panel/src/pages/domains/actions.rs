@@ -9,11 +9,11 @@ use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
     dry_run::Step,
     edit_form,
-    forms::{Edited, FieldBuilder, FieldType, Optional, Parsed, StaffReason, Text, Words, form},
+    forms::{Checkbox, Edited, FieldBuilder, FieldType, Optional, Parsed, StaffReason, Text, Words, form},
     i18n::Texts,
     page_error::PageError,
     page_response::PageResult,
-    pages::{contact_picker, status_switches},
+    pages::{billing::may_waive_fees, contact_picker, status_switches},
     preview::{self, Dialog},
     request_context::{Params, RequestContext},
 };
@@ -116,6 +116,8 @@ form! {
         code: Optional = "transfer-code" => initial(new_authinfo(ctx))
             .hint("transfer-new-code-hint")
             .only_if(action == DomainAction::SetAuthInfo),
+        free: Checkbox = "waive-fee"
+            => only_if(matches!(action, DomainAction::Renew | DomainAction::Restore) && may_waive_fees(ctx)),
         reason: StaffReason => hint("reason-hint"),
     }
 }
@@ -221,7 +223,7 @@ pub(super) async fn prepare(
     domain: &Domain,
 ) -> Result<Result<Prepared, ApiError>, PageError> {
     let context = ctx.operation_context()?;
-    let ActionForm { years, from, report, code, reason } = ActionForm::parse(ctx)?;
+    let ActionForm { years, from, report, code, free, reason } = ActionForm::parse(ctx)?;
     let text = name.to_string();
     let unchanged = UpdateDomain { name: text.clone(), reason: reason.clone(), ..UpdateDomain::default() };
     let words =
@@ -263,14 +265,12 @@ pub(super) async fn prepare(
         DomainAction::Renew => {
             let years = Some(years.unwrap_or(1));
             let from = from.unwrap_or_else(|| domain.expiry.date());
-            return Ok(Ok(RenewDomain { name: text, years, free: false, reason }.prepare_from(from)));
+            return Ok(Ok(RenewDomain { name: text, years, free, reason }.prepare_from(from)));
         }
         DomainAction::Restore => {
             // A character takes up to four bytes in UTF-8.
             let report: String = report.chars().take(REPORT_MAX / 4).collect();
-            return Ok(
-                RestoreDomain { name: text, free: false, reason }.prepare_with_report(&context, &report)
-            );
+            return Ok(RestoreDomain { name: text, free, reason }.prepare_with_report(&context, &report));
         }
         DomainAction::Approve | DomainAction::Reject => {
             let approve = action == DomainAction::Approve;

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     bulk_preview::{self, BulkProposal, EDITED_MAX},
     components::{Button, Form, ListAction, Page},
-    forms::{Optional, OrShow, StaffReason, Text, form},
+    forms::{Checkbox, Optional, OrShow, StaffReason, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::contact_picker,
@@ -48,6 +48,7 @@ form! {
     /// What some actions need. [`actions::prepare`] reads it as it reads the forms of one domain.
     struct DetailsForm(ctx) {
         years: Years = "renew-for" => initial_query().only_for("renew"),
+        free: Checkbox = "waive-fee" => only_for("renew").only_if(crate::pages::billing::may_waive_fees(ctx)),
         servers: Optional = "name-servers" => rows(3)
             .initial_query()
             .hint_text(new_hosts::hint(ctx, "many-servers-hint"))

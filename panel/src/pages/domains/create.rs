@@ -206,7 +206,7 @@ fn create_request(ctx: &RequestContext, stored: &str, details: &Details) -> Resu
         ds: Vec::new(),
         keys: Vec::new(),
         authinfo: None,
-        free: false,
+        free: DomainsForm::parse(ctx)?.free.is_some(),
         idn_table: None,
         notice_id,
         notice_not_after,

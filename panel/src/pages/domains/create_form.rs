@@ -52,6 +52,8 @@ form! {
             .value(sponsor(ctx))
             .required()
             .only_if(ctx.is_staff()),
+        /// Later steps carry an unchecked box as an empty value.
+        free: Optional = "waive-fee" => kind(FieldKind::Checkbox).only_if(crate::pages::billing::may_waive_fees(ctx)),
         reason: StaffReason => hint("reason-hint"),
     }
 }

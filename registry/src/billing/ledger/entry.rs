@@ -180,7 +180,7 @@ pub fn load_entry(db: &impl Read, key: EventKey) -> Result<PostedEntry, StorageE
 }
 
 /// Like [`load_entry`], for a position that a user has named.
-pub(crate) fn find_entry(db: &impl Read, key: EventKey) -> Result<Option<PostedEntry>, StorageError> {
+pub fn find_entry(db: &impl Read, key: EventKey) -> Result<Option<PostedEntry>, StorageError> {
     let Some(row) = db.get(&JOURNAL, &key.row)? else { return Ok(None) };
     Ok(match row.events.get(usize::from(key.n)) {
         Some(Event::LedgerEntry(entry)) => Some(PostedEntry { key, entry: (**entry).clone(), row }),

@@ -43,6 +43,25 @@ pub(crate) fn exceeds_approval_threshold(db: &impl Read, money: Money) -> Result
     Ok(money.units.abs() > threshold)
 }
 
+impl PostedEntry {
+    /// Whether the registrar paid something for a service with this entry.
+    pub fn is_charge(&self) -> bool {
+        let entry = &self.entry;
+        entry.kind != LedgerEntryKind::Manual && entry.money.units < 0 && entry.charge_at(self.key).is_some()
+    }
+
+    /// What a manual entry can still refund of it; 0 if it is no charge.
+    pub fn refundable(&self, db: &impl Read) -> Result<i64, StorageError> {
+        let charge = self.entry.charge_at(self.key).filter(|_| self.is_charge());
+        charge.map_or(Ok(0), |charge| unrefunded(db, charge, self))
+    }
+}
+
+fn unrefunded(db: &impl Read, charge: EventKey, found: &PostedEntry) -> Result<i64, StorageError> {
+    let refunded = db.get(&REFUNDED, &key(charge))?.unwrap_or_default();
+    Ok(-found.entry.money.units - i64::try_from(refunded).unwrap_or(i64::MAX))
+}
+
 impl Rule for ManualEntry {
     fn object(&self) -> String {
         self.registrar.clone()
@@ -174,8 +193,7 @@ impl ManualEntry {
         charge: EventKey,
         found: &PostedEntry,
     ) -> Result<(), RuleError> {
-        let refunded = ctx.get(&REFUNDED, &key(charge))?.unwrap_or_default();
-        let left = -found.entry.money.units - i64::try_from(refunded).unwrap_or(i64::MAX);
+        let left = unrefunded(ctx, charge, found)?;
         if self.money.units < 0 || self.money.units > left {
             let left = Money { units: left, ..self.money };
             return Err(Refusal::RefundTooLarge { left }.into());

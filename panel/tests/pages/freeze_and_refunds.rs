@@ -1,0 +1,121 @@
+//! The freeze of a registrar, fee waivers, and refunds of selected charges.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, add_user, assert_has, hidden_field},
+};
+use registry::{
+    Actor, Command, DAY_MS,
+    auth::{Role, UserRemove, approval::ApprovalGrant},
+    billing::{self, Currency},
+    registrar::{self, Registrar},
+    tld::TldCreate,
+};
+
+const STAFF: &str = "administrator";
+
+fn alpha(harness: &Harness) -> Registrar {
+    registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().1
+}
+
+/// Alpha's, in cents.
+fn balance(harness: &Harness) -> i64 {
+    let view = harness.backend.store().view();
+    let (id, _) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
+    billing::account(&view, id, Currency::parse("EUR").unwrap()).unwrap().unwrap().balance
+}
+
+/// A year in `shop` costs 12.00, and nothing renews automatically. Alpha has three domains there.
+fn with_shop() -> Harness {
+    let harness = Harness::new();
+    let read = operations::read_policy(
+        r#"zone = "shop"
+        at_expiry = "hold"
+        auto_renew_grace_days = 0
+        currencies = ["EUR"]
+        price = [{ currency = "EUR", create = "12.00", renew = "12.00", transfer = "12.00", restore = "40.00" }]"#,
+    );
+    assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
+    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy: read.policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    for name in ["sale-a.shop", "sale-b.shop", "other.shop"] {
+        harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
+    }
+    harness
+}
+
+#[tokio::test]
+async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
+    let harness = with_shop();
+    harness.advance(340 * DAY_MS);
+    // The old sessions have ended. A session's token follows from its user's name.
+    for (name, role, employer) in [("olga", Role::Owner, Some("alpha")), ("ada", Role::Administrator, None)] {
+        harness.run_ok(&Actor::operator("test"), add_user(name, role, employer));
+        harness.log_in(name, 1);
+    }
+    let remove = UserRemove { name: STAFF.into() };
+    harness.run_ok(&Actor::operator("test"), Command::UserRemove(remove));
+    let old = alpha(&harness).password;
+
+    assert_has(&harness.get("olga", "/access").await, &["/registrars/alpha/freeze"]);
+    let review = harness.get("olga", "/registrars/alpha/freeze").await;
+    assert_has(&review, &["also for you", "sale-a.shop"]);
+    assert!(!review.text.contains("alpha-dns.example"), "it renews automatically");
+    assert_eq!(confirm(&harness, "olga", &review).await.status, 303);
+    assert!(alpha(&harness).is_frozen());
+    assert_has(
+        &harness.get("ada", "/registrars/alpha").await,
+        &["Frozen since", "other.shop", "Lift freeze"],
+    );
+
+    let review =
+        harness.post("ada", "/registrars/alpha/unfreeze", &[("replace", "yes"), ("reason", "safe")]).await;
+    assert_has(&confirm(&harness, "ada", &review).await, &["EPP password"]);
+    let lifted = alpha(&harness);
+    assert!(lifted.suspended.is_none() && lifted.password != old);
+    assert_eq!(harness.get("olga", "/").await.status, 303, "the owner is signed out");
+}
+
+#[tokio::test]
+async fn staff_waive_the_fee_of_a_create_and_of_renewals() {
+    let harness = with_shop();
+    for (path, form) in [
+        ("/domains/new", &[("names", "gift.shop"), ("sponsor", "alpha")][..]),
+        ("/domains/other.shop/renew", &[]),
+        ("/bulk", &[("names", "sale-a.shop"), ("act", "renew")]),
+    ] {
+        let before = balance(&harness);
+        let index = harness.index();
+        let fields = [form, &[("years", "1"), ("free", "yes"), ("reason", "our mistake")]].concat();
+        let result = confirm(&harness, STAFF, &harness.post(STAFF, path, &fields).await).await;
+        assert!(result.status < 400 && harness.index() > index, "{path}: {}", result.text);
+        assert_eq!(balance(&harness), before, "{path}");
+    }
+    assert_has(&harness.get(STAFF, "/domains/other.shop/renew").await, &["Waive the fee"]);
+    let form = harness.get("alpha-owner", "/domains/other.shop/renew").await;
+    assert!(!form.text.contains("Waive the fee"));
+}
+
+#[tokio::test]
+async fn selected_charges_are_refunded_down_to_the_right_price_and_only_once() {
+    const REFUND: &str = "/charges/refund?registrar=alpha&in=EUR";
+    let harness = with_shop();
+    let before = balance(&harness);
+    let list = harness.get(STAFF, "/charges?registrar=alpha&in=EUR&q=sale+12.00").await;
+    assert_has(&list, &["sale-a.shop", "sale-b.shop"]);
+    assert!(!list.text.contains("other.shop"));
+
+    let charges = hidden_field(&harness.get(STAFF, &format!("{REFUND}&q=sale&all=yes")).await, "charges");
+    let post = async |path: &str, price: &str| {
+        let fields =
+            [("charges", charges.as_str()), ("currency", "EUR"), ("price", price), ("reason", "wrong price")];
+        harness.post(STAFF, path, &fields).await
+    };
+    for (approval, price, refunded) in [(1, "9.50", 500), (2, "", 2400)] {
+        assert_eq!(confirm(&harness, STAFF, &post(REFUND, price).await).await.status, 303);
+        harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(approval)));
+        assert_eq!(balance(&harness), before + refunded);
+        assert_has(&post(REFUND, price).await, &["Nothing is left to refund"]);
+    }
+    assert_eq!(post("/charges/refund?registrar=beta&in=EUR", "").await.status, 404);
+}
