@@ -16,7 +16,7 @@ use storage::{StorageError, View};
 use words::words;
 
 /// How many approvals a list with `all` has at most. Without it, the list has every pending one.
-const LIST_MAX: usize = 200;
+pub const APPROVALS_LISTED_MAX: usize = 200;
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -32,8 +32,11 @@ impl Query for ListApprovals {
     async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
         let view = context.view().await?;
         let at = context.services().backend.now();
-        let approvals =
-            if self.all { approval::newest(&view, None, LIST_MAX)? } else { approval::pending(&view, at)? };
+        let approvals = if self.all {
+            approval::newest(&view, None, APPROVALS_LISTED_MAX)?
+        } else {
+            approval::pending(&view, at)?
+        };
         let views = approvals.into_iter().map(|(number, pending)| to_view(&view, number, pending, at));
         Ok(views.collect::<Result<_, _>>()?)
     }

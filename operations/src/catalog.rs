@@ -120,11 +120,13 @@ catalog! {
     Mutation "application/reject" => RejectApplication -> Receipt, [DomainWrite];
     Query "application/check-auction" => CheckAuction -> AuctionChecked, [DomainWrite];
 
+    Query "host/list" => ListHosts -> HostListPage, [DomainRead];
     Query "host/show" => ShowHost -> HostView, [DomainRead];
     Mutation "host/create" => CreateHost -> HostChanged, [DomainWrite];
     Mutation "host/update" => UpdateHost -> HostChanged, [DomainWrite];
     Mutation "host/delete" => DeleteHost -> HostChanged, [DomainWrite];
 
+    Query "contact/list" => ListContacts -> ContactListPage, [ContactRead];
     Workflow "contact/show" => RevealContact -> ContactView, [ContactReveal];
     Workflow "contact/search" => SearchContacts -> ContactsFound, [ContactReveal];
     Mutation "contact/create" => AddContact -> Receipt, [ContactWrite];

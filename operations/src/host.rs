@@ -153,7 +153,7 @@ impl MutationReply for HostChanged {
     }
 }
 
-fn host_view(view: &View, name: &str) -> Result<HostView, ApiError> {
+pub(crate) fn host_view(view: &View, name: &str) -> Result<HostView, ApiError> {
     let info::HostInfo { roid, host, statuses, sponsor, creator, updater } = info::info(view, name)?;
     Ok(HostView {
         name: host.name.to_string(),

@@ -15,7 +15,7 @@ use storage::{Read, StorageError};
 use words::words;
 
 /// How many cases one response has at most.
-const CASES_MAX: usize = 200;
+pub const VERIFICATION_CASES_LISTED_MAX: usize = 200;
 
 /// Lists open verification cases: first those that need a decision by staff, then the rest by date.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -31,7 +31,7 @@ impl Query for ListCases {
     async fn run(self, context: &Context) -> Result<CaseList, ApiError> {
         let view = context.view().await?;
         let tld = self.zone.as_deref().map(|tld| CommandField::Object.parse_name(tld)).transpose()?;
-        let cases = list(&view, context.actor().registrar(), tld.as_ref(), CASES_MAX)?;
+        let cases = list(&view, context.actor().registrar(), tld.as_ref(), VERIFICATION_CASES_LISTED_MAX)?;
         Ok(CaseList { cases: cases.into_iter().map(case_view).collect() })
     }
 }

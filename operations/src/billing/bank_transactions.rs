@@ -17,7 +17,7 @@ use storage::View;
 use words::words;
 
 /// How many transactions a page has.
-const PAGE: usize = 100;
+pub const TRANSACTIONS_LISTED_MAX: usize = 100;
 
 words! {
     /// What has become of a bank transaction.
@@ -161,8 +161,12 @@ impl Query for ListBankTransactions {
         let view = context.view().await?;
         let context = context.clone();
         scan(view, move |view| {
-            let numbers =
-                billing::bank_transactions(view, self.unassigned, self.before.unwrap_or(u64::MAX), PAGE)?;
+            let numbers = billing::bank_transactions(
+                view,
+                self.unassigned,
+                self.before.unwrap_or(u64::MAX),
+                TRANSACTIONS_LISTED_MAX,
+            )?;
             numbers
                 .into_iter()
                 .filter_map(|number| bank_transaction_view(&context, view, number).transpose())

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use storage::View;
 
 /// How many invoices a page has.
-const PAGE: usize = 100;
+pub const INVOICES_LISTED_MAX: usize = 100;
 
 /// Issues the invoices and credit notes of a month.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -117,12 +117,13 @@ impl Query for ListInvoices {
         scan(context.view().await?, move |view| {
             if self.unpaid {
                 let unpaid = billing::unpaid_invoices(view)?.into_iter();
-                let page =
-                    unpaid.filter(|(one, _)| before.is_none_or(|before| one.number < before)).take(PAGE);
+                let page = unpaid
+                    .filter(|(one, _)| before.is_none_or(|before| one.number < before))
+                    .take(INVOICES_LISTED_MAX);
                 return Ok(page.map(|(one, open)| with_open(view, &one, open)).collect());
             }
             billing::invoices(view, self.credit_notes, before)
-                .take(PAGE)
+                .take(INVOICES_LISTED_MAX)
                 .map(|found| to_view(view, &found?))
                 .collect()
         })

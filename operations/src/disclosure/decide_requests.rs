@@ -21,7 +21,7 @@ use std::fmt;
 use storage::View;
 
 /// How many requests a list has at most.
-const LIST_MAX: usize = 200;
+pub const DISCLOSURES_LISTED_MAX: usize = 200;
 
 /// Lists the open requests to disclose a registrant's data, the most urgent first.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -37,8 +37,8 @@ impl Query for ListDisclosures {
         let view = context.view().await?;
         let at = context.services().backend.now();
         let found = match self.all {
-            true => disclosure::list_decided(&view, None, LIST_MAX)?,
-            false => disclosure::list_open(&view, LIST_MAX)?,
+            true => disclosure::list_decided(&view, None, DISCLOSURES_LISTED_MAX)?,
+            false => disclosure::list_open(&view, DISCLOSURES_LISTED_MAX)?,
         };
         Ok(found.iter().map(|(number, request)| to_view(*number, request, at)).collect())
     }

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// How many pending creates are listed.
-const LISTED_MAX: usize = 1000;
+pub const PENDING_CREATES_LISTED_MAX: usize = 1000;
 
 /// Lists the domains that wait for approval, earliest deadline first; at most 1000.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -43,7 +43,7 @@ impl Query for ListPendingCreates {
             let mut listed = Vec::new();
             for item in domain::pending_creates(view) {
                 let (_, name) = item?;
-                if listed.len() < LISTED_MAX
+                if listed.len() < PENDING_CREATES_LISTED_MAX
                     && tld.as_ref().is_none_or(|(tld, _)| name.is_child_of(tld))
                     && let Some(found) = domain::find_effective(view, &name)?
                     && own.is_none_or(|own| own == found.sponsor)

@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 use storage::{Read, View};
 
 /// How many imports a list has.
-const LIST_MAX: usize = 100;
+pub const IMPORTS_LISTED_MAX: usize = 100;
 
 /// Begins an import from another registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -221,7 +221,7 @@ impl Query for ListImports {
                 .map(|progress| progress.steps.iter().map(ImportStepView::from).collect()),
             move_settings: found.progress.and_then(|progress| progress.move_settings),
         };
-        Ok(import::all(&context.view().await?, LIST_MAX)?.into_iter().map(to_view).collect())
+        Ok(import::all(&context.view().await?, IMPORTS_LISTED_MAX)?.into_iter().map(to_view).collect())
     }
 }
 

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use std::time::SystemTime;
 
 /// How many domains a page has.
-const PAGE_ROWS: usize = 100;
+pub const FINDINGS_LISTED_MAX: usize = 100;
 const RESTORE_HOLD: &str =
     "a restored registry asks no name servers until `namingo-admin restore-hold resume`";
 
@@ -154,9 +154,9 @@ impl Query for ListDelegationFindings {
         };
 
         let after = self.after.as_deref().map(parse_zone).transpose()?;
-        let found = zone::faulty_domains(&view, sponsor, after, PAGE_ROWS + 1)?;
+        let found = zone::faulty_domains(&view, sponsor, after, FINDINGS_LISTED_MAX + 1)?;
         let mut domains = Vec::new();
-        for (name, row) in found.iter().take(PAGE_ROWS) {
+        for (name, row) in found.iter().take(FINDINGS_LISTED_MAX) {
             domains.push(FaultyDelegation {
                 name: name.to_string(),
                 registrar: registrar::handle_of(&view, row.sponsor)?,
@@ -166,7 +166,7 @@ impl Query for ListDelegationFindings {
         }
 
         Ok(DelegationFindingsPage {
-            next: domains.last().filter(|_| found.len() > PAGE_ROWS).map(|last| last.name.clone()),
+            next: domains.last().filter(|_| found.len() > FINDINGS_LISTED_MAX).map(|last| last.name.clone()),
             domains,
             scan: zone::scan_progress(&view)?.as_ref().filter(|_| own.is_none()).map(scan_view),
             cds_opt_out: sponsor.map(|id| zone::has_opted_out(&view, id)).transpose()?,

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 use storage::{Read, View};
 
 /// How many versions are listed.
-const VERSIONS_MAX: usize = 1000;
+pub const POLICY_VERSIONS_MAX: usize = 1000;
 
 /// Exports a TLD's policy as a TOML file.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -78,11 +78,11 @@ impl Query for ListPolicyVersions {
             let zone = now.id;
 
             // One extra version is read, to compare the oldest listed one with.
-            let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX + 1)?;
+            let all = history::versions::<Tld>(view, name.as_str(), Some(now), POLICY_VERSIONS_MAX + 1)?;
             let policy = |n: usize| all.get(n).and_then(|version| version.values.as_ref()?.policy.as_ref());
 
             let mut views = Vec::new();
-            for (n, version) in all.iter().enumerate().take(VERSIONS_MAX) {
+            for (n, version) in all.iter().enumerate().take(POLICY_VERSIONS_MAX) {
                 let keys = match (policy(n + 1), policy(n)) {
                     (Some(old), Some(new)) => {
                         let mut keys = changed_keys(old, new);
