@@ -8,7 +8,8 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("Setup", &["init", "doctor", "move", "import", "export", "branding"]),
     ("Cluster", &["cluster", "data", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"]),
     ("Registry", &["tld", "zone", "domain", "application", "host", "contact"]),
-    ("Registrar and user", &["registrar", "billing", "token", "notice", "maintenance", "user", "approval"]),
+    ("Registrar and user", &["registrar", "token", "notice", "maintenance", "user", "approval"]),
+    ("Billing", &["billing", "account", "invoice", "transaction", "price"]),
     (
         "Compliance",
         &[
@@ -23,7 +24,7 @@ const GROUPS: &[(&str, &[&str])] = &[
             "invalid-values",
         ],
     ),
-    ("Audit", &["history", "journal", "outcome"]),
+    ("Audit", &["audit", "history", "journal", "outcome"]),
 ];
 /// The width of the column with the names, and of a whole line.
 const NAME_WIDTH: usize = 17;

@@ -5,6 +5,7 @@
 //! The registry's rules are not here: the node refuses what is not allowed.
 
 mod commands;
+mod guesses;
 mod help_groups;
 mod input;
 mod long_request;
@@ -106,6 +107,18 @@ enum Command {
     #[command(subcommand)]
     #[command(alias = "money")]
     Billing(crate::commands::billing::BillingCommand),
+    /// The registrars' accounts: list or show them. `billing` changes them.
+    #[command(subcommand)]
+    Account(commands::billing::lists::AccountCommand),
+    /// Invoices and credit notes: list or show them. `billing close` issues them.
+    #[command(subcommand)]
+    Invoice(commands::billing::lists::InvoiceCommand),
+    /// Transactions from bank statements: list or show them. `billing import` adds them.
+    #[command(subcommand)]
+    Transaction(commands::billing::lists::TransactionCommand),
+    /// The prices of the TLDs: list or show them.
+    #[command(subcommand)]
+    Price(commands::price::PriceCommand),
     /// Monthly figures by TLD and registrar, and ICANN's monthly reports.
     #[command(subcommand)]
     Report(commands::monthly_reports::ReportCommand),
@@ -131,10 +144,10 @@ enum Command {
     /// Applications of a sunrise or landrush: list and decide them, upload an auction's results.
     #[command(subcommand)]
     Application(crate::commands::application::ApplicationCommand),
-    /// Hosts: show, create, change or delete them.
+    /// Hosts: list, show, create, change or delete them.
     #[command(subcommand)]
     Host(crate::commands::host::HostCommand),
-    /// Contacts: create, read, lock or delete them.
+    /// Contacts: list, create, read, lock or delete them.
     #[command(subcommand)]
     Contact(crate::commands::contact::ContactCommand),
     /// Personal data: answer a data subject's request, or look up a former registrant.
@@ -174,7 +187,10 @@ enum Command {
     ///
     /// Earlier versions accepted them. This reads every object; ask a voter or a standby, because an edge has no keys.
     #[command(after_long_help = "Example:\n  namingo-admin invalid-values")]
-    InvalidValues,
+    InvalidValues(output::list::ListOptions),
+    /// The audit log: list the commands in the journal, or show one.
+    #[command(subcommand)]
+    Audit(commands::journal_and_outcome::AuditCommand),
     /// Find the outcome of a command whose response was lost.
     Outcome(crate::commands::journal_and_outcome::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
@@ -212,7 +228,17 @@ fn mark_repeatable(command: clap::Command) -> clap::Command {
 async fn main() -> ExitCode {
     let cli = match command_line().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
-        Err(error) => return ExitCode::from(output::usage(&error)),
+        Err(error) => {
+            let status = output::usage(&error);
+            let words: Vec<String> =
+                std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+            if error.use_stderr()
+                && let Some(hint) = guesses::hint(&command_line(), &words)
+            {
+                output::note(&hint);
+            }
+            return ExitCode::from(status);
+        }
     };
     let json = cli.json;
     output::set_json(json);
@@ -253,6 +279,11 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,
         Command::Billing(command) => command.run(target).await,
+        Command::Account(command) => command.run(target).await,
+        Command::Invoice(command) => command.run(target).await,
+        Command::Transaction(command) => command.run(target).await,
+        Command::Price(command) => command.run(target).await,
+        Command::Audit(command) => command.run(target).await,
         Command::Report(command) => command.run(target).await,
         Command::Token(command) => command.run(target).await,
         Command::Registrar(command) => command.run(target).await,
@@ -274,7 +305,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Export(command) => command.run(target).await,
         Command::Duty(command) => command.run(target).await,
         Command::Tmch(command) => command.run(target).await,
-        Command::InvalidValues => commands::invalid_values::run(target).await,
+        Command::InvalidValues(options) => commands::invalid_values::run(target, &options).await,
         Command::Outcome(command) => command.run(target).await,
         Command::Journal(command) => command.run(target).await,
         Command::Epp(command) => command.run(target, cli.json),

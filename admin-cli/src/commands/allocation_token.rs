@@ -2,7 +2,8 @@
 
 use crate::{
     output::{
-        columns::{columns, or_dash},
+        columns::or_dash,
+        list::{ListArgs, ShowArgs},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -10,7 +11,7 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use config::command_hint;
-use operations::{CreateToken, ListTokens, RemoveToken};
+use operations::{CreateToken, ListTokens, RemoveToken, TokenView};
 
 #[derive(Debug, Subcommand)]
 pub enum TokenCommand {
@@ -25,7 +26,10 @@ pub enum TokenCommand {
     Add(CreateToken),
     /// List the tokens of a TLD, without their secret values.
     #[command(after_long_help = "Example:\n  namingo-admin token list example")]
-    List(ListTokens),
+    List(ListArgs<ListTokens>),
+    /// Show a token, without its secret value.
+    #[command(after_long_help = "Example:\n  namingo-admin token show example 1042")]
+    Show(ShowArgs<ListTokens>),
     /// Revoke a token.
     #[command(after_long_help = "Example:\n  namingo-admin token remove 1042")]
     Remove(RemoveToken),
@@ -46,36 +50,30 @@ async fn add(client: &Client, request: &CreateToken) -> Result<CommandOutput, Cl
     Ok(if created.waits.is_some() { output.awaiting_approval() } else { output })
 }
 
+async fn list(client: &Client, args: &ListArgs<ListTokens>) -> Result<CommandOutput, CliError> {
+    let or_any = |texts: &[String]| if texts.is_empty() { "any".to_owned() } else { texts.join(",") };
+    let row = |t: &TokenView| {
+        [
+            t.id.to_string(),
+            or_any(&t.labels),
+            or_any(&t.registrars),
+            t.left.to_string(),
+            or_dash(t.discount.as_ref()),
+            or_dash(t.until),
+        ]
+    };
+    let heading = ["TOKEN", "LABELS", "REGISTRARS", "USES LEFT", "OFF", "UNTIL"];
+    args.options.show(client.call(&args.request).await?, heading, row)
+}
+
 impl TokenCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
 
         match self {
             TokenCommand::Add(request) => add(&client, &request).await,
-            TokenCommand::List(request) => {
-                let all = client.call(&request).await?;
-
-                let list =
-                    |texts: &[String]| if texts.is_empty() { "any".to_owned() } else { texts.join(",") };
-                let rows: Vec<_> = all
-                    .iter()
-                    .map(|t| {
-                        [
-                            t.id.to_string(),
-                            list(&t.labels),
-                            list(&t.registrars),
-                            t.left.to_string(),
-                            or_dash(t.discount.as_ref()),
-                            or_dash(t.until),
-                        ]
-                    })
-                    .collect();
-
-                CommandOutput::new(
-                    &all,
-                    columns(["TOKEN", "LABELS", "REGISTRARS", "USES LEFT", "OFF", "UNTIL"], &rows),
-                )
-            }
+            TokenCommand::List(args) => list(&client, &args).await,
+            TokenCommand::Show(args) => list(&client, &args.into()).await,
             TokenCommand::Remove(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("token {} is revoked", request.id),

@@ -5,6 +5,7 @@ use crate::{
     output::{
         self, Progress,
         columns::{columns, or_dash},
+        list::{ListArgs, ListOptions, parse_cursor},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -27,10 +28,16 @@ pub enum ApplicationCommand {
     )]
     List {
         #[command(flatten)]
-        request: ListApplications,
-        /// Print CSV, for an auction provider
-        #[arg(long)]
+        args: ListArgs<ListApplications>,
+        /// Print CSV with the columns for an auction provider
+        #[arg(long, conflicts_with_all = ["format", "columns", "limit"])]
         csv: bool,
+    },
+    /// Show an application.
+    #[command(after_long_help = "Example:\n  namingo-admin application show 42")]
+    Show {
+        /// Its number
+        id: String,
     },
     /// Give a name to one application, and reject the others for it.
     #[command(
@@ -65,7 +72,11 @@ impl ApplicationCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            ApplicationCommand::List { request, csv } => list(&client, request, csv).await,
+            ApplicationCommand::List { args, csv } => list(&client, args, csv).await,
+            ApplicationCommand::Show { id } => {
+                let args = ListArgs { request: ListApplications::default(), options: ListOptions::only(id) };
+                list(&client, args, false).await
+            }
             ApplicationCommand::Allocate(request) => {
                 let what =
                     format!("{} is allocated to application {}", both_forms(&request.name), request.id);
@@ -83,16 +94,17 @@ impl ApplicationCommand {
 
 async fn list(
     client: &Client,
-    mut request: ListApplications,
+    args: ListArgs<ListApplications>,
     as_csv: bool,
 ) -> Result<CommandOutput, CliError> {
-    let mut all: Vec<ApplicationView> = Vec::new();
-    loop {
-        let page = client.call(&request).await?;
-        all.extend(page.applications);
-        let Some(next) = page.next else { break };
-        request.from = next;
-    }
+    let ListArgs { mut request, options } = args;
+    let (all, list) = options
+        .fetch(None, usize::MAX, async |from, _| {
+            request.from = from.as_deref().map_or(Ok(0), parse_cursor)?;
+            let page = client.call(&request).await?;
+            Ok((page.applications, page.next.map(|next| next.to_string())))
+        })
+        .await?;
 
     if as_csv {
         let header = ApplicationView::COLUMNS.map(String::from);
@@ -101,26 +113,26 @@ async fn list(
             rows.map(|row| spreadsheet::line(row.iter().map(|cell| CsvCell::number_or_text(cell)))).collect();
         return CommandOutput::data(&all, text);
     }
-    if all.is_empty() {
-        return CommandOutput::new(&all, "No applications found.");
-    }
+
     let row = |it: &ApplicationView| {
         let price = or_dash(it.reserved.as_ref().or(it.charged.as_ref()));
         [
             it.id.to_string(),
-            both_forms(&it.name).into_owned(),
+            options.name(&it.name),
             it.registrar.clone(),
             it.phase.clone(),
             it.status.to_string(),
             price,
         ]
     };
-    let rows: Vec<_> = all.iter().map(row).collect();
-    let mut text = columns(["ID", "NAME", "REGISTRAR", "PHASE", "STATUS", "PRICE"], &rows);
-    text.extend(
-        all.iter().filter_map(|it| Some(format!("\nApplication {}: {}", it.id, it.obstacle.as_ref()?))),
-    );
-    CommandOutput::new(&all, text)
+    let obstacles: String = all
+        .iter()
+        .filter_map(|it| Some(format!("\nApplication {}: {}", it.id, it.obstacle.as_ref()?)))
+        .collect();
+    list.rows(["ID", "NAME", "REGISTRAR", "PHASE", "STATUS", "PRICE"], &all, row)
+        .if_empty("No applications found.")
+        .between("", &obstacles)
+        .output(&all)
 }
 
 impl UploadArgs {

@@ -3,7 +3,8 @@
 use crate::{
     commands::tld::policy,
     output::{
-        columns::{KeyValues, columns},
+        columns::KeyValues,
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -11,8 +12,8 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{
-    ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval,
-    SetApprovalSettings, ShowApproval, ShowApprovalSettings,
+    APPROVALS_LISTED_MAX, ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange,
+    RejectApproval, SetApprovalSettings, ShowApproval, ShowApprovalSettings,
 };
 
 #[derive(Debug, Subcommand)]
@@ -21,7 +22,7 @@ pub enum ApprovalCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin approval list\n  \
         namingo-admin approval list --all")]
-    List(ListApprovals),
+    List(ListArgs<ListApprovals>),
     /// Show what a pending command would change now, or what a decided one was to do.
     #[command(after_long_help = "Example:\n  namingo-admin approval show 3")]
     Show(ShowApproval),
@@ -47,10 +48,11 @@ impl ApprovalCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            ApprovalCommand::List(request) => {
-                let approvals = client.call(&request).await?;
-                let rows: Vec<_> = approvals.iter().map(row).collect();
-                CommandOutput::new(&approvals, columns(["NUMBER", "COMMAND", "BY", "UNTIL", "STATE"], &rows))
+            ApprovalCommand::List(ListArgs { request, options }) => {
+                let mut all = client.call(&request).await?;
+                let max = if request.all { APPROVALS_LISTED_MAX } else { usize::MAX };
+                let list = options.cut_capped(&mut all, max)?;
+                list.rows(["NUMBER", "COMMAND", "BY", "UNTIL", "STATE"], &all, row).output(&all)
             }
             ApprovalCommand::Show(request) => {
                 let reply = client.call(&request).await?;

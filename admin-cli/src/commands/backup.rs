@@ -6,6 +6,7 @@ use crate::{
     output::{
         Progress,
         columns::columns,
+        list::{ListArgs, ShowArgs},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::{CONFIG_HELP, TargetNode},
@@ -44,7 +45,10 @@ pub enum BackupCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup list\n  \
         namingo-admin backup list --from s3://namingo/backup")]
-    List(BackupSourceArgs),
+    List(ListArgs<BackupSourceArgs>),
+    /// Show a backup by its log entry (works without a node).
+    #[command(after_long_help = "Example:\n  namingo-admin backup show 51234")]
+    Show(ShowArgs<BackupSourceArgs>),
     /// Try to restore every backup with the archived log, and name what is damaged (works without a node).
     ///
     /// The temporary directory (TMPDIR) needs room for one state file.
@@ -153,11 +157,8 @@ impl BackupCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             BackupCommand::Create => create(target).await,
-            BackupCommand::List(source) => {
-                let SelectedCluster { catalog, notice } = source.select(target).await?;
-                let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
-                CommandOutput::new(&all, notice + &render_table(&all))
-            }
+            BackupCommand::List(args) => list(target, &args).await,
+            BackupCommand::Show(args) => list(target, &args.into()).await,
             BackupCommand::Verify { source, keys, newest } => {
                 verify(target, &source, keys.as_deref(), newest).await
             }
@@ -405,21 +406,27 @@ fn open_location(name: &str) -> Result<BackupLocation, CliError> {
     }))
 }
 
+const HEADING: [&str; 5] = ["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"];
+
+async fn list(target: &TargetNode, args: &ListArgs<BackupSourceArgs>) -> Result<CommandOutput, CliError> {
+    let SelectedCluster { catalog, notice } = args.request.select(target).await?;
+    let mut all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
+    args.options.cut(&mut all)?.keyed_by(1).rows(HEADING, &all, row).between(&notice, "").output(&all)
+}
+
 fn render_table(backups: &[BackupView]) -> String {
-    let rows: Vec<[String; 5]> = backups
-        .iter()
-        .map(|backup| {
-            let keys: Vec<String> = backup.keys.iter().map(u32::to_string).collect();
-            [
-                backup.time.to_string(),
-                backup.index.to_string(),
-                format!("{:.1} MiB", backup.octets as f64 / f64::from(1 << 20)),
-                keys.join(","),
-                backup.digest.clone(),
-            ]
-        })
-        .collect();
-    columns(["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"], &rows)
+    columns(HEADING, &Vec::from_iter(backups.iter().map(row)))
+}
+
+fn row(backup: &BackupView) -> [String; 5] {
+    let keys: Vec<String> = backup.keys.iter().map(u32::to_string).collect();
+    [
+        backup.time.to_string(),
+        backup.index.to_string(),
+        format!("{:.1} MiB", backup.octets as f64 / f64::from(1 << 20)),
+        keys.join(","),
+        backup.digest.clone(),
+    ]
 }
 
 fn to_view(backup: &BackupManifest) -> BackupView {

@@ -5,10 +5,12 @@ use crate::{
     output::{
         self,
         columns::{KeyValues, columns},
+        list::{ListArgs, parse_cursor},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
     AddCaseDomains, AddCaseNote, AttachCaseFile, CASES_LISTED_MAX, CaseEntryView, CaseFile, CasePreview,
@@ -27,7 +29,7 @@ pub enum CaseCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin case list\n  namingo-admin case list --domain bad.example"
     )]
-    List(ListDomainCases),
+    List(ListArgs<ListDomainCases>),
     /// Show a case with its domains, its evidence and its history. URLs are defanged.
     #[command(after_long_help = "Example:\n  namingo-admin case show 12")]
     Show(ShowDomainCase),
@@ -180,10 +182,7 @@ impl CaseCommand {
         let client = target.client()?;
 
         let (receipt, number, what) = match self {
-            CaseCommand::List(request) => {
-                let reply = client.call(&request).await?;
-                return CommandOutput::new(&reply, render_list(&reply, request.skip.unwrap_or_default()));
-            }
+            CaseCommand::List(args) => return list_cases(&client, args).await,
             CaseCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 return CommandOutput::new(&reply, render_case(&reply));
@@ -257,10 +256,18 @@ fn source(case: &DomainCaseView) -> String {
     case.feed.as_ref().map_or_else(|| case.source.to_string(), |feed| format!("feed {feed}"))
 }
 
-fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
-    if cases.is_empty() {
-        return "there are no such cases; `--queue all` lists every case".into();
-    }
+async fn list_cases(client: &Client, args: ListArgs<ListDomainCases>) -> Result<CommandOutput, CliError> {
+    let ListArgs { mut request, options } = args;
+    let (cases, list) = options
+        .fetch(None, CASES_LISTED_MAX, async |from, wanted| {
+            request.skip = from.as_deref().map(parse_cursor::<usize>).transpose()?.or(request.skip);
+            let mut cases = client.call(&request).await?;
+            let has_more = cases.len() > wanted || cases.len() == CASES_LISTED_MAX;
+            cases.truncate(wanted);
+            let next = request.skip.unwrap_or_default().saturating_add(cases.len());
+            Ok((cases, has_more.then(|| next.to_string())))
+        })
+        .await?;
 
     let row = |case: &DomainCaseView| {
         let more = if case.domains > 1 { format!(" +{}", case.domains - 1) } else { String::new() };
@@ -268,22 +275,17 @@ fn render_list(cases: &[DomainCaseView], skipped: usize) -> String {
         [
             case.number.to_string(),
             case.category.to_string(),
-            format!("{}{more}", both_forms(&case.domain)),
+            format!("{}{more}", options.name(&case.domain)),
             source(case),
             state(case),
             due,
         ]
     };
 
-    let table = columns(
-        ["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"],
-        &cases.iter().map(row).collect::<Vec<_>>(),
-    );
-
-    match cases.len() {
-        CASES_LISTED_MAX => format!("{table}There may be more: add `--skip {}`.", skipped + CASES_LISTED_MAX),
-        _ => table,
-    }
+    list.rows(["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"], &cases, row)
+        .if_empty("there are no such cases; `--queue all` lists every case")
+        .own_hint(|next| format!("There may be more: add `--skip {next}`."))
+        .output(&cases)
 }
 
 fn render_entry(entry: &CaseEntryView) -> String {

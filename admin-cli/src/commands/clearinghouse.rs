@@ -5,6 +5,7 @@ use crate::{
     output::{
         Progress,
         columns::{KeyValues, columns, or_dash},
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -44,8 +45,10 @@ pub enum TmchCommand {
 #[derive(Debug, Subcommand)]
 pub enum LordnCommand {
     /// Show the unreported allocations, and the newest files with their warnings and errors.
+    ///
+    /// --limit, --cursor, --columns and --format are about the allocations.
     #[command(after_long_help = "Example:\n  namingo-admin tmch lordn list example")]
-    List(ListLordn),
+    List(ListArgs<ListLordn>),
     /// Print a file as it is sent.
     #[command(after_long_help = "Example:\n  namingo-admin tmch lordn show claims example")]
     Show(ShowLordnFile),
@@ -114,10 +117,7 @@ impl TmchCommand {
 impl LordnCommand {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         match self {
-            LordnCommand::List(request) => {
-                let view = client.call(&request).await?;
-                CommandOutput::new(&view, render_lordn(&view))
-            }
+            LordnCommand::List(args) => list_lordn(client, &args).await,
             LordnCommand::Show(request) => {
                 let file = client.call(&request).await?;
                 CommandOutput::data(&file, file.csv.as_str())
@@ -207,25 +207,33 @@ pub fn render_duties(duties: &[TmchDutyView]) -> String {
     format!("\n{}", columns(["TLD", "CLEARINGHOUSE", "DEADLINE", "STATUS", "ERROR"], &rows))
 }
 
-fn render_lordn(view: &LordnView) -> String {
+async fn list_lordn(client: &Client, args: &ListArgs<ListLordn>) -> Result<CommandOutput, CliError> {
+    let mut view = client.call(&args.request).await?;
     let line_row = |line: &LordnLineView| {
         [
             line.phase.to_string(),
             line.roid.clone(),
-            both_forms(&line.domain).into_owned(),
+            args.options.name(&line.domain),
             line.registrar.clone(),
             line.deadline.to_string(),
             line.status.to_string(),
             or_dash(line.problem.as_ref()),
         ]
     };
-    let mut text = format!("unreported allocations: {}\n", view.unreported);
-    if !view.lines.is_empty() {
-        let rows: Vec<_> = view.lines.iter().map(line_row).collect();
-        text.push('\n');
-        text += &columns(["PHASE", "ROID", "DOMAIN", "REGISTRAR", "DEADLINE", "STATUS", "PROBLEM"], &rows);
-    }
+    let count = format!("unreported allocations: {}", view.unreported);
+    let above = if view.lines.is_empty() { String::new() } else { format!("{count}\n\n") };
+    let is_partial = view.lines.len() < view.unreported;
 
+    let heading = ["PHASE", "ROID", "DOMAIN", "REGISTRAR", "DEADLINE", "STATUS", "PROBLEM"];
+    let list = args.options.cut(&mut view.lines)?.rows(heading, &view.lines, line_row);
+    list.if_empty(&count)
+        .partial(is_partial, "There are more: the node lists only the most urgent.")
+        .between(&above, &render_lordn_files(&view))
+        .output(&view)
+}
+
+fn render_lordn_files(view: &LordnView) -> String {
+    let mut text = String::new();
     let file_row = |file: &LordnFileView| {
         let response = or_dash(file.error.as_ref().or(file.receipt.as_ref()));
         [

@@ -1,9 +1,10 @@
 //! `namingo-admin contact …`
 
 use crate::{
-    commands::domain::hold_lock_and_fee_args::is_measure_unknown,
+    commands::{domain::hold_lock_and_fee_args::is_measure_unknown, object_history::ObjectArgs},
     output::{
-        columns::KeyValues,
+        columns::{KeyValues, or_dash},
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -11,8 +12,8 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AddContact, ContactView, ContactsFound, DeleteContact, PostalInfoView, RevealContact, SearchContacts,
-    StatusPreset, UpdateContact,
+    AddContact, ContactListItem, ContactView, DeleteContact, FoundContact, HistoryObjectKind, ListContacts,
+    OBJECTS_LISTED_DEFAULT, PostalInfoView, RevealContact, SearchContacts, StatusPreset, UpdateContact,
 };
 
 #[derive(Debug, Subcommand)]
@@ -22,6 +23,9 @@ pub enum ContactCommand {
         namingo-admin contact create sh8013 --registrar alpha --name Hostmaster --street \"1 Quay\" \\\n      \
         --city Amsterdam --country NL --email hostmaster@example.net --reason \"first domain\"")]
     Create(Box<AddContact>),
+    /// List contacts by handle, 100 by default. It has no personal data: `contact show` reads that.
+    #[command(after_long_help = "Example:\n  namingo-admin contact list --registrar alpha")]
+    List(ListArgs<ListContacts>),
     /// Read a contact: personal data. The journal keeps who read it, and why.
     ///
     /// Ask a voter or a standby: an edge has no keys.
@@ -33,7 +37,10 @@ pub enum ContactCommand {
     /// The journal keeps who searched and which contacts were found, but not the text.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact search \"robin holder\" --reason \"ticket 916\"")]
-    Search(SearchContacts),
+    Search(ListArgs<SearchContacts>),
+    /// Show who changed a contact, when and why. Personal data is not shown: only that it changed.
+    #[command(after_long_help = "Example:\n  namingo-admin contact history sh8013")]
+    History(ObjectArgs),
     /// Lock a contact: its registrar can't change, delete or transfer it.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact lock sh8013 --reason \"case 1207\"")]
@@ -73,10 +80,9 @@ impl ContactCommand {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
-            ContactCommand::Search(request) => {
-                let reply = client.call(&request).await?;
-                CommandOutput::new(&reply, render_found(&reply))
-            }
+            ContactCommand::List(args) => list(&client, args).await,
+            ContactCommand::Search(args) => search(&client, &args).await,
+            ContactCommand::History(args) => args.run(&client, HistoryObjectKind::Contact).await,
             ContactCommand::Lock(LockArgs { handle, reason }) => {
                 update(
                     &client,
@@ -124,18 +130,39 @@ async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<C
     CommandOutput::receipt(&receipt, &format!("contact {} is {what}", request.handle))
 }
 
-fn render_found(found: &ContactsFound) -> String {
-    let contacts = found.contacts.iter().map(|one| {
+async fn list(client: &Client, args: ListArgs<ListContacts>) -> Result<CommandOutput, CliError> {
+    let ListArgs { request, options } = args;
+    let (contacts, list) = options
+        .fetch(None, OBJECTS_LISTED_DEFAULT, async |from, wanted| {
+            let page = client.call(&ListContacts { from, most: Some(wanted), ..request.clone() }).await?;
+            Ok((page.contacts, page.next))
+        })
+        .await?;
+
+    let row = |it: &ContactListItem| {
+        [it.handle.clone(), it.sponsor.clone(), it.created.to_string(), or_dash(it.updated)]
+    };
+    list.rows(["CONTACT", "REGISTRAR", "CREATED", "UPDATED"], &contacts, row).output(&contacts)
+}
+
+async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<CommandOutput, CliError> {
+    let mut found = client.call(&args.request).await?;
+    let row = |one: &FoundContact| [one.handle.clone(), one.sponsor.clone(), one.domains.join(" ")];
+    let block = |one: &FoundContact| {
         let fields = KeyValues::default().with("contact", &one.handle).with("registrar", &one.sponsor);
         fields.with_each("domain", &one.domains).text()
-    });
-    let mut parts: Vec<String> = contacts.collect();
-    if found.partial {
-        parts.push("there may be more; add a word to narrow the search\n".into());
-    } else if parts.is_empty() {
-        parts.push("no contact matches\n".into());
+    };
+
+    let list = args.options.cut(&mut found.contacts)?;
+    let mut blocks = found.contacts.iter().map(block).collect::<Vec<_>>().join("\n");
+    if found.partial && !blocks.is_empty() {
+        blocks.push('\n');
     }
-    parts.join("\n")
+    let list = if found.partial { list } else { list.if_empty("no contact matches") };
+    list.rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
+        .blocks(blocks)
+        .partial(found.partial, "there may be more; add a word to narrow the search")
+        .output(&found)
 }
 
 fn render(contact: &ContactView) -> String {

@@ -3,19 +3,21 @@
 use crate::{
     input::password::generate,
     output::{
-        columns::{KeyValues, columns, or_dash},
+        columns::{KeyValues, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
+        list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use admin::CallError;
+use admin::{CallError, Client};
 use clap::Subcommand;
 use config::command_hint;
 use operations::{
-    ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided, DisclosureDetails,
-    DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount,
-    ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken, ShowDisclosure,
+    ApproveDisclosure, CloseRequesterAccount, DISCLOSURES_LISTED_MAX, DateTime, DisclosureDecided,
+    DisclosureDetails, DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts,
+    OpenRequesterAccount, ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken,
+    ShowDisclosure,
 };
 use registry::disclosure::DisclosureState;
 
@@ -25,7 +27,7 @@ pub enum DisclosureCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin disclosure list\n  \
         namingo-admin disclosure list --answered")]
-    List(ListDisclosures),
+    List(ListArgs<ListDisclosures>),
     /// Show a request. With --reason, also show the requester, their legal basis, and the requested data.
     ///
     /// Without --reason no personal data is shown. The journal keeps who read it, and why.
@@ -75,23 +77,26 @@ pub enum AccountCommand {
     Close(CloseRequesterAccount),
     /// List all accounts.
     #[command(after_long_help = "Example:\n  namingo-admin disclosure account list")]
-    List,
+    List(ListOptions),
+    /// Show an account.
+    #[command(after_long_help = "Example:\n  namingo-admin disclosure account show police-nl")]
+    Show {
+        /// The name of the account
+        name: String,
+    },
 }
 
 impl DisclosureCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            DisclosureCommand::List(request) => {
-                let all = client.call(&request).await?;
-                let rows: Vec<_> = all.iter().map(row).collect();
-                CommandOutput::new(
-                    &all,
-                    columns(
-                        ["NUMBER", "DOMAIN", "REQUESTER", "LEGAL BASIS", "FIELDS", "STATE", "DUE"],
-                        &rows,
-                    ),
-                )
+            DisclosureCommand::List(args) => {
+                let mut all = client.call(&args.request).await?;
+                let heading = ["NUMBER", "DOMAIN", "REQUESTER", "LEGAL BASIS", "FIELDS", "STATE", "DUE"];
+                args.options
+                    .cut_capped(&mut all, DISCLOSURES_LISTED_MAX)?
+                    .rows(heading, &all, row)
+                    .output(&all)
             }
             DisclosureCommand::Show(request) => {
                 let reply = client.call(&request).await?;
@@ -128,25 +133,24 @@ impl AccountCommand {
                 &client.call(&request).await?,
                 &format!("account {} is closed", request.name),
             ),
-            AccountCommand::List => {
-                let all = client.call(&ListRequesterAccounts {}).await?;
-                let row = |account: &RequesterView| {
-                    [
-                        account.name.clone(),
-                        account.kind.to_string(),
-                        account.organisation.clone(),
-                        account.opened.to_string(),
-                        or_dash(account.closed),
-                    ]
-                };
-                let rows: Vec<_> = all.iter().map(row).collect();
-                CommandOutput::new(
-                    &all,
-                    columns(["ACCOUNT", "KIND", "ORGANISATION", "OPENED", "CLOSED"], &rows),
-                )
-            }
+            AccountCommand::List(options) => list_accounts(&client, &options).await,
+            AccountCommand::Show { name } => list_accounts(&client, &ListOptions::only(name)).await,
         }
     }
+}
+
+async fn list_accounts(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let all = client.call(&ListRequesterAccounts {}).await?;
+    let row = |account: &RequesterView| {
+        [
+            account.name.clone(),
+            account.kind.to_string(),
+            account.organisation.clone(),
+            account.opened.to_string(),
+            or_dash(account.closed),
+        ]
+    };
+    options.show(all, ["ACCOUNT", "KIND", "ORGANISATION", "OPENED", "CLOSED"], row)
 }
 
 fn render_token(

@@ -7,8 +7,9 @@ use crate::{
         password,
     },
     output::{
-        columns::{KeyValues, columns, or_dash},
+        columns::{KeyValues, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -32,7 +33,7 @@ pub enum DutyCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin duty list\n  namingo-admin duty list --tld example --days 60"
     )]
-    List(ListDuties),
+    List(ListArgs<ListDuties>),
     /// Show one deposit or report: its files, checksums, warnings and receipt.
     #[command(after_long_help = "Example:\n  namingo-admin duty show deposit example --period 2027-03-07")]
     Show(ShowArgs),
@@ -171,10 +172,7 @@ impl DutyCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            DutyCommand::List(request) => {
-                let view = client.call(&request).await?;
-                CommandOutput::new(&view, render_list(&view) + &render_without_escrow(&view))
-            }
+            DutyCommand::List(args) => list(&client, &args).await,
             DutyCommand::Show(show) => show.run(&client).await,
             DutyCommand::Resend(request) => {
                 let what = format!(
@@ -342,12 +340,14 @@ fn render_without_escrow(view: &DutiesView) -> String {
     )
 }
 
-fn render_list(view: &DutiesView) -> String {
+async fn list(client: &Client, args: &ListArgs<ListDuties>) -> Result<CommandOutput, CliError> {
+    let mut view = client.call(&args.request).await?;
+    let below = render_notes(&view) + &render_without_escrow(&view);
     let row = |duty: &DutyView| {
         let kind = duty.kind.as_str().to_owned();
         let revision = or_dash(duty.revision);
         [
-            both_forms(&duty.tld).into_owned(),
+            args.options.name(&duty.tld),
             kind,
             duty.period.clone(),
             duty.deadline.to_string(),
@@ -357,13 +357,14 @@ fn render_list(view: &DutiesView) -> String {
         ]
     };
 
-    let rows: Vec<[String; 7]> = view.duties.iter().map(row).collect();
-    let mut text = match rows.is_empty() {
-        true if !view.tmch.is_empty() => "no deposit or report to ICANN is due\n".to_owned(),
-        true => format!("{NOTHING}\n"),
-        false => columns(["TLD", "DUTY", "PERIOD", "DEADLINE", "STATUS", "REVISION", "RECEIPT"], &rows),
-    };
-    text += &super::clearinghouse::render_duties(&view.tmch);
+    let heading = ["TLD", "DUTY", "PERIOD", "DEADLINE", "STATUS", "REVISION", "RECEIPT"];
+    let nothing = if view.tmch.is_empty() { NOTHING } else { "no deposit or report to ICANN is due" };
+    let list = args.options.cut(&mut view.duties)?.rows(heading, &view.duties, row);
+    list.if_empty(nothing).between("", &below).output(&view)
+}
+
+fn render_notes(view: &DutiesView) -> String {
+    let mut text = super::clearinghouse::render_duties(&view.tmch);
 
     // older notes are in `duty show`
     for same in view.duties.chunk_by(|one, other| (&one.tld, one.kind) == (&other.tld, other.kind)) {

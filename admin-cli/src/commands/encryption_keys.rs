@@ -2,7 +2,8 @@
 
 use crate::{
     output::{
-        columns::{columns, or_dash},
+        columns::or_dash,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -21,7 +22,13 @@ pub enum KeysCommand {
     /// Reads every contact and domain, which takes seconds for each million. The exit status is 1 if a node that needs
     /// a key lacks it or has another one.
     #[command(after_long_help = "Example:\n  namingo-admin keys list")]
-    List,
+    List(ListOptions),
+    /// Show a key epoch. It takes as long as `keys list`.
+    #[command(after_long_help = "Example:\n  namingo-admin keys show 1")]
+    Show {
+        /// The number of the epoch
+        epoch: String,
+    },
     /// Write the encryption keys of a node of this machine into a file, as a backup (works without a node).
     ///
     /// Anyone with this file can read every contact. Keep it safe, and away from the backups of the data.
@@ -73,12 +80,8 @@ struct KeyImportReport {
 impl KeysCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
-            KeysCommand::List => {
-                let view = target.client()?.call(&ListKeys {}).await?;
-                let is_healthy =
-                    view.epochs.iter().all(|e| e.missing_on.is_empty() && e.differs_on.is_empty());
-                Ok(CommandOutput::new(&view, render(&view))?.with_success(is_healthy))
-            }
+            KeysCommand::List(options) => list(target, &options).await,
+            KeysCommand::Show { epoch } => list(target, &ListOptions::only(epoch)).await,
             KeysCommand::Export { file } => export(target, file),
             KeysCommand::Import { file } => import(target, &file),
             KeysCommand::Rotate => {
@@ -136,7 +139,10 @@ fn comma_separated(numbers: &[impl ToString]) -> String {
     }
 }
 
-fn render(view: &KeysView) -> String {
+async fn list(target: &TargetNode, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut view = target.client()?.call(&ListKeys {}).await?;
+    let is_healthy = view.epochs.iter().all(|e| e.missing_on.is_empty() && e.differs_on.is_empty());
+
     let heading = [
         "EPOCH",
         "STAGE",
@@ -149,18 +155,22 @@ fn render(view: &KeysView) -> String {
         "HELD BY",
         "REMARK",
     ];
-    let rows: Vec<_> = view.epochs.iter().map(|epoch| row(view, epoch)).collect();
-    let mut out = columns(heading, &rows);
+    let mut silent = String::new();
     for node in &view.silent {
-        let _ = writeln!(out, "node {} did not report its keys: {}", node.id, node.why);
+        let _ = writeln!(silent, "node {} did not report its keys: {}", node.id, node.why);
     }
-    out
+    let list = options.cut(&mut view.epochs)?.rows(heading, &view.epochs, |it| row(&view, it, options));
+    Ok(list.between("", &silent).output(&view)?.with_success(is_healthy))
 }
 
-fn row(view: &KeysView, e: &EpochView) -> [String; 10] {
-    let current = if view.current == Some(e.epoch) { "*" } else { "" };
+fn row(view: &KeysView, e: &EpochView, options: &ListOptions) -> [String; 10] {
+    let is_current = view.current == Some(e.epoch);
+    let current = if is_current && options.is_table() { "*" } else { "" };
 
     let mut remarks = Vec::new();
+    if is_current && !options.is_table() {
+        remarks.push("current".to_owned());
+    }
     if !e.missing_on.is_empty() {
         remarks.push(format!("MISSING on {}", comma_separated(&e.missing_on)));
     }

@@ -1,21 +1,33 @@
 //! `namingo-admin host …`
 
 use crate::{
+    commands::object_history::ObjectArgs,
     output::{
         columns::KeyValues,
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::Subcommand;
-use operations::{CreateHost, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost};
+use operations::{
+    CreateHost, DeleteHost, HistoryObjectKind, HostChanged, HostView, ListHosts, OBJECTS_LISTED_DEFAULT,
+    ShowHost, UpdateHost,
+};
 use registry::view::both_forms;
 
 #[derive(Debug, Subcommand)]
 pub enum HostCommand {
+    /// List hosts by name, 100 by default.
+    #[command(after_long_help = "Example:\n  namingo-admin host list --registrar alpha --prefix ns1.")]
+    List(ListArgs<ListHosts>),
     /// Show a host: its addresses, its statuses, its registrar.
     #[command(after_long_help = "Example:\n  namingo-admin host show ns1.shop.example")]
     Show(ShowHost),
+    /// Show who changed a host, when and why, with the earlier values.
+    #[command(after_long_help = "Example:\n  namingo-admin host history ns1.shop.example")]
+    History(ObjectArgs),
     /// Create a host for a registrar.
     #[command(after_long_help = "Example:\n  \
         namingo-admin host create ns1.nic.example --registrar alpha --address 192.0.2.1 2001:db8::1 \\\n      \
@@ -37,6 +49,8 @@ impl HostCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
+            HostCommand::List(args) => list(&client, args).await,
+            HostCommand::History(args) => args.run(&client, HistoryObjectKind::Host).await,
             HostCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
@@ -52,6 +66,22 @@ impl HostCommand {
             }
         }
     }
+}
+
+async fn list(client: &Client, args: ListArgs<ListHosts>) -> Result<CommandOutput, CliError> {
+    let ListArgs { request, options } = args;
+    let (hosts, list) = options
+        .fetch(None, OBJECTS_LISTED_DEFAULT, async |from, wanted| {
+            let page = client.call(&ListHosts { from, most: Some(wanted), ..request.clone() }).await?;
+            Ok((page.hosts, page.next))
+        })
+        .await?;
+
+    let row = |host: &HostView| {
+        let addresses: Vec<String> = host.addresses.iter().map(ToString::to_string).collect();
+        [options.name(&host.name), host.sponsor.clone(), addresses.join(" "), host.statuses.join(" ")]
+    };
+    list.rows(["HOST", "REGISTRAR", "ADDRESSES", "STATUS"], &hosts, row).output(&hosts)
 }
 
 fn render_change(name: &str, what: &str, changed: &HostChanged) -> Result<CommandOutput, CliError> {

@@ -8,6 +8,7 @@ use crate::{
     input, output,
     output::{
         columns::columns,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -41,7 +42,7 @@ pub enum RstCommand {
     Run(Box<RstArgs>),
     /// List the test cases.
     #[command(after_long_help = "Example:\n  namingo-admin rst cases")]
-    Cases,
+    Cases(ListOptions),
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -239,14 +240,14 @@ impl IdnArgs {
 impl RstCommand {
     pub fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
-            RstCommand::Cases => {
+            RstCommand::Cases(options) => {
                 let all: Vec<[String; 2]> = rst::all()
                     .chain(rst::RDAP_CASES)
                     .chain(rst::DNS_CASES)
                     .chain(rst::escrow_cases())
                     .map(|(id, what)| [id.into(), what.into()])
                     .collect();
-                CommandOutput::new(&all, columns(["CASE", "WHAT IT IS ABOUT"], &all))
+                options.show(all, ["CASE", "WHAT IT IS ABOUT"], Clone::clone)
             }
             RstCommand::Run(run) => run.run(target),
         }

@@ -2,26 +2,33 @@
 
 use crate::{
     output::{
-        columns::columns,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
 use operations::{InvalidValueView, ListInvalidValues};
 
-pub async fn run(target: &TargetNode) -> Result<CommandOutput, CliError> {
-    let list = target.client()?.call(&ListInvalidValues {}).await?;
-    let row = |value: InvalidValueView| {
-        [value.kind, value.name, value.registrar.unwrap_or_default(), value.problem]
+pub async fn run(target: &TargetNode, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut reply = target.client()?.call(&ListInvalidValues {}).await?;
+    let row = |value: &InvalidValueView| {
+        let registrar = value.registrar.clone().unwrap_or_default();
+        [value.kind.clone(), value.name.clone(), registrar, value.problem.clone()]
     };
-    let rows: Vec<_> = list.values.iter().cloned().map(row).collect();
-    let text = match list.total {
-        0 => "no stored value is beyond the limits of EPP and escrow\n".to_owned(),
+    // A table says so in its last line.
+    let is_partial = (reply.values.len() as u64) < reply.total && !options.is_table();
+
+    let list = options.cut(&mut reply.values)?;
+    let below = match reply.total {
+        0 => String::new(),
         total => format!(
-            "{}\n{} of {total} shown. EPP and deposits carry a valid form of each until it is corrected.\n",
-            columns(["KIND", "NAME", "REGISTRAR", "PROBLEM"], &rows),
-            rows.len()
+            "\n{} of {total} shown. EPP and deposits carry a valid form of each until it is corrected.\n",
+            reply.values.len()
         ),
     };
-    CommandOutput::new(&list, text)
+    list.rows(["KIND", "NAME", "REGISTRAR", "PROBLEM"], &reply.values, row)
+        .if_empty("no stored value is beyond the limits of EPP and escrow")
+        .partial(is_partial, &format!("There are more: {} in all.", reply.total))
+        .between("", &below)
+        .output(&reply)
 }

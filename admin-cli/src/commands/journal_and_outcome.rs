@@ -2,15 +2,38 @@
 
 use crate::{
     output::{
-        columns::{KeyValues, columns},
+        columns::KeyValues,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use clap::Args;
+use clap::{Args, Subcommand};
 use operations::{
     FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow, SearchJournal,
 };
+
+/// The most rows that a node sends at once.
+const PAGE_ROWS: u16 = 1000;
+
+#[derive(Debug, Subcommand)]
+pub enum AuditCommand {
+    /// List the latest commands and who ran them, or those that match. The same as `journal`.
+    #[command(after_long_help = "Example:\n  namingo-admin audit list --user ada --format csv")]
+    List(Box<JournalArgs>),
+    /// Show one command by its svTRID. The same as `outcome`.
+    #[command(after_long_help = "Example:\n  namingo-admin audit show 1-00c0ffee00c0ffee-42")]
+    Show(OutcomeArgs),
+}
+
+impl AuditCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        match self {
+            AuditCommand::List(args) => args.run(target).await,
+            AuditCommand::Show(args) => args.run(target).await,
+        }
+    }
+}
 
 /// Find the outcome of a command whose response was lost.
 ///
@@ -35,10 +58,12 @@ pub struct OutcomeArgs {
     namingo-admin journal --user ada --since 2026-11-01 --until 2026-12-01\n  \
     namingo-admin journal --registrar alpha --kind name_servers,delete --since 2026-11-24T09:00:00Z\n  \
     namingo-admin journal --command policy_set --object example --json\n  \
-    namingo-admin journal --rows 100 --before 51234")]
+    namingo-admin journal --limit 100 --cursor 51234")]
 pub struct JournalArgs {
     #[command(flatten)]
     request: SearchJournal,
+    #[command(flatten)]
+    options: ListOptions,
 }
 
 impl OutcomeArgs {
@@ -87,38 +112,34 @@ fn render_outcome(row: &JournalRowView) -> String {
 impl JournalArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
-        let wanted = usize::from(self.request.rows);
+        let rows = usize::from(self.request.rows);
         let mut query = self.request;
-        let mut view = client.call(&query).await?;
-        // a page may end early if many rows had to be searched
-        while view.rows.len() < wanted
-            && let Some(next) = view.next.take()
-        {
-            query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(query.rows);
-            query.before = Some(JournalCursor::Text(next));
-            let page = client.call(&query).await?;
-            view.rows.extend(page.rows);
-            view.next = page.next;
-        }
-        let mut text = columns(["INDEX", "AT", "BY", "COMMAND", "OUTCOME", "SVTRID"], &table_rows(&view));
-        if let Some(next) = &view.next {
-            text.push_str(&format!("\nEarlier ones: --before {next}\n"));
-        }
-        CommandOutput::new(&view, text)
+        let (rows, list) = self
+            .options
+            .fetch(None, rows, async |from, wanted| {
+                query.rows = u16::try_from(wanted).unwrap_or(u16::MAX).min(PAGE_ROWS);
+                query.before = from.map(JournalCursor::Text).or(query.before.take());
+                let page = client.call(&query).await?;
+                Ok((page.rows, page.next))
+            })
+            .await?;
+
+        let view = JournalView { rows, next: list.next.clone() };
+        let heading = ["INDEX", "AT", "BY", "COMMAND", "OUTCOME", "SVTRID"];
+        list.rows(heading, &view.rows, |placed| table_row(placed, &self.options))
+            .own_hint(|next| format!("\nEarlier ones: --before {next}\n"))
+            .output(&view)
     }
 }
 
-fn table_rows(view: &JournalView) -> Vec<[String; 6]> {
-    let row = |placed: &PositionedJournalRow| {
-        let row = &placed.row;
-        [
-            placed.index.to_string(),
-            row.at.to_string(),
-            author(row),
-            format!("{} {}", row.verb, registry::view::both_forms(&row.object)),
-            row.outcome.clone(),
-            row.svtrid.clone(),
-        ]
-    };
-    view.rows.iter().map(row).collect()
+fn table_row(placed: &PositionedJournalRow, options: &ListOptions) -> [String; 6] {
+    let row = &placed.row;
+    [
+        placed.index.to_string(),
+        row.at.to_string(),
+        author(row),
+        format!("{} {}", row.verb, options.name(&row.object)),
+        row.outcome.clone(),
+        row.svtrid.clone(),
+    ]
 }

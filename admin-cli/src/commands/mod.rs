@@ -34,6 +34,7 @@ pub(crate) mod migration;
 pub(crate) mod monthly_reports;
 pub(crate) mod notices;
 pub(crate) mod object_history;
+pub(crate) mod price;
 pub(crate) mod privacy;
 pub(crate) mod registrar;
 pub(crate) mod registry_lock;

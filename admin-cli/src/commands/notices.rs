@@ -3,10 +3,12 @@
 use crate::{
     output::{
         columns::KeyValues,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::Subcommand;
 use operations::{
     Announced, CancelMaintenance, ListMaintenance, ListNotices, MaintenanceView, RegistrarNoticeView,
@@ -32,7 +34,13 @@ pub enum MaintenanceCommand {
     Cancel(CancelMaintenance),
     /// List coming maintenance, and that of the last 30 days.
     #[command(after_long_help = "Example:\n  namingo-admin maintenance list")]
-    List,
+    List(ListOptions),
+    /// Show a maintenance.
+    #[command(after_long_help = "Example:\n  namingo-admin maintenance show 4711")]
+    Show {
+        /// Its number
+        id: String,
+    },
 }
 
 impl MaintenanceCommand {
@@ -49,11 +57,8 @@ impl MaintenanceCommand {
                 &client.call(&request).await?,
                 &format!("Maintenance {} is cancelled", request.id),
             ),
-            MaintenanceCommand::List => {
-                let all = client.call(&ListMaintenance {}).await?;
-                let texts: Vec<_> = all.iter().map(render_maintenance).collect();
-                CommandOutput::new(&all, join_or(&texts, "\n", "No maintenance is scheduled."))
-            }
+            MaintenanceCommand::List(options) => list_maintenance(&client, &options).await,
+            MaintenanceCommand::Show { id } => list_maintenance(&client, &ListOptions::only(id)).await,
         }
     }
 }
@@ -67,7 +72,13 @@ pub enum NoticeCommand {
     Send(SendNotice),
     /// List the latest notices.
     #[command(after_long_help = "Example:\n  namingo-admin notice list")]
-    List,
+    List(ListOptions),
+    /// Show a notice.
+    #[command(after_long_help = "Example:\n  namingo-admin notice show 4712")]
+    Show {
+        /// Its number
+        id: String,
+    },
 }
 
 impl NoticeCommand {
@@ -78,13 +89,43 @@ impl NoticeCommand {
                 let what = format!("sent to {}", join_or(&request.registrars, ", ", "all registrars"));
                 announced(&client.call(&request).await?, "Notice", &what)
             }
-            NoticeCommand::List => {
-                let all = client.call(&ListNotices {}).await?;
-                let texts: Vec<_> = all.iter().map(render_notice).collect();
-                CommandOutput::new(&all, join_or(&texts, "\n", "No notice was sent."))
-            }
+            NoticeCommand::List(options) => list_notices(&client, &options).await,
+            NoticeCommand::Show { id } => list_notices(&client, &ListOptions::only(id)).await,
         }
     }
+}
+
+async fn list_maintenance(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&ListMaintenance {}).await?;
+    let row = |item: &MaintenanceView| {
+        [
+            item.id.to_string(),
+            item.status.to_string(),
+            if item.emergency { "emergency" } else { "planned" }.to_owned(),
+            item.start.to_string(),
+            item.end.to_string(),
+            item.systems.join(", "),
+            join_or(&item.tlds, ", ", "all"),
+            item.description.clone().unwrap_or_default(),
+            item.url.clone().unwrap_or_default(),
+        ]
+    };
+    let heading =
+        ["MAINTENANCE", "STATUS", "REASON", "START", "END", "SYSTEMS", "TLDS", "DESCRIPTION", "URL"];
+    let list = options.cut(&mut all)?.rows(heading, &all, row);
+    let blocks: Vec<_> = all.iter().map(render_maintenance).collect();
+    list.blocks(blocks.join("\n")).if_empty("No maintenance is scheduled.").output(&all)
+}
+
+async fn list_notices(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&ListNotices {}).await?;
+    let row = |notice: &RegistrarNoticeView| {
+        let to = join_or(&notice.registrars, ", ", "all registrars");
+        [notice.id.to_string(), notice.sent.to_string(), to, notice.text.clone()]
+    };
+    let list = options.cut(&mut all)?.rows(["NOTICE", "SENT", "TO", "TEXT"], &all, row);
+    let blocks: Vec<_> = all.iter().map(render_notice).collect();
+    list.blocks(blocks.join("\n")).if_empty("No notice was sent.").output(&all)
 }
 
 fn announced(reply: &Announced, noun: &str, what: &str) -> Result<CommandOutput, CliError> {

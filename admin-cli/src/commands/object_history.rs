@@ -1,13 +1,15 @@
 //! `namingo-admin history …`
 
 use crate::{
-    output::output_and_error::{CliError, CommandOutput},
+    output::{
+        list::ListOptions,
+        output_and_error::{CliError, CommandOutput},
+    },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{
-    FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, HistoryView, ShowHistory,
-};
+use operations::{FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, ShowHistory};
 use std::fmt::Write;
 
 /// Indentation of lines below the one with the time.
@@ -18,7 +20,7 @@ pub enum HistoryCommand {
     /// A domain.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin history domain shop.example\n  \
-        namingo-admin history domain shop.example --changes 100 --json")]
+        namingo-admin history domain shop.example --limit 100 --json")]
     Domain(ObjectArgs),
     /// A host.
     #[command(after_long_help = "Example:\n  namingo-admin history host ns1.shop.example")]
@@ -43,8 +45,10 @@ pub struct ObjectArgs {
     /// The name, handle or clID; deleted objects work, too
     name: String,
     /// How many changes at most, the newest first
-    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     changes: u16,
+    #[command(flatten)]
+    options: ListOptions,
 }
 
 impl HistoryCommand {
@@ -58,28 +62,40 @@ impl HistoryCommand {
             HistoryCommand::User(args) => (HistoryObjectKind::Person, args),
         };
 
-        let client = target.client()?;
-        let max = usize::from(args.changes);
-        let mut all = HistoryView::default();
-        loop {
-            let page = ShowHistory { kind, name: args.name.clone(), from: all.next.take() };
-            let page = client.call(&page).await?;
-            all.entries.extend(page.entries);
-            all.next = page.next;
-            if all.next.is_none() || all.entries.len() >= max {
-                break;
-            }
-        }
-
-        let is_truncated = all.next.is_some() || all.entries.len() > max;
-        all.entries.truncate(max);
-
-        let mut text: String = all.entries.iter().map(|entry| render_entry(entry, &args.name)).collect();
-        if is_truncated {
-            let _ = writeln!(text, "There are earlier changes: use --changes {}", max.saturating_mul(5));
-        }
-        CommandOutput::new(&all.entries, text)
+        args.run(&target.client()?, kind).await
     }
+}
+
+impl ObjectArgs {
+    pub async fn run(self, client: &Client, kind: HistoryObjectKind) -> Result<CommandOutput, CliError> {
+        let max = usize::from(self.changes);
+        let (entries, list) = self
+            .options
+            .fetch(None, max, async |from, _| {
+                let page = client.call(&ShowHistory { kind, name: self.name.clone(), from }).await?;
+                Ok((page.entries, page.next))
+            })
+            .await?;
+
+        list.rows(["AT", "COMMAND", "OBJECT", "BY", "APPROVED BY", "REASON", "CHANGES"], &entries, row)
+            .blocks(entries.iter().map(|entry| render_entry(entry, &self.name)).collect())
+            .own_hint(|_| format!("There are earlier changes: use --changes {}\n", max.saturating_mul(5)))
+            .output(&entries)
+    }
+}
+
+fn row(entry: &HistoryEntryView) -> [String; 7] {
+    let change =
+        |change: &FieldChangeView| format!("{}: {}", change.field, render_values(change, entry.what));
+    [
+        entry.due.unwrap_or(entry.at).to_string(),
+        entry.verb.clone(),
+        entry.object.clone(),
+        entry.by.clone(),
+        entry.approver.clone().unwrap_or_default(),
+        entry.reason.clone(),
+        entry.changes.iter().map(change).collect::<Vec<_>>().join("; "),
+    ]
 }
 
 /// When, what, by whom and why, followed by one line for each field.

@@ -2,11 +2,13 @@
 
 use crate::{
     output::{
-        columns::{KeyValues, columns},
+        columns::KeyValues,
+        list::{ListArgs, ListOptions, page_by_key},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
+use admin::Client;
 use clap::Subcommand;
 use operations::{
     CancelLockRequest, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView, OverrideLockRequest,
@@ -19,7 +21,7 @@ use registry::view::both_forms;
 pub enum RegistryLockCommand {
     /// List the registry locks and the requests for them.
     #[command(after_long_help = "Example:\n  namingo-admin registry-lock list")]
-    List(ListRegistryLocks),
+    List(ListArgs<ListRegistryLocks>),
     /// Show the lock of a domain, with its contacts.
     #[command(after_long_help = "Example:\n  namingo-admin registry-lock show bank.example")]
     Show(ShowRegistryLock),
@@ -54,10 +56,7 @@ impl RegistryLockCommand {
         const WAITS: &str = "the request waits for the lock contacts, who get a mail";
         let client = target.client()?;
         let (receipt, name, what) = match self {
-            RegistryLockCommand::List(request) => {
-                let reply = client.call(&request).await?;
-                return CommandOutput::new(&reply, render_list(&reply));
-            }
+            RegistryLockCommand::List(args) => return list(&client, args).await,
             RegistryLockCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 return CommandOutput::new(&reply, render_lock(&reply));
@@ -88,18 +87,24 @@ fn render_request(request: &LockRequestView) -> String {
     )
 }
 
-fn render_list(locks: &[RegistryLockView]) -> String {
-    let Some(last) = locks.last() else { return "there are no registry locks".into() };
-    let row = |lock: &RegistryLockView| {
-        let request = lock.request.as_ref().map_or_else(|| "-".into(), render_request);
-        [both_forms(&lock.name).into_owned(), lock.registrar.clone(), state(lock), request]
-    };
-    let table =
-        columns(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks.iter().map(row).collect::<Vec<_>>());
-    match locks.len() {
-        LOCKS_LISTED_MAX => format!("{table}There may be more: add `--after {}`.", last.name),
-        _ => table,
-    }
+async fn list(client: &Client, args: ListArgs<ListRegistryLocks>) -> Result<CommandOutput, CliError> {
+    let ListArgs { request, options } = args;
+    let (locks, list) = options
+        .fetch(request.after, LOCKS_LISTED_MAX, async |after, wanted| {
+            let locks = client.call(&ListRegistryLocks { after }).await?;
+            Ok(page_by_key(locks, wanted, LOCKS_LISTED_MAX, |lock| lock.name.clone()))
+        })
+        .await?;
+
+    list.rows(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks, |lock| row(lock, &options))
+        .if_empty("there are no registry locks")
+        .own_hint(|next| format!("There may be more: add `--after {next}`."))
+        .output(&locks)
+}
+
+fn row(lock: &RegistryLockView, options: &ListOptions) -> [String; 4] {
+    let request = lock.request.as_ref().map_or_else(|| "-".into(), render_request);
+    [options.name(&lock.name), lock.registrar.clone(), state(lock), request]
 }
 
 fn render_lock(lock: &RegistryLockView) -> String {
@@ -129,6 +134,6 @@ mod tests {
 
         assert!(render_lock(&lock).contains(" Sealed_2"));
         assert_eq!(json!(lock)["state"], "Sealed_2");
-        assert!(render_list(&[lock]).contains(" Sealed_2 "));
+        assert_eq!(row(&lock, &ListOptions::default())[2], "Sealed_2");
     }
 }

@@ -1,14 +1,15 @@
 //! `namingo-admin user …`
 
 use crate::{
-    commands::{cluster::add_remove_renew_node, registrar},
+    commands::{cluster::add_remove_renew_node, object_history::ObjectArgs, registrar},
     input::{
         argument_parsers,
         password::{NewPassword, PasswordArgs},
     },
     output::{
-        columns::{KeyValues, columns, or_dash},
+        columns::{KeyValues, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::{CONFIG_HELP, TargetNode},
@@ -16,8 +17,8 @@ use crate::{
 use clap::{Args, Subcommand};
 use config::{PendingUserCertificate, command_hint};
 use operations::{
-    AddUser, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation,
-    ShowUser, UpdateUser, UserView,
+    AddUser, HistoryObjectKind, InviteUser, ListUsers, RemoveUser, Secret, SetUserCredentials, SetUserEmail,
+    ShowInvitation, ShowUser, UpdateUser, UserView,
 };
 use registry::{
     Timestamp,
@@ -51,10 +52,13 @@ pub enum UserCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user list\n  \
         namingo-admin user list --registrar alpha")]
-    List(ListUsers),
+    List(ListArgs<ListUsers>),
     /// Show a user: role, permissions, certificates, sessions.
     #[command(after_long_help = "Example:\n  namingo-admin user show ada")]
     Show(ShowUser),
+    /// Show who changed a user's permissions and credentials, when and why.
+    #[command(after_long_help = "Example:\n  namingo-admin user history ada")]
+    History(ObjectArgs),
     /// Change a user's role, end date or language.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user update max --role abuse\n  \
@@ -191,14 +195,11 @@ impl UserCommand {
                     &format!("{} {what}", request.name),
                 )
             }
-            UserCommand::List(request) => {
-                let all = target.client()?.call(&request).await?;
-                let rows: Vec<_> = all.iter().map(row).collect();
-                CommandOutput::new(
-                    &all,
-                    columns(["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], &rows),
-                )
+            UserCommand::List(args) => {
+                let all = target.client()?.call(&args.request).await?;
+                args.options.show(all, ["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], row)
             }
+            UserCommand::History(args) => args.run(&target.client()?, HistoryObjectKind::Person).await,
             UserCommand::Show(request) => {
                 let reply = target.client()?.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))

@@ -2,23 +2,24 @@
 
 use crate::{
     output::{
-        columns::{KeyValues, columns},
+        columns::KeyValues,
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
 use clap::Subcommand;
 use operations::{
-    CaseList, CaseView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
+    CaseView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
     RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings,
-    VerificationCaseStatus, WithdrawCase,
+    VERIFICATION_CASES_LISTED_MAX, VerificationCaseStatus, WithdrawCase,
 };
 
 #[derive(Debug, Subcommand)]
 pub enum VerificationCommand {
     /// List the open cases: first those that need a decision by staff, then the rest by date.
     #[command(after_long_help = "Example:\n  namingo-admin verification list --tld example")]
-    List(ListCases),
+    List(ListArgs<ListCases>),
     /// Show a registrant's verification status, without personal data.
     #[command(after_long_help = "Example:\n  namingo-admin verification show sh8013")]
     Show(ShowVerification),
@@ -60,9 +61,12 @@ impl VerificationCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            VerificationCommand::List(request) => {
-                let reply = client.call(&request).await?;
-                CommandOutput::new(&reply, render_cases(&reply))
+            VerificationCommand::List(args) => {
+                let mut reply = client.call(&args.request).await?;
+                let list = args.options.cut_capped(&mut reply.cases, VERIFICATION_CASES_LISTED_MAX)?;
+                list.rows(["REGISTRANT", "TLD", "DOMAINS", "REQUIRED", "STATUS"], &reply.cases, row)
+                    .if_empty("there are no open verification cases")
+                    .output(&reply)
             }
             VerificationCommand::Show(request) => {
                 let reply = client.call(&request).await?;
@@ -114,16 +118,9 @@ fn render_status(case: &CaseView) -> String {
     }
 }
 
-fn render_cases(list: &CaseList) -> String {
-    if list.cases.is_empty() {
-        return "there are no open verification cases".into();
-    }
-    let row = |case: &CaseView| {
-        let names = case.names.to_string();
-        [case.holder.clone(), case.zone.clone(), names, case.wanted.join(", "), render_status(case)]
-    };
-    let rows: Vec<_> = list.cases.iter().map(row).collect();
-    columns(["REGISTRANT", "TLD", "DOMAINS", "REQUIRED", "STATUS"], &rows)
+fn row(case: &CaseView) -> [String; 5] {
+    let names = case.names.to_string();
+    [case.holder.clone(), case.zone.clone(), names, case.wanted.join(", "), render_status(case)]
 }
 
 fn render_registrant(registrant: &RegistrantView) -> String {

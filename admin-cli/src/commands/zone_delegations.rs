@@ -1,12 +1,18 @@
 //! `namingo-admin zone delegation …`
 
-use crate::output::{
-    columns::columns,
-    output_and_error::{CliError, CommandOutput},
+use crate::{
+    input::argument_parsers,
+    output::{
+        list::{ListArgs, ListOptions, page_by_key},
+        output_and_error::{CliError, CommandOutput},
+    },
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{CheckDelegation, ListDelegationFindings, SetCdsOptOut, StartDelegationScan};
+use operations::{
+    CheckDelegation, DelegationFindingsPage, FINDINGS_LISTED_MAX, FaultyDelegation, ListDelegationFindings,
+    SetCdsOptOut, StartDelegationScan,
+};
 use registry::view::both_forms;
 use std::fmt::Write as _;
 
@@ -19,7 +25,14 @@ pub enum DelegationCommand {
     Check(CheckDelegation),
     /// List the domains whose last check found something.
     #[command(after_long_help = "Example:\n  namingo-admin zone delegation list --registrar alpha")]
-    List(ListDelegationFindings),
+    List(ListArgs<ListDelegationFindings>),
+    /// Show what the last check of a domain found.
+    #[command(after_long_help = "Example:\n  namingo-admin zone delegation show shop.example")]
+    Show {
+        /// The domain
+        #[arg(value_parser = argument_parsers::name)]
+        name: String,
+    },
     /// Start a scan of all domains now. `zone delegation list` shows its progress.
     #[command(after_long_help = "Example:\n  namingo-admin zone delegation scan")]
     Scan(StartDelegationScan),
@@ -45,7 +58,11 @@ impl DelegationCommand {
                     lines.iter().map(|line| format!("{}: {line}\n", both_forms(&checked.name))).collect();
                 Ok(CommandOutput::new(&checked, lines.concat())?.with_success(checked.findings.is_empty()))
             }
-            DelegationCommand::List(request) => list(client, &request).await,
+            DelegationCommand::List(args) => list(client, args).await,
+            DelegationCommand::Show { name } => {
+                let request = ListDelegationFindings { registrar: None, after: None };
+                list(client, ListArgs { request, options: ListOptions::only(name) }).await
+            }
             DelegationCommand::Scan(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 "the scan has started; `zone delegation list` shows its progress",
@@ -59,26 +76,23 @@ impl DelegationCommand {
     }
 }
 
-async fn list(client: &Client, request: &ListDelegationFindings) -> Result<CommandOutput, CliError> {
-    let page = client.call(request).await?;
+async fn list(client: &Client, args: ListArgs<ListDelegationFindings>) -> Result<CommandOutput, CliError> {
+    let ListArgs { request, options } = args;
+    let mut scan = None;
+    let mut cds_opt_out = None;
+    let (domains, list) = options
+        .fetch(request.after.clone(), FINDINGS_LISTED_MAX, async |after, wanted| {
+            let page =
+                client.call(&ListDelegationFindings { registrar: request.registrar.clone(), after }).await?;
+            scan = page.scan;
+            cds_opt_out = page.cds_opt_out;
+            let (domains, next) = page_by_key(page.domains, wanted, usize::MAX, |it| it.name.clone());
+            Ok((domains, next.or(page.next)))
+        })
+        .await?;
+    let page = DelegationFindingsPage { domains, next: list.next.clone(), scan, cds_opt_out };
 
-    let mut rows = Vec::new();
-    for domain in &page.domains {
-        for finding in &domain.findings {
-            rows.push([
-                both_forms(&domain.name).into_owned(),
-                domain.registrar.clone(),
-                domain.since.to_string(),
-                finding.message.clone(),
-            ]);
-        }
-    }
-
-    let mut text = columns(["DOMAIN", "REGISTRAR", "SINCE", "FINDING"], &rows);
-    if let Some(next) = &page.next {
-        let _ = writeln!(text, "\nThere are more: add --after {next}");
-    }
-
+    let mut text = String::new();
     if let Some(scan) = &page.scan {
         let state = scan.finished.map_or_else(|| "is running".to_owned(), |at| format!("ended at {at}"));
         let _ = writeln!(
@@ -91,5 +105,12 @@ async fn list(client: &Client, request: &ListDelegationFindings) -> Result<Comma
         text.push_str("\nThe registrar has opted out of DS automation.\n");
     }
 
-    CommandOutput::new(&page, text)
+    let rows = |it: &FaultyDelegation| {
+        let row = |message| [options.name(&it.name), it.registrar.clone(), it.since.to_string(), message];
+        it.findings.iter().map(|finding| row(finding.message.clone())).collect::<Vec<_>>()
+    };
+    list.row_groups(["DOMAIN", "REGISTRAR", "SINCE", "FINDING"], &page.domains, rows)
+        .own_hint(|next| format!("\nThere are more: add --after {next}\n"))
+        .between("", &text)
+        .output(&page)
 }

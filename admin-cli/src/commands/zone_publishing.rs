@@ -5,6 +5,7 @@ use crate::{
     input, output,
     output::{
         columns::{KeyValues, columns, or_dash},
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -14,7 +15,8 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use operations::{
     AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderKey,
-    ProviderServer, PublicationDecision, RemoveProvider, Secret, UpdateProvider, ZoneState, ZoneView,
+    ProviderServer, ProviderView, PublicationDecision, RemoveProvider, Secret, UpdateProvider, ZoneState,
+    ZoneView,
 };
 use registry::view::both_forms;
 use std::{fmt::Write as _, path::PathBuf};
@@ -27,6 +29,16 @@ pub enum ZoneCommand {
     /// the stage of a rollover, problems, and what to do next.
     #[command(after_long_help = "Example:\n  namingo-admin zone status")]
     Status,
+    /// List the zones with their states and serials. `zone status` also has their servers and keys.
+    #[command(after_long_help = "Example:\n  namingo-admin zone list --columns zone,serial")]
+    List(ListOptions),
+    /// Show a zone's state and serial.
+    #[command(after_long_help = "Example:\n  namingo-admin zone show example")]
+    Show {
+        /// The zone
+        #[arg(value_parser = input::argument_parsers::name)]
+        zone: String,
+    },
     /// Write the published zone as a zone file.
     ///
     /// The file has a fixed order: the same serial gives the same file at every node.
@@ -110,7 +122,13 @@ pub enum ProviderCommand {
     },
     /// List all providers with their servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider list")]
-    List,
+    List(ListOptions),
+    /// Show a provider with its servers.
+    #[command(after_long_help = "Example:\n  namingo-admin zone provider show quay")]
+    Show {
+        /// The name of the provider
+        name: String,
+    },
     /// Replace all servers of a provider.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider update quay --server 192.0.2.3:53")]
     #[command(alias = "change")]
@@ -146,6 +164,8 @@ impl ZoneCommand {
         let client = target.client()?;
         match self {
             ZoneCommand::Status => status(&client).await,
+            ZoneCommand::List(options) => list_zones(&client, &options).await,
+            ZoneCommand::Show { zone } => list_zones(&client, &ListOptions::only(zone)).await,
             ZoneCommand::Export(request) => {
                 client.stream(&request, output::data).await?;
                 Ok(CommandOutput::empty())
@@ -200,20 +220,26 @@ impl DecisionArgs {
     }
 }
 
+const ZONE_HEADING: [&str; 5] = ["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"];
+
+fn zone_row(zone: &ZoneView, options: &ListOptions) -> [String; 5] {
+    [
+        options.name(&zone.zone),
+        zone.state.to_string(),
+        or_dash(zone.serial),
+        zone.delegations.to_string(),
+        or_dash(zone.published),
+    ]
+}
+
+async fn list_zones(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    options.show(client.call(&ListZones {}).await?, ZONE_HEADING, |zone| zone_row(zone, options))
+}
+
 async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let zones = client.call(&ListZones {}).await?;
-
-    let row = |zone: &ZoneView| {
-        [
-            both_forms(&zone.zone).into_owned(),
-            zone.state.to_string(),
-            or_dash(zone.serial),
-            zone.delegations.to_string(),
-            or_dash(zone.published),
-        ]
-    };
-    let rows: Vec<_> = zones.iter().map(row).collect();
-    let mut text = columns(["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"], &rows);
+    let rows: Vec<_> = zones.iter().map(|zone| zone_row(zone, &ListOptions::default())).collect();
+    let mut text = columns(ZONE_HEADING, &rows);
 
     let server = |zone: &ZoneView| {
         let name = both_forms(&zone.zone).into_owned();
@@ -324,7 +350,8 @@ impl ProviderCommand {
                 }
                 render_new_provider(&added)
             }
-            ProviderCommand::List => list(client).await,
+            ProviderCommand::List(options) => list(client, &options).await,
+            ProviderCommand::Show { name } => list(client, &ListOptions::only(name)).await,
             ProviderCommand::Update { provider, all_zones } => {
                 // An empty list means all zones, so it is sent only if that was asked for.
                 let zones = (all_zones || !provider.zone.is_empty()).then(|| provider.zone.clone());
@@ -361,31 +388,22 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
     )
 }
 
-async fn list(client: &Client) -> Result<CommandOutput, CliError> {
-    let providers = client.call(&ListProviders {}).await?;
+async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut providers = client.call(&ListProviders {}).await?;
+    let list = options.cut(&mut providers)?;
 
-    let mut rows = Vec::new();
-    for provider in &providers {
-        for server in &provider.servers {
-            let how = if server.behind_signer { "behind a signer" } else { "from here" };
-            rows.push([
-                provider.name.clone(),
-                server.address.clone(),
-                how.to_owned(),
-                provider.created.to_string(),
-            ]);
-        }
+    let rows = |provider: &ProviderView| {
+        let row = |address: &str, how: &str| {
+            [provider.name.clone(), address.to_owned(), how.to_owned(), provider.created.to_string()]
+        };
         if provider.servers.is_empty() {
-            rows.push([
-                provider.name.clone(),
-                or_dash(None::<u8>),
-                or_dash(None::<u8>),
-                provider.created.to_string(),
-            ]);
+            return vec![row("-", "-")];
         }
-    }
+        let how = |is_behind: bool| if is_behind { "behind a signer" } else { "from here" };
+        provider.servers.iter().map(|server| row(&server.address, how(server.behind_signer))).collect()
+    };
 
-    let mut text = columns(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &rows);
+    let mut text = String::new();
     for provider in &providers {
         text.extend(provider.key.as_ref().map(|key| format!("{} has its own key {key}.\n", provider.name)));
         if !provider.zones.is_empty() {
@@ -394,5 +412,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
         }
     }
 
-    CommandOutput::new(&providers, text)
+    list.row_groups(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &providers, rows)
+        .between("", &text)
+        .output(&providers)
 }

@@ -41,7 +41,7 @@ pub struct ListOptions {
     /// A table, CSV, or one JSON object for each row
     #[arg(long, value_name = "FORMAT")]
     pub format: Option<ListFormat>,
-    /// For `show`: the first cell of the item that is shown instead of the list.
+    /// For `show`: the key of the item that is shown instead of the list.
     #[arg(skip)]
     pub only: Option<String>,
 }
@@ -62,7 +62,7 @@ pub struct ListArgs<R: Args> {
 pub struct ShowArgs<R: Args> {
     #[command(flatten)]
     request: R,
-    /// Which one, as in the first column of the list
+    /// Which one, as `list` names it
     #[arg(value_name = "ID")]
     item: String,
 }
@@ -120,6 +120,12 @@ impl ListOptions {
         self.only.is_none() && self.format.is_none_or(|format| format == ListFormat::Table)
     }
 
+    /// For a list whose default is CSV.
+    pub fn or_csv(self) -> ListOptions {
+        let default = (!IS_JSON.load(Ordering::Relaxed)).then_some(ListFormat::Csv);
+        ListOptions { format: self.format.or(default), ..self }
+    }
+
     /// The cell for a domain name. Only a table has the U-label beside the A-label.
     pub fn name(&self, name: &str) -> String {
         if self.is_table() { both_forms(name).into_owned() } else { name.to_owned() }
@@ -143,6 +149,13 @@ impl ListOptions {
         items.truncate(end);
         items.drain(..skip.min(items.len()));
         Ok(List::new(self, next))
+    }
+
+    /// The same for a node that sends only the first `max` items, and has no further pages.
+    pub fn cut_capped<T>(&self, items: &mut Vec<T>, max: usize) -> Result<List<'_>, CliError> {
+        let is_capped = items.len() >= max;
+        let list = self.cut(items)?;
+        Ok(list.partial(is_capped, &format!("There may be more: the node lists only the first {max}.")))
     }
 
     /// Requests pages until there are enough items, or no more. `request` gets where its page begins, and how many
@@ -184,8 +197,13 @@ pub struct List<'o> {
     rows: Vec<Vec<String>>,
     /// The item that `show` asks for.
     found: Option<Value>,
-    /// The sentence that names the cursor.
+    /// The column in which `show` looks for its item.
+    key: usize,
+    /// The sentence that says that the list is cut.
     more: String,
+    /// Whether `--json` prints the reply alone, also for a list that is cut.
+    is_json_quiet: bool,
+    blocks: Option<String>,
     if_empty: Option<String>,
     above: String,
     below: String,
@@ -200,10 +218,18 @@ impl<'o> List<'o> {
             heading: Vec::new(),
             rows: Vec::new(),
             found: None,
+            key: 0,
+            is_json_quiet: false,
+            blocks: None,
             if_empty: None,
             above: String::new(),
             below: String::new(),
         }
+    }
+
+    /// Makes `show` look in another column than the first. Call it before [`List::rows`].
+    pub fn keyed_by(self, column: usize) -> List<'o> {
+        List { key: column, ..self }
     }
 
     /// One row for each item.
@@ -227,7 +253,8 @@ impl<'o> List<'o> {
         for item in items {
             let rows: Vec<Vec<String>> = rows_of(item).into_iter().map(Vec::from).collect();
             if let Some(only) = &self.options.only {
-                if self.found.is_some() || rows.first().and_then(|row| row.first()) != Some(only) {
+                let is_wanted = rows.first().is_some_and(|row| row[self.key] == *only);
+                if self.found.is_some() || !is_wanted {
                     continue;
                 }
                 self.found = serde_json::to_value(item).ok();
@@ -242,15 +269,32 @@ impl<'o> List<'o> {
         List { if_empty: Some(format!("{sentence}\n")), ..self }
     }
 
+    /// A text that stands for the table, unless `--columns` or `--format` asks for that.
+    pub fn blocks(self, text: String) -> List<'o> {
+        let is_wanted = self.options.columns.is_empty() && self.options.format.is_none();
+        List { blocks: is_wanted.then_some(text), ..self }
+    }
+
+    /// Says `sentence` at the end of a list that lacks items, and has no cursor for them.
+    pub fn partial(mut self, is_partial: bool, sentence: &str) -> List<'o> {
+        if is_partial && self.next.is_none() {
+            self.more = format!("{sentence}\n");
+            self.is_json_quiet = self.options.is_default();
+        }
+        self
+    }
+
     /// Lines above and below a table. The other formats have only rows.
     pub fn between(self, above: &str, below: &str) -> List<'o> {
         List { above: above.to_owned(), below: below.to_owned(), ..self }
     }
 
-    /// For a list that also has a flag of its own to continue: the lines that name it, if no option is given.
+    /// For a list that also has a flag of its own to continue: the lines that name it. Without the options,
+    /// such a list prints what scripts know from earlier versions.
     pub fn own_hint(mut self, lines: impl FnOnce(&str) -> String) -> List<'o> {
         if let Some(next) = self.next.as_deref().filter(|_| self.options.is_default()) {
             self.more = lines(next);
+            self.is_json_quiet = true;
         }
         self
     }
@@ -277,20 +321,18 @@ impl<'o> List<'o> {
         // Programs read standard output, so the cursor goes to standard error, unless the reply has it.
         if is_json {
             let is_in_reply = || serde_json::to_value(reply).is_ok_and(|reply| reply["next"].is_string());
-            output.note =
-                self.next.filter(|_| !is_in_reply()).map(|next| json!({ "next": next }).to_string());
-        } else if self.next.is_some() && !self.options.is_table() {
-            output.note = Some(self.more);
+            let is_noted = !self.more.is_empty() && !self.is_json_quiet && !is_in_reply();
+            output.note = is_noted.then(|| json!({ "partial": true, "next": self.next }).to_string());
+        } else if !self.more.is_empty() && !self.options.is_table() {
+            output.note = Some(self.more.trim_start().to_owned());
         }
         Ok(output)
     }
 
     fn item(&self, id: &str) -> Result<CommandOutput, CliError> {
         let Some(found) = &self.found else {
-            let first = self.heading.first().copied().unwrap_or_default();
-            return Err(CliError::Failed(format!(
-                "{id} is not found: `list` has them in its column {first}"
-            )));
+            let key = self.heading.get(self.key).copied().unwrap_or_default();
+            return Err(CliError::Failed(format!("{id} is not found: `list` has them in its column {key}")));
         };
         let mut fields = KeyValues::default();
         for row in &self.rows {
@@ -327,7 +369,8 @@ impl<'o> List<'o> {
         // Beyond the last item, the sentence would be untrue.
         let sentence =
             self.if_empty.clone().filter(|_| self.rows.is_empty() && self.options.cursor.is_none());
-        let table = sentence.unwrap_or_else(|| table(&self.heading, &self.rows));
+        let table =
+            sentence.or_else(|| self.blocks.clone()).unwrap_or_else(|| table(&self.heading, &self.rows));
         format!("{}{table}{}{}", self.above, self.more, self.below)
     }
 

@@ -9,12 +9,12 @@ use std::{io::ErrorKind, sync::atomic::Ordering};
 
 pub struct StreamedList {
     /// The first line of the CSV, until it is printed.
-    heading: &'static str,
+    heading: String,
     is_empty: bool,
 }
 
 impl StreamedList {
-    pub fn new(heading: &'static str) -> StreamedList {
+    pub fn new(heading: String) -> StreamedList {
         StreamedList { heading, is_empty: true }
     }
 
@@ -34,7 +34,7 @@ impl StreamedList {
             }
             super::json(&text)
         } else {
-            let mut text = std::mem::take(&mut self.heading).to_owned();
+            let mut text = std::mem::take(&mut self.heading);
             text.extend(items.iter().map(line));
             super::data(text.as_bytes())
         };

@@ -120,7 +120,7 @@ pub struct OutcomeView {
 #[serde(deny_unknown_fields)]
 pub struct SearchJournal {
     /// How many rows, at most 1000
-    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rows: u16,
     /// Only rows before this cursor: the end of the previous page, or a log index
     #[serde(default)]

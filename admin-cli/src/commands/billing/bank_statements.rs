@@ -86,22 +86,24 @@ impl ImportStatementArgs {
     }
 }
 
-pub fn render(all: &[BankTransactionView]) -> String {
-    let row = |one: &BankTransactionView| {
-        let named = one.registrar.iter().chain(&one.invoices).cloned().collect::<Vec<_>>().join(" ");
-        [
-            or_dash(one.number),
-            one.day.clone(),
-            one.amount.clone(),
-            one.status.as_str().replace('_', " "),
-            or_dash(Some(named).filter(|named| !named.is_empty())),
-            one.reference.clone(),
-            or_dash(one.payer.as_ref()),
-            or_dash(one.text.as_ref()),
-            or_dash(one.explain(|kind| kind.sentence().to_owned())),
-        ]
-    };
-    let heading =
-        ["NUMBER", "DAY", "AMOUNT", "STATUS", "FOR", "BANK REFERENCE", "PAYER", "TEXT", "WAITS BECAUSE"];
-    columns(heading, &all.iter().map(row).collect::<Vec<_>>())
+pub const HEADING: [&str; 9] =
+    ["NUMBER", "DAY", "AMOUNT", "STATUS", "FOR", "BANK REFERENCE", "PAYER", "TEXT", "WAITS BECAUSE"];
+
+fn render(all: &[BankTransactionView]) -> String {
+    columns(HEADING, &Vec::from_iter(all.iter().map(row)))
+}
+
+pub fn row(one: &BankTransactionView) -> [String; 9] {
+    let named = one.registrar.iter().chain(&one.invoices).cloned().collect::<Vec<_>>().join(" ");
+    [
+        or_dash(one.number),
+        one.day.clone(),
+        one.amount.clone(),
+        one.status.as_str().replace('_', " "),
+        or_dash(Some(named).filter(|named| !named.is_empty())),
+        one.reference.clone(),
+        or_dash(one.payer.as_ref()),
+        or_dash(one.text.as_ref()),
+        or_dash(one.explain(|kind| kind.sentence().to_owned())),
+    ]
 }

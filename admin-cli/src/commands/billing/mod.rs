@@ -1,13 +1,15 @@
 //! `namingo-admin billing …`: accounts, payments, manual entries, statements and invoices.
 
 pub(crate) mod bank_statements;
+pub(crate) mod lists;
 pub(crate) mod month_end_and_reports;
 pub(crate) mod payment_and_entry_files;
 pub(crate) mod seller_details;
 
 use crate::{
     output::{
-        columns::{columns, or_dash},
+        columns::columns,
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
         streamed_list::StreamedList,
     },
@@ -16,11 +18,10 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AcceptStatement, AssignTransaction, DateTime, EntryView, IgnoreTransaction, InvoiceView, ListAccounts,
-    ListBankTransactions, ListInvoices, Open, PostEntry, PostPayment, RemindInvoice, SetAccount,
-    SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
+    AcceptStatement, AssignTransaction, DateTime, EntryView, IgnoreTransaction, ListAccounts,
+    ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice, SetAccount, SetBillingProfile,
+    ShowBillingSummary, ShowInvoice, ShowInvoicePdf, ShowReport, ShowStatement,
 };
-use registry::billing::TaxTreatment;
 use seller_details::SellerArgs;
 use std::path::PathBuf;
 
@@ -30,7 +31,7 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing accounts\n  namingo-admin billing accounts alpha"
     )]
-    Accounts(ListAccounts),
+    Accounts(ListArgs<ListAccounts>),
     /// Open an account, or change its credit limit and the threshold of its warning.
     ///
     /// A registrar pays in the first currency of a TLD in which it has an account.
@@ -67,7 +68,7 @@ pub enum BillingCommand {
     Import(bank_statements::ImportStatementArgs),
     /// List the transactions from bank statements, the newest first.
     #[command(after_long_help = "Example:\n  namingo-admin billing transactions --unassigned")]
-    Transactions(ListBankTransactions),
+    Transactions(ListArgs<ListBankTransactions>),
     /// Post an unassigned transaction to a registrar's account.
     #[command(after_long_help = "Example:\n  namingo-admin billing assign 17 alpha --invoice 2027-000123")]
     Assign(AssignTransaction),
@@ -100,10 +101,12 @@ pub enum BillingCommand {
     /// The price rule "price 3" means the third row of the TLD's price list at that time. Rows can change later. To
     /// see the list as it was, run `tld export TLD --at TIME` with the time of the entry. For a transfer, use the time
     /// of its request.
+    ///
+    /// With --cursor, --columns or --format, the default of --limit is 100,000.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing statement alpha EUR > alpha.csv\n  \
         namingo-admin billing statement alpha EUR --since 2027-03-01 --before 2027-04-01")]
-    Statement(ShowStatement),
+    Statement(ListArgs<ShowStatement>),
     /// Show or change the seller's details for invoices.
     ///
     /// Only what you give changes. The first time, give at least the name and the address.
@@ -127,7 +130,7 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
     )]
-    Invoices(ListInvoices),
+    Invoices(ListArgs<ListInvoices>),
     /// One invoice or credit note as XML (EN 16931, UBL 2.1) or PDF.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing invoice 2027-000123 > 2027-000123.xml\n  \
@@ -200,7 +203,7 @@ impl BillingCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            BillingCommand::Accounts(request) => list_accounts(&client, &request).await,
+            BillingCommand::Accounts(args) => lists::accounts(&client, &args).await,
             BillingCommand::Account(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("{} has an account in {}", request.registrar, request.currency),
@@ -210,18 +213,15 @@ impl BillingCommand {
             }
             BillingCommand::Pay(payment) => payment.run(&client).await,
             BillingCommand::Adjust(adjustment) => adjustment.run(&client).await,
-            BillingCommand::Statement(request) => statement(&client, request).await,
+            BillingCommand::Statement(args) if args.options.is_default() => {
+                statement(&client, args.request).await
+            }
+            BillingCommand::Statement(args) => part_of_statement(&client, args).await,
             BillingCommand::Seller(seller) => seller.run(&client).await,
             BillingCommand::Close(close) => close.run(&client).await,
-            BillingCommand::Invoices(request) => {
-                let reply = client.call(&request).await?;
-                CommandOutput::new(&reply, render_invoices(&reply))
-            }
+            BillingCommand::Invoices(args) => lists::invoices(&client, args).await,
             BillingCommand::Import(import) => import.run(&client).await,
-            BillingCommand::Transactions(request) => {
-                let all = client.call(&request).await?;
-                CommandOutput::new(&all, bank_statements::render(&all))
-            }
+            BillingCommand::Transactions(args) => lists::transactions(&client, args).await,
             BillingCommand::Assign(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "posted")
             }
@@ -263,69 +263,6 @@ impl BillingCommand {
     }
 }
 
-async fn list_accounts(client: &Client, request: &ListAccounts) -> Result<CommandOutput, CliError> {
-    let all = client.call(request).await?;
-    let rows: Vec<_> = all
-        .iter()
-        .map(|a| {
-            let warn = or_dash(a.warn.as_ref());
-            [
-                a.registrar.clone(),
-                a.balance.clone(),
-                a.held.clone(),
-                a.limit.clone(),
-                a.available.clone(),
-                warn,
-                or_dash(a.open.as_ref()),
-                or_dash(a.overdue.as_ref()),
-            ]
-        })
-        .collect();
-    CommandOutput::new(
-        &all,
-        columns(
-            ["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT", "OPEN", "OVERDUE"],
-            &rows,
-        ),
-    )
-}
-
-/// A tax category of EN 16931 in words.
-fn tax_category_name(category: &Open<TaxTreatment>) -> &str {
-    match category.known() {
-        Some(TaxTreatment::Standard) => "standard rate",
-        Some(TaxTreatment::ReverseCharge) => "reverse charge",
-        Some(TaxTreatment::Outside) => "not taxable",
-        None => category.as_str(),
-    }
-}
-
-pub fn render_invoices(all: &[InvoiceView]) -> String {
-    let rows: Vec<_> = all
-        .iter()
-        .map(|i| {
-            let text = |text: &String| text.clone();
-            [
-                text(&i.number),
-                text(&i.registrar),
-                text(&i.month),
-                text(&i.net),
-                tax_category_name(&i.category).to_owned(),
-                text(&i.tax),
-                text(&i.total),
-                or_dash(i.of.as_ref()),
-                or_dash(i.status.as_ref()),
-                or_dash(i.open.as_ref()),
-                or_dash(i.due.as_ref()),
-            ]
-        })
-        .collect();
-    columns(
-        ["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS", "STATUS", "OPEN", "DUE"],
-        &rows,
-    )
-}
-
 impl AdjustArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let reason = self.reason;
@@ -364,14 +301,54 @@ impl PayArgs {
     }
 }
 
+/// How many entries of a statement are held in memory without `--limit`.
+const STATEMENT_LIMIT_DEFAULT: usize = 100_000;
+const STATEMENT_HEADING: [&str; 18] = [
+    "entry",
+    "at",
+    "account",
+    "currency",
+    "kind",
+    "object",
+    "years",
+    "from",
+    "until",
+    "amount",
+    "balance",
+    "price rule",
+    "list price",
+    "charge",
+    "reference",
+    "invoice",
+    "reason",
+    "svTRID",
+];
+
+async fn part_of_statement(
+    client: &Client,
+    args: ListArgs<ShowStatement>,
+) -> Result<CommandOutput, CliError> {
+    let mut request = args.request;
+    let options = args.options.or_csv();
+    let (entries, list) = options
+        .fetch(None, STATEMENT_LIMIT_DEFAULT, async |from, _| {
+            request.from = from;
+            let page = client.call(&request).await?;
+            Ok((page.entries, page.next))
+        })
+        .await?;
+    list.rows(STATEMENT_HEADING, &entries, |entry| statement_row(&request, entry)).output(&entries)
+}
+
 /// Prints each page when it arrives, because an account can have millions of entries.
 async fn statement(client: &Client, mut request: ShowStatement) -> Result<CommandOutput, CliError> {
-    let heading = "entry,at,account,currency,kind,object,years,from,until,amount,balance,price rule,list price,charge,\
-                   reference,invoice,reason,svTRID\n";
-    let mut list = StreamedList::new(heading);
+    let mut list = StreamedList::new(STATEMENT_HEADING.join(",") + "\n");
     loop {
         let page = client.call(&request).await?;
-        let line = |entry: &EntryView| statement_line(&request.registrar, &request.currency, entry);
+        let line = |entry: &EntryView| {
+            let cells = statement_row(&request, entry);
+            spreadsheet::line(cells.iter().map(String::as_str).map(spreadsheet::CsvCell::number_or_text))
+        };
         let is_read = list.print(&page.entries, line)?;
         request.from = page.next;
         if request.from.is_none() || !is_read {
@@ -380,14 +357,14 @@ async fn statement(client: &Client, mut request: ShowStatement) -> Result<Comman
     }
 }
 
-fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
+fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 18] {
     let instant = |at: Option<DateTime>| at.map(|at| at.to_string()).unwrap_or_default();
     let years = if e.years > 0 { e.years.to_string() } else { String::new() };
-    let cells = [
+    let cells: [&str; 18] = [
         &e.entry,
         &e.at.to_string(),
-        registrar,
-        currency,
+        &account.registrar,
+        &account.currency,
         e.kind.as_str(),
         &registry::view::unicode_name(&e.object),
         &years,
@@ -403,5 +380,5 @@ fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
         &e.reason,
         &e.svtrid,
     ];
-    spreadsheet::line(cells.map(spreadsheet::CsvCell::number_or_text))
+    cells.map(str::to_owned)
 }

@@ -1,7 +1,7 @@
 //! `namingo-admin billing close`, `reconcile` and `report`: the end of a month.
 
 use crate::{
-    commands::billing::render_invoices,
+    commands::billing::lists::render_invoices,
     long_request::call_with_progress,
     output::{
         columns::columns,

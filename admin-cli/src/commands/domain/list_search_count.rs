@@ -1,32 +1,27 @@
 //! `namingo-admin domain list`, `search` and `count`.
 
 use crate::output::{
-    columns::columns,
+    list::ListOptions,
     output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;
 use operations::{CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains};
 use registry::{DomainName, view::to_unicode};
-use std::fmt::Write;
 
-/// How much of the list is shown.
-#[derive(Debug, Args)]
-pub struct PageArgs {
-    /// How many domains at most
-    #[arg(long, alias = "rows", value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
-    limit: u32,
-    /// Start at this name; the previous page prints it at its end
-    #[arg(long, value_name = "NAME")]
-    from: Option<String>,
-}
+/// How many domains are listed without `--limit`.
+const LIMIT_DEFAULT: u32 = 100;
 
 #[derive(Debug, Args)]
+#[command(mut_arg("limit", |arg| arg.alias("rows").help("How many to list at most [default: 100]")))]
 pub struct ListArgs {
     #[command(flatten)]
     filter: DomainCriteria,
+    /// Start at this name
+    #[arg(long, value_name = "NAME")]
+    from: Option<String>,
     #[command(flatten)]
-    page: PageArgs,
+    options: ListOptions,
 }
 
 #[derive(Debug, Args)]
@@ -48,23 +43,24 @@ impl ListArgs {
         self.run_with_name(client, None).await
     }
 
-    /// Requests pages until there are enough domains, or no more.
     async fn run_with_name(self, client: &Client, name: Option<String>) -> Result<CommandOutput, CliError> {
         let filter = DomainCriteria { name, ..self.filter };
-        let limit = self.page.limit as usize;
-        let mut all = DomainListPage { domains: Vec::new(), next: self.page.from };
-        loop {
-            let max = Some(u16::try_from(limit - all.domains.len()).unwrap_or(u16::MAX));
-            let page = client
-                .call(&ListDomains { filter: filter.clone(), from: all.next.take(), most: max })
-                .await?;
-            all.domains.extend(page.domains);
-            all.next = page.next;
-            if all.next.is_none() || all.domains.len() >= limit {
-                break;
-            }
-        }
-        CommandOutput::new(&all, render(&all))
+        // `--limit` alone keeps the hint that names `--from`.
+        let limit = self.options.limit.unwrap_or(LIMIT_DEFAULT) as usize;
+        let options = ListOptions { limit: None, ..self.options };
+
+        let (domains, list) = options
+            .fetch(self.from, limit, async |from, wanted| {
+                let most = Some(u16::try_from(wanted).unwrap_or(u16::MAX));
+                let page = client.call(&ListDomains { filter: filter.clone(), from, most }).await?;
+                Ok((page.domains, page.next))
+            })
+            .await?;
+
+        let all = DomainListPage { domains, next: list.next.clone() };
+        list.rows(["NAME", "REGISTRAR", "EXPIRES", "STATUS"], &all.domains, |it| row(it, &options))
+            .own_hint(|next| format!("There are more: use --from {next}\n"))
+            .output(&all)
     }
 }
 
@@ -95,18 +91,11 @@ pub async fn count(client: &Client, filter: &DomainCriteria) -> Result<u64, CliE
     }
 }
 
-fn render(page: &DomainListPage) -> String {
-    let row = |domain: &DomainListItem| {
-        let statuses = domain.statuses.join(" ");
-        // the first column stays the A-label, which scripts read
-        let unicode = DomainName::parse(&domain.name).ok().and_then(|name| to_unicode(&name));
-        let statuses = unicode.map_or_else(|| statuses.clone(), |unicode| format!("{statuses}  ({unicode})"));
-        [domain.name.clone(), domain.registrar.clone(), domain.expiry.0.date(), statuses]
-    };
-    let rows: Vec<_> = page.domains.iter().map(row).collect();
-    let mut text = columns(["NAME", "REGISTRAR", "EXPIRES", "STATUS"], &rows);
-    if let Some(next) = &page.next {
-        let _ = writeln!(text, "There are more: use --from {next}");
-    }
-    text
+fn row(domain: &DomainListItem, options: &ListOptions) -> [String; 4] {
+    let statuses = domain.statuses.join(" ");
+    // the first column stays the A-label, which scripts read
+    let name = DomainName::parse(&domain.name).ok().filter(|_| options.is_table());
+    let unicode = name.and_then(|name| to_unicode(&name));
+    let statuses = unicode.map_or_else(|| statuses.clone(), |unicode| format!("{statuses}  ({unicode})"));
+    [domain.name.clone(), domain.registrar.clone(), domain.expiry.0.date(), statuses]
 }

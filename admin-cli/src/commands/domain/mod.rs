@@ -5,8 +5,10 @@ pub(crate) mod list_search_count;
 mod pending_creates;
 
 use crate::{
+    commands::object_history::ObjectArgs,
     output::{
-        columns::{KeyValues, columns},
+        columns::KeyValues,
+        list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -16,8 +18,9 @@ use clap::{ArgGroup, Args, Subcommand};
 use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, render_change, update};
 use operations::{
     ApproveCreate, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview,
-    DomainView, ListExpiryExemptions, ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain,
-    RestoreDomain, SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
+    DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions, ListPendingCreates, MoveDomain,
+    RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption, SetPriceClass, ShowDomain,
+    StatusPreset, UpdateDomain,
 };
 use registry::view::both_forms;
 
@@ -45,6 +48,9 @@ pub enum DomainCommand {
     /// Count domains: all, or those that match the filters.
     #[command(after_long_help = "Example:\n  namingo-admin domain count --registrar alpha")]
     Count(list_search_count::CountArgs),
+    /// Show who changed a domain, when and why, with the earlier values.
+    #[command(after_long_help = "Example:\n  namingo-admin domain history shop.example")]
+    History(ObjectArgs),
     /// Take a domain out of the zone. It stays registered.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain hold bad.example --reason \"phishing, case 1207\"")]
@@ -101,7 +107,7 @@ pub enum DomainCommand {
     },
     /// List the domains that wait for approval, in TLDs with pending_create_days.
     #[command(after_long_help = "Example:\n  namingo-admin domain pending --tld gov.example")]
-    Pending(ListPendingCreates),
+    Pending(ListArgs<ListPendingCreates>),
     /// Approve a pending create. The term begins now, and the registrar is charged.
     #[command(after_long_help = "Example:\n  namingo-admin domain approve tax.gov.example")]
     Approve(ApproveCreate),
@@ -145,7 +151,7 @@ pub enum DomainCommand {
     Exempt(SetExpiryExemption),
     /// List the domains that are exempt from expiry.
     #[command(after_long_help = "Example:\n  namingo-admin domain exemptions")]
-    Exemptions,
+    Exemptions(ListOptions),
 }
 
 #[derive(Debug, Args)]
@@ -178,6 +184,7 @@ impl DomainCommand {
             DomainCommand::List(list) => list.run(&client).await,
             DomainCommand::Search(search) => search.run(&client).await,
             DomainCommand::Count(count) => count.run(&client).await,
+            DomainCommand::History(args) => args.run(&client, HistoryObjectKind::Domain).await,
             DomainCommand::Hold(args) => {
                 update(&client, args.impose(StatusPreset::Hold), "out of the zone").await
             }
@@ -202,7 +209,7 @@ impl DomainCommand {
                 let what = if request.approve { "transferred" } else { "not transferred" };
                 render_change(&request.name, what, &client.call(&request).await?)
             }
-            DomainCommand::Pending(request) => pending_creates::list(&client, &request).await,
+            DomainCommand::Pending(args) => pending_creates::list(&client, &args).await,
             DomainCommand::Approve(request) => {
                 render_change(&request.name, "approved", &client.call(&request).await?)
             }
@@ -216,7 +223,7 @@ impl DomainCommand {
                 let what = if request.remove { "no longer exempt from expiry" } else { "exempt from expiry" };
                 render_change(&request.name, what, &client.call(&request).await?)
             }
-            DomainCommand::Exemptions => list_exemptions(&client).await,
+            DomainCommand::Exemptions(options) => list_exemptions(&client, &options).await,
             DomainCommand::SetClass(request) => {
                 let what = format!("in the price class {}", request.class);
                 render_change(&request.name, &what, &client.call(&request).await?)
@@ -225,16 +232,11 @@ impl DomainCommand {
     }
 }
 
-async fn list_exemptions(client: &Client) -> Result<CommandOutput, CliError> {
-    let all = client.call(&ListExpiryExemptions {}).await?;
-    if all.is_empty() {
-        return CommandOutput::new(&all, "No domain is exempt from expiry.");
-    }
-    let rows: Vec<_> = all
-        .iter()
-        .map(|it| [both_forms(&it.name).into_owned(), it.registrar.clone(), it.expiry.to_string()])
-        .collect();
-    CommandOutput::new(&all, columns(["NAME", "REGISTRAR", "RENEWS"], &rows))
+async fn list_exemptions(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&ListExpiryExemptions {}).await?;
+    let row = |it: &ExemptDomainView| [options.name(&it.name), it.registrar.clone(), it.expiry.to_string()];
+    let list = options.cut(&mut all)?.rows(["NAME", "REGISTRAR", "RENEWS"], &all, row);
+    list.if_empty("No domain is exempt from expiry.").output(&all)
 }
 
 impl CreateDomainArgs {

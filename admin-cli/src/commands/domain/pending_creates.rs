@@ -1,27 +1,23 @@
 //! `namingo-admin domain pending`
 
 use crate::output::{
-    columns::{columns, or_dash},
+    columns::or_dash,
+    list::ListArgs,
     output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
-use operations::{ListPendingCreates, PendingCreateView};
-use registry::view::both_forms;
+use operations::{ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView};
 
-pub async fn list(client: &Client, request: &ListPendingCreates) -> Result<CommandOutput, CliError> {
-    let pending = client.call(request).await?;
-    if pending.is_empty() {
-        return CommandOutput::new(&pending, "No domain waits for approval.");
-    }
+pub async fn list(client: &Client, args: &ListArgs<ListPendingCreates>) -> Result<CommandOutput, CliError> {
+    let mut pending = client.call(&args.request).await?;
     let row = |it: &PendingCreateView| {
         let registrant = or_dash(it.registrant.as_ref());
         let price = or_dash(it.price.as_ref());
-        let name = both_forms(&it.name).into_owned();
+        let name = args.options.name(&it.name);
         [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string()]
     };
-    let rows: Vec<_> = pending.iter().map(row).collect();
-    CommandOutput::new(
-        &pending,
-        columns(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE"], &rows),
-    )
+    let list = args.options.cut_capped(&mut pending, PENDING_CREATES_LISTED_MAX)?;
+    list.rows(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE"], &pending, row)
+        .if_empty("No domain waits for approval.")
+        .output(&pending)
 }

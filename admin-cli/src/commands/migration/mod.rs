@@ -27,7 +27,8 @@ pub use move_command::MoveCommand;
 use crate::{
     input::{argument_parsers, openpgp_keys::RydeKeyArgs},
     output::{
-        columns::{columns, or_dash},
+        columns::or_dash,
+        list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -37,8 +38,8 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use escrow::SourceError;
 use operations::{
-    FinishImport, ImportStepResult, ImportView, ListAccounts, ListImportTlds, ListImports, ListRegistrars,
-    RecordImportStep,
+    FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListAccounts, ListImportTlds,
+    ListImports, ListRegistrars, RecordImportStep,
 };
 use registry::import::ImportStep;
 use serde::{Deserialize, Serialize};
@@ -73,7 +74,13 @@ pub enum ImportCommand {
     Finish(FinishImport),
     /// List all imports, the newest first.
     #[command(after_long_help = "Example:\n  namingo-admin import list")]
-    List,
+    List(ListOptions),
+    /// Show an import.
+    #[command(after_long_help = "Example:\n  namingo-admin import show 1")]
+    Show {
+        /// Its number
+        id: String,
+    },
 }
 
 #[derive(Clone, Debug, Args, Serialize, Deserialize)]
@@ -115,7 +122,8 @@ impl ImportCommand {
             ImportCommand::Run(run) => run.run(&client).await,
             ImportCommand::Compare(compare) => compare.run(&client).await,
             ImportCommand::Finish(request) => finish(&client, &request).await,
-            ImportCommand::List => list(&client).await,
+            ImportCommand::List(options) => list(&client, &options).await,
+            ImportCommand::Show { id } => list(&client, &ListOptions::only(id)).await,
         }
     }
 }
@@ -179,26 +187,21 @@ async fn record_step(
     Ok(())
 }
 
-async fn list(client: &Client) -> Result<CommandOutput, CliError> {
-    let all = client.call(&ListImports {}).await?;
-    let rows: Vec<[String; 7]> = all
-        .iter()
-        .map(|it| {
-            [
-                it.import.to_string(),
-                it.zones.join(" "),
-                it.begun.to_string(),
-                if it.interrupted { "interrupted".to_owned() } else { or_dash(it.ended) },
-                it.domains.to_string(),
-                it.contacts.to_string(),
-                it.refused.to_string(),
-            ]
-        })
-        .collect();
-    CommandOutput::new(
-        &all,
-        columns(["IMPORT", "TLDS", "STARTED", "FINISHED", "DOMAINS", "CONTACTS", "REFUSED"], &rows),
-    )
+async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&ListImports {}).await?;
+    let row = |it: &ImportView| {
+        [
+            it.import.to_string(),
+            it.zones.join(" "),
+            it.begun.to_string(),
+            if it.interrupted { "interrupted".to_owned() } else { or_dash(it.ended) },
+            it.domains.to_string(),
+            it.contacts.to_string(),
+            it.refused.to_string(),
+        ]
+    };
+    let heading = ["IMPORT", "TLDS", "STARTED", "FINISHED", "DOMAINS", "CONTACTS", "REFUSED"];
+    options.cut_capped(&mut all, IMPORTS_LISTED_MAX)?.rows(heading, &all, row).output(&all)
 }
 
 impl From<SourceError> for CliError {

@@ -2,6 +2,7 @@
 
 use crate::output::{
     columns::{columns, or_dash},
+    list::{ListArgs, ShowArgs},
     output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
@@ -21,7 +22,10 @@ pub enum ApiTokenCommand {
     Create(CreateApiToken),
     /// List a registrar's tokens, without their secrets.
     #[command(after_long_help = "Example:\n  namingo-admin registrar api-token list alpha")]
-    List(ListApiTokens),
+    List(ListArgs<ListApiTokens>),
+    /// Show a token by its name, without its secret.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar api-token show alpha storefront")]
+    Show(ShowArgs<ListApiTokens>),
     /// Revoke a token.
     #[command(
         after_long_help = "Example:\n  namingo-admin registrar api-token revoke alpha --name storefront"
@@ -33,10 +37,8 @@ impl ApiTokenCommand {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         match self {
             ApiTokenCommand::Create(request) => create(client, &request).await,
-            ApiTokenCommand::List(request) => {
-                let all = client.call(&request).await?;
-                CommandOutput::new(&all, render(&all))
-            }
+            ApiTokenCommand::List(args) => list(client, &args).await,
+            ApiTokenCommand::Show(args) => list(client, &args.into()).await,
             ApiTokenCommand::Revoke(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("API token {} is revoked", request.name),
@@ -55,20 +57,27 @@ async fn create(client: &Client, request: &CreateApiToken) -> Result<CommandOutp
         .awaiting_approval())
 }
 
+const HEADING: [&str; 7] = ["REGISTRAR", "NAME", "ENDS IN", "CREATED BY", "LAST USED", "EXPIRES", "SCOPES"];
+
+async fn list(client: &Client, args: &ListArgs<ListApiTokens>) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&args.request).await?;
+    args.options.cut(&mut all)?.keyed_by(1).rows(HEADING, &all, row).output(&all)
+}
+
 pub fn render(tokens: &[ApiTokenView]) -> String {
-    let row = |token: &ApiTokenView| {
-        [
-            token.registrar.clone(),
-            token.name.clone(),
-            token.suffix.clone(),
-            or_dash(token.creator.as_ref()),
-            or_dash(token.last_used.map(|used| used.0.date())),
-            token.expires.0.date(),
-            token.scopes.join(","),
-        ]
-    };
-    let rows: Vec<_> = tokens.iter().map(row).collect();
-    columns(["REGISTRAR", "NAME", "ENDS IN", "CREATED BY", "LAST USED", "EXPIRES", "SCOPES"], &rows)
+    columns(HEADING, &Vec::from_iter(tokens.iter().map(row)))
+}
+
+fn row(token: &ApiTokenView) -> [String; 7] {
+    [
+        token.registrar.clone(),
+        token.name.clone(),
+        token.suffix.clone(),
+        or_dash(token.creator.as_ref()),
+        or_dash(token.last_used.map(|used| used.0.date())),
+        token.expires.0.date(),
+        token.scopes.join(","),
+    ]
 }
 
 #[derive(Debug, Subcommand)]

@@ -7,10 +7,12 @@ pub(crate) mod move_all;
 mod onboard;
 
 use crate::{
+    commands::object_history::ObjectArgs,
     input::{argument_parsers, password::PasswordArgs},
     output::{
-        columns::{KeyValues, columns, or_dash},
+        columns::{KeyValues, or_dash},
         generated_secrets::Submission,
+        list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -18,9 +20,9 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    CertificateView, CreateRegistrar, CredentialView, DeleteRegistrar, ListCredentials, ListRegistrars,
-    MovePortfolio, RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar,
-    SuspendRegistrar, UpdateRegistrar,
+    CertificateView, CreateRegistrar, CredentialView, DeleteRegistrar, HistoryObjectKind, ListCredentials,
+    ListRegistrars, MovePortfolio, RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword,
+    ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
 };
 
 #[derive(Debug, Subcommand)]
@@ -51,13 +53,16 @@ pub enum RegistrarCommand {
     Update(Box<UpdateRegistrarArgs>),
     /// List all registrars.
     #[command(after_long_help = "Example:\n  namingo-admin registrar list")]
-    List,
+    List(ListOptions),
     /// Show a registrar.
     #[command(after_long_help = "Example:\n  namingo-admin registrar show alpha")]
     Show(ShowRegistrar),
+    /// Show who changed a registrar, when and why, with the earlier values.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar history alpha")]
+    History(ObjectArgs),
     /// List all that lets somebody act as a registrar, and who made it.
     #[command(after_long_help = "Example:\n  namingo-admin registrar credentials alpha")]
-    Credentials(ListCredentials),
+    Credentials(ListArgs<ListCredentials>),
     /// In a sandbox, show how far registrars are with the accreditation checklist.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar checklist\n  \
@@ -153,8 +158,9 @@ impl RegistrarCommand {
                 )
             }
             RegistrarCommand::Checklist(request) => checklist::show(&client, &request).await,
-            RegistrarCommand::List => list(&client).await,
-            RegistrarCommand::Credentials(request) => credentials(&client, &request).await,
+            RegistrarCommand::List(options) => list(&client, &options).await,
+            RegistrarCommand::History(args) => args.run(&client, HistoryObjectKind::Registrar).await,
+            RegistrarCommand::Credentials(args) => credentials(&client, &args).await,
             RegistrarCommand::Show(request) => {
                 let reply = client.call(&request).await?;
                 let expiring = reply.suspended.as_ref().map(|it| freeze::render_expiring(&it.expiring));
@@ -217,7 +223,7 @@ impl CreateRegistrarArgs {
     }
 }
 
-async fn list(client: &Client) -> Result<CommandOutput, CliError> {
+async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
     let all = client.call(&ListRegistrars {}).await?;
     let row = |r: &RegistrarView| {
         [
@@ -232,15 +238,11 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             r.created.to_string(),
         ]
     };
-    let rows: Vec<_> = all.iter().map(row).collect();
-    CommandOutput::new(
-        &all,
-        columns(["REGISTRAR", "IANA ID", "NAME", "ABUSE E-MAIL", "STATE", "CREATED"], &rows),
-    )
+    options.show(all, ["REGISTRAR", "IANA ID", "NAME", "ABUSE E-MAIL", "STATE", "CREATED"], row)
 }
 
-async fn credentials(client: &Client, request: &ListCredentials) -> Result<CommandOutput, CliError> {
-    let all = client.call(request).await?;
+async fn credentials(client: &Client, args: &ListArgs<ListCredentials>) -> Result<CommandOutput, CliError> {
+    let all = client.call(&args.request).await?;
     let row = |it: &CredentialView| {
         [
             it.kind.to_string(),
@@ -250,8 +252,7 @@ async fn credentials(client: &Client, request: &ListCredentials) -> Result<Comma
             or_dash(it.expires.map(|expires| expires.0.date())),
         ]
     };
-    let rows: Vec<_> = all.iter().map(row).collect();
-    CommandOutput::new(&all, columns(["KIND", "NAME", "MADE BY", "MADE", "EXPIRES"], &rows))
+    args.options.show(all, ["KIND", "NAME", "MADE BY", "MADE", "EXPIRES"], row)
 }
 
 fn render_address(address: &RegistrarAddress) -> String {

@@ -8,6 +8,7 @@ use crate::{
     output::{
         Progress,
         columns::{KeyValues, columns},
+        list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -50,7 +51,7 @@ pub enum TldCommand {
     Delete(DeleteTld),
     /// List all TLDs.
     #[command(after_long_help = "Example:\n  namingo-admin tld list")]
-    List,
+    List(ListOptions),
     /// Show a TLD: its state and what comes next, its policy, and how many names are reserved and blocked.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld show example\n  \
@@ -89,7 +90,7 @@ pub enum TldCommand {
     Apply(policy::ApplyArgs),
     /// List the versions of a TLD's policy: since when, by whom, why, and what changed.
     #[command(after_long_help = "Example:\n  namingo-admin tld history example")]
-    History(ListPolicyVersions),
+    History(ListArgs<ListPolicyVersions>),
     /// Show what changed in a TLD's policy and its lists between two dates, or since a date.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld diff example 2027-03-01\n  \
@@ -177,12 +178,12 @@ impl TldCommand {
                 &client.call(&request).await?,
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
-            TldCommand::List => list(&client).await,
+            TldCommand::List(options) => list(&client, &options).await,
             TldCommand::Show { request, names } => show(&client, request, names).await,
             TldCommand::Export(export) => export.run(&client).await,
             TldCommand::Plan(plan) => plan.run(&client).await,
             TldCommand::Apply(apply) => apply.run(&client).await,
-            TldCommand::History(request) => policy::history(&client, &request).await,
+            TldCommand::History(args) => policy::history(&client, &args).await,
             TldCommand::Diff(request) => policy::diff(&client, &request).await,
             TldCommand::Reserve(args) => args.run(&client, ReservationKind::Reserved).await,
             TldCommand::Block(args) => args.run(&client, ReservationKind::Blocked).await,
@@ -250,11 +251,11 @@ fn default_roid_suffix(tld: &str) -> Result<String, CliError> {
     Err(CliError::Usage(reason))
 }
 
-async fn list(client: &Client) -> Result<CommandOutput, CliError> {
+async fn list(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
     let all = client.call(&ListTlds {}).await?;
     let row = |tld: &TldView| {
         [
-            both_forms(&tld.name).into_owned(),
+            options.name(&tld.name),
             tld.model.to_string(),
             render_roles(&tld.contacts_required),
             tld.reserved.to_string(),
@@ -262,8 +263,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
             tld.created.to_string(),
         ]
     };
-    let rows: Vec<_> = all.iter().map(row).collect();
-    CommandOutput::new(&all, columns(["TLD", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"], &rows))
+    options.show(all, ["TLD", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"], row)
 }
 
 fn render_roles(roles: &[ContactType]) -> String {

@@ -6,6 +6,7 @@ use crate::{
     input::table_file,
     output::{
         columns::columns,
+        list::ListArgs,
         output_and_error::{CliError, CommandOutput},
     },
 };
@@ -13,8 +14,8 @@ use admin::{CallError, Client};
 use clap::Args;
 use config::command_hint;
 use operations::{
-    ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy, PolicyApplied,
-    PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
+    ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, POLICY_VERSIONS_MAX,
+    PlanPolicy, PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
 };
 use registry::view::both_forms;
 use std::{
@@ -69,22 +70,26 @@ pub async fn diff(client: &Client, request: &DiffPolicy) -> Result<CommandOutput
     CommandOutput::new(&changes, render_diff(["KEY", "THEN", "LATER", ""], &changes))
 }
 
-pub async fn history(client: &Client, request: &ListPolicyVersions) -> Result<CommandOutput, CliError> {
-    let all = client.call(request).await?;
-    let row = |(n, version): (usize, &PolicyVersion)| {
+pub async fn history(
+    client: &Client,
+    args: &ListArgs<ListPolicyVersions>,
+) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&args.request).await?;
+    let first = all.last().filter(|_| all.len() < POLICY_VERSIONS_MAX).cloned();
+    let row = |version: &PolicyVersion| {
         let by = match &version.approver {
             Some(second) => format!("{} and {second}", version.by),
             None => version.by.clone(),
         };
         let keys = match &version.keys[..] {
-            [] if n + 1 == all.len() => "the first version".into(),
+            [] if first.as_ref() == Some(version) => "the first version".into(),
             [] => "-".into(),
             keys => keys.join(", "),
         };
         [version.from.to_string(), by, keys, version.reason.clone()]
     };
-    let rows: Vec<_> = all.iter().enumerate().map(row).collect();
-    CommandOutput::new(&all, columns(["SINCE", "BY", "CHANGED", "REASON"], &rows))
+    let list = args.options.cut_capped(&mut all, POLICY_VERSIONS_MAX)?;
+    list.rows(["SINCE", "BY", "CHANGED", "REASON"], &all, row).output(&all)
 }
 
 impl ExportPolicyArgs {
