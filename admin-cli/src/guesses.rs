@@ -3,7 +3,7 @@
 use clap::Command;
 
 /// Words that mean something else here, each with what was probably meant.
-const OTHER_MEANINGS: [(&[&str], &str); 3] = [
+const OTHER_MEANINGS: [(&[&str], &str); 4] = [
     (
         &["domain", "transfer", "--to"],
         "`domain transfer` answers a pending transfer. To give a domain to another registrar: \
@@ -14,6 +14,7 @@ const OTHER_MEANINGS: [(&[&str], &str); 3] = [
         "`token` is about allocation tokens. For a registrar's API tokens: \
          `namingo-admin registrar api-token list CLID`",
     ),
+    (&["node", "list"], "The nodes are in `namingo-admin cluster status`."),
     (
         &["tld", "update"],
         "A TLD's policy is a file. To change it, begin with: `namingo-admin tld export TLD`",

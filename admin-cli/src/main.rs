@@ -232,7 +232,7 @@ async fn main() -> ExitCode {
             let status = output::usage(&error);
             let words: Vec<String> =
                 std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
-            if error.use_stderr()
+            if status != 0
                 && let Some(hint) = guesses::hint(&command_line(), &words)
             {
                 output::note(&hint);

@@ -9,7 +9,7 @@ use crate::{
     output::{
         columns::{KeyValues, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
-        list::ListArgs,
+        list::{ListArgs, ListOptions},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -48,9 +48,9 @@ pub enum DutyCommand {
     /// Set where a TLD's deposits or reports go. Options that you leave out stay as they are.
     #[command(subcommand)]
     Set(SetCommand),
-    /// Show the destinations with the fingerprints of their keys.
+    /// List the destinations with the fingerprints of their keys.
     #[command(after_long_help = "Example:\n  namingo-admin duty destinations")]
-    Destinations,
+    Destinations(ListOptions),
     /// Remove a destination and its credentials.
     #[command(
         after_long_help = "Example:\n  namingo-admin duty remove brda example --reason \"the contract has ended\""
@@ -183,11 +183,7 @@ impl DutyCommand {
                 CommandOutput::receipt(&client.call(&request).await?, &what)
             }
             DutyCommand::Set(set) => set.run(&client).await,
-            DutyCommand::Destinations => {
-                let all = client.call(&ListDuties { tld: None, days: Some(0) }).await?.destinations;
-                let text: Vec<String> = all.iter().map(render_destination).collect();
-                CommandOutput::new(&all, if all.is_empty() { NOTHING.to_owned() } else { text.join("\n") })
-            }
+            DutyCommand::Destinations(options) => destinations(&client, &options).await,
             DutyCommand::Remove(request) => {
                 CommandOutput::receipt(&client.call(&request).await?, "the destination is removed")
             }
@@ -338,6 +334,25 @@ fn render_without_escrow(view: &DutiesView) -> String {
     format!(
         "\nNo deposit has the domains of {names}. Each TLD, also one inside another, needs its own `duty set escrow`.\n"
     )
+}
+
+async fn destinations(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {
+    let mut all = client.call(&ListDuties { tld: None, days: Some(0) }).await?.destinations;
+    let row = |it: &DestinationView| {
+        [
+            options.name(&it.tld),
+            it.kind.to_string(),
+            or_dash(it.address.as_ref()),
+            or_dash(it.since),
+            it.host_keys.join(" "),
+            or_dash(it.recipient_fingerprint.as_ref()),
+            or_dash(it.signer_fingerprint.as_ref()),
+        ]
+    };
+    let heading = ["TLD", "KIND", "ADDRESS", "SINCE", "HOST KEYS", "RECIPIENT KEY", "SIGNER KEY"];
+    let list = options.cut(&mut all)?.rows(heading, &all, row);
+    let blocks: Vec<String> = all.iter().map(render_destination).collect();
+    list.blocks(blocks.join("\n")).if_empty(NOTHING).output(&all)
 }
 
 async fn list(client: &Client, args: &ListArgs<ListDuties>) -> Result<CommandOutput, CliError> {

@@ -410,3 +410,62 @@ fn csv_cell(cell: &str) -> CsvCell<'_> {
         CsvCell::Text(_) => CsvCell::Text(cell),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Keys that look like cursors or flags, in order.
+    const KEYS: [&str; 7] = ["-a", "-b", "-c", "1:a", "1:b", "2:", "z"];
+
+    #[tokio::test]
+    async fn following_the_cursor_gives_each_item_once() {
+        for (page_size, limit) in (1..5).flat_map(|size| (1..9).map(move |limit| (size, limit))) {
+            let mut options = ListOptions { limit: Some(limit), ..ListOptions::default() };
+            let mut seen = Vec::new();
+            loop {
+                let (items, list) = options
+                    .fetch(None, 100, async |from, _| {
+                        let start = from.map_or(0, |from| KEYS.iter().position(|key| *key == from).unwrap());
+                        let page: Vec<&str> = KEYS.into_iter().skip(start).take(page_size).collect();
+                        Ok((page, KEYS.get(start + page_size).map(|key| (*key).to_owned())))
+                    })
+                    .await
+                    .unwrap();
+                assert!(!items.is_empty() && items.len() <= limit as usize && seen.len() < KEYS.len());
+                seen.extend(items);
+                let Some(next) = list.next else { break };
+                assert!(!next.starts_with('-'), "{next}");
+                options.cursor = Some(next);
+            }
+            assert_eq!(seen, KEYS, "pages of {page_size}, limit {limit}");
+        }
+    }
+
+    #[test]
+    fn a_list_that_the_node_has_cut_says_so() {
+        let options = ListOptions::default();
+        let text = |max: usize| {
+            let mut items = vec![1, 2];
+            let list = options.cut_capped(&mut items, max).unwrap();
+            list.rows(["N"], &items, |n| [format!("{n}")]).output(&items).unwrap().text
+        };
+        assert_eq!(text(3), "N\n1\n2\n");
+        assert_eq!(text(2), "N\n1\n2\nThere may be more: the node lists only the first 2.\n");
+    }
+
+    #[test]
+    fn no_cell_is_a_formula_or_controls_a_terminal() {
+        let cells = ["=1+1", "-5.00 EUR", "-1+A1 EUR", "-", "a,\"b\"\n\u{9b}"].map(str::to_owned);
+        let text = |format: ListFormat| {
+            let options = ListOptions { format: Some(format), ..ListOptions::default() };
+            options.show(vec![cells.clone()], ["A", "B", "C", "D", "E F"], Clone::clone).unwrap().text
+        };
+        assert_eq!(
+            text(ListFormat::Csv),
+            "a,b,c,d,e_f\n'=1+1,-5.00 EUR,'-1+A1 EUR,,\"a,\"\"b\"\"\n\u{9b}\"\n"
+        );
+        assert!(text(ListFormat::Jsonl).ends_with(concat!(r#","d":null,"e_f":"a,\"b\"\n\u009b"}"#, "\n")));
+        assert!(text(ListFormat::Table).ends_with(concat!(r#"a,"b"\n\u{9b}"#, "\n")));
+    }
+}

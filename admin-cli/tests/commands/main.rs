@@ -9,6 +9,7 @@ mod environment_variables;
 mod file_limits_and_certificates;
 mod help_and_cluster_file;
 mod launch;
+mod lists;
 mod notices_and_exemptions;
 mod output_escaping;
 mod policy;

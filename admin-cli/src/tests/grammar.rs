@@ -1,0 +1,93 @@
+//! The command tree has one grammar: `NOUN list`, `NOUN show`, `NOUN history`, and the same options for every list.
+
+use crate::{command_line, guesses};
+use clap::{Args, Command};
+
+/// Commands with subcommands that are no kind of object, by reason.
+const NO_OBJECTS: [(&str, &[&str]); 4] = [
+    (
+        "there is one, which `status` or `show` describes",
+        &["branding", "clock", "cluster", "data", "jobs", "mail", "move", "restore-hold", "tmch"],
+    ),
+    (
+        "it groups actions on other objects",
+        &["billing", "duty set", "history", "privacy", "registrar api", "report"],
+    ),
+    ("`user show` has them", &["user certificate", "user unix-user"]),
+    ("it is a tool", &["doctor", "epp", "rst"]),
+];
+/// Lists that neither their last word nor their help gives away.
+const OTHER_LISTS: [&str; 2] = ["billing statement", "journal"];
+
+/// The options that a command has, with their kinds of values.
+fn list_options(command: &Command) -> Vec<String> {
+    let find = |long: &str| command.get_arguments().find(|arg| arg.get_long() == Some(long));
+    let found = ["limit", "cursor", "columns", "format"].into_iter().filter_map(find);
+    found.map(|arg| format!("{} {:?}", arg.get_id(), arg.get_value_parser().type_id())).collect()
+}
+
+fn collect_gaps(command: &Command, path: &str, gaps: &mut Vec<String>) {
+    if !command.has_subcommands() {
+        let is_list =
+            ["list", "search", "history"].iter().any(|verb| path.split(' ').any(|word| word == *verb))
+                || command.get_about().is_some_and(|about| about.to_string().starts_with("List "))
+                || OTHER_LISTS.contains(&path);
+        let common = crate::output::list::ListOptions::augment_args(Command::new("list"));
+        if is_list && list_options(command) != list_options(&common) {
+            gaps.push(format!("{path} lacks ListOptions"));
+        }
+        return;
+    }
+
+    let is_object = NO_OBJECTS.iter().all(|(_, all)| !all.contains(&path));
+    for verb in ["list", "show"] {
+        if is_object && command.find_subcommand(verb).is_none() {
+            gaps.push(format!("{path} lacks {verb}"));
+        }
+    }
+    // Its commands are those of the protocol.
+    if path != "epp" {
+        for subcommand in command.get_subcommands() {
+            collect_gaps(subcommand, &format!("{path} {}", subcommand.get_name()), gaps);
+        }
+    }
+}
+
+#[test]
+fn every_kind_of_object_has_list_and_show_and_every_list_the_common_options() {
+    let program = command_line();
+    let mut gaps = Vec::new();
+    for command in program.get_subcommands() {
+        collect_gaps(command, command.get_name(), &mut gaps);
+    }
+    for kind in program.find_subcommand("history").unwrap().get_subcommands().map(Command::get_name) {
+        if program.find_subcommand(kind).and_then(|noun| noun.find_subcommand("history")).is_none() {
+            gaps.push(format!("{kind} lacks history"));
+        }
+    }
+    assert!(gaps.is_empty(), "{}", gaps.join("\n"));
+
+    let planted = Command::new("auction").subcommand(Command::new("list"));
+    collect_gaps(&planted, "auction", &mut gaps);
+    assert_eq!(gaps, ["auction lacks show", "auction list lacks ListOptions"]);
+}
+
+#[test]
+fn a_guess_names_the_right_command() {
+    let program = command_line();
+    for (guess, expected) in [
+        ("domain transfer a.example --to=beta", Some("domain move NAME --to")),
+        ("--node 1 token list --registrar alpha", Some("registrar api-token list")),
+        ("domain info a.example", Some("`domain show`")),
+        ("zone provider create quay", Some("`zone provider add`")),
+        ("jobs list", Some("`jobs status`")),
+        ("domain transfer a.example", None),
+        ("domain show get", None),
+    ] {
+        let words: Vec<String> = guess.split(' ').map(str::to_owned).collect();
+        match (guesses::hint(&program, &words), expected) {
+            (Some(hint), Some(expected)) => assert!(hint.contains(expected), "{guess}: {hint}"),
+            (hint, expected) => assert_eq!(hint.as_deref(), expected, "{guess}"),
+        }
+    }
+}
