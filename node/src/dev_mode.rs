@@ -20,6 +20,8 @@ pub struct DevSettings {
     pub clock: Option<Timestamp>,
     /// Whether the directory is new, and gets a year of history.
     pub history: bool,
+    /// Whether that history ends with the theft of a registrar's password.
+    pub incident: bool,
     /// The secret of the control panel's login links. Each start of `dev` has a new one.
     pub login_key: Option<u128>,
 }
@@ -35,15 +37,17 @@ pub const VERIFYING_TLD: &str = "town";
 const PARENT_VAR: &str = "NAMINGO_DEV_PARENT";
 const CLOCK_VAR: &str = "NAMINGO_DEV_CLOCK";
 const HISTORY_VAR: &str = "NAMINGO_DEV_HISTORY";
+const INCIDENT_VAR: &str = "NAMINGO_DEV_INCIDENT";
 const LOGIN_KEY_VAR: &str = "NAMINGO_DEV_LOGIN_KEY";
 
 impl DevSettings {
     /// The environment variables for a child process of `dev`.
-    pub fn child_environment(self) -> [(&'static str, String); 4] {
+    pub fn child_environment(self) -> [(&'static str, String); 5] {
         [
             (PARENT_VAR, process::id().to_string()),
             (CLOCK_VAR, self.clock.map_or_else(String::new, |at| at.0.to_string())),
             (HISTORY_VAR, self.history.to_string()),
+            (INCIDENT_VAR, self.incident.to_string()),
             (LOGIN_KEY_VAR, self.login_key.map_or_else(String::new, |key| key.to_string())),
         ]
     }
@@ -60,6 +64,7 @@ impl DevMode {
         let settings = DevSettings {
             clock: variable(CLOCK_VAR).map(Timestamp),
             history: variable(HISTORY_VAR).unwrap_or(false),
+            incident: variable(INCIDENT_VAR).unwrap_or(false),
             login_key: variable(LOGIN_KEY_VAR),
         };
         DevMode::ChildOf { parent, settings }
@@ -78,6 +83,10 @@ impl DevMode {
 
     pub fn has_history(self) -> bool {
         self.settings().history
+    }
+
+    pub fn has_incident(self) -> bool {
+        self.settings().incident
     }
 
     /// The key of the login links, as they spell it.

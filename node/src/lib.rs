@@ -140,6 +140,9 @@ struct DevArgs {
     /// Domains age on demand, and a counterparty answers transfers. The registry stays a sandbox permanently.
     #[arg(long, conflicts_with = "signed")]
     sandbox: bool,
+    /// End the history of a new registry with a stolen password, to try freeze and undo on.
+    #[arg(long, conflicts_with_all = ["minimal", "clock", "sandbox"])]
+    incident: bool,
 }
 
 impl DevArgs {
@@ -226,6 +229,7 @@ pub fn main() -> ExitCode {
             is_minimal: args.is_minimal(),
             is_signed: args.signed,
             is_sandbox: args.sandbox,
+            has_incident: args.incident,
             voters: args.nodes,
             edges: args.edges.max((args.partitions > 1).into()),
             partitions: args.partitions,

@@ -244,7 +244,7 @@ async fn serve_until_stopped(
     jobs.start(&mut tasks, file, bundle, demo, command_log.clone(), mail_settings.clone());
     tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
     if demo != DevMode::Off {
-        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir()));
+        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir(), demo.has_incident()));
     }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector.clone(), &backups)?;

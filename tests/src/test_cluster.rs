@@ -129,6 +129,11 @@ impl TestCluster {
         registry
     }
 
+    /// Starts the demonstration with `--incident`.
+    pub fn demo_with_incident() -> TestCluster {
+        TestCluster::launch(1, 0, "", &["--incident"])
+    }
+
     /// Starts `dev --sandbox`.
     pub fn sandbox(voters: u64) -> TestCluster {
         TestCluster::launch(voters, 0, "", &["--sandbox"])

@@ -7,6 +7,7 @@
 mod bank_statements;
 mod cases_and_locks;
 mod fake_names;
+mod incident;
 mod minimal_data;
 mod pending_work;
 mod refused_logins;
@@ -52,7 +53,7 @@ const SPEC: JobSpec = JobSpec {
 };
 
 /// Creates the data. Works only on the leader, and ends when the data is complete.
-pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf) {
+pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf, has_incident: bool) {
     let cluster = jobs.cluster.clone();
     // A command that is under way when the clock skips a day expires, so the bootstrap must be over.
     let can_seed = move || {
@@ -68,7 +69,7 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
             () = wait_until_seeded(&jobs) => return registry_clock::return_to_present(),
             _ = job.wait() => {}
         }
-        job.run(Box::pin(fill(&jobs, command_log.as_ref(), &data_dir, &progress))).await;
+        job.run(Box::pin(fill(&jobs, command_log.as_ref(), &data_dir, has_incident, &progress))).await;
     }
 }
 
@@ -89,6 +90,7 @@ async fn fill(
     jobs: &Jobs,
     command_log: Option<&CommandLog>,
     data_dir: &Path,
+    has_incident: bool,
     progress: &JobProgress,
 ) -> Result<(), JobError> {
     let view = jobs.cluster.view(Freshness::Linearizable).await?;
@@ -107,6 +109,9 @@ async fn fill(
         pending_work::fill(&seeder).await?;
         restricted_tlds::fill(&seeder).await?;
         cases_and_locks::fill(&seeder).await?;
+        if has_incident {
+            incident::stage(&seeder).await?;
+        }
         jobs.count_journal(Some(progress)).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }

@@ -19,7 +19,7 @@ pub use startup_banner::logins_help;
 
 use crate::{
     dev_mode::{DevMode, DevSettings},
-    fatal_error::NodeResult,
+    fatal_error::{FatalError, NodeResult},
     logging,
     random::random_u128,
     start_and_stop,
@@ -43,16 +43,28 @@ pub struct DevOptions {
     /// Knot signs the zones.
     pub is_signed: bool,
     pub is_sandbox: bool,
+    /// The history ends with the theft of a registrar's password.
+    pub has_incident: bool,
 }
 
 /// Prepares the directory and runs the registry until it is interrupted.
 pub fn run(options: &DevOptions) -> NodeResult {
     let (file, is_new) = prepare_data_dir::prepare(options, 1)?;
+    if options.has_incident && !is_new {
+        return Err(FatalError::new(
+            "--incident needs a new registry: name another directory with --data-dir",
+        ));
+    }
     let clusters = [vec![file.clone()], partitions::prepare_clusters(options)?].concat();
     let edges = if clusters.len() > 1 { partitions::write_files(options, &clusters)? } else { Vec::new() };
 
     let history = is_new && !options.is_minimal;
-    let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
+    let settings = DevSettings {
+        clock: options.clock,
+        history,
+        incident: options.has_incident,
+        login_key: Some(random_u128()),
+    };
     let mode = DevMode::InProcess(settings);
     let screen = {
         let file = file.clone();

@@ -281,6 +281,7 @@ mod tests {
             is_minimal: true,
             is_signed: false,
             is_sandbox: false,
+            has_incident: false,
         }
     }
 

@@ -157,8 +157,9 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, query).await;
     }
 
-    let page =
-        Page::new("journal", ctx.t("menu-journal")).button(Button::export(query.url(&[("as", "csv")])));
+    let page = Page::new("journal", ctx.t("menu-journal"))
+        .button(super::registrar_freeze::selection_button(&ctx)?)
+        .button(Button::export(query.url(&[("as", "csv")])));
     let (list, earlier) = ctx.blocking(move |ctx| entries(ctx, &query)).await?;
     Ok(earlier.into_iter().fold(page.block(list), |page, card| page.block(card)).into())
 }

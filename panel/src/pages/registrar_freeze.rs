@@ -2,11 +2,13 @@
 
 use super::{
     domains,
+    journal::SELECTION,
     registrars::{self, path},
 };
 use crate::{
     components::{Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Page, Severity, Table},
     forms::{Checkbox, Reason, form},
+    list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
@@ -17,7 +19,7 @@ use operations::{FreezeRegistrar, Secret, UnfreezeRegistrar};
 use registry::{
     RegistrarId,
     auth::Permission,
-    registrar::{Registrar, Suspension},
+    registrar::{self, Registrar, Suspension},
     view::{self, paged_lists},
 };
 
@@ -39,6 +41,18 @@ pub fn button(ctx: &RequestContext, registrar: &Registrar) -> Option<Button> {
     let is_possible = !registrar.is_frozen() && (ctx.is_staff() || registrar.suspended.is_none());
     let button = Button::new(format!("{}/freeze", path(&registrar.handle)), ctx.t("registrar-freeze"));
     (is_possible && may_freeze(ctx)).then(|| button.icon("pause").destructive())
+}
+
+/// The button of the audit log, while it selects the changes of one registrar. The freeze then leads back to them.
+pub fn selection_button(ctx: &RequestContext) -> Result<Option<Button>, PageError> {
+    let tenant = ctx.tenant()?;
+    let found =
+        registrar::by_handle(&ctx.view, ctx.query.get("registrar"))?.filter(|(id, _)| tenant.covers(*id));
+    let mut freeze = found.and_then(|(_, found)| button(ctx, &found));
+    if let Some(freeze) = &mut freeze {
+        freeze.href += &ListQuery::new("", &SELECTION, &ctx.query).url(&[]);
+    }
+    Ok(freeze)
 }
 
 pub fn banner(ctx: &RequestContext, registrar: &Registrar, freeze: &Suspension) -> Banner {
@@ -75,8 +89,11 @@ pub async fn review(ctx: RequestContext) -> PageResult {
     if !ctx.tenant()?.covers(id) {
         return Err(PageError::NotFound);
     }
-    let done =
-        if ctx.has_permission(Permission::RegistrarRead) { path(&registrar.handle) } else { "/".to_owned() };
+    let done = match () {
+        () if ctx.query.has("registrar") => ListQuery::new("/journal", &SELECTION, &ctx.query).url(&[]),
+        () if ctx.has_permission(Permission::RegistrarRead) => path(&registrar.handle),
+        () => "/".to_owned(),
+    };
     if registrar.is_frozen() {
         return Ok(PageResponse::Redirect(done));
     }
@@ -90,7 +107,7 @@ pub async fn review(ctx: RequestContext) -> PageResult {
 
 /// What the review of a freeze must not hide.
 pub async fn review_blocks(ctx: &RequestContext, handle: &str) -> Result<Vec<Block>, PageError> {
-    let (_, registrar) = registry::registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?;
+    let (_, registrar) = registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?;
     let mut blocks: Vec<Block> = Vec::new();
     if ctx.is_staff() && registrar.profile.email.is_none() {
         blocks.push(Alert::new(Severity::Warn, ctx.t("freeze-no-address")).into());

@@ -282,6 +282,13 @@ impl Browser {
         self.find(Locator::Css(&selector)).await.click().await.expect("a box");
     }
 
+    /// Clicks the box in the table row that has a text. This counts as a step.
+    pub async fn toggle_row(&self, text: &str) {
+        self.steps.set(self.steps.get() + 1);
+        let path = format!("//tr[contains(., '{text}')]//input[@type='checkbox']");
+        self.find(Locator::XPath(&path)).await.click().await.expect("a box");
+    }
+
     /// Ticks a box.
     pub async fn check(&self, name: &str) {
         let path = format!("main [name='{name}']");

@@ -193,8 +193,13 @@ impl Crawler<'_> {
             }
             let form = page.forms().into_iter().find(|form| form_kind(&url, form) == kind);
             if let Some(form) = form {
+                let is_freeze = kind.contains("/freeze");
                 self.log.forms.insert(kind);
                 self.submit(&form, &url);
+                // the users of a frozen registrar can't log in again
+                if is_freeze {
+                    break;
+                }
             }
         }
     }

@@ -20,4 +20,5 @@ mod lookup_page;
 mod onboarding;
 mod registrar_lists;
 mod staff_jobs;
+mod stolen_password;
 mod support;
