@@ -43,14 +43,13 @@ impl Collector for ZoneCollector {
             None,
             each(|z| z.serial.unwrap_or_default().into()),
         )?;
-        let help =
-            "Whether a check has stopped the publication of a zone (1) or not (0): namingo-admin zone status";
+        let help = "Whether a check has stopped a zone or withholds removals from it (1) or not (0): namingo-admin zone status";
         encode_family(
             &mut encoder,
             "namingo_zone_held",
             help,
             None,
-            each(|z| f64::from(u8::from(z.held.is_some()))),
+            each(|z| f64::from(u8::from(z.is_held()))),
         )?;
         let help = "Whether the operator has frozen a zone (1) or not (0)";
         encode_family(

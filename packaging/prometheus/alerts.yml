@@ -197,7 +197,7 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: A check has stopped the zone {{ $labels.zone }}. Name servers keep the last good one.
+          summary: A check has stopped the zone {{ $labels.zone }}, or withholds mass removals from it.
           docs: A zone is broken
 
       - alert: ZoneFrozen

@@ -359,6 +359,8 @@ fn routes() -> Vec<Route> {
         page("/reserved", Staff(RulesRead), reserved_names::page),
         post("/reserved", Staff(RulesDraft), reserved_names::change),
 
+        get("/zones/{zone}/withheld", Staff(ClusterOperate), crate::pages::withheld_removals::show),
+        post("/zones/{zone}/withheld", Staff(ClusterOperate), crate::pages::withheld_removals::decide),
         get("/dns", Staff(ClusterRead), dns_zones::show),
         get("/delegations", DomainRead, delegations::list),
         post("/delegations", DomainRead, delegations::check),

@@ -306,7 +306,9 @@ fn render_case(details: &DomainCaseDetails) -> String {
     let case = &details.case;
     let domains = details.domains.iter().map(|it| {
         let measures = if it.is_registered { it.measures.join(", ") } else { "purged".into() };
-        format!("{} ({}) {measures}", both_forms(&it.name), it.registrar).trim_end().to_owned()
+        let line = format!("{} ({}) {measures}", both_forms(&it.name), it.registrar);
+        let dns = it.state.as_ref().map(|state| format!("; {}", super::domain::render_dns(state)));
+        format!("{}{}", line.trim_end(), dns.unwrap_or_default())
     });
     let files = details.attachments.iter().map(|it| {
         let state = if it.is_complete { "" } else { ", incomplete" };

@@ -295,6 +295,10 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
         ZoneState::Frozen => {
             format!("`namingo-admin zone unfreeze {name}` lets it follow the registry again.")
         }
+        ZoneState::Held if zone.approvable && !zone.withheld.is_empty() => format!(
+            "{check_failure}.\n  If this is right: namingo-admin zone approve {name}\n  \
+             If not, restore the domains or lift their holds. To check the rest again: namingo-admin zone discard {name}"
+        ),
         ZoneState::Held if zone.approvable => format!(
             "{check_failure}. The last good zone stays in service.\n  If this is right: namingo-admin zone approve {name}\n  \
              If not, correct it in the registry, then: namingo-admin zone discard {name}"

@@ -179,7 +179,7 @@ impl Display for CaseEffect {
                 write!(f, "take the measure {}{details} for {names}", measure.kind())
             }
             CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
-                let then = if *is_approved { "approve that" } else { "stop its publication" };
+                let then = if *is_approved { "approve that" } else { "wait for `zone approve`" };
                 write!(
                     f,
                     "take {removed} domains out of {zone}, whose shrink check allows {allowed}, and {then}"

@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, DomainName, Timestamp, cases,
+    Command, DomainName, Feature, Timestamp, cases,
     cases::{CaseAction, Measure, MeasureKind, MeasureOrder},
     domain, view, zone,
 };
@@ -39,8 +39,8 @@ pub struct MeasureOptions {
     /// For transfer: the new registrant, a contact of the registrar that then has the domains
     #[arg(long, value_name = "HANDLE")]
     pub registrant: Option<String>,
-    /// If a zone's shrink check would stop the removals: approve them now, or wait for `zone approve`, which stops the
-    /// zone's publication until then
+    /// If a zone's shrink check would stop the removals: approve them now, or wait for `zone approve`. Until
+    /// then the names still resolve
     #[arg(long, value_name = "CHOICE", value_parser = ["approve", "wait"])]
     pub shrink: Option<String>,
 }
@@ -113,9 +113,14 @@ impl MeasureOptions {
         else {
             return Ok(());
         };
+        let waits = if Feature::RemovalsWithheldBySource.is_on(view)? {
+            "leave them in it"
+        } else {
+            "stop its publication"
+        };
         let message = format!(
             "this takes {removed} domains out of the zone {zone}, whose shrink check allows {allowed} now; nothing was \
-             done. Add `--shrink approve`, or `--shrink wait` to stop its publication until `zone approve`"
+             done. Add `--shrink approve`, or `--shrink wait` to {waits} until `zone approve`"
         );
         Err(ApiError::bad_request("shrink", message))
     }

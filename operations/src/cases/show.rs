@@ -4,7 +4,7 @@ use super::{
     AttachmentView, attachments::attachment_views, choices, defang, defang_text, domain_above, host_of,
     parse_word,
 };
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use crate::{ApiError, Context, DateTime, NameStateView, Open, Query, context::scan};
 use clap::Args;
 use registry::{
     Actor, RegistrarId,
@@ -204,6 +204,10 @@ pub struct CaseDomainView {
     pub is_registered: bool,
     /// The measures that are in force or can't be undone.
     pub measures: Vec<String>,
+    /// The state of the name, which says whether a hold has reached the zone. Absent if the node is of version 0.4 or
+    /// earlier, or the name was registered again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<NameStateView>,
 }
 
 words! {
@@ -304,10 +308,13 @@ pub(crate) fn open_document<T: DeserializeOwned>(
 }
 
 fn domain_view(view: &View, it: &CaseDomain) -> Result<CaseDomainView, StorageError> {
+    let id = domain::by_name(view, &it.name)?.map(|found| found.id);
+    let state = id.is_none_or(|id| id == it.id).then(|| domain::name_state(view, &it.name)).transpose()?;
     Ok(CaseDomainView {
+        state: state.as_ref().map(NameStateView::from),
         name: it.name.to_string(),
         registrar: registrar::handle_of(view, it.sponsor)?,
-        is_registered: domain::by_name(view, &it.name)?.is_some_and(|found| found.id == it.id),
+        is_registered: id == Some(it.id),
         measures: it.measures.iter().map(ToString::to_string).collect(),
     })
 }

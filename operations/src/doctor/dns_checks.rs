@@ -90,6 +90,11 @@ fn publication(zone: &str, published: &PublishedZone, has_provider: bool) -> Opt
             Serials.failure(zone, format!("A check has stopped the changes of {zone}.")).with_step(step),
         );
     }
+    if published.is_withholding() {
+        let finding = Serials
+            .failure(zone, format!("Mass removals from {zone} are withheld, and those names still resolve."));
+        return Some(finding.with_step("Follow `namingo-admin zone status`, which names their sources."));
+    }
     if published.frozen {
         let finding = Serials.warning(zone, format!("The zone {zone} is frozen."));
         return Some(finding.with_command(format!("namingo-admin zone unfreeze {zone}")));

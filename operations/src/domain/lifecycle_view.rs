@@ -3,15 +3,13 @@
 use crate::{ApiError, DateTime};
 use registry::{
     Actor, Command, DomainName, Outcome, Reply, Timestamp,
-    domain::{Domain, DomainDelete, DomainStage},
+    domain::{Domain, DomainDelete, NameState, NextEvent},
     engine::{
         apply,
         event::{BillableService, Event},
-        scheduler::{ScheduledTask, TaskKind},
     },
     registrar,
-    tld::{AtExpiry, Policy},
-    verification::{self, VerificationCase},
+    tld::Policy,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -80,6 +78,7 @@ pub(crate) fn lifecycle_view(
     name: &DomainName,
     domain: &Domain,
     policy: &Policy,
+    state: &NameState,
 ) -> Result<LifecycleView, ApiError> {
     let at = Timestamp(view.header().state_time);
     let transfer = domain.pending_transfer().map(|transfer| {
@@ -94,21 +93,13 @@ pub(crate) fn lifecycle_view(
         until: DateTime(status.until),
     };
 
-    let case = verification::case_affecting(view, name, domain, policy)?;
-    let expiry_exempt = registry::domain::is_exempt(view, name)?;
-    let scheduled = domain.next_task().map(|next| NextDeadline {
-        at: DateTime(next.at),
-        what: describe_next(next, domain, policy, expiry_exempt),
-    });
-
-    // A verification deadline belongs to the registrant's case, so the domain's own schedule lacks it.
-    let of_case = case.as_ref().and_then(|case| case_deadline(case, domain));
-
     Ok(LifecycleView {
         periods: domain.rgp_statuses(at).into_iter().map(period).collect(),
         transfer: transfer.transpose()?,
-        next: scheduled.into_iter().chain(of_case).min_by_key(|next| next.at.0),
-        verification: case.map(|case| {
+        next: state
+            .next
+            .map(|(at, event)| NextDeadline { at: DateTime(at), what: describe_next(at, event, policy) }),
+        verification: state.case.as_ref().map(|case| {
             let wanted: Vec<_> = case.wanted.iter().map(|claim| claim.to_string()).collect();
             let start = if case.suspends(domain) {
                 "serverHold until its registrant proves"
@@ -117,54 +108,38 @@ pub(crate) fn lifecycle_view(
             };
             format!("{start}: {}", wanted.join(", "))
         }),
-        expiry_exempt,
+        expiry_exempt: registry::domain::is_exempt(view, name)?,
         delete_now: preview_delete(view, by, name, at)?,
     })
 }
 
-/// The deadline of a case, unless it waits for staff.
-fn case_deadline(case: &VerificationCase, domain: &Domain) -> Option<NextDeadline> {
-    let what = if case.is_suspended() {
-        "it is deleted"
-    } else if case.suspends(domain) {
-        "the last period before its deletion begins"
-    } else {
-        "it leaves the zone"
+fn describe_next(at: Timestamp, event: NextEvent, policy: &Policy) -> String {
+    let text = match event {
+        NextEvent::TransferApproved => "the transfer is approved if its registrar has not answered",
+        NextEvent::TransferRejected => "the transfer is rejected if its registrar has not answered",
+        NextEvent::RenewedFree => "it is renewed for a year without charge: it is exempt from expiry",
+        NextEvent::Renewed => "it is renewed for a year",
+        NextEvent::Expires => "it expires and leaves the zone, if nobody renews it",
+        NextEvent::CreateRejected => "it is rejected, if staff have not approved it",
+        NextEvent::DeletedAfterExpiry => "it is deleted, if nobody renews it",
+        NextEvent::RestoreLapses => "it is deleted again, if the restore's report has not come",
+        NextEvent::RedemptionEnds if policy.drop_hour.0.is_some() => {
+            return format!("it can't be restored any more; it is free at {}", policy.release_time(at));
+        }
+        NextEvent::RedemptionEnds if policy.pending_delete_days > 0 => {
+            return format!(
+                "it can't be restored any more; it is free {} days later",
+                policy.pending_delete_days
+            );
+        }
+        NextEvent::RedemptionEnds | NextEvent::Released => "it is free",
+        NextEvent::Suspended => "it leaves the zone, unless its registrant is verified",
+        NextEvent::LastPeriodBegins => {
+            "the last period before its deletion begins, unless its registrant is verified"
+        }
+        NextEvent::DeletedUnverified => "it is deleted, unless its registrant is verified",
     };
-    let what = format!("{what}, unless its registrant is verified");
-    (case.review.is_none() && !case.is_throttled)
-        .then_some(NextDeadline { at: DateTime(case.deadline()), what })
-}
-
-fn describe_next(next: ScheduledTask, domain: &Domain, policy: &Policy, is_exempt: bool) -> String {
-    let free_after = |days: u16| match days {
-        0 => "it is free".to_owned(),
-        days => format!("it can't be restored any more; it is free {days} days later"),
-    };
-    let is_approved = domain.pending_transfer().is_some_and(|transfer| transfer.unanswered.is_approval());
-    match domain.stage {
-        _ if next.kind == TaskKind::Transfer && is_approved => {
-            "the transfer is approved if its registrar has not answered".to_owned()
-        }
-        _ if next.kind == TaskKind::Transfer => {
-            "the transfer is rejected if its registrar has not answered".to_owned()
-        }
-        DomainStage::Active if is_exempt => {
-            "it is renewed for a year without charge: it is exempt from expiry".to_owned()
-        }
-        DomainStage::Active if policy.at_expiry == AtExpiry::Renew => "it is renewed for a year".to_owned(),
-        DomainStage::Active => "it expires and leaves the zone, if nobody renews it".to_owned(),
-        DomainStage::PendingCreate(_) => "it is rejected, if staff have not approved it".to_owned(),
-        DomainStage::OnHold { .. } => "it is deleted, if nobody renews it".to_owned(),
-        DomainStage::PendingRestore { .. } => {
-            "it is deleted again, if the restore's report has not come".to_owned()
-        }
-        DomainStage::Redemption { until, .. } if policy.drop_hour.0.is_some() => {
-            format!("it can't be restored any more; it is free at {}", policy.release_time(until))
-        }
-        DomainStage::Redemption { .. } => free_after(policy.pending_delete_days),
-        DomainStage::PendingDelete { .. } => free_after(0),
-    }
+    text.to_owned()
 }
 
 /// Tries a delete on a copy of the state, so the result is exact.

@@ -9,6 +9,7 @@ pub(crate) mod parse_contacts_ns_ds;
 mod pending_creates;
 mod show;
 mod staff_actions;
+mod state_view;
 mod status_preset;
 mod transfer_list;
 
@@ -21,6 +22,7 @@ pub use parse_contacts_ns_ds::*;
 pub use pending_creates::*;
 pub use show::*;
 pub use staff_actions::*;
+pub use state_view::NameStateView;
 pub use status_preset::StatusPreset;
 pub(crate) use status_preset::staff_measure;
 pub use transfer_list::*;

@@ -2,12 +2,13 @@
 
 use super::lifecycle_view::lifecycle_view;
 use crate::{
-    ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Open, Query, ReservationKind,
+    ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, NameStateView, Open, Query,
+    ReservationKind,
 };
 use clap::Args;
 use registry::{
     Actor, DomainName, Refusal,
-    domain::{HostAttribute, info},
+    domain::{HostAttribute, info, name_state},
     idn,
     restriction::{self, CauseKind, StaffMeasure},
     tld,
@@ -67,6 +68,9 @@ pub struct DomainView {
     pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
     pub life: LifecycleView,
+    /// Absent if the node is of version 0.4 or earlier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<NameStateView>,
 }
 
 /// One cause of a server status.
@@ -92,7 +96,8 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     };
 
     let label_entry = tld::label_entry(view, &tld, &info.name)?;
-    let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
+    let state = name_state(view, &info.name)?;
+    let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy, &state)?;
     let causes =
         restriction::causes(view, &info.name, &info.domain, &tld.policy, registry::view::state_time(view))?;
     let causes = causes.into_iter().map(|(status, cause)| StatusCause {
@@ -136,6 +141,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
         life: lifecycle,
+        state: Some(NameStateView::from(&state)),
     })
 }
 

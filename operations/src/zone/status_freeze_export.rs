@@ -8,8 +8,8 @@ use crate::{
 use bytes::Bytes;
 use clap::Args;
 use registry::{
-    Command, DomainName,
-    zone::{self, PublicationHold, PublishedZone, SigningStatus},
+    Command, DomainName, registrar,
+    zone::{self, PublicationHold, PublishedZone, RemovalSource, SigningStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -75,6 +75,18 @@ pub struct ZoneView {
     /// Whether the zone keeps its serial until it has all names of an import.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rebuilding: bool,
+    /// The removals that wait for `zone approve`, by source. They stop no other change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withheld: Vec<WithheldRemovalsView>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WithheldRemovalsView {
+    /// `staff`, `system` (expiry and verification) or `registrar`.
+    pub source: String,
+    /// The registrar's clID.
+    pub registrar: Option<String>,
+    pub names: u64,
 }
 
 words! {
@@ -85,7 +97,7 @@ words! {
         Published = "published",
         /// The zone stays as it is until somebody unfreezes it.
         Frozen = "frozen",
-        /// A check stopped a change. The last good version stays in service.
+        /// A check stopped the zone, whose last good version stays in service, or withholds some removals.
         Held = "held",
         /// The zone was never in service.
         Unpublished = "unpublished",
@@ -180,6 +192,26 @@ impl Stream for ExportZone {
     }
 }
 
+fn withheld_views(view: &View, zone: &PublishedZone) -> Result<Vec<WithheldRemovalsView>, StorageError> {
+    let mut all = Vec::new();
+    for (source, names) in zone.withheld() {
+        let (source, registrar) = match source {
+            RemovalSource::Staff => ("staff", None),
+            RemovalSource::System => ("system", None),
+            RemovalSource::Registrar(id) => ("registrar", Some(registrar::handle_of(view, id)?)),
+        };
+        all.push(WithheldRemovalsView { source: source.to_owned(), registrar, names });
+    }
+    Ok(all)
+}
+
+fn describe_withheld(all: &[WithheldRemovalsView]) -> Option<String> {
+    let each =
+        all.iter().map(|it| format!("{} by {}", it.names, it.registrar.as_ref().unwrap_or(&it.source)));
+    let each = Vec::from_iter(each).join(", ");
+    (!all.is_empty()).then(|| format!("removals are withheld, so these names still resolve: {each}"))
+}
+
 fn to_view(
     view: &View,
     name: &DomainName,
@@ -201,9 +233,12 @@ fn to_view(
         zone::missing_prerequisite(view, name)?
     };
 
+    let withheld = zone.as_ref().map(|zone| withheld_views(view, zone)).transpose()?.unwrap_or_default();
+    let concerns = concern.iter().map(ToString::to_string).chain(describe_withheld(&withheld));
+
     Ok(ZoneView {
         state: match &zone {
-            Some(zone) if zone.held.is_some() => ZoneState::Held,
+            Some(zone) if zone.is_held() => ZoneState::Held,
             Some(zone) if zone.frozen => ZoneState::Frozen,
             Some(zone) if zone.serial.is_some() => ZoneState::Published,
             _ => ZoneState::Unpublished,
@@ -214,8 +249,9 @@ fn to_view(
         serial: zone.as_ref().and_then(|zone| zone.serial),
         published: zone.as_ref().filter(|_| is_open).map(|zone| DateTime(zone.at)),
         delegations: zone.map_or(0, |zone| zone.delegations),
-        approvable: stopped_by.is_some_and(|concern| concern.is_approvable()),
-        concern: concern.map(|concern| concern.to_string()),
+        approvable: stopped_by.map_or(!withheld.is_empty(), |concern| concern.is_approvable()),
+        concern: concerns.reduce(|first, second| format!("{first}; {second}")),
+        withheld,
         secondaries,
         dnssec: signed.iter().find(|status| status.zone == *name).and_then(signing_view),
     })

@@ -160,13 +160,14 @@ abuse-unknown = { $n ->
     [one] 1 Eintrag entfällt, weil er hier nicht registriert ist:
    *[other] { $n } Einträge entfallen, weil sie hier nicht registriert sind:
 }
-abuse-shrink = Das entfernt { $removed } Domains aus .{ $zone }; die Schrumpfprüfung erlaubt derzeit { $allowed }. Ohne Freigabe stoppt die Veröffentlichung der ganzen Zone.
+abuse-shrink = Das entfernt { $removed } Domains aus .{ $zone }; die Schrumpfprüfung erlaubt derzeit { $allowed }. Ohne Freigabe bleiben sie in der Zone.
+abuse-shrink-stops = Dann stoppt die Veröffentlichung der ganzen Zone.
 abuse-shrink-approve = Diese Entfernungen aus der Zone freigeben
 abuse-shrink-request = Freigabe einschließen
 abuse-shrink-request-hint = Ihre Rolle betreibt keine Zonen. Die Maßnahme wartet dann auf eine zweite Person.
 abuse-shrink-check = Schrumpfprüfung
 abuse-shrink-approved = .{ $zone }: { $removed } Entfernungen werden freigegeben (Grenze: { $allowed })
-abuse-shrink-waits = .{ $zone }: { $removed } Entfernungen stoppen die Veröffentlichung (Grenze: { $allowed })
+abuse-shrink-waits = .{ $zone }: { $removed } Entfernungen warten auf Freigabe (Grenze: { $allowed })
 
 ## On the page of a domain
 

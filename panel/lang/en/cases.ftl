@@ -160,13 +160,14 @@ abuse-unknown = { $n ->
     [one] 1 entry is left out because it isn’t registered here:
    *[other] { $n } entries are left out because they aren’t registered here:
 }
-abuse-shrink = This removes { $removed } domains from .{ $zone }, and its shrink check allows { $allowed } now. Without approval, publication of the whole zone stops.
+abuse-shrink = This removes { $removed } domains from .{ $zone }, and its shrink check allows { $allowed } now. Without approval, they stay in the zone.
+abuse-shrink-stops = Publication of the whole zone then stops.
 abuse-shrink-approve = Approve these removals from the zone
 abuse-shrink-request = Include the approval
 abuse-shrink-request-hint = Your role doesn’t operate zones, so the measure then waits for a second user.
 abuse-shrink-check = Shrink check
 abuse-shrink-approved = .{ $zone }: { $removed } removals are approved (limit: { $allowed })
-abuse-shrink-waits = .{ $zone }: { $removed } removals stop publication (limit: { $allowed })
+abuse-shrink-waits = .{ $zone }: { $removed } removals wait for approval (limit: { $allowed })
 
 ## On the page of a domain
 

@@ -160,13 +160,14 @@ abuse-unknown = { $n ->
     [one] { $n } entrée est ignorée, car elle n’est pas enregistrée ici :
    *[other] { $n } entrées sont ignorées, car elles ne sont pas enregistrées ici :
 }
-abuse-shrink = Cela retire { $removed } domaines de .{ $zone }, alors que le contrôle de réduction en autorise { $allowed }. Sans approbation, la publication de toute la zone s’arrête.
+abuse-shrink = Cela retire { $removed } domaines de .{ $zone }, alors que le contrôle de réduction en autorise { $allowed }. Sans approbation, ils restent dans la zone.
+abuse-shrink-stops = La publication de toute la zone s’arrête alors.
 abuse-shrink-approve = Approuver ces retraits de la zone
 abuse-shrink-request = Inclure l’approbation
 abuse-shrink-request-hint = Votre rôle n’exploite pas les zones : la mesure attendra donc un second utilisateur.
 abuse-shrink-check = Contrôle de réduction
 abuse-shrink-approved = .{ $zone } : { $removed } retraits sont approuvés (limite : { $allowed })
-abuse-shrink-waits = .{ $zone } : { $removed } retraits arrêtent la publication (limite : { $allowed })
+abuse-shrink-waits = .{ $zone } : { $removed } retraits attendent une approbation (limite : { $allowed })
 
 ## On the page of a domain
 

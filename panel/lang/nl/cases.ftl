@@ -160,13 +160,14 @@ abuse-unknown = { $n ->
     [one] 1 regel vervalt, omdat die hier niet is geregistreerd:
    *[other] { $n } regels vervallen, omdat ze hier niet zijn geregistreerd:
 }
-abuse-shrink = Dit verwijdert { $removed } domeinen uit .{ $zone }, terwijl de krimpcontrole er nu { $allowed } toestaat. Zonder goedkeuring stopt de publicatie van de hele zone.
+abuse-shrink = Dit verwijdert { $removed } domeinen uit .{ $zone }, terwijl de krimpcontrole er nu { $allowed } toestaat. Zonder goedkeuring blijven ze in de zone.
+abuse-shrink-stops = De publicatie van de hele zone stopt dan.
 abuse-shrink-approve = Deze verwijderingen uit de zone goedkeuren
 abuse-shrink-request = Goedkeuring meenemen
 abuse-shrink-request-hint = Uw rol beheert geen zones, dus de maatregel wacht dan op een tweede gebruiker.
 abuse-shrink-check = Krimpcontrole
 abuse-shrink-approved = .{ $zone }: { $removed } verwijderingen worden goedgekeurd (limiet: { $allowed })
-abuse-shrink-waits = .{ $zone }: { $removed } verwijderingen stoppen de publicatie (limiet: { $allowed })
+abuse-shrink-waits = .{ $zone }: { $removed } verwijderingen wachten op goedkeuring (limiet: { $allowed })
 
 ## On the page of a domain
 

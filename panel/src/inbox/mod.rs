@@ -32,6 +32,7 @@ const SOURCES: &[Source] = &[
     domains::tasks,
     duties::tasks,
     duties::report_tasks,
+    crate::pages::withheld_removals::tasks,
     crate::pages::clearinghouse::tasks,
     billing::tasks::of_staff,
     billing::tasks::of_registrar,

@@ -34,6 +34,10 @@ fn card(ctx: &RequestContext, zone: &ZoneView) -> Card {
         Property::new(ctx.t("dns-delegations"), format_count(zone.delegations)),
     ];
     properties.extend(zone.concern.clone().map(|concern| Property::new(ctx.t("dns-concern"), concern)));
+    if !zone.withheld.is_empty() && crate::routes::can_open(ctx, super::withheld_removals::ROUTE) {
+        let link = Inline::link(format!("/zones/{}/withheld", zone.zone), ctx.t("inbox-withheld-button"));
+        properties.push(Property::new(ctx.t("dns-next"), link));
+    }
 
     let mut sections = Vec::new();
     match &zone.dnssec {

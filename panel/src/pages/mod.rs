@@ -66,6 +66,7 @@ pub mod tlds;
 pub mod transfers;
 pub mod users;
 pub mod verification_cases;
+pub mod withheld_removals;
 
 use crate::{
     components::{Inline, Severity, Shape},

@@ -8,14 +8,15 @@ use super::{
     domains,
 };
 use crate::{
-    components::{Card, Cell, Column, Form, Inline, Page, Section, Table},
+    components::{Card, Cell, Column, Form, Inline, Line, Page, Section, Table},
     forms::{Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
 };
 use registry::{
-    Command, ContactId, Freshness, RegistrarId, domain,
+    Command, ContactId, Freshness, RegistrarId,
+    domain::{self, NameCondition},
     mail::registrant_link::{LinkedRegistrant, RegistrantLink, RegistrantLinkRequest},
     tld, view,
 };
@@ -103,7 +104,7 @@ fn domains_card(
 ) -> Result<Card, PageError> {
     let title = ctx.t("menu-domains");
     let mut columns = vec![Column::key(ctx.t("name"))];
-    columns.extend(["status", "expiry", "registrar"].map(|id| Column::new(ctx.t(id))));
+    columns.extend([ctx.t("status"), "DNS".to_owned(), ctx.t("expiry"), ctx.t("registrar")].map(Column::new));
     let mut table = Table::new(title.clone(), columns);
 
     // The link has an offset, because a cursor could be the name of a domain that has another registrant.
@@ -116,9 +117,17 @@ fn domains_card(
             && let Some(public) = view::domain(&ctx.view, &ctx.panel.cache, &name)?
         {
             sponsors.insert(found.sponsor);
+            let state = domain::name_state(&ctx.view, &name)?;
+
+            // Who has requested a transfer is not public.
+            let mut all = domains::explanations(ctx, &found, &state)?.into_iter();
+            let reason = all.find(|it| it.condition != NameCondition::PendingTransfer);
+            let status =
+                Line::from(domains::status(ctx, &state)).and(reason.map(|it| Inline::Muted(it.title)));
             table.push(vec![
                 Cell::from(view::both_forms(name.as_str()).into_owned()),
-                domains::status(ctx, &public.statuses, false).into(),
+                status.into(),
+                domains::dns_status(ctx, state.dns.state, state.dns.is_paused).into(),
                 ctx.texts.date(found.expiry).into(),
                 public.registrar.profile.name.clone().into(),
             ]);

@@ -152,7 +152,7 @@ impl Search<'_> {
             href: domains::path(item.name.as_str()),
             name: domains::unicode(&item.name),
             hint: registrars::name_of(ctx, &item.registrar),
-            status: domains::status(ctx, &item.statuses, item.is_unverified).into(),
+            status: domains::status_in_list(ctx, &item.name).into(),
         });
         Ok(hits.collect())
     }

@@ -46,4 +46,5 @@ mod translations;
 mod two_users;
 mod typed_input;
 mod untouched_fields;
+mod withheld_removals;
 mod working_day;

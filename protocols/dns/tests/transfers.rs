@@ -7,7 +7,10 @@ mod random_commands;
 mod transfer_client;
 
 use random_commands::Registrar;
-use registry::{DomainName, zone};
+use registry::{
+    DomainName,
+    zone::{self, DnsState},
+};
 use std::{collections::BTreeSet, process::Command, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use transfer_client::{Lines, Secondary};
@@ -80,6 +83,54 @@ async fn axfr_ixfr_file_and_tables_agree() {
     assert!(delegated.len() > 20, "{delegated:?}");
     check("named-checkzone", &["-i", "local", "example"], &text);
     check("kzonecheck", &["-o", "example"], &text);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_state_of_each_name_agrees_with_a_transfer_of_its_serial() {
+    let mut registrar = Registrar::with_withheld_removals(test_support::seed());
+    let mut secondary = Secondary::start(&registrar).await;
+    let mut seen = BTreeSet::new();
+    for round in 0..30 {
+        (0..40).for_each(|_| registrar.send_random_command());
+        if round == 20 {
+            registrar.approve_removals();
+        }
+        let is_settled = round % 3 == 1;
+        if is_settled {
+            registrar.publish();
+        }
+
+        let (serial, lines) = secondary.axfr("example").await;
+        let wanted = registrar.expected();
+        let view = registrar.view();
+        for name in (0..55).map(|n| DomainName::parse(&format!("d{n}.example")).unwrap()) {
+            let own = |all: &Lines| -> Lines {
+                all.iter().filter(|line| line.starts_with(&format!("{name}. "))).cloned().collect()
+            };
+            let served = own(&lines);
+            let wanted = own(&wanted);
+            let possible: &[DnsState] = match (served.is_empty(), wanted.is_empty()) {
+                (true, true) => &[DnsState::Absent],
+                (true, false) => &[DnsState::Entering],
+                (false, true) => &[DnsState::Leaving, DnsState::Withheld],
+                (false, false) if served == wanted => &[DnsState::Published],
+                (false, false) => &[DnsState::Outdated],
+            };
+
+            let dns = registry::domain::name_state(&view, &name).unwrap().dns;
+            assert!(
+                dns.serial == Some(serial) && possible.contains(&dns.state),
+                "{name}: {dns:?}, {served:?}"
+            );
+            let is_lasting = matches!(dns.state, DnsState::Absent | DnsState::Published | DnsState::Withheld);
+            assert!(is_lasting || !is_settled, "{name} is left {dns:?}");
+            seen.insert(dns.state);
+        }
+    }
+    assert!(
+        [DnsState::Withheld, DnsState::Leaving, DnsState::Absent].iter().all(|it| seen.contains(it)),
+        "{seen:?}"
+    );
 }
 
 fn is_apex(line: &str) -> bool {

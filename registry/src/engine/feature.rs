@@ -195,6 +195,9 @@ features! {
          which API tokens staff made.";
     BulkActionNumbers = 5, "The journal's rows of a bulk action have its number, which selects them.";
     ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
+    RemovalsWithheldBySource = 5,
+        "Mass removals no longer stop a whole zone. Only those of their sources are withheld, and staff have their own \
+         allowance.";
     DisputeCover = 5,
         "The lock of a dispute or a court order also covers the registrant and the sponsor's name servers. The \
          refusal for a covered object says that staff can change it.";

@@ -240,6 +240,8 @@ declare! {
     ZONE_NODE: rule("domain", DOMAIN.meta(), inspect_zone_node)
         .repair(Stage::Link, "takes the name out of the zone", repair_links::republish_node);
     ZONE_DIFFERENCE: link_tld(|key, _| key.0);
+    // It may name domains that are purged.
+    ZONE_WITHHELD: none();
     CATALOG_BASE: none();
     // It may name zones that don't exist yet.
     PROVIDER: none();

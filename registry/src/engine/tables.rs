@@ -178,6 +178,9 @@ pub const ZONE: Table<DomainName, PublishedZone> = Table::new(40, "zone");
 pub const ZONE_NODE: Table<(TldId, String), ZoneNode> = Table::new(41, "zone_node");
 /// (zone, number) → the changes from one serial to the next.
 pub const ZONE_DIFFERENCE: Table<(TldId, u64), ZoneDiff> = Table::new(42, "zone_difference");
+/// (zone, name) → a removal that waits for `zone approve`.
+pub const ZONE_WITHHELD: Table<(TldId, DomainName), crate::zone::WithheldRemoval> =
+    Table::new(204, "zone_withheld");
 /// 0 → the least serial of the catalog zone, so that the serial also rises when a zone is removed.
 pub const CATALOG_BASE: Table<u8, u64> = Table::new(44, "catalog_base");
 /// Providers that receive the zones, by name.

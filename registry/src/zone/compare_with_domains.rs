@@ -1,7 +1,7 @@
 //! Compares the published delegations with the domains, for `data check`. A zone follows the journal with a delay, so a
 //! difference counts only if no change that waits for publication can explain it.
 
-use super::{PublishedZone, ZoneNode, read_published::name_at, records_of_name, sort_key};
+use super::{PublishedZone, WithheldRemoval, ZoneNode, read_published::name_at, records_of_name, sort_key};
 use crate::{
     DomainName, ObjectId, TldId,
     engine::{
@@ -24,6 +24,9 @@ pub(crate) fn is_misdelegated(db: &Tx, name: &DomainName) -> Result<bool, Storag
     let Some(origin) = name.parent().filter(|_| tlds.get(name).is_none()) else { return Ok(false) };
     let zone = db.get(&ZONE, &origin)?.filter(|zone| zone.serial.is_some() && !zone.is_stopped());
     let Some(zone) = zone else { return Ok(false) };
+    if WithheldRemoval::find(db, &zone, name)?.is_some() {
+        return Ok(false);
+    }
 
     let expected = match records_of_name::delegation(db, &tlds, &origin, name) {
         // The check of that link reports it.

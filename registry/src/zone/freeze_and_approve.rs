@@ -54,6 +54,8 @@ impl Rule for ZoneDecide {
             }
             (ZoneDecision::Unfreeze, _) if !old.frozen => return Err(self.refuse("it is not frozen").into()),
             (ZoneDecision::Freeze | ZoneDecision::Unfreeze, _) => new.frozen = !old.frozen,
+            (ZoneDecision::Approve, None) if old.is_withholding() => new.approved = Some(ctx.row),
+            (ZoneDecision::Discard, None) if old.is_withholding() => {}
             (ZoneDecision::Discard, None) if old.is_hold_lifted => new.is_hold_lifted = false,
             (ZoneDecision::Approve | ZoneDecision::Discard, None) => {
                 return Err(self.refuse("nothing was stopped that could be decided on").into());
@@ -64,6 +66,9 @@ impl Rule for ZoneDecide {
             }
             (ZoneDecision::Discard, Some(_)) => new.held = None,
             (ZoneDecision::RaiseSerial(min), _) => self.raise(&mut new, min, ctx)?,
+        }
+        if matches!(self.decision, ZoneDecision::Approve | ZoneDecision::Discard) {
+            new.guard.recheck_at(ctx.row);
         }
 
         write(ctx, &name, Some(&old), &new)?;
@@ -107,8 +112,13 @@ pub(crate) fn recheck_after_policy_change(
         ZoneCheckFailure::Shrinks { .. } => was.dns_shrink_max != is.dns_shrink_max,
         _ => was.dns != is.dns,
     });
+    let mut new = old.clone();
     if is_affected && Feature::PolicyChangeRechecksZone.is_on(ctx)? {
-        write(ctx, name, Some(&old), &PublishedZone { held: None, is_hold_lifted: true, ..old.clone() })?;
+        new.held = None;
+        new.is_hold_lifted = true;
     }
-    Ok(())
+    if was.dns_shrink_max != is.dns_shrink_max {
+        new.guard.recheck_at(ctx.row);
+    }
+    write(ctx, name, Some(&old), &new)
 }

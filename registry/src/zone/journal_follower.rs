@@ -4,15 +4,16 @@
 //! already published.
 
 use super::{
-    BATCH_MAX, PublishedZone, ZonePublish, affected_names::affected_names, next_version::ZoneDraft,
-    publication_checks, read_published::name_at,
+    BATCH_MAX, PublishedZone, WithheldRemoval, ZonePublish, affected_names::affected_names,
+    next_version::ZoneDraft, publication_checks, read_published::name_at,
 };
 use crate::{
     ObjectId, TldId,
     cluster::restore_hold,
     engine::{
+        event::Event,
         journal::JournalKey,
-        tables::{DOMAIN, IMPORT, JOURNAL, TLD, ZONE, ZONE_NODE},
+        tables::{DOMAIN, IMPORT, JOURNAL, TLD, ZONE, ZONE_NODE, ZONE_WITHHELD},
     },
     tld::{DnsPolicy, Tld, TldCache},
     types::domain_name::DomainName,
@@ -46,6 +47,8 @@ struct PendingWork {
     sweep: Option<Sweep>,
     /// The last command had all the names, and moves the zone's cursor to here.
     sent_upto: Option<JournalKey>,
+    /// The last decision of staff for which the withheld names were added.
+    rechecked: JournalKey,
 }
 
 /// The progress of a check of a whole zone: first the registered names, then the published ones.
@@ -80,7 +83,7 @@ impl ZoneFollower {
         self.add_new_zones(&tlds, &policies, view.header().index);
         self.zones.iter_mut().for_each(|(name, pending)| pending.forget_published(tlds.get(name)));
 
-        let reads_on = self.read_journal(view)?;
+        let reads_on = self.read_journal(view, &tlds)?;
         let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };
         for (name, pending) in &mut self.zones {
             let Some(tld) = policies.get(name) else { continue };
@@ -89,7 +92,10 @@ impl ZoneFollower {
                 continue;
             }
 
-            let names = pending.next(view, name, tld)?;
+            if let Some(zone) = zone {
+                pending.add_withheld(view, zone)?;
+            }
+            let names = pending.next(view, name, tld, zone)?;
             step.more |= pending.sweep.is_some();
             let is_built_whole = zone.is_none_or(|zone| zone.serial.is_none() || zone.is_next_at_once);
             let awaits_inner = is_built_whole && has_inner_zone_to_open(view, name, &policies)?;
@@ -121,13 +127,22 @@ impl ZoneFollower {
     }
 
     /// Reads more of the journal. Returns whether there is still more.
-    fn read_journal(&mut self, view: &View) -> Result<bool, StorageError> {
+    fn read_journal(
+        &mut self,
+        view: &View,
+        zones: &BTreeMap<DomainName, PublishedZone>,
+    ) -> Result<bool, StorageError> {
         let Some(mut read) = self.read else { return Ok(false) };
+        let has_withheld = zones.values().any(|zone| !zone.guard.withheld.is_empty());
         let mut rows = 0;
         for item in view.range(&JOURNAL, (Bound::Excluded(read), Bound::Unbounded)).take(ROWS_MAX) {
             let (key, row) = item?;
             (read, rows) = (key, rows + 1);
             for event in &row.events {
+                // Staff's hold or a new registration can end a withheld removal without changing the delegation.
+                if has_withheld && let Event::Domain { name, .. } = event {
+                    self.enqueue(name);
+                }
                 match affected_names(view, event)? {
                     Some(names) => names.iter().for_each(|name| self.enqueue(name)),
                     None => self.zones.values_mut().for_each(|pending| pending.sweep = Some(BEGIN)),
@@ -160,18 +175,38 @@ impl PendingWork {
         }
     }
 
+    /// Adds the withheld names once after each decision about them.
+    fn add_withheld(&mut self, view: &View, zone: &PublishedZone) -> Result<(), StorageError> {
+        if self.rechecked == zone.guard.recheck {
+            return Ok(());
+        }
+        if zone.guard.withheld.values().sum::<u64>() > WAITING_MAX as u64 / 2 {
+            self.sweep = Some(BEGIN);
+        } else {
+            for key in view.row_keys(&ZONE_WITHHELD, zone.id.name_keys()) {
+                self.names.insert(key?.1);
+            }
+        }
+        self.rechecked = zone.guard.recheck;
+        Ok(())
+    }
+
     /// The next names whose records differ from the published ones. Names without a difference are removed from the
     /// list.
-    fn next(&mut self, view: &View, zone: &DomainName, tld: &Tld) -> Result<Vec<DomainName>, StorageError> {
+    fn next(
+        &mut self,
+        view: &View,
+        zone: &DomainName,
+        tld: &Tld,
+        published: Option<&PublishedZone>,
+    ) -> Result<Vec<DomainName>, StorageError> {
         if self.names.len() < BATCH_MAX {
             self.advance_sweep(view, zone, tld.id)?;
         }
         let mut found = Vec::new();
         let mut settled = Vec::new();
         for name in self.names.iter().take(ROWS_MAX) {
-            let mut draft = ZoneDraft::new(view, zone, tld.id)?;
-            draft.visit(name)?;
-            if draft.is_changed() {
+            if is_due(ZoneDraft::new(view, zone, tld.id)?, published, name)? {
                 found.push(name.clone());
             } else {
                 settled.push(name.clone());
@@ -227,8 +262,24 @@ impl PendingWork {
     }
 }
 
+/// Whether publishing a name would change anything: its records, or the withholding of its removal.
+fn is_due(
+    mut draft: ZoneDraft<'_, View>,
+    zone: Option<&PublishedZone>,
+    name: &DomainName,
+) -> Result<bool, StorageError> {
+    if let Some(zone) = zone
+        && let Some(withheld) = WithheldRemoval::find(draft.db, zone, name)?
+    {
+        draft.refresh(name)?;
+        return Ok(draft.is_changed() || !withheld.is_settled(draft.db, draft.zone, zone, name)?);
+    }
+    draft.visit(name)?;
+    Ok(draft.is_changed())
+}
+
 /// Whether a zone waits for a user or for an import.
-fn is_paused(view: &View, tld: &Tld, zone: Option<&PublishedZone>) -> Result<bool, StorageError> {
+pub(super) fn is_paused(view: &View, tld: &Tld, zone: Option<&PublishedZone>) -> Result<bool, StorageError> {
     let import = tld.import.map(|number| view.get(&IMPORT, &number)).transpose()?.flatten();
     Ok(zone.is_some_and(PublishedZone::is_stopped) || import.is_some_and(|import| !import.releases_zones()))
 }

@@ -2,7 +2,8 @@
 //!
 //! Only `records_of_name` decides which records a name has in a zone, based on the registry's tables. The published version
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
-//! the journal, and [`ZonePublish`] updates the published version in batches. `publication_checks` checks each batch first.
+//! the journal, and [`ZonePublish`] updates the published version in batches. `publication_checks` checks each batch first,
+//! and `removal_guard` withholds mass removals.
 //!
 //! `cds` and `findings` take in what the scanner sees at the name servers of domains.
 //!
@@ -13,6 +14,7 @@ mod cds;
 mod cds_retry;
 mod compare_with_domains;
 mod dns_provider;
+mod dns_state;
 mod dnssec_notices;
 mod findings;
 mod freeze_and_approve;
@@ -23,6 +25,8 @@ mod publication_checks;
 mod publish;
 mod read_published;
 mod records_of_name;
+mod removal_guard;
+mod removal_source;
 mod remove;
 mod scan_targets;
 mod shrink_approval;
@@ -37,6 +41,8 @@ pub use dns_provider::{
     DnsProvider, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm, open_secret,
     providers, reseal_secret, seal_secret,
 };
+pub(crate) use dns_state::name_in_zone;
+pub use dns_state::{DnsState, NameInZone};
 pub use dnssec_notices::{DnssecAlert, DnssecNotice};
 pub use findings::{
     CheckedDomain, DelegationReport, DomainFindings, FINDINGS_MAX, Finding, FindingKind, REPORT_MAX,
@@ -54,6 +60,8 @@ pub use read_published::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, delegations_after, differences,
     missing_prerequisite, nodes, records,
 };
+pub use removal_guard::{RemovalGuard, WithheldRemoval};
+pub use removal_source::RemovalSource;
 pub(crate) use remove::remove;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 pub(crate) use shrink_approval::approve_shrink;
@@ -65,7 +73,7 @@ pub use signing_status::{
 use crate::{
     TldId,
     engine::journal::JournalKey,
-    tld::DnsPolicy,
+    tld::{DnsPolicy, Policy},
     types::{domain_name::DomainName, ds_and_dnskey::Ds, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
@@ -125,9 +133,11 @@ pub struct PublishedZone {
     /// Whether the nodes have only some of those changes. They then belong to no serial, and must not be served.
     #[serde(with = "storage::Since::<4>")]
     pub is_partial: bool,
-    /// Whether a new policy has lifted the last hold. Scripts that correct a policy and then discard must not fail.
+    /// Whether the last hold ended because its cause did. Scripts that correct it and then discard must not fail.
     #[serde(with = "storage::Since::<4>")]
     pub is_hold_lifted: bool,
+    #[serde(with = "storage::Since::<5>")]
+    pub guard: RemovalGuard,
 }
 
 impl Record for PublishedZone {}
@@ -151,12 +161,33 @@ impl PublishedZone {
             is_next_at_once: false,
             is_partial: false,
             is_hold_lifted: false,
+            guard: RemovalGuard::default(),
         }
     }
 
     /// Whether publication waits for a user.
     pub fn is_stopped(&self) -> bool {
         self.frozen || self.held.is_some()
+    }
+
+    /// Whether removals wait for a user's decision. That stops no other change.
+    pub fn is_withholding(&self) -> bool {
+        !self.guard.withheld.is_empty() && self.approved.is_none()
+    }
+
+    /// The sources of the removals that wait, each with their number.
+    pub fn withheld(&self) -> impl Iterator<Item = (RemovalSource, u64)> {
+        self.guard.withheld.iter().filter(|_| self.is_withholding()).map(|(source, count)| (*source, *count))
+    }
+
+    /// Whether a check has stopped the zone, or some of its removals.
+    pub fn is_held(&self) -> bool {
+        self.held.is_some() || self.is_withholding()
+    }
+
+    /// Whether its removals are limited now.
+    fn is_watched(&self, policy: &Policy) -> bool {
+        self.serial.is_some() && self.approved.is_none() && policy.dns_shrink_max.0 < 100
     }
 }
 

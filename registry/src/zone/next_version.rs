@@ -2,7 +2,7 @@
 
 use super::{RecordsChange, ZoneNode, own_records, records_of_name, sort_key};
 use crate::{
-    TldId,
+    Feature, TldId,
     engine::tables::{TLD, ZONE_NODE},
     tld::{DnsPolicy, Tld, TldCache},
     types::domain_name::DomainName,
@@ -80,18 +80,38 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
         Ok(())
     }
 
-    fn refresh(&mut self, server: &DomainName) -> Result<(), StorageError> {
+    /// Updates only the addresses of a name.
+    pub fn refresh(&mut self, server: &DomainName) -> Result<(), StorageError> {
         let uses = self.node(server)?.new.uses;
         let is_own = |tld: &Arc<Tld>| own_records::answers_for(&tld.policy.dns, self.zone, server);
         let addresses = match uses {
             0 => Some(Vec::new()),
             _ if self.tlds.get(self.zone).is_some_and(is_own) => Some(Vec::new()),
-            _ => records_of_name::addresses(self.db, &self.tlds, server)?,
+            _ => match records_of_name::addresses(self.db, &self.tlds, server)? {
+                Some(addresses) if addresses.is_empty() && self.is_needed_as_glue(server)? => None,
+                addresses => addresses,
+            },
         };
         if let Some(addresses) = addresses {
             self.node(server)?.new.records.addresses = addresses;
         }
         Ok(())
+    }
+
+    /// Whether a server's own domain is still delegated to it, as a domain is whose removal is withheld.
+    fn is_needed_as_glue(&mut self, server: &DomainName) -> Result<bool, StorageError> {
+        let Some(domain) = server.suffixes().find(|above| above.is_child_of(self.zone)) else {
+            return Ok(false);
+        };
+        Ok(Feature::RemovalsWithheldBySource.is_on(self.db)?
+            && self.node(&domain)?.new.records.ns.contains(server))
+    }
+
+    /// Whether a name loses its delegation.
+    pub fn removes(&self, name: &DomainName) -> bool {
+        self.nodes
+            .get(name)
+            .is_some_and(|pair| !pair.old.records.ns.is_empty() && pair.new.records.ns.is_empty())
     }
 
     pub fn is_changed(&self) -> bool {

@@ -2,7 +2,7 @@
 
 use super::{PublishedZone, next_version::ZoneDraft, records_of_name};
 use crate::{
-    HOUR_MS,
+    Feature, HOUR_MS,
     tld::{DnsPolicy, Policy},
     types::{domain_name::DomainName, time::Timestamp},
 };
@@ -11,7 +11,7 @@ use std::fmt;
 use storage::{Read, StorageError};
 
 /// This many names may always be removed, since the percentage of a small zone can be less than one name.
-const REMOVALS_ALWAYS_ALLOWED: u64 = 10;
+pub(super) const REMOVALS_ALWAYS_ALLOWED: u64 = 10;
 
 /// Why a version must not be published. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +86,7 @@ pub(super) fn check_version<D: Read>(
     let percent = policy.dns_shrink_max.0;
     let (_, from) = peak(zone, at);
     let may_go = removals_allowed(from, percent);
-    let is_watched = zone.serial.is_some() && zone.approved.is_none() && percent < 100;
+    let is_watched = zone.is_watched(policy) && !Feature::RemovalsWithheldBySource.is_on(draft.db)?;
     Ok((is_watched && from.saturating_sub(after) > may_go).then_some(ZoneCheckFailure::Shrinks {
         from,
         to: after,

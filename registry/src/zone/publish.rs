@@ -3,7 +3,9 @@
 use super::{
     PublicationHold, PublishedZone, RecordsChange, ZoneDiff, ZoneNode,
     next_version::{NodeChange, ZoneDraft},
-    publication_checks, soa_serial, sort_key,
+    publication_checks,
+    removal_guard::GuardDecision,
+    soa_serial, sort_key,
 };
 use crate::{
     TldId,
@@ -16,11 +18,11 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     },
-    tld,
+    tld::{self, Tld},
     types::domain_name::DomainName,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, StorageError};
 
 /// How many names one command can have; this takes some milliseconds, in which nothing else is written.
@@ -59,9 +61,11 @@ impl Rule for ZonePublish {
             return Err(RuleError::Superseded);
         }
 
-        let mut draft = ZoneDraft::new(&*ctx, &self.zone, tld.id)?;
-        draft.visit_apex(&was.dns, &tld.policy.dns)?;
-        self.names.iter().try_for_each(|name| draft.visit(name))?;
+        let mut draft = self.draft(&*ctx, &was, &tld, &BTreeSet::new())?;
+        let decision = GuardDecision::new(&*ctx, &draft, &was, &tld.policy, &self.names)?;
+        if !decision.withheld.is_empty() {
+            draft = self.draft(&*ctx, &was, &tld, &decision.withheld)?;
+        }
         let delegations = draft.delegations(was.delegations);
 
         // A failed check is no refusal, because that would undo the hold on which staff have to decide.
@@ -83,9 +87,13 @@ impl Rule for ZonePublish {
         let mut new = PublishedZone {
             dns: tld.policy.dns,
             delegations,
-            peak: publication_checks::peak(&was, ctx.at),
+            peak: decision.peak,
+            guard: decision.guard.clone(),
             ..was.clone()
         };
+        if new.is_withholding() != was.is_withholding() {
+            new.is_hold_lifted = was.is_withholding();
+        }
         new.move_cursor(self.upto, ctx);
         new.is_next_at_once &= self.upto.is_none();
         new.is_partial = new.is_next_at_once;
@@ -106,9 +114,32 @@ impl Rule for ZonePublish {
             ctx.emit(Event::Delegation { name: self.zone.clone() });
         }
 
+        decision.write_rows(ctx, tld.id)?;
         write_nodes(ctx, &self.zone, tld.id, nodes)?;
         write(ctx, &self.zone, old.as_ref(), &new)?;
         Ok(Reply::Ok)
+    }
+}
+
+impl ZonePublish {
+    /// The next version, in which the `withheld` names keep their delegations.
+    fn draft<'d, D: Read>(
+        &'d self,
+        db: &'d D,
+        was: &PublishedZone,
+        tld: &Tld,
+        withheld: &BTreeSet<DomainName>,
+    ) -> Result<ZoneDraft<'d, D>, StorageError> {
+        let mut draft = ZoneDraft::new(db, &self.zone, tld.id)?;
+        draft.visit_apex(&was.dns, &tld.policy.dns)?;
+        for name in &self.names {
+            if withheld.contains(name) {
+                draft.refresh(name)?;
+            } else {
+                draft.visit(name)?;
+            }
+        }
+        Ok(draft)
     }
 }
 
@@ -118,6 +149,8 @@ impl PublishedZone {
         if self.approved.is_some_and(|approved| approved <= self.cursor) {
             // losses are counted from here on
             (self.approved, self.peak) = (None, (ctx.at, self.delegations));
+            self.guard.published.clear();
+            self.guard.withheld.clear();
         }
     }
 

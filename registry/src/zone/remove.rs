@@ -2,10 +2,10 @@
 
 use super::catalog;
 use crate::{
-    DomainName,
+    DomainName, ObjectId,
     engine::{
         rule_and_context::RuleContext,
-        tables::{CATALOG_BASE, CDS_ACCEPTED, ZONE, ZONE_DIFFERENCE, ZONE_NODE},
+        tables::{CATALOG_BASE, CDS_ACCEPTED, ZONE, ZONE_DIFFERENCE, ZONE_NODE, ZONE_WITHHELD},
     },
 };
 use storage::{Read, StorageError};
@@ -23,6 +23,10 @@ pub(crate) fn remove(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(),
         ctx.range(&ZONE_DIFFERENCE, (zone.id, 0)..=(zone.id, u64::MAX)).collect::<Result<_, _>>()?;
     for (key, diff) in &diffs {
         ctx.remove(&ZONE_DIFFERENCE, key, diff)?;
+    }
+    let withheld: Vec<_> = ctx.range(&ZONE_WITHHELD, zone.id.name_keys()).collect::<Result<_, _>>()?;
+    for (key, removal) in &withheld {
+        ctx.remove(&ZONE_WITHHELD, key, removal)?;
     }
     if let Some(accepted) = ctx.get(&CDS_ACCEPTED, name)? {
         ctx.remove(&CDS_ACCEPTED, name, &accepted)?;

@@ -191,7 +191,10 @@ proptest! {
 
 /// A registry with a published zone of `names` names.
 pub fn start(names: usize) -> (Fixture, ZoneFollower) {
-    let fixture = Fixture::new();
+    start_with(Fixture::new(), names)
+}
+
+fn start_with(fixture: Fixture, names: usize) -> (Fixture, ZoneFollower) {
     fixture.done(&BETA, create_host("ns.x.invalid", &[]));
     for n in 0..names {
         let name_servers = name_servers(&["ns.x.invalid"]);
@@ -299,9 +302,10 @@ fn glue_of_host_attributes_is_published() {
     assert_eq!(published(&fixture.view(), &name("shop"))[&name("ns1.a.shop")].addresses.len(), 1);
 }
 
+/// At higher levels, only the sources of the removals wait: see `zone_withheld_removals`.
 #[test]
 fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
-    let (fixture, mut zone_follower) = start(30);
+    let (fixture, mut zone_follower) = start_with(Fixture::at_level(4), 30);
     let before = published(&fixture.view(), &name("example"));
     let serial_before = serial(&fixture);
     for n in 0..11 {

@@ -19,10 +19,10 @@ use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, render_change, update};
 use operations::{
     ApproveCreate, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview,
     DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions, ListPendingCreates, MoveDomain,
-    RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption, SetPriceClass, ShowDomain,
-    StatusPreset, UpdateDomain,
+    NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption, SetPriceClass,
+    ShowDomain, StatusPreset, UpdateDomain,
 };
-use registry::view::both_forms;
+use registry::{view::both_forms, zone::DnsState};
 
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {
@@ -52,6 +52,8 @@ pub enum DomainCommand {
     #[command(after_long_help = "Example:\n  namingo-admin domain history shop.example")]
     History(ObjectArgs),
     /// Take a domain out of the zone. It stays registered.
+    ///
+    /// The zone follows a moment later. The line `DNS` of the reply and of `domain show` says whether it has.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain hold bad.example --reason \"phishing, case 1207\"")]
     Hold(DomainArgs),
@@ -185,9 +187,7 @@ impl DomainCommand {
             DomainCommand::Search(search) => search.run(&client).await,
             DomainCommand::Count(count) => count.run(&client).await,
             DomainCommand::History(args) => args.run(&client, HistoryObjectKind::Domain).await,
-            DomainCommand::Hold(args) => {
-                update(&client, args.impose(StatusPreset::Hold), "out of the zone").await
-            }
+            DomainCommand::Hold(args) => update(&client, args.impose(StatusPreset::Hold), "on hold").await,
             DomainCommand::Unhold(args) => {
                 update(&client, args.lift(StatusPreset::Hold), "no longer held back from the zone").await
             }
@@ -297,6 +297,8 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
     fields
         .with("registrar", &d.sponsor)
         .with("expires", &d.expiry)
+        .with_optional("state", d.state.as_ref().map(render_conditions))
+        .with_optional("DNS", d.state.as_ref().map(render_dns))
         .with_each("status", &d.statuses)
         .with_each("cause", d.causes.iter().map(|it| format!("{}: {}", it.status, render_cause(it))))
         .with_each(
@@ -307,6 +309,22 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
         .with_optional("unverified", lifecycle.verification.as_ref())
         .with_optional("next", lifecycle.next.as_ref().map(|next| format!("{}: {}", next.at, next.what)))
         .with_optional("if deleted", (!is_deleted).then(|| render_delete_preview(&lifecycle.delete_now)))
+}
+
+fn render_conditions(state: &NameStateView) -> String {
+    let words: Vec<_> = state.conditions.iter().map(|it| it.as_str().replace('_', " ")).collect();
+    if words.is_empty() { "active".to_owned() } else { words.join(", ") }
+}
+
+/// Whether the published zone has the name.
+pub fn render_dns(state: &NameStateView) -> String {
+    let text = state.dns.known().map_or(state.dns.as_str(), |known| known.meaning());
+    let waits =
+        matches!(state.dns.known(), Some(DnsState::Outdated | DnsState::Leaving | DnsState::Entering));
+    if waits && state.is_zone_paused {
+        return format!("{text}; the zone is paused, and `zone status` says why");
+    }
+    text.to_owned()
 }
 
 fn render_cause(cause: &operations::StatusCause) -> String {

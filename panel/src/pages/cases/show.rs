@@ -178,6 +178,7 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
         Column::key(ctx.t("abuse-domain")),
         Column::new(ctx.t("abuse-registrar")).secondary(),
         Column::new(ctx.t("abuse-measures")),
+        Column::new("DNS".to_owned()),
     ];
     columns.extend(picks.then(|| Column::new(ctx.t("abuse-select")).narrow()));
 
@@ -189,7 +190,16 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
             true => (Cell::from(Inline::object_link(domains::path(&it.name), name)), Cell::from(measures)),
             false => (name.into(), Inline::Muted(ctx.t("abuse-purged")).into()),
         };
-        let mut cells = vec![name, crate::pages::registrar_link(ctx, &it.registrar).into(), measures];
+        let dns = it
+            .state
+            .as_ref()
+            .and_then(|state| Some(domains::dns_status(ctx, state.dns.known()?, state.is_zone_paused)));
+        let mut cells = vec![
+            name,
+            crate::pages::registrar_link(ctx, &it.registrar).into(),
+            measures,
+            Line::from(dns).into(),
+        ];
         let pick =
             Inline::Checkbox { form: "measure", name: "pick", value: it.name.clone(), is_checked: false };
         cells.extend(picks.then(|| pick.into()));

@@ -1,104 +1,138 @@
 //! The one thing to know about a domain: what happens to it, when, why, and what the user can do.
 
-use super::{actions::DomainAction, show::VisibleDomain};
+use super::actions::DomainAction;
 use crate::{
-    components::{Banner, Button, Severity},
+    components::{Banner, Button, Inline, Line, Severity},
     page_error::PageError,
     pages::{contacts, registrars, verification_cases},
     request_context::RequestContext,
     routes::can_open,
 };
 use registry::{
-    DAY_MS, Timestamp, contact,
-    domain::{Domain, DomainStage},
+    Timestamp, contact,
+    domain::{Domain, NameCondition, NameState},
     registrar,
-    tld::AtExpiry,
-    types::epp_status::Status,
-    verification::VerificationCase,
+    zone::DnsState,
 };
 
-/// How long before its expiry a domain that doesn't renew itself gets a banner.
-const EXPIRY_WARNING_MS: i64 = 30 * DAY_MS;
+/// A condition of a domain in words.
+pub struct Explanation {
+    pub condition: NameCondition,
+    severity: Severity,
+    pub title: String,
+    text: String,
+}
 
-/// `offered`: what the user can do with the domain now.
+/// The first condition makes the banner, and the others are named in it. `offered`: what the user can do with the domain
+/// now.
 pub(super) fn most_urgent(
     ctx: &RequestContext,
-    found: &VisibleDomain,
-    case: Option<&VerificationCase>,
+    domain: &Domain,
+    state: &NameState,
     offered: &[(DomainAction, Button)],
 ) -> Result<Option<Banner>, PageError> {
-    let domain = &found.domain;
+    let mut all = explanations(ctx, domain, state)?.into_iter();
+    let Some(Explanation { condition, severity, title, text }) = all.next() else { return Ok(None) };
+
+    // The usual text would claim that the website doesn't work.
+    let text = match state.dns.state {
+        DnsState::Withheld => ctx.t("banner-withheld-text"),
+        DnsState::Leaving if state.dns.is_paused => ctx.t("banner-zone-text"),
+        _ => text,
+    };
+    let text =
+        all.fold(Line::from(text), |line, other| line.and(Inline::Strong(format!("{}.", other.title))));
+    let banner = Banner::new(severity, title, text);
+
     let button = |wanted: DomainAction| {
         offered.iter().find(|(action, _)| *action == wanted).map(|(_, button)| button.clone())
     };
-
-    let expires_soon = found.tld.policy.at_expiry != AtExpiry::Renew
-        && !found.is_exempt
-        && domain.expiry < ctx.state_time().plus_ms(EXPIRY_WARNING_MS);
-    let stage = match &domain.stage {
-        DomainStage::Active => expires_soon.then_some(("expiring", Severity::Warn, domain.expiry)),
-        DomainStage::PendingCreate(pending) => Some(("application", Severity::Info, pending.until)),
-        // The registry's prohibition postpones the deletion for as long as it lasts.
-        DomainStage::OnHold { .. } if domain.statuses.has(Status::ServerDeleteProhibited) => {
-            Some(("expired-kept", Severity::Error, domain.expiry))
+    Ok(Some(match condition {
+        NameCondition::ServerHold | NameCondition::ClientHold => banner.button(button(DomainAction::Release)),
+        NameCondition::PendingTransfer => {
+            banner.button(button(DomainAction::Approve)).button(button(DomainAction::Reject))
         }
-        DomainStage::OnHold { until } => Some(("expired", Severity::Error, *until)),
-        DomainStage::Redemption { until, .. } => Some(("redemption", Severity::Error, *until)),
-        DomainStage::PendingRestore { until, .. } => Some(("report", Severity::Warn, *until)),
-        DomainStage::PendingDelete { until, .. } => Some(("release", Severity::Error, *until)),
-    };
+        NameCondition::Suspended
+        | NameCondition::AwaitsVerification
+        | NameCondition::Unverified
+        | NameCondition::SuspensionPending
+        | NameCondition::InReview => with_registrant(ctx, domain, banner)?,
+        _ => banner.button(button(DomainAction::Restore).or_else(|| button(DomainAction::Renew))),
+    }))
+}
 
-    // The earliest deadline wins. A hold has none, and the status beside the name shows it anyway.
+/// The conditions that need attention, the most important first.
+pub fn explanations(
+    ctx: &RequestContext,
+    domain: &Domain,
+    state: &NameState,
+) -> Result<Vec<Explanation>, PageError> {
+    let transfer = domain.pending_transfer();
+    let lapses = transfer.is_some_and(|transfer| !transfer.unanswered.is_approval());
+
     let mut all = Vec::new();
-    if let Some((word, severity, at)) = stage {
-        let remedy = button(DomainAction::Restore).or_else(|| button(DomainAction::Renew));
-        all.push((at, dated(ctx, word, severity, at, "").button(remedy)));
+    for &(condition, deadline) in &state.conditions {
+        let Some((word, severity)) = wording(condition, deadline, lapses) else { continue };
+        let detail = match (transfer, &state.case) {
+            (Some(transfer), _) if condition == NameCondition::PendingTransfer => {
+                registrars::name_of(ctx, &registrar::handle_of(&ctx.view, transfer.gaining)?)
+            }
+            (_, Some(case)) => verification_cases::claim_labels(ctx, case.wanted),
+            _ => String::new(),
+        };
+
+        // Of the texts for conditions without a deadline, only that of an expired domain has a date.
+        let at = deadline.unwrap_or(domain.expiry);
+        let args = [
+            ("when", ctx.texts.relative_time(ctx.state_time(), at).into()),
+            ("date", ctx.texts.date(at).into()),
+            ("detail", detail.into()),
+        ];
+        let text = match condition {
+            NameCondition::ServerHold | NameCondition::ClientHold => ctx.t("banner-hold-text"),
+            _ => ctx.t_args(&format!("banner-{word}-text"), &args),
+        };
+        all.push(Explanation {
+            condition,
+            severity,
+            title: ctx.t_args(&format!("banner-{word}"), &args),
+            text,
+        });
     }
-    if let Some(transfer) = domain.pending_transfer() {
-        let word = if transfer.unanswered.is_approval() { "transfer" } else { "transfer-lapse" };
-        let gaining = registrars::name_of(ctx, &registrar::handle_of(&ctx.view, transfer.gaining)?);
-        let banner = dated(ctx, word, Severity::Warn, transfer.action, &gaining);
-        all.push((
-            transfer.action,
-            banner.button(button(DomainAction::Approve)).button(button(DomainAction::Reject)),
-        ));
-    }
-    if let Some(case) = case {
-        all.push((case.deadline(), unverified(ctx, domain, case)?));
-    }
-    for (status, word) in [(Status::ServerHold, "server-hold"), (Status::ClientHold, "client-hold")] {
-        if domain.statuses.has(status) {
-            let banner =
-                Banner::new(Severity::Error, ctx.t(&format!("banner-{word}")), ctx.t("banner-hold-text"));
-            all.push((Timestamp::LAST, banner.button(button(DomainAction::Release))));
+    Ok(all)
+}
+
+/// The word in the ids of a condition's texts. `lapses`: whether a pending transfer ends without an answer.
+fn wording(
+    condition: NameCondition,
+    deadline: Option<Timestamp>,
+    lapses: bool,
+) -> Option<(&'static str, Severity)> {
+    Some(match condition {
+        NameCondition::PendingCreate => ("application", Severity::Info),
+        NameCondition::PendingDelete => ("release", Severity::Error),
+        NameCondition::Redemption => ("redemption", Severity::Error),
+        NameCondition::ServerHold => ("server-hold", Severity::Error),
+        NameCondition::Expired if deadline.is_none() => ("expired-kept", Severity::Error),
+        NameCondition::Expired => ("expired", Severity::Error),
+        NameCondition::Suspended | NameCondition::AwaitsVerification if deadline.is_none() => {
+            ("suspended-kept", Severity::Error)
         }
-    }
-    Ok(all.into_iter().min_by_key(|(at, _)| *at).map(|(_, banner)| banner))
+        NameCondition::Suspended => ("suspended", Severity::Error),
+        NameCondition::AwaitsVerification => ("unpublished", Severity::Error),
+        NameCondition::ClientHold => ("client-hold", Severity::Error),
+        NameCondition::PendingRestore => ("report", Severity::Warn),
+        NameCondition::PendingTransfer if lapses => ("transfer-lapse", Severity::Warn),
+        NameCondition::PendingTransfer => ("transfer", Severity::Warn),
+        NameCondition::Unverified => ("unverified", Severity::Warn),
+        NameCondition::SuspensionPending => ("throttled", Severity::Warn),
+        NameCondition::InReview => ("review", Severity::Info),
+        NameCondition::Expiring => ("expiring", Severity::Warn),
+        NameCondition::Unregistered | NameCondition::NoNameServers | NameCondition::Locked => return None,
+    })
 }
 
-fn dated(ctx: &RequestContext, word: &str, severity: Severity, at: Timestamp, detail: &str) -> Banner {
-    let args = [
-        ("when", ctx.texts.relative_time(ctx.state_time(), at).into()),
-        ("date", ctx.texts.date(at).into()),
-        ("detail", detail.into()),
-    ];
-    Banner::new(
-        severity,
-        ctx.t_args(&format!("banner-{word}"), &args),
-        ctx.t_args(&format!("banner-{word}-text"), &args),
-    )
-}
-
-fn unverified(ctx: &RequestContext, domain: &Domain, case: &VerificationCase) -> Result<Banner, PageError> {
-    let (word, severity) = match () {
-        () if case.review.is_some() => ("review", Severity::Info),
-        () if case.is_suspended() => ("suspended", Severity::Error),
-        () if case.suspends(domain) => ("unpublished", Severity::Error),
-        () if case.is_throttled => ("throttled", Severity::Warn),
-        () => ("unverified", Severity::Warn),
-    };
-    let banner =
-        dated(ctx, word, severity, case.deadline(), &verification_cases::claim_labels(ctx, case.wanted));
+fn with_registrant(ctx: &RequestContext, domain: &Domain, banner: Banner) -> Result<Banner, PageError> {
     let Some(registrant) = domain.registrant.filter(|_| can_open(ctx, "/contacts")) else {
         return Ok(banner);
     };

@@ -3,7 +3,7 @@
 use super::{
     bulk,
     matches::{self, Index, Matches},
-    path, status, unicode,
+    path, status_in_list, unicode,
 };
 use crate::{
     components::{Button, Cell, Column, Inline, Line, List, ListAction, Page, Table},
@@ -112,7 +112,7 @@ fn row(ctx: &RequestContext, item: &DomainItem) -> Vec<Cell> {
     let name = Inline::object_link(path(item.name.as_str()), unicode(&item.name));
     let mut cells = vec![
         Cell::from(name).sub(Line::from(ctx.t("expiry")).and(expiry.as_str())),
-        status(ctx, &item.statuses, item.is_unverified).into(),
+        status_in_list(ctx, &item.name).into(),
     ];
     cells.extend(ctx.is_staff().then(|| Cell::from(registrars::name_of(ctx, &item.registrar))));
     cells.extend([

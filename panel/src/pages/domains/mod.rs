@@ -19,17 +19,20 @@ mod matches;
 pub mod move_to_registrar;
 mod new_hosts;
 mod show;
+mod state_labels;
 
 pub use crate::history::actor_label;
 pub use actions::{form, submit};
+pub use banner::explanations;
 pub use bulk::{form as bulk_form, submit as bulk_submit};
 pub use create::{new, register};
 pub use filter_parser::parse as parse_filter;
 pub use list::list;
 pub use show::{history, show};
+pub use state_labels::{dns_status, status, status_in_list};
 
 use crate::{
-    components::{Inline, Severity, Shape},
+    components::Inline,
     i18n::format_count,
     inbox::{COUNTED_MAX, Due, Inbox, Task, TaskKind},
     page_error::PageError,
@@ -60,26 +63,6 @@ pub fn link_if_visible(ctx: &RequestContext, name: &str) -> Inline {
 /// The name in Unicode (U-labels).
 pub fn unicode(name: &registry::DomainName) -> String {
     view::to_unicode(name).unwrap_or_else(|| name.to_string())
-}
-
-/// The most important of a domain's statuses, in a word.
-pub fn status(ctx: &RequestContext, statuses: &[&str], is_unverified: bool) -> Inline {
-    let has = |word: &str| statuses.contains(&word);
-    let (severity, shape, id) = match () {
-        () if has("pendingCreate") => (Severity::Warn, Shape::Half, "state-pending-create"),
-        () if has("pendingRestore") => (Severity::Warn, Shape::Triangle, "state-restoring"),
-        () if has("redemptionPeriod") => (Severity::Warn, Shape::Half, "state-restorable"),
-        () if has("pendingDelete") => (Severity::Error, Shape::Square, "state-leaving"),
-        () if has("serverHold") || has("clientHold") => (Severity::Error, Shape::Square, "state-hold"),
-        () if is_unverified => (Severity::Warn, Shape::Triangle, "state-unverified"),
-        () if has("pendingTransfer") => (Severity::Info, Shape::Half, "state-moving"),
-        () if has("inactive") => (Severity::Idle, Shape::Ring, "state-inactive"),
-        () if has("serverUpdateProhibited") || has("clientUpdateProhibited") => {
-            (Severity::Ok, Shape::Dot, "list-locked")
-        }
-        () => (Severity::Ok, Shape::Dot, "life-active"),
-    };
-    Inline::Status(severity, shape, ctx.t(id))
 }
 
 /// How many domains match a filter. Small numbers are counted. Large ones come from the totals for each registrar and

@@ -2,7 +2,7 @@
 
 use super::{
     actions::{self, DomainAction},
-    banner, charges_card, idn_card, lifecycle_timeline, path, status, unicode,
+    banner, charges_card, dns_status, idn_card, lifecycle_timeline, path, status, unicode,
 };
 use crate::{
     components::{Block, Button, Card, Inline, Line, Page, Property, Section, Severity, Shape},
@@ -20,9 +20,9 @@ use registry::{
     domain::{
         Domain, DomainStage,
         info::{self, DomainInfo, HostsFilter, Visibility},
+        name_state,
     },
     tld::{self, NameLocation, Tld},
-    verification,
     view::{self, DasStatus},
 };
 use std::sync::Arc;
@@ -58,7 +58,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let info =
         info::info(&ctx.view, cache, name.clone(), domain.clone(), Visibility::Full, HostsFilter::All)?;
     let public = view::domain(&ctx.view, cache, name)?.ok_or(PageError::NotFound)?;
-    let case = verification::case_affecting(&ctx.view, name, domain, &tld.policy)?;
+    let state = name_state(&ctx.view, name)?;
     let offered = actions::offered(&ctx, name, domain).await;
 
     let unicode_name = unicode(name);
@@ -66,12 +66,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let page = Page::new("domains", unicode_name.clone())
         .heading(Inline::Domain(label.into(), tld_name.into()))
         .breadcrumb("/domains", ctx.t("menu-domains"))
-        .status(status(&ctx, &public.statuses, case.is_some()))
+        .status(status(&ctx, &state))
         .subtitle(Line::from(ctx.t("registrar")).and(registrar_link(&ctx, &info.sponsor)))
         .subtitle(Line::from(ctx.t("expiry")).and(Inline::Strong(ctx.texts.date(domain.expiry))))
         .subtitle(Line::from("ROID").and(Inline::Code(info.roid.clone())))
         .more(crate::pages::sandbox::age_button(&ctx, name))
-        .banner(banner::most_urgent(&ctx, &found, case.as_ref(), &offered)?);
+        .banner(banner::most_urgent(&ctx, domain, &state, &offered)?);
     let mut object = ObjectPage::new(&ctx, with_actions(&ctx, page, &found, offered), path(name.as_str()));
     super::expiry_exemption::add_to(&ctx, &mut object, &found);
     verification_cases::add_domain_form(&ctx, &mut object, name, domain, &tld.policy);
@@ -79,14 +79,14 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let history = visible_history(&ctx, name, domain)?;
     let contacts = contacts_card(&ctx, &info);
     let verified = verification_cases::domain_card(&ctx, name, domain, &tld.policy)?;
-    let dns = dns_card(&ctx, &info, dns_status(&ctx, &found)?);
+    let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused));
     let mut aside: Vec<Card> = contacts.iter().cloned().collect();
     aside.extend([dns.clone(), security_card(&ctx, &info)]);
     aside.push(cases::domain_card::card(&ctx, name, domain, &tld.policy).await?);
     aside.extend(idn_card::card(&ctx, name, tld)?);
 
     let checks = delegations::domain_card(&ctx, name, domain)?;
-    let mut main = vec![Block::Card(lifecycle_timeline::card(&ctx, &found, case.as_ref()))];
+    let mut main = vec![Block::Card(lifecycle_timeline::card(&ctx, &found, state.case.as_ref()))];
     if registry::zone::findings(&ctx.view, name)?.is_some_and(|row| !row.findings.is_empty()) {
         main.extend(checks.clone());
     }
@@ -155,7 +155,7 @@ fn contacts_card(ctx: &RequestContext, info: &DomainInfo) -> Option<Card> {
         .then(|| Card::new("contacts", ctx.t("menu-contacts")).section(Section::Properties(properties)))
 }
 
-fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Inline) -> Card {
+fn dns_card(ctx: &RequestContext, info: &DomainInfo, published: Line) -> Card {
     let domain = &info.domain;
     let hosts = info.hosts.iter().map(ToString::to_string);
     let hosts: Vec<String> =
@@ -192,24 +192,6 @@ fn security_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
     });
     Card::new("security", ctx.t("object-security"))
         .section(Section::Properties(statuses.chain([code]).collect()))
-}
-
-fn dns_status(ctx: &RequestContext, found: &VisibleDomain) -> Result<Inline, PageError> {
-    let VisibleDomain { name, domain, tld, .. } = found;
-    let is_out = verification::is_suspended(&ctx.view, name, domain, &tld.policy)?;
-    Ok(match domain.delegation().filter(|_| !is_out) {
-        Some(_) => {
-            match view::zone_state(&ctx.view, &tld::by_id(&ctx.view, tld.id)?.ok_or(PageError::NotFound)?.0)?
-            {
-                Some(zone) if zone.serial.is_some() && zone.is_stopped() => {
-                    Inline::warning(ctx.t("tld-dns-stopped"))
-                }
-                Some(zone) if zone.serial.is_some() => Inline::ok(ctx.t("dns-yes")),
-                _ => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("tld-dns-unpublished")),
-            }
-        }
-        None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("dns-no")),
-    })
 }
 
 /// What RDAP, WHOIS and DAS answer for the domain.

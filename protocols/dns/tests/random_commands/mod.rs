@@ -17,7 +17,7 @@ use registry::{
         ds_and_dnskey::Ds,
     },
     zone,
-    zone::{ProviderRemove, ProviderSet, ZoneFollower, ZonePublish},
+    zone::{ProviderRemove, ProviderSet, ZoneDecide, ZoneDecision, ZoneFollower, ZonePublish},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -50,6 +50,38 @@ fn keys() -> Keys {
 
 impl Registrar {
     pub fn new(seed: u64) -> Registrar {
+        Registrar::with_shrink_max(seed, Percent(100))
+    }
+
+    /// At the newest level, with a zone that withholds the removals of `d40.example` to `d54.example`.
+    pub fn with_withheld_removals(seed: u64) -> Registrar {
+        let mut new = Registrar::with_shrink_max(seed, Percent(1));
+        new.replicate(Command::LevelRaise(LevelRaise { to: NEWEST }), Actor::System);
+        let host = "ns9.elsewhere.invalid";
+        new.run(Command::HostCreate(Box::new(HostCreate {
+            name: host.into(),
+            addresses: Vec::new(),
+            sponsor: None,
+        })));
+        for n in 40..55 {
+            let name_servers = NameServers::Objects(vec![host.to_owned()]);
+            let create = DomainCreate { name_servers, ..new.create(format!("d{n}.example"), host) };
+            new.run(Command::DomainCreate(Box::new(create)));
+        }
+        new.publish();
+        for n in 40..55 {
+            new.run(Command::DomainDelete(DomainDelete { name: format!("d{n}.example"), cltrid: None }));
+        }
+        new.publish();
+        new
+    }
+
+    pub fn approve_removals(&self) {
+        let approve = ZoneDecide { zone: "example".into(), decision: ZoneDecision::Approve };
+        assert!(matches!(self.replicate(Command::ZoneDecide(approve), Actor::System), Outcome::Done(_)));
+    }
+
+    fn with_shrink_max(seed: u64, dns_shrink_max: Percent) -> Registrar {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let nodes = [(); 3].map(|()| {
             let read = clock.clone();
@@ -58,12 +90,12 @@ impl Registrar {
         let trids = SvTridGenerator::new(1, 0xb007);
         let follower = ZoneFollower::default();
         let mut new = Registrar { nodes, clock, trids, follower, rng: Rng::new(seed), by: Actor::System };
-        new.bootstrap();
+        new.bootstrap(dns_shrink_max);
         new.by = Actor::Registrar(RegistrarId(2));
         new
     }
 
-    fn bootstrap(&mut self) {
+    fn bootstrap(&mut self, dns_shrink_max: Percent) {
         let found = RepositoryCreate {
             name: "main".into(),
             roid_suffix: "TEST".into(),
@@ -75,7 +107,7 @@ impl Registrar {
             servers.iter().map(|server| ZoneNameServer::try_from((*server).to_owned()).unwrap()).collect();
         let policy = Policy {
             dns: DnsPolicy { servers, ..DnsPolicy::default() },
-            dns_shrink_max: Percent(100),
+            dns_shrink_max,
             ..Policy::default()
         };
         let password =

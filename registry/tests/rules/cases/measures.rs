@@ -286,7 +286,7 @@ fn public_reports_are_limited_and_their_reporters_erased() {
 }
 
 #[test]
-fn many_holds_stop_the_zone_unless_they_are_approved() {
+fn many_holds_are_withheld_unless_they_are_approved() {
     let names: Vec<String> = (0..40).map(|n| format!("n{n}.example")).collect();
     for (approves_shrink, delegations) in [(false, 50), (true, 10)] {
         let (fixture, mut follower) = start(50);
@@ -307,7 +307,7 @@ fn many_holds_stop_the_zone_unless_they_are_approved() {
         fixture.done(&staff(if approves_shrink { "bob" } else { "ada" }), open);
         publish(&fixture, &mut follower);
         let published = zone::by_name(&fixture.view(), &name("example")).unwrap().unwrap();
-        assert_eq!((published.delegations, published.held.is_none()), (delegations, approves_shrink));
+        assert_eq!((published.delegations, !published.is_held()), (delegations, approves_shrink));
     }
 }
 

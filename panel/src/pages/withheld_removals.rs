@@ -1,0 +1,114 @@
+//! The removals that a zone's guard withholds: who made them, and staff's decision.
+
+use super::{domains, registrars, tlds};
+use crate::{
+    components::{Card, Cell, Column, Form, Line, Page, Table},
+    forms::{Reason, Text, form},
+    i18n::format_count,
+    inbox::{Due, Inbox, Task, TaskKind},
+    page_error::PageError,
+    page_response::PageResult,
+    preview::{self, Dialog},
+    request_context::RequestContext,
+    routes::can_open,
+};
+use operations::{DecideZone, PublicationDecision};
+use registry::{
+    DomainName, registrar, view,
+    zone::{self, PublishedZone, RemovalSource},
+};
+
+pub const ROUTE: &str = "/zones/{zone}/withheld";
+
+form! {
+    struct DecisionForm(ctx, approves: bool) {
+        approve: Text => hidden(approves),
+        reason: Reason => hint("reason-hint").value(""),
+    }
+}
+
+/// The ids of a decision's texts begin with this.
+fn text_prefix(approves: bool) -> &'static str {
+    if approves { "withheld-approve" } else { "withheld-discard" }
+}
+
+fn title(ctx: &RequestContext, name: &DomainName) -> String {
+    ctx.t_args("withheld-title", &[("zone", domains::unicode(name).into())])
+}
+
+/// Each source with the number of its removals.
+fn sources(ctx: &RequestContext, zone: &PublishedZone) -> Result<Vec<(String, u64)>, PageError> {
+    let mut all = Vec::new();
+    for (source, count) in zone.withheld() {
+        let name = match source {
+            RemovalSource::Staff => ctx.t("withheld-staff"),
+            RemovalSource::System => ctx.t("withheld-system"),
+            RemovalSource::Registrar(id) => registrars::name_of(ctx, &registrar::handle_of(&ctx.view, id)?),
+        };
+        all.push((name, count));
+    }
+    Ok(all)
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (name, _) = tlds::find(&ctx)?;
+    let page = Page::new("dns", title(&ctx, &name)).breadcrumb("/dns", ctx.t("menu-dns"));
+    let Some(zone) = view::zone_state(&ctx.view, &name)?.filter(PublishedZone::is_withholding) else {
+        return Ok(page.block(Card::untitled().section(Line::from(ctx.t("withheld-none")))).into());
+    };
+
+    let columns = vec![Column::key(ctx.t("withheld-source")), Column::number(ctx.t("names"))];
+    let rows = sources(&ctx, &zone)?.into_iter();
+    let rows = rows.map(|(source, count)| vec![Cell::from(source), Cell::from(format_count(count))]);
+    let table = Table::new(title(&ctx, &name), columns).with_rows(rows);
+    let mut page = page.subtitle(ctx.t("withheld-text")).block(Card::untitled().section(table));
+
+    for (approves, card, id) in [(true, "approve", "approve-form"), (false, "discard", "discard-form")] {
+        let prefix = text_prefix(approves);
+        let action = format!("{}/withheld", tlds::path(&name));
+        let fields =
+            DecisionForm::fields(&ctx, approves).into_iter().map(|field| field.in_form(id)).collect();
+        let form = Form { id, ..Form::review(&ctx, action, fields) };
+        page =
+            page.block(Card::new(card, ctx.t(prefix)).hint(ctx.t(&format!("{prefix}-text"))).section(form));
+    }
+    Ok(page.into())
+}
+
+pub async fn decide(ctx: RequestContext) -> PageResult {
+    let (name, _) = tlds::find(&ctx)?;
+    let DecisionForm { approve, reason } = DecisionForm::parse(&ctx)?;
+    let approves = approve == "true";
+    let prefix = text_prefix(approves);
+    let dialog = Dialog::new(title(&ctx, &name), ctx.t(prefix), format!("{}/withheld", tlds::path(&name)))
+        .explain(ctx.t(&format!("{prefix}-text")))
+        .destructive(approves);
+    let decision = if approves { PublicationDecision::Approve } else { PublicationDecision::Discard };
+    preview::propose(&ctx, DecideZone { zone: name.to_string(), decision, reason }, dialog, None).await
+}
+
+/// One task for each zone that a check holds. It names the sources of withheld removals.
+pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    if !can_open(ctx, ROUTE) || !can_open(ctx, "/dns") {
+        return Ok(());
+    }
+    for (name, zone) in zone::all(&ctx.view)? {
+        let Some(zone) = zone else { continue };
+        if zone.held.is_some() {
+            let kind = TaskKind { key: "zone-stopped", icon: "zone", tab: "dns", list: "/dns" };
+            inbox.add_one(
+                kind,
+                Due::Now,
+                Task::new(domains::unicode(&name), "/dns", ctx.t("banner-zone-text")),
+            );
+        } else if zone.is_withholding() {
+            let sources = sources(ctx, &zone)?.into_iter();
+            let details: Vec<_> =
+                sources.map(|(source, count)| format!("{source}: {}", format_count(count))).collect();
+            let kind = TaskKind { key: "withheld", icon: "zone", tab: "dns", list: "/dns" };
+            let href = format!("{}/withheld", tlds::path(&name));
+            inbox.add_one(kind, Due::Now, Task::new(domains::unicode(&name), href, details.join(" · ")));
+        }
+    }
+    Ok(())
+}

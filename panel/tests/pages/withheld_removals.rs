@@ -1,0 +1,65 @@
+//! Staff learn whose removals a zone withholds, and decide on them.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has},
+};
+use registry::{
+    Actor, Command, DomainName,
+    domain::{DomainUpdate, NameServers},
+    registrar,
+    tld::{self, DnsPolicy, Policy, PolicySet, ZoneNameServer},
+    zone::ZoneFollower,
+};
+
+fn publish(harness: &Harness) {
+    let mut follower = ZoneFollower::default();
+    loop {
+        let step = follower.step(&harness.backend.store().view()).unwrap();
+        if step.publish.is_empty() && !step.more {
+            return;
+        }
+        for publish in step.publish {
+            harness.run_ok(&Actor::System, Command::ZonePublish(Box::new(publish)));
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_inbox_names_the_source_and_leads_to_the_approval() {
+    let harness = Harness::new();
+    let view = harness.backend.store().view();
+    let alpha = Actor::Registrar(registrar::by_handle(&view, "alpha").unwrap().unwrap().0);
+    let old = tld::by_name(&view, &DomainName::parse("example").unwrap()).unwrap().unwrap();
+    let servers = vec![ZoneNameServer::try_from("ns.x.invalid".to_owned()).unwrap()];
+    let policy = Policy { dns: DnsPolicy { servers, ..DnsPolicy::default() }, ..old.policy };
+    let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: None };
+    harness.run_ok(&Actor::operator("test"), Command::PolicySet(Box::new(set)));
+
+    let update = |n: usize| DomainUpdate { name: format!("n{n}.example"), ..DomainUpdate::default() };
+    for n in 0..11 {
+        harness.run_ok(&Actor::operator("test"), Harness::create_domain(&format!("n{n}.example"), "alpha"));
+        let mut delegate = update(n);
+        delegate.add.hosts = NameServers::Objects(vec!["ns1.alpha-dns.example".into()]);
+        harness.run_ok(&alpha, Command::DomainUpdate(Box::new(delegate)));
+    }
+    publish(&harness);
+    for n in 0..11 {
+        let mut hold = update(n);
+        hold.add.statuses = vec!["clientHold".into()];
+        harness.run_ok(&alpha, Command::DomainUpdate(Box::new(hold)));
+    }
+    publish(&harness);
+
+    let path = "/zones/example/withheld";
+    assert_has(&harness.get("operator", "/").await, &["Names of alpha: 11", path]);
+    assert_has(&harness.get("operator", path).await, &["Names of alpha", "Approve the removals"]);
+    let page = harness.get("alpha-owner", "/domains/n0.example").await;
+    assert_has(&page, &["The registrar put this domain on hold", "The domain still resolves"]);
+
+    let review = harness.post("operator", path, &[("approve", "true"), ("reason", "intended")]).await;
+    assert_eq!(confirm(&harness, "operator", &review).await.status, 303);
+    publish(&harness);
+    assert_has(&harness.get("alpha-owner", "/domains/n0.example").await, &[">not published"]);
+    assert!(!harness.get("operator", "/").await.text.contains(path));
+}

@@ -1,0 +1,192 @@
+//! The state of a name: what it is, why, and what comes next. The panel and the CLI only translate it.
+
+use super::{Domain, DomainStage, find_effective, is_exempt};
+use crate::{
+    DAY_MS, DomainName, Timestamp,
+    engine::scheduler::TaskKind,
+    tld::{self, AtExpiry, NameLocation},
+    types::epp_status::Status,
+    verification::{self, VerificationCase},
+    view,
+    zone::{self, NameInZone},
+};
+use storage::{StorageError, View};
+use words::words;
+
+/// How long before its expiry a domain that doesn't renew itself counts as expiring.
+const EXPIRY_WARNING_MS: i64 = 30 * DAY_MS;
+
+words! {
+    /// Something that is true of a name. The most important come first.
+    pub enum NameCondition {
+        Unregistered = "unregistered",
+        PendingCreate = "pending_create",
+        PendingDelete = "pending_delete",
+        Redemption = "redemption",
+        ServerHold = "server_hold",
+        Expired = "expired",
+        /// Its registrant was not verified in time.
+        Suspended = "suspended",
+        /// It enters the zone only when its registrant is verified.
+        AwaitsVerification = "awaits_verification",
+        ClientHold = "client_hold",
+        PendingRestore = "pending_restore",
+        PendingTransfer = "pending_transfer",
+        /// It is suspended at the deadline, unless its registrant is verified.
+        Unverified = "unverified",
+        /// The deadline has passed, but the TLD has reached its daily limit of suspensions.
+        SuspensionPending = "suspension_pending",
+        /// Staff review the registrant's evidence.
+        InReview = "in_review",
+        Expiring = "expiring",
+        NoNameServers = "no_name_servers",
+        /// A status prohibits updates.
+        Locked = "locked",
+    }
+}
+
+impl NameCondition {
+    /// Whether it is a reason for the name not to be in the zone.
+    pub fn prevents_delegation(self) -> bool {
+        self <= NameCondition::ClientHold || self == NameCondition::NoNameServers
+    }
+}
+
+/// What happens to a domain at its next deadline, if nobody acts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NextEvent {
+    TransferApproved,
+    TransferRejected,
+    Renewed,
+    /// It is exempt from expiry.
+    RenewedFree,
+    Expires,
+    CreateRejected,
+    DeletedAfterExpiry,
+    RestoreLapses,
+    RedemptionEnds,
+    Released,
+    Suspended,
+    /// It never was in the zone, and the last period before its deletion begins.
+    LastPeriodBegins,
+    DeletedUnverified,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NameState {
+    /// Each with its deadline, if one is running. What keeps a name with name servers out of the zone comes first, and
+    /// then the earliest deadline. An active domain has none.
+    pub conditions: Vec<(NameCondition, Option<Timestamp>)>,
+    pub dns: NameInZone,
+    pub next: Option<(Timestamp, NextEvent)>,
+    /// The open verification case that concerns it.
+    pub case: Option<VerificationCase>,
+}
+
+/// The state of a name at the view's state time. Overdue tasks count as done, but the zone is as it was published.
+pub fn name_state(db: &View, name: &DomainName) -> Result<NameState, StorageError> {
+    let (Some(domain), NameLocation::Registrable { tld, .. }) =
+        (find_effective(db, name)?, tld::locate(db, name)?)
+    else {
+        let dns = zone::name_in_zone(db, name, false)?;
+        return Ok(NameState {
+            conditions: vec![(NameCondition::Unregistered, None)],
+            dns,
+            next: None,
+            case: None,
+        });
+    };
+    let case = verification::case_affecting(db, name, &domain, &tld.policy)?;
+    let at_expiry = match tld.policy.at_expiry {
+        _ if is_exempt(db, name)? => NextEvent::RenewedFree,
+        AtExpiry::Renew => NextEvent::Renewed,
+        AtExpiry::Hold => NextEvent::Expires,
+    };
+
+    let warns_until = view::state_time(db).plus_ms(EXPIRY_WARNING_MS);
+    let mut conditions =
+        own_conditions(&domain, at_expiry == NextEvent::Expires && domain.expiry < warns_until);
+    match &case {
+        Some(case) => conditions.extend(case_conditions(case, &domain)),
+        // A domain that is pending restore stays out of the zone, but the case's deadline doesn't apply to it.
+        None if verification::is_suspended(db, name, &domain, &tld.policy)? => {
+            conditions.push((NameCondition::Suspended, None));
+        }
+        None => {}
+    }
+    conditions.sort_by_key(|(condition, deadline)| {
+        let is_cause = *condition <= NameCondition::ClientHold;
+        (!is_cause, deadline.filter(|_| !is_cause).unwrap_or(Timestamp::LAST), *condition)
+    });
+
+    // A verification deadline belongs to the registrant's case, so the domain's own schedule lacks it.
+    let of_case = case.as_ref().and_then(|case| next_of_case(case, &domain));
+    let next = next_of_domain(&domain, at_expiry).into_iter().chain(of_case).min_by_key(|(at, _)| *at);
+    let is_wanted = !conditions.iter().any(|(condition, _)| condition.prevents_delegation());
+    Ok(NameState { conditions, dns: zone::name_in_zone(db, name, is_wanted)?, next, case })
+}
+
+fn own_conditions(domain: &Domain, expires_soon: bool) -> Vec<(NameCondition, Option<Timestamp>)> {
+    let has = |status| domain.statuses.has(status);
+    let stage = match &domain.stage {
+        DomainStage::Active => expires_soon.then_some((NameCondition::Expiring, Some(domain.expiry))),
+        DomainStage::PendingCreate(pending) => Some((NameCondition::PendingCreate, Some(pending.until))),
+        // The registry's prohibition postpones the deletion for as long as it lasts.
+        DomainStage::OnHold { .. } if has(Status::ServerDeleteProhibited) => {
+            Some((NameCondition::Expired, None))
+        }
+        DomainStage::OnHold { until } => Some((NameCondition::Expired, Some(*until))),
+        DomainStage::Redemption { until, .. } => Some((NameCondition::Redemption, Some(*until))),
+        DomainStage::PendingRestore { until, .. } => Some((NameCondition::PendingRestore, Some(*until))),
+        DomainStage::PendingDelete { until, .. } => Some((NameCondition::PendingDelete, Some(*until))),
+    };
+    let transfer =
+        domain.pending_transfer().map(|transfer| (NameCondition::PendingTransfer, Some(transfer.action)));
+    let undated = [
+        (has(Status::ServerHold), NameCondition::ServerHold),
+        (has(Status::ClientHold), NameCondition::ClientHold),
+        (!domain.has_name_servers(), NameCondition::NoNameServers),
+        (has(Status::ServerUpdateProhibited) || has(Status::ClientUpdateProhibited), NameCondition::Locked),
+    ];
+    let undated = undated.into_iter().filter(|(applies, _)| *applies).map(|(_, condition)| (condition, None));
+    stage.into_iter().chain(transfer).chain(undated).collect()
+}
+
+fn case_conditions(case: &VerificationCase, domain: &Domain) -> Vec<(NameCondition, Option<Timestamp>)> {
+    let deadline = (!case.needs_staff()).then_some(case.deadline());
+    let own = match () {
+        () if case.is_suspended() => Some(NameCondition::Suspended),
+        () if case.suspends(domain) => Some(NameCondition::AwaitsVerification),
+        () if case.review.is_some() => None,
+        () if case.is_throttled => Some(NameCondition::SuspensionPending),
+        () => Some(NameCondition::Unverified),
+    };
+    let review = case.review.map(|_| NameCondition::InReview);
+    own.into_iter().chain(review).map(|condition| (condition, deadline)).collect()
+}
+
+fn next_of_domain(domain: &Domain, at_expiry: NextEvent) -> Option<(Timestamp, NextEvent)> {
+    let task = domain.next_task()?;
+    let is_approved = domain.pending_transfer().is_some_and(|transfer| transfer.unanswered.is_approval());
+    let event = match domain.stage {
+        _ if task.kind == TaskKind::Transfer && is_approved => NextEvent::TransferApproved,
+        _ if task.kind == TaskKind::Transfer => NextEvent::TransferRejected,
+        DomainStage::Active => at_expiry,
+        DomainStage::PendingCreate(_) => NextEvent::CreateRejected,
+        DomainStage::OnHold { .. } => NextEvent::DeletedAfterExpiry,
+        DomainStage::PendingRestore { .. } => NextEvent::RestoreLapses,
+        DomainStage::Redemption { .. } => NextEvent::RedemptionEnds,
+        DomainStage::PendingDelete { .. } => NextEvent::Released,
+    };
+    Some((task.at, event))
+}
+
+/// The deadline of a case, unless it waits for staff.
+fn next_of_case(case: &VerificationCase, domain: &Domain) -> Option<(Timestamp, NextEvent)> {
+    let event = match () {
+        () if case.is_suspended() => NextEvent::DeletedUnverified,
+        () if case.suspends(domain) => NextEvent::LastPeriodBegins,
+        () => NextEvent::Suspended,
+    };
+    (!case.needs_staff()).then_some((case.deadline(), event))
+}
