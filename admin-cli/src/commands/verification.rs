@@ -86,7 +86,7 @@ impl VerificationCommand {
             ),
             VerificationCommand::Hold(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
-                &format!("the domains of {} are out of the zone", request.holder),
+                &format!("the domains of {} are suspended", request.holder),
             ),
             VerificationCommand::Withdraw(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
@@ -112,7 +112,7 @@ fn render_status(case: &CaseView) -> String {
         Some(VerificationCaseStatus::Review) => "waits for review".into(),
         Some(VerificationCaseStatus::Brake) => "stopped by the suspension limit".into(),
         Some(VerificationCaseStatus::Held) => {
-            case.delete.map_or_else(String::new, |at| format!("out of the zone, deleted {at}"))
+            case.delete.map_or_else(String::new, |at| format!("suspended, deleted {at}"))
         }
         _ => format!("leaves the zone {}", case.hold),
     }
