@@ -183,7 +183,8 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
     browser.press("Freeze registrar").await;
     browser.wait_for_done().await;
     let login = Session::open(registry.at(1, 7700)).try_login("alpha", "alpha-secret").expect("a response");
-    assert_eq!((login.code, api.send("GET /domains", &Value::Null).status), (2501, 401));
+    assert!(login.xml.contains("is suspended"), "{}", login.xml);
+    assert_eq!(api.send("GET /domains", &Value::Null).status, 401);
 
     browser.follow("Undo these changes").await;
     browser.toggle_row("honest-a.example").await;
