@@ -121,7 +121,10 @@ pub fn name_state(db: &View, name: &DomainName) -> Result<NameState, StorageErro
 
     // A verification deadline belongs to the registrant's case, so the domain's own schedule lacks it.
     let of_case = case.as_ref().and_then(|case| next_of_case(case, &domain));
-    let next = next_of_domain(&domain, at_expiry).into_iter().chain(of_case).min_by_key(|(at, _)| *at);
+    let transfer_end = domain.pending_transfer().map(|transfer| transfer.at_deadline(db)).transpose()?;
+    let is_approved = transfer_end.is_some_and(|(status, _)| status.is_approval());
+    let next =
+        next_of_domain(&domain, at_expiry, is_approved).into_iter().chain(of_case).min_by_key(|(at, _)| *at);
     let is_wanted = !conditions.iter().any(|(condition, _)| condition.prevents_delegation());
     Ok(NameState { conditions, dns: zone::name_in_zone(db, name, is_wanted)?, next, case })
 }
@@ -165,9 +168,13 @@ fn case_conditions(case: &VerificationCase, domain: &Domain) -> Vec<(NameConditi
     own.into_iter().chain(review).map(|condition| (condition, deadline)).collect()
 }
 
-fn next_of_domain(domain: &Domain, at_expiry: NextEvent) -> Option<(Timestamp, NextEvent)> {
+/// `is_approved`: whether its pending transfer completes at the deadline.
+fn next_of_domain(
+    domain: &Domain,
+    at_expiry: NextEvent,
+    is_approved: bool,
+) -> Option<(Timestamp, NextEvent)> {
     let task = domain.next_task()?;
-    let is_approved = domain.pending_transfer().is_some_and(|transfer| transfer.unanswered.is_approval());
     let event = match domain.stage {
         _ if task.kind == TaskKind::Transfer && is_approved => NextEvent::TransferApproved,
         _ if task.kind == TaskKind::Transfer => NextEvent::TransferRejected,

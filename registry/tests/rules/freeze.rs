@@ -92,6 +92,8 @@ fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
             fixture.done(&BETA, command);
         }
         fixture.done(&operator(), stop);
+        let (_, next) = domain::name_state(&fixture.view(), &name("a.example")).unwrap().next.unwrap();
+        assert_eq!(next == domain::NextEvent::TransferApproved, expected.is_approval());
         fixture.advance(6 * DAY);
         fixture.tick(100);
 

@@ -68,7 +68,8 @@ pub fn explanations(
     state: &NameState,
 ) -> Result<Vec<Explanation>, PageError> {
     let transfer = domain.pending_transfer();
-    let lapses = transfer.is_some_and(|transfer| !transfer.unanswered.is_approval());
+    let transfer_end = transfer.map(|transfer| transfer.at_deadline(&ctx.view)).transpose()?;
+    let lapses = transfer_end.is_some_and(|(status, _)| !status.is_approval());
 
     let mut all = Vec::new();
     for &(condition, deadline) in &state.conditions {
