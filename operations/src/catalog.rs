@@ -128,6 +128,7 @@ catalog! {
 
     Query "contact/list" => ListContacts -> ContactListPage, [ContactRead];
     Workflow "contact/show" => RevealContact -> ContactView, [ContactReveal];
+    Workflow "contact/show-as-of" => RevealContactAsOf -> PastStateView, [ContactReveal];
     Workflow "contact/search" => SearchContacts -> ContactsFound, [ContactReveal];
     Mutation "contact/create" => AddContact -> Receipt, [ContactWrite];
     Mutation "contact/update" => UpdateContact -> Receipt, [ContactWrite];
@@ -190,6 +191,7 @@ catalog! {
     Workflow "branding/set" => UpdateBranding -> BrandingView, [RulesDraft];
 
     Query "history" => ShowHistory -> HistoryView, [DomainRead];
+    Query "history/as-of" => ShowAsOf -> PastStateView, [DomainRead];
     Workflow "outcome" => FindOutcome -> OutcomeView, [AuditRead];
     Query "journal" => SearchJournal -> JournalView, [AuditRead];
 

@@ -5,7 +5,7 @@ use crate::{
     field_changes,
     object_page::ObjectPage,
     page_error::PageError,
-    pages::registrars,
+    pages::{past_state, registrars},
     refusal_messages::capitalize,
     request_context::RequestContext,
     server::percent_encode,
@@ -38,13 +38,27 @@ impl History {
     }
 
     pub fn add_tab(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>) {
-        let items = self.0.entries.iter().map(|entry| item(ctx, entry, true));
-        let mut card = Card::new("history", ctx.t("history")).section(Section::Timeline(items.collect()));
-        if let Some(next) = &self.0.next {
-            let to = format!("{}&from={}", object.tab_url("history"), percent_encode(next));
-            card = card.footer(Inline::link(to, ctx.t("older")));
-        }
+        let card = self.card(ctx, &format!("{}&", object.tab_url("history")));
         object.tab("history", ctx.t("history"), vec![card.into()]);
+    }
+
+    /// The tab of a domain, host or contact, which also leads to its state at an instant.
+    pub fn add_tab_with_as_of(&self, ctx: &RequestContext, object: &mut ObjectPage<'_>) {
+        let card = self.card(ctx, &format!("{}&", object.tab_url("history")));
+        let as_of = past_state::as_of_card(ctx, object.path());
+        object.tab("history", ctx.t("history"), vec![card.into(), as_of.into()]);
+    }
+
+    /// `url` is that of its page, up to where the next parameter goes.
+    pub fn card(&self, ctx: &RequestContext, url: &str) -> Card {
+        let items = self.0.entries.iter().map(|entry| item(ctx, entry, true));
+        let card = Card::new("history", ctx.t("history")).section(Section::Timeline(items.collect()));
+        match &self.0.next {
+            Some(next) => {
+                card.footer(Inline::link(format!("{url}from={}", percent_encode(next)), ctx.t("older")))
+            }
+            None => card,
+        }
     }
 }
 

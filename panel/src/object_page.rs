@@ -26,6 +26,10 @@ impl<'c> ObjectPage<'c> {
         ObjectPage { ctx, page, path: path.into(), tabs: Vec::new(), open_form: None }
     }
 
+    pub fn path(&self) -> &str {
+        &self.path
+    }
+
     pub fn form_url(&self, id: &str) -> String {
         let sign = if self.path.contains('?') { '&' } else { '?' };
         format!("{}{sign}form={id}", self.path)

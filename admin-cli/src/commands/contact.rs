@@ -1,6 +1,7 @@
 //! `namingo-admin contact …`
 
 use crate::{
+    commands::object_history::{AsOfArgs, reveal_as_of},
     commands::{domain::hold_lock_and_fee_args::is_measure_unknown, object_history::ObjectArgs},
     output::{
         columns::{KeyValues, or_dash},
@@ -31,7 +32,7 @@ pub enum ContactCommand {
     /// Ask a voter or a standby: an edge has no keys.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact show sh8013 --reason \"request of the police, 33/27\"")]
-    Show(RevealContact),
+    Show(AsOfArgs<RevealContact>),
     /// Find contacts and their domains by name, organization or e-mail address.
     ///
     /// The journal keeps who searched and which contacts were found, but not the text.
@@ -76,7 +77,10 @@ impl ContactCommand {
                 &client.call(&*request).await?,
                 &format!("contact {} is created", request.handle),
             ),
-            ContactCommand::Show(request) => {
+            ContactCommand::Show(AsOfArgs { request, as_of: Some(as_of) }) => {
+                reveal_as_of(&client, request, as_of).await
+            }
+            ContactCommand::Show(AsOfArgs { request, as_of: None }) => {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }

@@ -2,6 +2,7 @@
 
 use crate::{
     commands::object_history::ObjectArgs,
+    commands::object_history::{AsOfArgs, show_as_of},
     output::{
         columns::KeyValues,
         list::ListArgs,
@@ -24,7 +25,7 @@ pub enum HostCommand {
     List(ListArgs<ListHosts>),
     /// Show a host: its addresses, its statuses, its registrar.
     #[command(after_long_help = "Example:\n  namingo-admin host show ns1.shop.example")]
-    Show(ShowHost),
+    Show(AsOfArgs<ShowHost>),
     /// Show who changed a host, when and why, with the earlier values.
     #[command(after_long_help = "Example:\n  namingo-admin host history ns1.shop.example")]
     History(ObjectArgs),
@@ -51,7 +52,10 @@ impl HostCommand {
         match self {
             HostCommand::List(args) => list(&client, args).await,
             HostCommand::History(args) => args.run(&client, HistoryObjectKind::Host).await,
-            HostCommand::Show(request) => {
+            HostCommand::Show(AsOfArgs { request, as_of: Some(as_of) }) => {
+                show_as_of(&client, HistoryObjectKind::Host, request.name, as_of).await
+            }
+            HostCommand::Show(AsOfArgs { request, as_of: None }) => {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }

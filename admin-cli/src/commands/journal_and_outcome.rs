@@ -103,6 +103,9 @@ fn author(row: &JournalRowView) -> String {
 }
 
 fn render_outcome(row: &JournalRowView) -> String {
+    if let Some(since) = row.mass_change_since {
+        return format!("{}; alarm: mass changes since {since}", row.outcome);
+    }
     match &row.message {
         Some(message) => format!("{}: {message}", row.outcome),
         None => row.outcome.clone(),
@@ -139,7 +142,7 @@ fn table_row(placed: &PositionedJournalRow, options: &ListOptions) -> [String; 6
         row.at.to_string(),
         author(row),
         format!("{} {}", row.verb, options.name(&row.object)),
-        row.outcome.clone(),
+        if row.mass_change_since.is_some() { render_outcome(row) } else { row.outcome.clone() },
         row.svtrid.clone(),
     ]
 }

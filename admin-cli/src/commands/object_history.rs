@@ -1,7 +1,8 @@
-//! `namingo-admin history …`
+//! `namingo-admin history …`, and `show --as-of` of domains, hosts and contacts.
 
 use crate::{
     output::{
+        columns::KeyValues,
         list::ListOptions,
         output_and_error::{CliError, CommandOutput},
     },
@@ -9,7 +10,10 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, ShowHistory};
+use operations::{
+    DateTime, FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, PastStateView,
+    RevealContact, RevealContactAsOf, ShowAsOf, ShowHistory,
+};
 use std::fmt::Write;
 
 /// Indentation of lines below the one with the time.
@@ -96,6 +100,47 @@ fn row(entry: &HistoryEntryView) -> [String; 7] {
         entry.reason.clone(),
         entry.changes.iter().map(change).collect::<Vec<_>>().join("; "),
     ]
+}
+
+/// The arguments of a `show` that can also look at the past.
+#[derive(Debug, Args)]
+pub struct AsOfArgs<R: Args> {
+    #[command(flatten)]
+    pub request: R,
+    /// Show the stored fields as they were at this date or instant, even if it is deleted or renamed since
+    #[arg(long, value_name = "TIME")]
+    pub as_of: Option<DateTime>,
+}
+
+pub async fn show_as_of(
+    client: &Client,
+    kind: HistoryObjectKind,
+    name: String,
+    as_of: DateTime,
+) -> Result<CommandOutput, CliError> {
+    let state = client.call(&ShowAsOf { kind, name, as_of }).await?;
+    CommandOutput::new(&state, past_fields(&state).text())
+}
+
+pub async fn reveal_as_of(
+    client: &Client,
+    request: RevealContact,
+    as_of: DateTime,
+) -> Result<CommandOutput, CliError> {
+    let state =
+        client.call(&RevealContactAsOf { handle: request.handle, as_of, reason: request.reason }).await?;
+    let lines =
+        state.data.iter().fold(past_fields(&state), |lines, item| lines.with(&item.name, &item.value));
+    let missing = state.data.is_empty().then_some("not kept, or erased");
+    CommandOutput::new(&state, lines.with_optional("data", missing).text())
+}
+
+fn past_fields(state: &PastStateView) -> KeyValues {
+    let head = KeyValues::default()
+        .with("as of", &state.as_of)
+        .with("created", &state.created)
+        .with("last change", &state.changed);
+    state.fields.iter().fold(head, |lines, item| lines.with(&item.field, &item.value))
 }
 
 /// When, what, by whom and why, followed by one line for each field.

@@ -9,6 +9,7 @@ use registry::{
     audit::{
         history::field_text,
         journal_search::{self, AuditFilter},
+        mass_changes,
     },
     engine::{
         journal::{EXPIRES_MS, JournalKey, JournalRow, JournalSearch, search},
@@ -52,9 +53,9 @@ impl Workflow for FindOutcome {
             SearchStart::Days(days) => state_time.plus_ms(-DAY_MS * i64::from(days)),
             SearchStart::At(instant) => instant.0,
         };
-        let respond = move |view: &View, row: Option<JournalRow>| {
+        let respond = move |view: &View, row: Option<(JournalKey, JournalRow)>| {
             Ok(OutcomeView {
-                row: row.map(|row| to_view(view, row)).transpose()?,
+                row: row.map(|(key, row)| to_view(view, key, row)).transpose()?,
                 since: DateTime(since),
                 settled_before: DateTime(state_time.plus_ms(-EXPIRES_MS)),
                 state_time: DateTime(state_time),
@@ -63,12 +64,15 @@ impl Workflow for FindOutcome {
 
         // a remembered outcome needs no search
         if let Some(key) = view.get(&tables::OUTCOME, &svtrid)? {
-            return scan(view, move |view| respond(view, view.get(&tables::JOURNAL, &key)?)).await;
+            return scan(view, move |view| {
+                respond(view, view.get(&tables::JOURNAL, &key)?.map(|row| (key, row)))
+            })
+            .await;
         }
 
         let searches = &context.services().searches;
         let work = move |view: &View, wanted: &dyn Fn() -> bool| match search(view, &svtrid, since, wanted)? {
-            JournalSearch::Found(row) => respond(view, Some(*row)),
+            JournalSearch::Found(key, row) => respond(view, Some((key, *row))),
             JournalSearch::Absent => respond(view, None),
             JournalSearch::Cancelled => {
                 Err(ApiError::new(ApiErrorKind::Unavailable, "given_up", "the search was cancelled"))
@@ -196,7 +200,7 @@ impl Query for SearchJournal {
         scan(view, move |view| {
             let page = journal_search::page(view, &wanted, before, rows.into())?;
             let rows = page.rows.into_iter().map(|((index, step), row)| {
-                Ok(PositionedJournalRow { index, step, row: to_view(view, row)? })
+                Ok(PositionedJournalRow { index, step, row: to_view(view, (index, step), row)? })
             });
             let next = page.next.map(|(index, step)| format!("{index}-{step}"));
             Ok(JournalView { rows: rows.collect::<Result<_, ApiError>>()?, next })
@@ -269,6 +273,9 @@ pub struct JournalRowView {
     /// The number of the bulk action that it is part of.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bulk: Option<u64>,
+    /// If it raised the alarm for mass changes: when those began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mass_change_since: Option<DateTime>,
 }
 
 /// A field that changed, and its old value.
@@ -327,9 +334,9 @@ fn parse_cursor(text: &str) -> Result<JournalKey, ApiError> {
     read().ok_or_else(|| ApiError::bad_request("before", form))
 }
 
-fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
+fn to_view(view: &View, key: JournalKey, row: JournalRow) -> Result<JournalRowView, ApiError> {
     let changes =
-        row.fields(view)?.into_iter().map(|(field, old)| PreviousValueView { field, old }).collect();
+        row.fields_at(view, key)?.into_iter().map(|(field, old)| PreviousValueView { field, old }).collect();
     let (by, reason) = field_text::actor(view, &row.by)?;
     let approver =
         row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?.map(|(name, _)| name);
@@ -342,6 +349,7 @@ fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
         Outcome::Superseded => ("superseded", None),
     };
 
+    let mass_change_since = mass_changes::raised_by(&row).map(DateTime);
     Ok(JournalRowView {
         at: DateTime(row.at),
         due: row.due.map(DateTime),
@@ -356,6 +364,7 @@ fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
         message,
         changes,
         bulk: row.bulk,
+        mass_change_since,
     })
 }
 

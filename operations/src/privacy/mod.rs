@@ -31,7 +31,7 @@ fn field(name: &str, value: impl fmt::Display) -> PersonalField {
     PersonalField { name: name.to_owned(), value: value.to_string() }
 }
 
-fn contact_fields(data: &ContactData) -> Vec<PersonalField> {
+pub(crate) fn contact_fields(data: &ContactData) -> Vec<PersonalField> {
     let mut fields = Vec::new();
     for postal in &data.postal {
         fields.push(field("name", &postal.name));

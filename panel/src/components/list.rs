@@ -45,6 +45,12 @@ struct Filter {
     remove: String,
 }
 
+impl Filter {
+    fn is_typed(&self) -> bool {
+        self.input == "text"
+    }
+}
+
 #[derive(Clone, Debug)]
 struct Choice {
     value: String,
@@ -124,6 +130,11 @@ impl List {
     /// Adds a chip that takes one of these values. Each comes with its text.
     pub fn chip(&mut self, name: &'static str, label: String, options: Vec<(String, String)>) {
         self.chips.push(self.filter(name, label, "radio", options));
+    }
+
+    /// Adds a chip whose value is typed.
+    pub fn text_chip(&mut self, name: &'static str, label: String) {
+        self.chips.push(self.filter(name, label, "text", Vec::new()));
     }
 
     /// Adds a chip that takes several values.

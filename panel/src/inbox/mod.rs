@@ -21,6 +21,7 @@ use registry::Timestamp;
 type Source = fn(&RequestContext, &mut Inbox<'_>) -> Result<(), PageError>;
 
 const SOURCES: &[Source] = &[
+    crate::pages::journal::tasks,
     approvals::tasks,
     cases::tasks,
     disclosure_queue::tasks,

@@ -300,7 +300,7 @@ async fn page(
 
     let history = History::load(ctx, ObjectKind::Contact, &contact.handle)?;
     object.overview(vec![details.into(), history.recent(ctx, &object)], aside);
-    history.add_tab(ctx, &mut object);
+    history.add_tab_with_as_of(ctx, &mut object);
     Ok(object.finish())
 }
 

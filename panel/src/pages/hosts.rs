@@ -189,7 +189,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let all = has_more.then(|| format!("/domains?q=ns:{}", host.name));
     let used = object_page::used_by_card(&ctx, linked_domains, all);
     object.overview(vec![details.into(), history.recent(&ctx, &object)], vec![used]);
-    history.add_tab(&ctx, &mut object);
+    history.add_tab_with_as_of(&ctx, &mut object);
     Ok(object.finish().into())
 }
 

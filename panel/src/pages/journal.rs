@@ -4,23 +4,30 @@ use super::domains::{actor_label, link_if_visible};
 use crate::{
     components::{Button, Card, Cell, Column, Inline, Line, List, Page, Severity, Table},
     csv_export, field_changes, history,
+    inbox::{Due, Inbox, Task, TaskKind},
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
     refusal_messages,
     request_context::{Params, RequestContext},
+    routes::can_open,
 };
 use operations::{DateTime, SelectChanges};
 use registry::{
-    Actor, Outcome, RuleError,
-    audit::history::{self as changes, ObjectKind, field_text},
+    Actor, DomainName, Outcome, RuleError,
+    audit::{
+        history::{self as changes, ObjectKind, field_text},
+        mass_changes,
+        selection::{ChangeType, changed_objects},
+    },
+    domain,
     engine::journal::{JournalKey, JournalRow},
     registrar,
     view::{self, paged_lists},
 };
 use std::collections::BTreeSet;
 
-/// How many rows a page examines. The filters have no index.
+/// How many rows a page examines. Only the registrar and the period narrow them beforehand.
 const SCANNED_MAX: usize = 10_000;
 /// The bookkeeping of background jobs. Only a search and the view of all entries show it.
 const ROUTINE: &[&str] = &[
@@ -121,13 +128,12 @@ fn outcome_text(ctx: &RequestContext, outcome: &Outcome) -> String {
 async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
     let head = &["entry", "time", "who", "reason", "command", "object", "outcome", "svtrid"];
     let description = query.describe();
+    let selected = selection(&ctx, &query.params)?.resolve(&ctx.view)?;
     csv_export::stream(ctx, "journal", &description, head, move |ctx, rows| {
         let is_match = filter(ctx, &query);
-        for found in
-            paged_lists::journal_rows_of(&ctx.view, ctx.registrar(), None, query.get("sort") == "time")?
-        {
+        for found in selected.rows(&ctx.view, None, query.get("sort") == "time")? {
             let (key, row) = found?;
-            if !is_match(&row) {
+            if !is_match(&row) || !selected.selects_row(key, &row) {
                 continue;
             }
             let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
@@ -151,8 +157,8 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let query =
-        ListQuery::new("/journal", &["q", "kind", "actor"], &ctx.query).or_cursor("before", &ctx.query);
+    let filters = [["q", "kind", "actor"].as_slice(), SELECTION.as_slice()].concat();
+    let query = ListQuery::new("/journal", &filters, &ctx.query).or_cursor("before", &ctx.query);
     if ctx.query.get("as") == "csv" {
         return export(ctx, query).await;
     }
@@ -183,8 +189,11 @@ fn object_changes(ctx: &RequestContext, query: &ListQuery) -> Result<BTreeSet<Jo
 fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card>), PageError> {
     let is_match = filter(ctx, query);
     let from = query.from.as_deref().and_then(parse_key);
-    let rows = paged_lists::journal_rows_of(&ctx.view, ctx.registrar(), from, query.get("sort") == "time")?;
-    let found = query.scan(rows, SCANNED_MAX, |(_, row)| is_match(row), |(key, _)| key_text(*key))?;
+    let selected = selection(ctx, &query.params)?.resolve(&ctx.view)?;
+    let is_wanted = |key: JournalKey, row: &JournalRow| is_match(row) && selected.selects_row(key, row);
+    let rows = selected.rows(&ctx.view, from, query.get("sort") == "time")?;
+    let found =
+        query.scan(rows, SCANNED_MAX, |(key, row)| is_wanted(*key, row), |(key, _)| key_text(*key))?;
 
     let columns = |time: Column| {
         vec![
@@ -206,7 +215,7 @@ fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card
         for key in object_changes(ctx, query)?.into_iter().rev() {
             let is_listed = found.items.iter().any(|(listed, _)| *listed == key);
             if let Some(row) =
-                paged_lists::journal_row(&ctx.view, key)?.filter(|row| !is_listed && is_match(row))
+                paged_lists::journal_row(&ctx.view, key)?.filter(|row| !is_listed && is_wanted(key, row))
             {
                 earlier.push(cells(ctx, key, &row)?);
             }
@@ -228,8 +237,51 @@ fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card
         if ctx.is_staff() { &["staff", "user", "epp", "api", "system"] } else { &["user", "epp", "api"] };
     let actors = actors.iter().map(|word| ((*word).to_owned(), ctx.t(&format!("list-actor-{word}"))));
     list.chip("actor", ctx.t("who"), actors.collect());
+    add_selection_chips(ctx, &mut list)?;
     list.note(ctx.t("journal-lede"));
     Ok((list, earlier))
+}
+
+fn add_selection_chips(ctx: &RequestContext, list: &mut List) -> Result<(), PageError> {
+    super::registrars::add_chip(ctx, list)?;
+    let kinds = ChangeType::ALL.map(|kind| {
+        (kind.to_string(), ctx.t(&format!("journal-change-{}", kind.as_str().replace('_', "-"))))
+    });
+    list.multiple_chip("change", ctx.t("journal-change"), kinds.into());
+    for name in ["since", "until", "user", "token", "bulk"] {
+        list.text_chip(name, ctx.t(&format!("journal-{name}")));
+    }
+    Ok(())
+}
+
+/// The alarms for mass changes. A registrar's users see its own.
+pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
+    if !can_open(ctx, "/journal") {
+        return Ok(());
+    }
+    let kind = TaskKind { key: "mass-change", icon: "alert", tab: "journal", list: "/journal" };
+    for (id, alarm) in mass_changes::recent(&ctx.view, ctx.registrar(), ctx.state_time())? {
+        let Some(found) = registrar::by_id(&ctx.view, id)? else { continue };
+        let time = ctx.texts.date_time(alarm.since);
+        let count = u64::from(alarm.delegations);
+        let details = ctx.t_args("journal-mass-change", &[("time", time.into()), ("count", count.into())]);
+        let href = format!("/{}", mass_changes::changes_path(&found.handle, alarm.since));
+        inbox.add_one(kind, Due::Now, Task::new(found.profile.name, href, details));
+    }
+    Ok(())
+}
+
+/// Links a domain to its page. For staff, one that is gone leads to its history.
+fn domain_link(ctx: &RequestContext, name: &str, row: &JournalRow) -> Result<Inline, PageError> {
+    if ctx.is_staff()
+        && can_open(ctx, "/domains/{name}/history")
+        && changed_objects(row).contains_key(&(ObjectKind::Domain, name))
+        && let Ok(parsed) = DomainName::parse(name)
+        && domain::by_name(&ctx.view, &parsed)?.is_none()
+    {
+        return Ok(Inline::link(format!("/domains/{name}/history"), view::unicode_name(name).to_string()));
+    }
+    Ok(link_if_visible(ctx, name))
 }
 
 fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<Cell>, PageError> {
@@ -239,7 +291,7 @@ fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<
         // These objects are positions of background jobs, which mean nothing to a reader.
         _ if row.command.starts_with("mail_") || &*row.command == "retention_sweep" => None,
         name if name.contains('.') && !name.contains([' ', ':']) && name == name.to_lowercase() => {
-            Some(link_if_visible(ctx, name))
+            Some(domain_link(ctx, name, row)?)
         }
         other => Some(Inline::Text(field_changes::format_timestamps(ctx, &view::unicode_name(other)))),
     };
@@ -248,7 +300,8 @@ fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<
     let what = Line::from(is_refused.then(|| Inline::Tag(Severity::Warn, ctx.t("list-log-refused"))))
         .and(history::command_label(ctx, &row.command))
         .and(is_refused.then(|| Inline::Muted(outcome_text(ctx, &row.outcome))))
-        .and((!reason.is_empty()).then_some(Inline::Muted(reason)));
+        .and((!reason.is_empty()).then_some(Inline::Muted(reason)))
+        .and(row.bulk.map(|number| Inline::link(format!("/journal?bulk={number}"), ctx.t("journal-bulk"))));
     Ok(vec![
         Cell::from(what).sub(Line::from(object.clone()).and(by.as_str())),
         object.into(),

@@ -38,6 +38,7 @@ pub mod monthly_reports;
 pub mod my_account;
 pub mod my_credentials;
 pub mod notices;
+pub mod past_state;
 pub mod pending_creates;
 pub mod policy_drafts;
 pub mod poll_messages;

@@ -98,7 +98,7 @@ fn label(ctx: &RequestContext, id: &str) -> String {
     ctx.texts.find(&id.replace('_', "-"), &[]).unwrap_or_else(|| id.to_owned())
 }
 
-fn properties(ctx: &RequestContext, fields: &[PersonalField]) -> Vec<Property> {
+pub(super) fn properties(ctx: &RequestContext, fields: &[PersonalField]) -> Vec<Property> {
     let property = |same: &[PersonalField]| {
         let values: Vec<_> =
             same.iter().map(|field| field_changes::format_timestamps(ctx, &field.value)).collect();

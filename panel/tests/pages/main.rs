@@ -32,6 +32,7 @@ mod new_tld;
 mod notices;
 mod object_pages;
 mod own_account;
+mod past_and_alarms;
 mod payments;
 mod personal_data;
 mod preview_and_confirm;

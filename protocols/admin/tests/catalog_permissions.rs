@@ -85,6 +85,9 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
             .into(),
         "host/update" | "contact/update" | "verification/judge" => vec![json!({"reason": "test"})],
         "contact/show" => vec![json!({"handle": "ada-1"})],
+        "contact/show-as-of" => {
+            vec![json!({"handle": "ada-1", "as_of": fixture.node.backend.now().to_string()})]
+        }
         "money/account" => vec![json!({"currency": "EUR"})],
         "money/pay" | "money/book" => vec![money],
         "token/remove" => vec![json!({"id": fixture.token})],

@@ -202,6 +202,12 @@ case-late =
 case-unanswered =
     .subject = Fall { $case }: Ein Registrar hat nicht rechtzeitig geantwortet
     .text = Der Fall liegt wieder bei der Registry. Siehe `namingo-admin case show { $case }`.
+mass-change =
+    .subject = Ungewöhnlich viele Ihrer Delegierungen wurden geändert
+    .text =
+        Über Ihr Konto wurden innerhalb einer Stunde ungewöhnlich viele Delegierungen umgeleitet oder entfernt. Falls das nicht beabsichtigt war, wurde vielleicht ein Passwort oder API-Token gestohlen: Frieren Sie Ihr Konto im Control Panel ein und wenden Sie sich an die Registry, die die Änderungen rückgängig machen kann.
+
+        Sie stehen in Ihrem Audit-Log:
 balance =
     .subject = Ihr Guthaben ist niedrig
     .text = Ihr Guthaben ist fast oder ganz aufgebraucht. Ohne Zahlung können Registrierungen abgelehnt werden. { details }
@@ -278,6 +284,12 @@ letters-dropped =
     .subject = E-Mails an den Inhaber { $holder } wurden verworfen
     .text =
         Für den Inhaber { $holder } warten zu viele Nachrichten, daher werden neue verworfen. Möglicherweise versucht jemand, das Postfach zu überfluten. Siehe `namingo-admin verification show { $quoted }`.
+mass-change-alert =
+    .subject = { $registrar } hat ungewöhnlich viele Delegierungen umgeleitet oder entfernt
+    .text =
+        Der Registrar { $registrar } hat innerhalb einer Stunde { $names } Delegierungen umgeleitet oder entfernt und tut das vielleicht noch. Fragen Sie nach, ob das beabsichtigt ist. Falls nicht, frieren Sie den Registrar ein und machen Sie die Änderungen rückgängig.
+
+        Sie stehen im Audit-Log:
 service-silent =
     .subject = Der Verifizierungsdienst ist seit dem { $date } nicht erreichbar
     .text =

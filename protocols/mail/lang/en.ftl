@@ -209,6 +209,12 @@ case-late =
 case-unanswered =
     .subject = Case { $case }: a registrar did not answer in time
     .text = The case is back with staff. See `namingo-admin case show { $case }`.
+mass-change =
+    .subject = Unusually many of your delegations were changed
+    .text =
+        Your account has redirected or removed unusually many delegations within an hour. If you did not intend this, a password or an API token may be stolen: freeze your account in the control panel, and contact the registry, which can undo the changes.
+
+        Your audit log lists them:
 balance =
     .subject = Your account balance is low
     .text =
@@ -256,6 +262,12 @@ letters-dropped =
     .subject = Mail to the registrant { $holder } was dropped
     .text =
         Too many messages are queued for the registrant { $holder }, so new ones are dropped. Someone may be trying to flood this mailbox. See `namingo-admin verification show { $quoted }`.
+mass-change-alert =
+    .subject = { $registrar } has redirected or removed unusually many delegations
+    .text =
+        The registrar { $registrar } has redirected or removed { $names } delegations within an hour, and may still be doing so. Ask it whether this is intended. If not, freeze the registrar and undo the changes.
+
+        The audit log lists them:
 service-silent =
     .subject = The verification provider has been unreachable since { $date }
     .text =

@@ -202,6 +202,12 @@ case-late =
 case-unanswered =
     .subject = Dossier { $case } : un bureau d’enregistrement n’a pas répondu à temps
     .text = Le dossier revient au registre. Voir `namingo-admin case show { $case }`.
+mass-change =
+    .subject = Un nombre inhabituel de vos délégations a été modifié
+    .text =
+        Votre compte a redirigé ou supprimé un nombre inhabituel de délégations en une heure. Si ce n’était pas voulu, un mot de passe ou un jeton d’API a peut-être été volé. Gelez votre compte dans le panneau de contrôle et contactez le registre, qui peut annuler les modifications.
+
+        Elles figurent dans votre journal d’audit.
 balance =
     .subject = Votre solde est faible
     .text = Votre solde est épuisé ou presque. Sans paiement, des enregistrements peuvent être refusés. { details }
@@ -278,6 +284,12 @@ letters-dropped =
     .subject = Des e-mails au titulaire { $holder } ont été abandonnés
     .text =
         Trop de messages sont en attente pour le titulaire { $holder } : les nouveaux sont abandonnés. Quelqu'un tente peut-être de saturer cette boîte. Voir `namingo-admin verification show { $quoted }`.
+mass-change-alert =
+    .subject = { $registrar } a redirigé ou supprimé un nombre inhabituel de délégations
+    .text =
+        Le bureau d’enregistrement { $registrar } a redirigé ou supprimé { $names } délégations en une heure, et continue peut-être. Demandez-lui si c’est voulu. Sinon, gelez son compte et annulez les modifications.
+
+        Elles figurent dans le journal d’audit.
 service-silent =
     .subject = Le prestataire de vérification est injoignable depuis le { $date }
     .text =

@@ -202,6 +202,12 @@ case-late =
 case-unanswered =
     .subject = Zaak { $case }: een registrar heeft niet op tijd geantwoord
     .text = De zaak ligt weer bij de registry. Zie `namingo-admin case show { $case }`.
+mass-change =
+    .subject = Ongewoon veel van uw delegaties zijn gewijzigd
+    .text =
+        Via uw account zijn binnen een uur ongewoon veel delegaties omgeleid of verwijderd. Was dat niet de bedoeling, dan is mogelijk een wachtwoord of API-token gestolen: bevries uw account in het controlepaneel en neem contact op met de registry, die de wijzigingen ongedaan kan maken.
+
+        Ze staan in uw auditlog:
 balance =
     .subject = Uw saldo is laag
     .text = Uw tegoed is bijna of helemaal op. Zonder betaling kunnen registraties worden geweigerd. { details }
@@ -278,6 +284,12 @@ letters-dropped =
     .subject = E-mail aan de houder { $holder } is niet verzonden
     .text =
         Er staan te veel berichten klaar voor de houder { $holder }, dus nieuwe vervallen. Mogelijk probeert iemand deze mailbox te overspoelen. Zie `namingo-admin verification show { $quoted }`.
+mass-change-alert =
+    .subject = { $registrar } heeft ongewoon veel delegaties omgeleid of verwijderd
+    .text =
+        De registrar { $registrar } heeft binnen een uur { $names } delegaties omgeleid of verwijderd, en doet dat mogelijk nog steeds. Vraag na of dat de bedoeling is. Zo niet, bevries dan de registrar en maak de wijzigingen ongedaan.
+
+        Ze staan in het auditlog:
 service-silent =
     .subject = De verificatiedienst is sinds { $date } onbereikbaar
     .text =

@@ -9,6 +9,7 @@ use crate::{
 };
 use registry::{
     ContactId, DomainName, HOUR_MS, RuleError, Timestamp,
+    audit::mass_changes::changes_path,
     crypto::seal::{Keys, SealError},
     engine::event::StaffAlert,
     mail::{
@@ -87,7 +88,9 @@ pub(crate) fn prepare(
             Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
         },
         OutboxItem::Alert(alert) => match &settings.staff {
-            Some(staff) => (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time)), None),
+            Some(staff) => {
+                (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time), &settings.pages), None)
+            }
             None => return Ok(DraftOutcome::Outdated),
         },
     };
@@ -230,7 +233,7 @@ fn sponsor_address(view: &View, notices: &mut Vec<&MailNotice>) -> Result<Option
 }
 
 /// `now` is when the mail is sent, which may be long after the alert.
-fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
+fn staff_mail(alert: &StaffAlert, now: Timestamp, pages: &str) -> Text {
     let language = MailLanguage::from_tag("en");
     // Registrars choose contact IDs, and staff paste them into a shell.
     let quoted =
@@ -244,7 +247,13 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
         ]
     };
 
+    let mut link = None;
     let (text, args) = match alert {
+        StaffAlert::MassChange { registrar, since, delegations } => {
+            link = Some(format!("{pages}{}", changes_path(registrar, *since)));
+            let count = u64::from(*delegations);
+            ("mass-change-alert", vec![("registrar", registrar.as_str().into()), ("names", count.into())])
+        }
         StaffAlert::SuspensionLimit { registrant, tld: zone, names } => {
             ("alert-brake", about(registrant, zone, *names))
         }
@@ -273,7 +282,7 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
         }
     };
 
-    Text { language, sections: vec![TemplateSection { template: text, args }], link: None, registrar: None }
+    Text { language, sections: vec![TemplateSection { template: text, args }], link, registrar: None }
 }
 
 /// Whether a notice is still true. Nobody is asked for what was answered meanwhile.
@@ -311,6 +320,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::InvoiceReminder { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::MassChange { .. }
         | MailNoticeKind::Freeze { .. }
         | MailNoticeKind::Receipt { .. }
         | MailNoticeKind::CaseUpdate { .. }
@@ -396,6 +406,13 @@ fn link(
         return Ok(link.map(|link| Some(format!("registrant/{link}"))));
     }
 
+    if let [notice] = notices
+        && let MailNoticeKind::MassChange { since } = notice.kind
+        && let MailRecipient::Registrar { id } = notice.to
+    {
+        return Ok(Ok(Some(changes_path(&registrar::handle_of(view, id)?, since))));
+    }
+
     let pages = notices.iter().filter_map(|notice| Some((purpose(notice)?, *notice)));
     let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
         return Ok(crate::case_notices::link(keys, notices));
@@ -440,6 +457,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::InvoiceReminder { .. }
         | MailNoticeKind::Balance
+        | MailNoticeKind::MassChange { .. }
         | MailNoticeKind::Freeze { .. }
         | MailNoticeKind::Receipt { .. }
         | MailNoticeKind::CaseUpdate { .. }
@@ -455,4 +473,20 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
             (LinkPurpose::Request, "disclosure/r/", request.0)
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_alarm_for_mass_changes_links_to_them() {
+        let alert = StaffAlert::MassChange { registrar: "a&b".into(), since: Timestamp(0), delegations: 94 };
+        let (subject, text) = staff_mail(&alert, Timestamp(0), "https://panel.example/").render();
+        let link = "https://panel.example/journal?registrar=a%26b&since=1970-01-01T00:00:00.000Z";
+        assert!(
+            subject.contains("a&b") && text.contains("94") && text.lines().any(|line| line == link),
+            "{text}"
+        );
+    }
 }

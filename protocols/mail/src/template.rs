@@ -156,8 +156,10 @@ impl MailContent {
         }
 
         if let Some(link) = &self.link {
-            // mails to users and about cases introduce their link themselves
-            if !sections.iter().any(|part| ["user-", "case-"].iter().any(|it| part.template.starts_with(it)))
+            // mails to users, about cases and about mass changes introduce their link themselves
+            if !sections
+                .iter()
+                .any(|part| ["user-", "case-", "mass-change"].iter().any(|it| part.template.starts_with(it)))
             {
                 paragraphs(&mut text, &language.t("link"));
             }

@@ -1,7 +1,8 @@
-//! Who did what: journal search, object history, records of exports, and usage counts.
+//! Who did what: journal search, object history, the alarm for mass changes, records of exports, and usage counts.
 
 pub mod daily_usage_counts;
 pub mod history;
 pub mod journal_search;
+pub mod mass_changes;
 pub mod record_list_export;
 pub mod selection;

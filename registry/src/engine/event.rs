@@ -114,6 +114,8 @@ pub enum StaffAlert {
     CaseDeadline { case: u64, category: crate::cases::Category, due: Timestamp },
     /// A registrar did not answer a referral in time.
     CaseUnanswered { case: u64 },
+    /// A registrar has redirected or removed unusually many delegations.
+    MassChange { registrar: String, since: Timestamp, delegations: u32 },
 }
 
 /// What registrars pay for. The order is replicated: append only.

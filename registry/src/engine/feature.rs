@@ -193,6 +193,8 @@ features! {
     StaffAccessNotices = 5,
         "A registrar gets a poll message when a staff user makes or changes one of its credentials. Histories say \
          which API tokens staff made.";
+    MassChangeAlarm = 5,
+        "Staff and the registrar are told when it redirects or removes unusually many delegations in an hour.";
     BulkActionNumbers = 5, "The journal's rows of a bulk action have its number, which selects them.";
     ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
     RemovalsWithheldBySource = 5,

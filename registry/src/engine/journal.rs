@@ -3,7 +3,10 @@
 //! provides the [`crate::audit::history`] of every object.
 
 use crate::{
-    audit::history::field_text,
+    audit::{
+        history::{field_text, fields_before},
+        mass_changes,
+    },
     engine::{
         actor::Actor,
         defect::{self, DefectCause},
@@ -21,7 +24,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, Record, StorageError, Tx};
+use storage::{Read, Record, StorageError, Tx, View};
 
 /// Log index and step: a command may first run overdue tasks, and each gets a row of its own.
 pub type JournalKey = (u64, u16);
@@ -64,18 +67,23 @@ impl Record for JournalRow {}
 
 impl JournalRow {
     /// The fields that changed, with their old values, in words. Fields of objects other than the row's own are
-    /// prefixed with the object.
-    pub fn fields(&self, db: &impl Read) -> Result<Vec<(String, String)>, StorageError> {
+    /// prefixed with the object. Hosts have their present names.
+    pub fn fields(&self, db: &View) -> Result<Vec<(String, String)>, StorageError> {
+        self.fields_at(db, (u64::MAX, 0))
+    }
+
+    /// Like [`JournalRow::fields`], with hosts named as they were before the row. `key` is that of the row.
+    pub fn fields_at(&self, db: &View, key: JournalKey) -> Result<Vec<(String, String)>, StorageError> {
         let mut all = Vec::new();
         for event in &self.events {
             let (object, fields) = match event {
-                Event::Domain { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::Host { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::Contact { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::Registrar { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::Tld { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::User { name, change } => (name.as_str(), previous_fields(db, change)?),
-                Event::RoleSet { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::Domain { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::Host { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::Contact { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::Registrar { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::Tld { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::User { name, change } => (name.as_str(), previous_fields(db, key, change)?),
+                Event::RoleSet { name, change } => (name.as_str(), previous_fields(db, key, change)?),
                 Event::LabelEntry(was) => (&*self.object, field_text::label_entry(was)),
                 Event::KeyEpoch(was) => (&*self.object, field_text::key_epoch(was)),
                 Event::Node(was) => (&*self.object, field_text::node(was)),
@@ -106,13 +114,14 @@ impl JournalRow {
 
 /// The old values of the fields that changed.
 fn previous_fields(
-    db: &impl Read,
+    db: &View,
+    key: JournalKey,
     change: &RecordChange<impl PreviousValues>,
 ) -> Result<FieldTexts, StorageError> {
     let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {
         return Ok(FieldTexts::new());
     };
-    let mut fields = was.fields(db)?;
+    let mut fields = fields_before(db, &**was, key)?;
     fields.extend(was.secrets().into_iter().map(|field| (field, Some("secret".to_owned()))));
     Ok(fields)
 }
@@ -249,6 +258,10 @@ impl JournalWriter {
         let key = self.next_key();
         self.step = self.step.checked_add(1).expect("one log entry writes fewer than 65,536 journal rows");
         if self.writes {
+            let alarm = mass_changes::count_row(tx, row)?;
+            let with_alarm = (!alarm.is_empty())
+                .then(|| JournalRow { events: [row.events.clone(), alarm].concat(), ..row.clone() });
+            let row = with_alarm.as_ref().unwrap_or(row);
             tx.insert(&JOURNAL, &key, row)?;
             crate::indexes::update(tx, &key, None, Some(row))?;
             event::enqueue_messages(tx, key, &row.events)?;
@@ -396,7 +409,7 @@ fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageE
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JournalSearch {
-    Found(Box<JournalRow>),
+    Found(JournalKey, Box<JournalRow>),
     /// No command that was issued since then has this identifier.
     Absent,
     /// The search was cancelled.
@@ -416,7 +429,7 @@ pub fn search(
     should_continue: impl Fn() -> bool,
 ) -> Result<JournalSearch, StorageError> {
     for (n, item) in db.range_rev(&JOURNAL, ..).enumerate() {
-        let (_, row) = item?;
+        let (key, row) = item?;
         if row.at.plus_ms(EXPIRES_MS) < since {
             break;
         }
@@ -424,7 +437,7 @@ pub fn search(
             return Ok(JournalSearch::Cancelled);
         }
         if row.svtrid == *svtrid && row.due.is_none() {
-            return Ok(JournalSearch::Found(Box::new(row)));
+            return Ok(JournalSearch::Found(key, Box::new(row)));
         }
     }
     Ok(JournalSearch::Absent)

@@ -5,7 +5,7 @@
 //! change, and each change names the row of the previous one. So a history needs no index. [`crate::audit::history`] reads it.
 
 use crate::{
-    ObjectId,
+    HostId, ObjectId,
     audit::history::ObjectKind,
     engine::{
         event::Event,
@@ -48,6 +48,9 @@ pub trait PreviousValues: Clone + Default + PartialEq + fmt::Debug + Serialize +
     /// The old name, if the change includes it. Most objects can't be renamed.
     fn name(&self) -> Option<String>;
 
+    /// The hosts that the values refer to. Their names can change.
+    fn host_ids(&self) -> &[HostId];
+
     /// The names of changed fields whose values are secret.
     fn secrets(&self) -> Vec<&'static str>;
 }
@@ -71,9 +74,10 @@ pub trait RecordWithHistory: Record {
 /// Declares a record. After the arrow come the field's name in the history, and the function of
 /// [`crate::audit::history::field_text`] that converts its value to text. A function without a name returns several named fields.
 /// Fields without an arrow are never shown. If the object can be renamed, `as` states the field with its name.
+/// `, hosts in` states the field with its name servers.
 macro_rules! record {
     (
-        $(#[$meta:meta])* pub struct $record:ident, $was:ident named by $name:ty $(as $own:ident)? {
+        $(#[$meta:meta])* pub struct $record:ident, $was:ident named by $name:ty $(as $own:ident)? $(, hosts in $hosts:ident)? {
             $($(#[$doc:meta])* $field:ident: $type:ty $(=> $($label:literal)? $show:path)?,)*
         }
         secret {
@@ -115,6 +119,11 @@ macro_rules! record {
             fn name(&self) -> Option<String> {
                 let names: &[Option<String>] = &[$(self.$own.as_ref().map(ToString::to_string))?];
                 names.iter().flatten().next().cloned()
+            }
+
+            fn host_ids(&self) -> &[crate::HostId] {
+                let lists: &[&Option<Vec<crate::HostId>>] = &[$(&self.$hosts)?];
+                lists.iter().copied().find_map(Option::as_deref).unwrap_or_default()
             }
 
             fn secrets(&self) -> Vec<&'static str> {

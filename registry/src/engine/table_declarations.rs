@@ -243,6 +243,7 @@ declare! {
     // It may name domains that are purged.
     ZONE_WITHHELD: none();
     CATALOG_BASE: none();
+    DELEGATION_CHANGES: none();
     // It may name zones that don't exist yet.
     PROVIDER: none();
     CDS_ACCEPTED: rule("name", DOMAIN.meta(), |db, name, _| {

@@ -183,6 +183,9 @@ pub const ZONE_WITHHELD: Table<(TldId, DomainName), crate::zone::WithheldRemoval
     Table::new(204, "zone_withheld");
 /// 0 → the least serial of the catalog zone, so that the serial also rises when a zone is removed.
 pub const CATALOG_BASE: Table<u8, u64> = Table::new(44, "catalog_base");
+/// How many delegations each registrar has redirected or removed lately, and its alarms.
+pub const DELEGATION_CHANGES: Table<RegistrarId, crate::audit::mass_changes::DelegationChanges> =
+    Table::new(45, "delegation_changes");
 /// Providers that receive the zones, by name.
 pub const PROVIDER: Table<String, DnsProvider> = Table::new(43, "provider");
 /// The last CDS request of a domain, or of a TLD inside another one, that was accepted.

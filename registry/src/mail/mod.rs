@@ -153,6 +153,8 @@ pub enum MailNoticeKind {
     LossWarning { is_deleted: bool },
     /// To a registrar: it is frozen, or no longer.
     Freeze { is_lifted: bool },
+    /// To a registrar: it has redirected or removed unusually many delegations.
+    MassChange { since: Timestamp },
 }
 
 impl MailNoticeKind {
@@ -188,6 +190,7 @@ impl MailNoticeKind {
             MailNoticeKind::Unverified => "unverified",
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
+            MailNoticeKind::MassChange { .. } => "mass-change",
             MailNoticeKind::User(_) => "user",
             MailNoticeKind::Prices => "prices",
             MailNoticeKind::Receipt { .. } => "receipt",

@@ -230,7 +230,7 @@ fn an_imported_journal_is_searched_by_time_not_by_length() {
 /// The row of a command, however old it is.
 fn searched(fixture: &Fixture, svtrid: &SvTrid) -> Option<JournalRow> {
     match journal::search(&fixture.view(), svtrid, Timestamp(0), || true).unwrap() {
-        JournalSearch::Found(row) => Some(*row),
+        JournalSearch::Found(_, row) => Some(*row),
         JournalSearch::Absent => None,
         JournalSearch::Cancelled => panic!("somebody waits"),
     }
@@ -246,7 +246,7 @@ fn search_stops_at_rows_that_are_too_old() {
     fixture.advance(DAY);
     fixture.run(&ALPHA, create(domain("b.example")));
     let search = |since| journal::search(&fixture.view(), &command.svtrid, since, || true).unwrap();
-    assert!(matches!(search(ahead.issued), JournalSearch::Found(_)));
+    assert!(matches!(search(ahead.issued), JournalSearch::Found(..)));
     assert_eq!(search(ahead.issued.plus_ms(1)), JournalSearch::Absent);
     assert_eq!(search(fixture.now()), JournalSearch::Absent);
 }

@@ -6,6 +6,7 @@ mod pending_creates;
 
 use crate::{
     commands::object_history::ObjectArgs,
+    commands::object_history::{AsOfArgs, show_as_of},
     output::{
         columns::KeyValues,
         list::{ListArgs, ListOptions},
@@ -34,7 +35,7 @@ pub enum DomainCommand {
     Create(Box<CreateDomainArgs>),
     /// Show everything about a domain: its state, and what happens next.
     #[command(after_long_help = "Example:\n  namingo-admin domain show example.test")]
-    Show(ShowDomain),
+    Show(AsOfArgs<ShowDomain>),
     /// List domains by name: all, or those that match the filters.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
@@ -179,7 +180,10 @@ impl DomainCommand {
         let client = target.client()?;
         match self {
             DomainCommand::Create(create) => create.run(&client).await,
-            DomainCommand::Show(request) => {
+            DomainCommand::Show(AsOfArgs { request, as_of: Some(as_of) }) => {
+                show_as_of(&client, HistoryObjectKind::Domain, request.name, as_of).await
+            }
+            DomainCommand::Show(AsOfArgs { request, as_of: None }) => {
                 let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }

@@ -104,7 +104,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     );
     let charges = charges_card::card(&ctx, name, domain, &history.0.entries)?;
     object.tab("billing", ctx.t("domain-money"), charges.into_iter().map(Block::Card).collect());
-    history.add_tab(&ctx, &mut object);
+    history.add_tab_with_as_of(&ctx, &mut object);
     Ok(object.finish().into())
 }
 
@@ -233,6 +233,9 @@ fn visible_history(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> 
 }
 
 pub async fn history(mut ctx: RequestContext) -> PageResult {
+    if ctx.query.non_empty("at").is_some() || matches!(find(&ctx), Err(PageError::NotFound)) {
+        return crate::pages::past_state::of_domain(ctx).await;
+    }
     ctx.query.0.push(("tab".into(), "history".into()));
     show(ctx).await
 }

@@ -39,6 +39,8 @@ pub struct ObjectChange {
     /// Without its events.
     pub row: JournalRow,
     pub kinds: Vec<ChangeType>,
+    /// The secret fields that changed, as the history names them.
+    pub secrets: Vec<&'static str>,
     pub values: ChangeValues,
 }
 
@@ -59,35 +61,23 @@ pub struct BeforeAndAfter<P> {
 impl ChangedObject {
     /// All its changes from the row `since` on, newest first, whoever made them.
     pub fn changes(&self, view: &View, since: JournalKey) -> Result<Vec<ObjectChange>, StorageError> {
-        match self.kind {
-            ObjectKind::Domain => self.changes_of(self.domain_chain(view)?, since, ChangeValues::Domain),
-            ObjectKind::Host => self.changes_of(self.host_chain(view)?, since, ChangeValues::Host),
-            _ => self.changes_of(self.contact_chain(view)?, since, ChangeValues::Contact),
-        }
+        self.walk(view, since)?.collect()
     }
 
-    fn changes_of<R: RecordWithHistory>(
+    pub(super) fn last_change_before(
         &self,
-        chain: ChangeChain<'_, R>,
-        since: JournalKey,
-        wrap: fn(Box<BeforeAndAfter<R::Previous>>) -> ChangeValues,
-    ) -> Result<Vec<ObjectChange>, StorageError> {
-        let mut all = Vec::new();
-        for link in chain.own_links_since(since) {
-            let ChainLink { key, mut row, name, before, after, .. } = link?;
-            let is_own =
-                |kind: ObjectKind, other: &str| kind == self.kind && other.eq_ignore_ascii_case(&name);
-            let own = changed_objects(&row).into_iter().find(|((kind, other), _)| is_own(*kind, other));
-            let kinds = own.map(|(_, kinds)| kinds).unwrap_or_default();
-            row.events = Vec::new();
-            all.push(ObjectChange {
-                key,
-                row,
-                kinds,
-                values: wrap(Box::new(BeforeAndAfter { before, after })),
-            });
-        }
-        Ok(all)
+        view: &View,
+        key: JournalKey,
+    ) -> Result<Option<ObjectChange>, StorageError> {
+        self.walk(view, (0, 0))?.find(|change| !change.as_ref().is_ok_and(|it| key <= it.key)).transpose()
+    }
+
+    fn walk<'v>(&self, view: &'v View, since: JournalKey) -> Result<Changes<'v>, StorageError> {
+        Ok(match self.kind {
+            ObjectKind::Domain => changes_of(self.domain_chain(view)?, since, ChangeValues::Domain),
+            ObjectKind::Host => changes_of(self.host_chain(view)?, since, ChangeValues::Host),
+            _ => changes_of(self.contact_chain(view)?, since, ChangeValues::Contact),
+        })
     }
 
     fn domain_chain<'v>(&self, view: &'v View) -> Result<ChangeChain<'v, Domain>, StorageError> {
@@ -95,7 +85,7 @@ impl ChangedObject {
         self.chain(view, name.map(|name| domain::by_name(view, &name)).transpose()?.flatten())
     }
 
-    pub(super) fn host_chain<'v>(&self, view: &'v View) -> Result<ChangeChain<'v, Host>, StorageError> {
+    fn host_chain<'v>(&self, view: &'v View) -> Result<ChangeChain<'v, Host>, StorageError> {
         let name = DomainName::parse(&self.name).ok();
         let found = name.map(|name| host::by_name(view, &name)).transpose()?.flatten();
         self.chain(view, found.map(|(_, host)| host))
@@ -110,11 +100,35 @@ impl ChangedObject {
         view: &'v View,
         now: Option<R>,
     ) -> Result<ChangeChain<'v, R>, StorageError> {
-        match self.ended {
-            Some(row) => Ok(ChangeChain::from_end(view, &self.name, row)),
-            None => ChangeChain::begin(view, &self.name, now),
+        if self.ended.is_none() && now.is_some() {
+            return ChangeChain::begin(view, &self.name, now);
         }
+        // If it neither exists nor has ended, the chain is empty.
+        Ok(ChangeChain::from_end(view, &self.name, self.ended.unwrap_or(LAST_ROW)))
     }
+}
+
+type Changes<'v> = Box<dyn Iterator<Item = Result<ObjectChange, StorageError>> + 'v>;
+
+fn changes_of<'v, R: RecordWithHistory + 'static>(
+    chain: ChangeChain<'v, R>,
+    since: JournalKey,
+    wrap: fn(Box<BeforeAndAfter<R::Previous>>) -> ChangeValues,
+) -> Changes<'v> {
+    Box::new(chain.own_links_since(since).map(move |link| -> Result<ObjectChange, StorageError> {
+        let ChainLink { key, mut row, name, before, after, secrets } = link?;
+        let is_own = |kind: ObjectKind, other: &str| kind == R::KIND && other.eq_ignore_ascii_case(&name);
+        let own = changed_objects(&row).into_iter().find(|((kind, other), _)| is_own(*kind, other));
+        let kinds = own.map(|(_, kinds)| kinds).unwrap_or_default();
+        row.events = Vec::new();
+        Ok(ObjectChange {
+            key,
+            row,
+            kinds,
+            secrets,
+            values: wrap(Box::new(BeforeAndAfter { before, after })),
+        })
+    }))
 }
 
 /// The removed objects whose last name this was, from the row `since` on, in the order of their ends.

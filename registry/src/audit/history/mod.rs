@@ -3,11 +3,14 @@
 //!
 //! Overdue tasks that have not run yet are not part of it. Refused commands are only in [`crate::engine::journal`].
 
+mod as_of;
 mod change_chain;
 mod changed_object;
 mod command_preview;
 pub mod field_text;
 
+pub(crate) use as_of::fields_before;
+pub use as_of::{PastState, as_of, last_host_name, state_before};
 pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
 pub(crate) use changed_object::ObjectFinder;
@@ -18,7 +21,7 @@ use crate::{
     auth, contact, domain,
     engine::{
         journal::JournalKey,
-        record_with_history::{FieldTexts, PreviousValues, RecordWithHistory},
+        record_with_history::{FieldTexts, RecordWithHistory},
         refusal::{CommandField, Refusal, RuleError},
     },
     host, registrar, tld,
@@ -165,10 +168,10 @@ fn entry<R: RecordWithHistory>(
         _ => ChangeKind::Changed,
     };
 
-    let fields = |values: &Option<R::Previous>| {
-        values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(view))
+    let fields = |values: &Option<R::Previous>, key: JournalKey| {
+        values.as_ref().map_or(Ok(FieldTexts::new()), |values| fields_before(view, values, key))
     };
-    let mut changes = changes(fields(&before)?, fields(&after)?);
+    let mut changes = changes(fields(&before, key)?, fields(&after, (key.0, key.1.saturating_add(1)))?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
 
     let (by, reason) = field_text::actor(view, &row.by)?;

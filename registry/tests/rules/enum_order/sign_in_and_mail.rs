@@ -65,6 +65,7 @@ pinned! { staff_alerts StaffAlert {
     NoticesDropped = StaffAlert::NoticesDropped { registrant: String::new() },
     CaseDeadline = StaffAlert::CaseDeadline { case: 1, category: Category::Urs, due: T },
     CaseUnanswered = StaffAlert::CaseUnanswered { case: 1 },
+    MassChange = StaffAlert::MassChange { registrar: String::new(), since: T, delegations: 1 },
 } }
 
 pinned! { mail_notices MailNoticeKind {
@@ -93,4 +94,5 @@ pinned! { mail_notices MailNoticeKind {
     RegistrantLink = MailNoticeKind::RegistrantLink,
     LossWarning = MailNoticeKind::LossWarning { is_deleted: true },
     Freeze = MailNoticeKind::Freeze { is_lifted: true },
+    MassChange = MailNoticeKind::MassChange { since: T },
 } }

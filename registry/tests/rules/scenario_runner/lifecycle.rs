@@ -240,6 +240,7 @@ impl LifecycleRunner<'_> {
                         StaffAlert::CaseDeadline { case, .. } | StaffAlert::CaseUnanswered { case } => {
                             format!("case {case}")
                         }
+                        StaffAlert::MassChange { registrar, .. } => format!("{registrar} mass change"),
                         StaffAlert::ProviderSilent { .. } => "service".to_owned(),
                         StaffAlert::DisclosureDeadline { name, due, .. } => {
                             let left = (due.0 - row.due.unwrap_or(row.at).0) / 3_600_000;

@@ -1,0 +1,117 @@
+//! The audit log's selection, objects as of an instant, and the alarm for mass changes.
+
+use crate::{
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, assert_has},
+};
+use registry::{
+    Actor, Command, DAY_MS,
+    audit::mass_changes::FLOOR,
+    contact::ContactDelete,
+    domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
+    host::HostUpdate,
+    registrar,
+};
+
+fn alpha(harness: &Harness) -> Actor {
+    Actor::Registrar(registrar::by_handle(&harness.backend.store().view(), "alpha").unwrap().unwrap().0)
+}
+
+/// Registers a domain of alpha on its host.
+fn delegate(harness: &Harness, name: &str) {
+    harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha"));
+    let hosts = NameServers::Objects(vec!["ns1.alpha-dns.example".into()]);
+    let add = DomainAddRem { hosts, ..DomainAddRem::default() };
+    let update = DomainUpdate { name: name.into(), add, ..DomainUpdate::default() };
+    harness.run_ok(&alpha(harness), Command::DomainUpdate(Box::new(update)));
+}
+
+fn rename_host(harness: &Harness) {
+    let new_name = Some("ns2.alpha-dns.example".into());
+    let update = HostUpdate { name: "ns1.alpha-dns.example".into(), new_name, ..HostUpdate::default() };
+    harness.run_ok(&alpha(harness), Command::HostUpdate(Box::new(update)));
+}
+
+#[tokio::test]
+async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
+    let harness = Harness::new();
+    for n in 0..FLOOR {
+        delegate(&harness, &format!("name{n}.example"));
+    }
+    let task = "Check unusually many changes by";
+    assert!(!harness.get("administrator", "/").await.text.contains(task));
+
+    harness.advance(1000);
+    rename_host(&harness);
+    let link = format!("/journal?registrar=alpha&since={}", harness.now());
+    for user_name in ["administrator", "alpha-owner"] {
+        assert_has(&harness.get(user_name, "/").await, &[task, "/journal?registrar=alpha"]);
+        let page = harness.get(user_name, &link).await;
+        assert!(
+            page.text.contains("ns1.alpha-dns.example") && !page.text.contains("name49.example"),
+            "{}",
+            page.text
+        );
+    }
+    assert!(!harness.get("beta-owner", "/").await.text.contains(task));
+    assert!(!harness.get("beta-owner", &link).await.text.contains("ns1.alpha-dns.example"));
+    assert_eq!(harness.get("administrator", "/journal?since=soon").await.status, 422);
+}
+
+#[tokio::test]
+async fn the_audit_log_finds_a_bulk_action_by_its_number() {
+    let harness = Harness::new();
+    let preview =
+        harness.post("alpha-engineer", "/bulk", &[("names", "alpha-name.test"), ("act", "hold")]).await;
+    confirm(&harness, "alpha-engineer", &preview).await;
+    let log = harness.get("administrator", "/journal?registrar=alpha&change=statuses").await.text;
+    let (_, rest) = log.split_once("/journal?bulk=").unwrap();
+    let number: String = rest.chars().take_while(char::is_ascii_digit).collect();
+    let csv = harness.get("administrator", &format!("/journal?bulk={number}&as=csv")).await.text;
+    assert!(csv.lines().count() == 2 && csv.contains("alpha-name.test"), "{csv}");
+}
+
+#[tokio::test]
+async fn a_deleted_domain_has_a_history_and_a_past_for_staff_and_its_sponsor() {
+    let harness = Harness::new();
+    delegate(&harness, "gone.example");
+    let path = format!("/domains/gone.example/history?at={}", harness.now());
+    harness.advance(1000);
+    rename_host(&harness);
+    let delete = DomainDelete { name: "gone.example".into(), cltrid: None };
+    harness.run_ok(&alpha(&harness), Command::DomainDelete(delete));
+
+    for user_name in ["administrator", "alpha-owner"] {
+        assert_has(&harness.get(user_name, "/domains/gone.example/history").await, &["Deleted"]);
+        let page = harness.get(user_name, &path).await.text;
+        let state =
+            page.split_once("The stored fields").unwrap().1.split_once("State at an earlier").unwrap().0;
+        assert!(state.contains("ns1.alpha-dns.example") && !state.contains("ns2."), "{state}");
+    }
+    assert_eq!(harness.get("beta-owner", &path).await.status, 404);
+    let earlier = format!("/domains/gone.example/history?at={}", harness.now().plus_ms(-DAY_MS));
+    assert_has(&harness.get("administrator", &earlier).await, &["no record of it"]);
+}
+
+#[tokio::test]
+async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
+    let harness = Harness::new();
+    let handle = harness.add_contact("former", "alpha");
+    let path = format!("/contacts/{handle}/history");
+    let then = harness.now().to_string();
+    let reveal =
+        async |reason: &str| harness.post("support", &path, &[("as_of", &then), ("reason", reason)]).await;
+
+    let before = harness.index();
+    for page in [harness.get("support", &format!("{path}?at={then}")).await, reveal("").await] {
+        assert!(page.text.contains("Reveal data") && !page.text.contains("Person of"), "{}", page.text);
+    }
+    assert_has(&reveal("ticket 5").await, &["Person of former"]);
+    assert_eq!(harness.index(), before + 1);
+
+    // Former data is not kept by default.
+    harness.advance(1000);
+    harness.run_ok(&alpha(&harness), Command::ContactDelete(ContactDelete { handle }));
+    let page = reveal("ticket 6").await;
+    assert!(page.status == 200 && !page.text.contains("Person of"), "{}", page.text);
+}

@@ -1,0 +1,166 @@
+//! The stored fields of a domain, host or contact at an instant of the past. They say nothing about the zone.
+
+use super::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectFinder, ObjectKind, host_name_before};
+use crate::{
+    ContactId, RegistrarId, Timestamp,
+    audit::{journal_search::first_at, selection::ChangeType},
+    contact,
+    crypto::seal::Sealed,
+    engine::{
+        journal::JournalKey,
+        record_with_history::{FieldTexts, PreviousValues},
+        tables::{FORMER_CONTACT, FORMER_CONTACT_END},
+    },
+    registrar,
+    retention::RetentionSettings,
+};
+use storage::{Read, StorageError, View};
+
+/// An object as the journal had recorded it up to some row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PastState {
+    /// Its name or handle then.
+    pub name: String,
+    pub sponsor: RegistrarId,
+    pub created: Timestamp,
+    /// The row of its last change until then, and when that was written.
+    pub row: JournalKey,
+    pub changed: Timestamp,
+    /// Without secrets and personal data. Hosts have the names that they had then.
+    pub fields: FieldTexts,
+    object: ChangedObject,
+}
+
+/// The object that had a name at an instant, after all changes up to and including it. `None`: there was none, or it
+/// was imported later.
+pub fn as_of(
+    view: &View,
+    kind: ObjectKind,
+    name: &str,
+    instant: Timestamp,
+) -> Result<Option<PastState>, StorageError> {
+    state_before(view, kind, name, first_at(view, instant.plus_ms(1))?)
+}
+
+/// The same right before a row of the journal.
+pub fn state_before(
+    view: &View,
+    kind: ObjectKind,
+    name: &str,
+    key: JournalKey,
+) -> Result<Option<PastState>, StorageError> {
+    let mut finder = ObjectFinder::new(view, key);
+    let object = if kind == ObjectKind::Host {
+        let name = name.to_ascii_lowercase();
+        finder.find_host(&name, |host| Ok(load(view, host, key)?.is_some_and(|state| state.name == name)))?
+    } else {
+        finder.changed_in(kind, name, key)?
+    };
+    object.map_or(Ok(None), |object| load(view, &object, key))
+}
+
+fn load(view: &View, object: &ChangedObject, key: JournalKey) -> Result<Option<PastState>, StorageError> {
+    let Some(change) = object.last_change_before(view, key)? else { return Ok(None) };
+    let state =
+        |name: String, sponsor: Option<RegistrarId>, created: Option<Timestamp>, fields: FieldTexts| {
+            Some(PastState {
+                name,
+                sponsor: sponsor?,
+                created: created?,
+                row: change.key,
+                changed: change.row.at,
+                fields,
+                object: object.clone(),
+            })
+        };
+
+    match &change.values {
+        ChangeValues::Domain(values) => {
+            let BeforeAndAfter { after: Some(domain), .. } = &**values else { return Ok(None) };
+            Ok(state(object.name.clone(), domain.sponsor, domain.created, fields_before(view, domain, key)?))
+        }
+        ChangeValues::Contact(values) => {
+            let BeforeAndAfter { after: Some(contact), .. } = &**values else { return Ok(None) };
+            let handle = contact.handle.clone().unwrap_or_default();
+            Ok(state(handle, contact.sponsor, contact.created, contact.fields(view)?))
+        }
+        ChangeValues::Host(values) => {
+            let BeforeAndAfter { after: Some(host), .. } = &**values else { return Ok(None) };
+            let mut sponsor = host.sponsor;
+            let mut fields = host.fields(view)?;
+
+            // A subordinate host follows its domain's transfers without a change of its own row.
+            if let Some(Some(domain)) = &host.superordinate
+                && let Some(domain) = state_before(view, ObjectKind::Domain, domain.as_str(), key)?
+            {
+                sponsor = Some(domain.sponsor);
+                replace(&mut fields, "sponsor", registrar::handle_of(view, domain.sponsor)?);
+            }
+            let name = host.name.as_ref().map(ToString::to_string).unwrap_or_default();
+            Ok(state(name, sponsor, host.created, fields))
+        }
+    }
+}
+
+fn replace(fields: &mut FieldTexts, field: &str, text: String) {
+    if let Some((_, value)) = fields.iter_mut().find(|(name, _)| *name == field) {
+        *value = Some(text);
+    }
+}
+
+/// Values as text, with hosts named as they were right before the row `key`.
+pub(crate) fn fields_before(
+    view: &View,
+    values: &impl PreviousValues,
+    key: JournalKey,
+) -> Result<FieldTexts, StorageError> {
+    let mut fields = values.fields(view)?;
+    let mut names = Vec::new();
+    for id in values.host_ids() {
+        names.push(host_name_before(view, *id, key)?.unwrap_or_else(|| format!("number {}", id.0)));
+    }
+    if !names.is_empty() {
+        replace(&mut fields, "name servers", names.join(", "));
+    }
+    Ok(fields)
+}
+
+impl PastState {
+    /// A contact's data of that time. `None`: it was not kept, or is erased or expired. The caller must record the access
+    /// in the journal before it shows anything.
+    pub fn personal_data(&self, view: &View) -> Result<Option<Sealed>, StorageError> {
+        let later = self.object.changes(view, self.row)?.into_iter().rev().filter(|it| it.key != self.row);
+        let days = RetentionSettings::load(view)?.former_contact_days;
+        let now = Timestamp(view.header().state_time);
+        for change in later {
+            if !change.kinds.contains(&ChangeType::Delete) && !change.secrets.contains(&"data") {
+                continue;
+            }
+
+            // A deleted contact's number is known only to the versions themselves.
+            let ended = change.row.due.unwrap_or(change.row.at);
+            let first = |ms: i64| (ms, (ContactId::NONE, 0, 0));
+            for item in view.keys(&FORMER_CONTACT_END, first(ended.0)..first(ended.0 + 1)) {
+                let (_, key) = item?;
+                if (key.1, key.2) == change.key
+                    && let Some(version) = view.get(&FORMER_CONTACT, &key)?
+                    && version.handle == self.name
+                {
+                    // An expired version must stay hidden even if the sweep has not erased it yet.
+                    return Ok((now < ended.plus_days(days)).then_some(version.sealed));
+                }
+            }
+            return Ok(None);
+        }
+        Ok(contact::by_handle(view, &self.name)?.map(|(_, contact)| contact.sealed))
+    }
+}
+
+/// The name under which the history of a host is found: this one, or the last name of a host that was renamed from it.
+pub fn last_host_name(view: &View, name: &str) -> Result<String, StorageError> {
+    let name = name.to_ascii_lowercase();
+    let has_history = |host: &ChangedObject| -> Result<bool, StorageError> {
+        Ok(host.last_change_before(view, (u64::MAX, 0))?.is_some())
+    };
+    Ok(ObjectFinder::new(view, (0, 0)).find_host(&name, has_history)?.map_or(name, |host| host.name))
+}
