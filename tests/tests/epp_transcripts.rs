@@ -173,6 +173,7 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("too_many_api_tokens", "API tokens are not in EPP"),
     ("webhook_url_length", "webhooks are not in EPP"),
     ("too_many_webhooks", "webhooks are not in EPP"),
+    ("too_many_bulk_jobs", "bulk jobs are not in EPP"),
     ("webhook_failing", "webhooks are not in EPP"),
     ("mailbox_limit", "invitations to the control panel are not in EPP"),
     ("not_pending_create", "staff decide about pending creates"),

@@ -61,6 +61,7 @@ will-account-set = Kreditlimit von { $name } ändern
 will-api-token-create = API-Token für einen Registrar erstellen ({ $name })
 will-application-decide = { $name } zum Auktionspreis zuteilen
 will-auction-allocate = Namen einer Auktion zuteilen
+will-bulk-start = Eine Massenaktion starten
 will-approval-settings-set = Einstellungen der Vier-Augen-Freigabe ändern
 will-bank-assign = Bankumsatz { $name } zuordnen
 will-bank-import = Kontoauszug importieren

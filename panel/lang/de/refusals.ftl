@@ -33,6 +33,7 @@ refusal-sponsor-required = Wählen Sie einen Registrar.
 refusal-suspended = Dieser Registrar ist gesperrt. Wenden Sie sich an die Registry.
 refusal-frozen = Der Registrar { $registrar } ist eingefroren. Die Registry muss das zuerst aufheben.
 refusal-not-frozen = Der Registrar { $registrar } ist nicht eingefroren.
+refusal-too-many-bulk-jobs = Es laufen bereits { $max } Massenaktionen. Warten Sie, bis eine beendet ist.
 refusal-status-prohibits = { $name } hat den Status { $status }, der das verhindert.
 object-covered = Eine gesperrte Domain verwendet { $name }. Deshalb kann nur die Registry das ändern.
 refusal-expiry-too-late = Eine Domain kann höchstens { $max } Jahre im Voraus registriert sein. Wählen Sie eine kürzere Laufzeit.

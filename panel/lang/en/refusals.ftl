@@ -35,6 +35,7 @@ refusal-sponsor-required = Select a registrar.
 refusal-suspended = This registrar is suspended. Contact the registry.
 refusal-frozen = The registrar { $registrar } is frozen. The registry must lift the freeze first.
 refusal-not-frozen = The registrar { $registrar } is not frozen.
+refusal-too-many-bulk-jobs = { $max } bulk actions are running already. Wait until one has finished.
 refusal-status-prohibits = { $name } has the status { $status }, which prevents this.
 object-covered = A locked domain uses { $name }, so only registry staff can change it.
 refusal-expiry-too-late = A domain can’t be registered for more than { $max } years ahead. Choose a shorter period.

@@ -33,6 +33,7 @@ refusal-sponsor-required = Sélectionnez un bureau d’enregistrement.
 refusal-suspended = Ce bureau d’enregistrement est suspendu. Contactez le registre.
 refusal-frozen = Le bureau { $registrar } est gelé. Le registre doit d’abord lever le gel.
 refusal-not-frozen = Le bureau { $registrar } n’est pas gelé.
+refusal-too-many-bulk-jobs = { $max } actions groupées sont déjà en cours. Attendez que l’une d’elles soit terminée.
 refusal-status-prohibits = { $name } a le statut { $status }, qui empêche cette action.
 object-covered = Un domaine verrouillé utilise { $name } : seul le registre peut le modifier.
 refusal-expiry-too-late = Un domaine ne peut pas être enregistré plus de { $max } ans à l’avance. Choisissez une durée plus courte.

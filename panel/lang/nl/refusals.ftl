@@ -33,6 +33,7 @@ refusal-sponsor-required = Selecteer een registrar.
 refusal-suspended = Deze registrar is geschorst. Neem contact op met de registry.
 refusal-frozen = De registrar { $registrar } is bevroren. De registry moet de bevriezing eerst opheffen.
 refusal-not-frozen = De registrar { $registrar } is niet bevroren.
+refusal-too-many-bulk-jobs = Er lopen al { $max } bulkacties. Wacht tot er een klaar is.
 refusal-status-prohibits = { $name } heeft de status { $status }, die dit verhindert.
 object-covered = Een vergrendeld domein gebruikt { $name }. Daarom kan alleen de registry dit wijzigen.
 refusal-expiry-too-late = Een domein kan niet meer dan { $max } jaar vooruit zijn geregistreerd. Kies een kortere periode.

@@ -35,6 +35,7 @@ const ROUTINE: &[&str] = &[
     "webhook_record",
     "inbox_mail_send",
     "index_build",
+    "bulk_step",
     "usage_count",
     "delegation_report",
     "figures_count",

@@ -123,7 +123,8 @@ impl ChangeSelection {
 
     /// No selected row is before this one.
     pub fn first_key(&self, db: &impl Read) -> Result<JournalKey, StorageError> {
-        let of_bulk = (self.bulk.unwrap_or(0) / BULK_NUMBERS_PER_INDEX, 0);
+        let job = self.bulk.map(|number| crate::bulk::by_number(db, number)).transpose()?.flatten();
+        let of_bulk = job.map_or((self.bulk.unwrap_or(0) / BULK_NUMBERS_PER_INDEX, 0), |job| job.row);
         Ok(self.since.map(|since| first_at(db, since)).transpose()?.map_or(of_bulk, |key| key.max(of_bulk)))
     }
 

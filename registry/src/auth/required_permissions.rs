@@ -40,7 +40,8 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::SandboxRequest(_)
         | Command::SandboxPoll(_)
         | Command::SandboxBalance(_) => Some(DomainWrite),
-        Command::RegistryLockAct(_) => Some(DomainWrite),
+        Command::RegistryLockAct(_) | Command::BulkStart(_) => Some(DomainWrite),
+        Command::BulkStep(_) => Some(ClusterOperate),
         Command::DomainUpdate(update) if is_hold(update) => Some(DomainHold),
         Command::DomainCreate(_)
         | Command::DomainRenew(_)
@@ -270,6 +271,14 @@ pub(super) fn required_permissions(
     if let Command::RegistrarOnboard(onboard) = requested {
         let mut all = vec![Permission::RegistrarManage, Permission::RegistrarAccess, Permission::UserManage];
         all.extend((!onboard.accounts.is_empty()).then_some(Permission::AccountCredit));
+        return Ok(all);
+    }
+    if let Command::BulkStart(start) = requested {
+        // Each change checks its author again, but the approver is only checked here.
+        let changes_contacts = by.is_operator() && start.work.kind() == crate::bulk::BulkKind::Undo;
+        let mut all = vec![Permission::DomainWrite];
+        all.extend(changes_contacts.then_some(Permission::ContactWrite));
+        all.extend(start.waives_fees.then_some(Permission::AccountCredit));
         return Ok(all);
     }
     let sets_price = match requested {

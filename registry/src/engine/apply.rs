@@ -125,6 +125,9 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
                 let row = writer.next_key();
                 writer.write_command(tx, request, subject, outcome.clone(), events)?;
                 crate::sandbox::follow_command(tx, &mut writer, row)?;
+                if let (Command::BulkStep(step), Outcome::Done(_)) = (command, &outcome) {
+                    crate::bulk::run_step(tx, &mut writer, step)?;
+                }
             }
             Ok(outcome)
         }
@@ -243,7 +246,7 @@ pub(crate) fn execute(
 }
 
 /// The checks before every rule: the actor is permitted, and the data was sealed with keys that are in use.
-fn authorize(ctx: &RuleContext<'_>, command: &Command, rule: &dyn Rule) -> Result<(), RuleError> {
+pub(crate) fn authorize(ctx: &RuleContext<'_>, command: &Command, rule: &dyn Rule) -> Result<(), RuleError> {
     registrar::ensure_not_suspended(ctx, ctx.by)?;
     auth::ensure_permitted(ctx, ctx.by, command, ctx.at)?;
     rule.epochs().into_iter().flatten().try_for_each(|epoch| keys::ensure_epoch_in_use(ctx, epoch))

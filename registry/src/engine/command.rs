@@ -357,6 +357,8 @@ commands! {
     RegistrarFreeze(crate::registrar::RegistrarFreeze) "registrar_freeze" since 5, approval never, locks unrelated;
     RegistrarUnfreeze(Box<crate::registrar::RegistrarUnfreeze>) "registrar_unfreeze" since 5,
         approval always, locks unrelated;
+    BulkStart(Box<crate::bulk::BulkStart>) "bulk_start" since 5, approval always, locks unrelated;
+    BulkStep(Box<crate::bulk::BulkStep>) "bulk_step" since 5, approval never, locks inherited;
 }
 
 impl Command {

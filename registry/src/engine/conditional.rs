@@ -132,7 +132,8 @@ impl Rule for Conditional {
     }
 }
 
-fn current_row(
+/// The journal row that last changed an object, after its overdue tasks.
+pub(crate) fn current_row(
     ctx: &RuleContext<'_>,
     kind: ObjectKind,
     object: &str,

@@ -45,7 +45,7 @@ pub fn is_timely(issued: Timestamp, at: Timestamp) -> bool {
 pub struct JournalRow {
     /// State time when the row was written. It never decreases along the journal.
     pub at: Timestamp,
-    /// For a scheduled task, the instant at which it takes effect; `None` for a command.
+    /// For a scheduled task or an item of a bulk job, the instant at which it takes effect; `None` for a command.
     pub due: Option<Timestamp>,
     pub issued: Timestamp,
     pub svtrid: SvTrid,
@@ -220,6 +220,25 @@ impl JournalWriter {
             bulk: None,
         };
         self.write(tx, &row)?;
+        tx.keep();
+        Ok(())
+    }
+
+    /// Writes the row of one change of a bulk job. It has a `due` like a task's, because the svTRID is that of its batch.
+    pub(crate) fn write_bulk_item(
+        &mut self,
+        tx: &mut Tx,
+        subject: JournalSubject,
+        outcome: Outcome,
+        events: Vec<Event>,
+    ) -> Result<(), StorageError> {
+        let JournalSubject { by, approver, command, object, bulk } = subject;
+        let JournalWriter { at, issued, svtrid, .. } = *self;
+        let due = Some(at);
+        self.write(
+            tx,
+            &JournalRow { at, due, issued, svtrid, by, approver, command, object, outcome, events, bulk },
+        )?;
         tx.keep();
         Ok(())
     }

@@ -172,6 +172,10 @@ pub enum Reply {
     DomainAged {
         days: u16,
     },
+    /// The number of the job, and of its bulk action in the journal.
+    BulkStarted {
+        number: u64,
+    },
 }
 
 impl Reply {

@@ -580,6 +580,8 @@ refusals! {
     Frozen { registrar: String } =>
         "frozen", 2304, None, "{registrar} is frozen; the registry's staff must lift the freeze first";
     NotFrozen { registrar: String } => "not_frozen", 2303, None, "{registrar} is not frozen";
+    TooManyBulkJobs { max: u8 } =>
+        "too_many_bulk_jobs", 2306, None, "{max} bulk jobs are running already; wait until one has finished";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -82,6 +82,9 @@ pub struct RuleContext<'t> {
     pub(crate) objects_changed: u16,
     /// How far a sandbox has moved the dates of the task's domain back. 0 unless it is being aged.
     pub(crate) aged_ms: i64,
+    /// Whether the command is part of staff's undo. It may then change client statuses and rename a shared host, but
+    /// can't pass a lock.
+    pub(crate) is_staff_undo: bool,
     /// The number of the bulk action that the request names.
     pub(crate) bulk: Option<u64>,
 }
@@ -108,6 +111,7 @@ impl<'t> RuleContext<'t> {
             aged_ms: aged.map_or(0, |(_, ms)| *ms),
             bulk: None,
             objects_changed: 0,
+            is_staff_undo: false,
         }
     }
 
@@ -138,6 +142,11 @@ impl<'t> RuleContext<'t> {
     /// Notes that a task has changed so many objects, so that one command does not do too much.
     pub(crate) fn count_changed(&mut self, objects: usize) {
         self.objects_changed = u16::try_from(objects).unwrap_or(u16::MAX);
+    }
+
+    /// Whether the command has a client's side of statuses and locks: a registrar sends it, or staff undo what one sent.
+    pub(crate) fn acts_as_client(&self) -> bool {
+        self.by.registrar().is_some() || self.is_staff_undo
     }
 
     pub(crate) fn emit(&mut self, event: Event) {
@@ -176,6 +185,7 @@ impl<'t> RuleContext<'t> {
             aged_ms: self.aged_ms,
             bulk: self.bulk,
             objects_changed: 0,
+            is_staff_undo: false,
         };
 
         let result = rule(&mut ctx);

@@ -374,6 +374,10 @@ declare! {
     CASE_QUEUE: built_by(&INDEX_BUILD);
     REGISTRAR_JOURNAL: built_by(&INDEX_BUILD);
     LEDGER_SUM: built_by(&INDEX_BUILD);
+    // Like the journal, jobs and their results name what existed then.
+    BULK_JOB: none();
+    BULK_RUNNING: index_of(&BULK_JOB, |number, it| list(it.running_key(*number)), |key| key.1);
+    BULK_RESULT: none();
     DATA_REPAIR: deadline(|db, _, _| task_of(db, &TaskTarget::DataRepair));
     // The past: it names what existed then.
     JOURNAL: none();

@@ -410,6 +410,13 @@ pub const REGISTRAR_JOURNAL: Index<(RegistrarId, JournalKey)> = Index::new(118, 
 /// The ledger's entries, added up by account, month and kind.
 pub const LEDGER_SUM: Table<indexes::LedgerGroup, indexes::LedgerSum> = Table::new(119, "ledger_sum");
 
+/// Undos and other bulk jobs, by the number of their bulk action.
+pub const BULK_JOB: Table<u64, crate::bulk::BulkJob> = Table::new(182, "bulk_job");
+/// (the author's registrar or 0, job): the jobs that are not finished.
+pub const BULK_RUNNING: Index<(RegistrarId, u64)> = Index::new(183, "bulk_running");
+/// (job, the item's number from 0) → what became of it.
+pub const BULK_RESULT: Table<(u64, u64), crate::bulk::BulkResult> = Table::new(184, "bulk_result");
+
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
 pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
 /// The same for tables that only creates search. They get the memory that DAS leaves.

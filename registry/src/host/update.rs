@@ -132,9 +132,9 @@ impl HostUpdate {
 }
 
 /// The new name must be one that a new host could have. An external host can't be renamed while other registrars'
-/// domains use it.
+/// domains use it, unless staff undo a rename.
 fn rename(ctx: &RuleContext<'_>, id: HostId, new: &mut Host, text: &str) -> Result<(), RuleError> {
-    if new.superordinate.is_none() {
+    if new.superordinate.is_none() && !ctx.is_staff_undo {
         ensure_linked_only_by(ctx, &DOMAIN_HOST, id, new.sponsor, new.name.as_str())?;
     }
     let name = parse_free_name(ctx, text)?;

@@ -172,7 +172,8 @@ impl JournalCounter<'_> {
         row: &JournalRow,
         was: &DomainPrevious,
     ) -> Result<(), StorageError> {
-        let is_deadline = row.due.is_some() && &*row.command != crate::sandbox::SHIFT_TASK;
+        let is_deadline =
+            row.due.is_some() && row.bulk.is_none() && &*row.command != crate::sandbox::SHIFT_TASK;
         if is_deadline && matches!(was.stage, Some(DomainStage::PendingRestore { .. })) {
             let sponsor = was.sponsor.or(self.sponsor(row)?);
             self.add(name.as_str(), effective(row), sponsor, Figure::RestoredWithoutReport, 1);

@@ -123,7 +123,7 @@ pub(crate) fn update_staff_statuses(
     update: &StatusUpdate<'_>,
 ) -> Result<Statuses, RuleError> {
     let is_empty = update.add.is_empty() && update.rem.is_empty();
-    if ctx.by.registrar().is_some() || is_empty || !Feature::StatusCauses.is_on(ctx)? {
+    if ctx.acts_as_client() || is_empty || !Feature::StatusCauses.is_on(ctx)? {
         return domain.statuses.apply_update(ctx, update.add, update.rem);
     }
 

@@ -125,7 +125,7 @@ pub(crate) fn ensure_not_covered(
     object: &str,
     status: Status,
 ) -> Result<(), RuleError> {
-    if ctx.by.registrar().is_none() {
+    if !ctx.acts_as_client() {
         return Ok(());
     }
 

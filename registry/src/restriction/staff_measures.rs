@@ -82,7 +82,7 @@ impl StatusUpdate<'_> {
         ctx: &mut RuleContext<'_>,
         old: Statuses,
     ) -> Result<Statuses, RuleError> {
-        if ctx.by.registrar().is_some() || !Feature::StaffMeasures.is_on(ctx)? {
+        if ctx.acts_as_client() || !Feature::StaffMeasures.is_on(ctx)? {
             return old.apply_update(ctx, self.add, self.rem);
         }
         let held = StaffStatuses::load(ctx, self.object)?;

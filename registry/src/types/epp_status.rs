@@ -83,7 +83,7 @@ impl Statuses {
         add: &[String],
         rem: &[String],
     ) -> Result<Statuses, RuleError> {
-        let by_registrar = ctx.by.registrar().is_some();
+        let by_registrar = ctx.acts_as_client();
         let is_yours = |status: Status| status.is_client_status() == by_registrar;
         let not_yours = |word: &String| Refusal::StatusNotSettable { status: word.clone() };
 

@@ -83,6 +83,7 @@ macro_rules! pinned {
 mod actors;
 mod announcements;
 mod billing;
+mod bulk_jobs;
 mod cases;
 mod clearinghouse;
 mod deliveries;
@@ -362,6 +363,8 @@ pinned! { commands Command {
     IndexBuild = crate::indexes::build(1),
     RegistrarFreeze = crate::freeze::freeze("alpha"),
     RegistrarUnfreeze = crate::freeze::unfreeze("alpha", true),
+    BulkStart = crate::bulk_jobs::undo_all_of_alpha(1),
+    BulkStep = crate::bulk_jobs::last_step(1),
 } }
 
 pinned! { number_series NumberSeries {
@@ -493,6 +496,7 @@ pinned! { replies Reply {
     Announced = Reply::Announced { id: 1 },
     ApplicationCreated = Reply::ApplicationCreated { name: String::new(), created: T, id: 1, phase: crate::launch::phase("sunrise"), weak_authinfo: None },
     DomainAged = Reply::DomainAged { days: 1 },
+    BulkStarted = Reply::BulkStarted { number: 1 },
 } }
 
 pinned! { arrivals ImportItem {

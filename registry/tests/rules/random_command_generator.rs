@@ -18,7 +18,7 @@ use registry::{
     types::authinfo::AuthProof,
     zone::ZoneFollower,
 };
-use storage::{Store, View};
+use storage::{Read, Store, View};
 
 /// A step in a random history.
 #[derive(Clone, Debug)]
@@ -373,6 +373,14 @@ fn authored_command(kind: usize, author: usize, object: usize, view: &View) -> (
             && let Some(copy) = next_copy(view) =>
         {
             (Actor::System, copy)
+        }
+        kind if kind % 4 == 1
+            && let Some(step) = crate::bulk_jobs::next_step(view) =>
+        {
+            (Actor::System, step)
+        }
+        13 if object < 4 => {
+            (operator().with_reason("a theft"), crate::bulk_jobs::undo_all_of_alpha(view.header().index))
         }
         kind if kind >= FIRST_DS_AUTOMATION => {
             ds_automation::random(kind - FIRST_DS_AUTOMATION, object, view)

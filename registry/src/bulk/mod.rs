@@ -1,0 +1,147 @@
+//! Bulk jobs: an undo, a restore of many domains, or one change to a whole portfolio.
+//!
+//! [`BulkStart`] stores one record, with at most one approval. The leader plans outside the rules ([`BulkRunner`]), and
+//! sends the plan in batches ([`BulkStep`]). Each change is an ordinary command in the author's name, with a journal row
+//! of its own. The record has a cursor, so any leader can plan again and continue.
+
+mod commands;
+mod plan;
+mod portfolio;
+mod review;
+mod runner;
+mod start;
+mod step;
+mod undo;
+
+pub use commands::PlanError;
+pub use review::{ChangeGroup, PlanReview, ReviewedItem, review, unknown_group};
+pub use runner::BulkRunner;
+pub use start::{BulkStart, BulkWork, Portfolio, RUNNING_MAX};
+pub(crate) use step::run_step;
+pub use step::{BulkAction, BulkChange, BulkItem, BulkStep};
+
+use crate::{
+    Actor, Refusal, RegistrarId, Timestamp,
+    audit::history::ObjectKind,
+    engine::{
+        journal::JournalKey,
+        tables::{BULK_JOB, BULK_RUNNING, JOURNAL},
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+use words::words;
+
+words! {
+    pub enum BulkKind {
+        Undo = "undo",
+        Restore = "restore",
+        NameServer = "name_server",
+        Contact = "contact",
+    }
+}
+
+words! {
+    /// What was changed, or is to be changed. A job goes through the fields in this order, so that a domain is back
+    /// before its hosts, and a client's prohibition stops nothing. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum BulkField {
+        Deletion = "deletion",
+        Transfer = "transfer",
+        StatusesSet = "statuses_set",
+        AuthInfo = "authinfo",
+        /// A host's name and addresses. They are one value, because only some names can have addresses.
+        Host = "host",
+        HostDeletion = "host_deletion",
+        ContactData = "contact_data",
+        Registrant = "registrant",
+        Contacts = "contacts",
+        /// Name servers, DS records and keys. They are one value, because a mixture would not validate.
+        Delegation = "delegation",
+        StatusesRemoved = "statuses_removed",
+        Restore = "restore",
+        Creation = "creation",
+        Expiry = "expiry",
+    }
+}
+
+words! {
+    /// Why something is listed and left. The order is replicated: append only.
+    #[derive(Serialize, Deserialize)]
+    pub enum LeftReason {
+        ChangedSince = "changed_since" => "somebody has changed it since; check its history, and correct it by hand",
+        Transferred = "transferred" => "it has another sponsor now; move it back, and undo again",
+        Created = "created" => "a create is not undone; delete the object if nobody wants it",
+        Renewed = "renewed" => "added years stay; staff can refund their charge",
+        LostYears = "lost_years" => "years were lost; renew the domain, for which staff can waive the fee",
+        Restored = "restored" => "a single restore is not undone; delete the domain again",
+        Gone = "gone" => "the object, or one that it needs, is gone for good; create it again",
+        ServerStatus = "server_status" => "server statuses are not undone; change them with their hold, lock or case",
+        NoFormerData = "no_former_data" => "the former data is not kept; get it from the registrar's own records",
+        Refused = "refused" => "the rules refuse it; remove the cause, and start again",
+        Failed = "failed" => "it met an internal error; run `namingo-admin data check`",
+    }
+    /// What happened, and what to do instead.
+    pub fn advice;
+}
+
+/// One field of one object. A job takes its items in the order of their positions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct BulkPosition {
+    pub field: BulkField,
+    pub kind: ObjectKind,
+    pub object: String,
+    /// A field can have two items: one that is listed, and one that is undone, because it came later.
+    pub is_change: bool,
+}
+
+/// The record of a job. Its key is the number of its bulk action in the journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BulkJob {
+    pub order: BulkStart,
+    pub author: Actor,
+    /// The journal row that started it.
+    pub row: JournalKey,
+    pub started: Timestamp,
+    pub finished: Option<Timestamp>,
+    /// The last item that is done.
+    pub cursor: Option<BulkPosition>,
+    pub changed: u64,
+    pub left: u64,
+    /// How many items the leader expects in all; `None` before the first batch.
+    pub total: Option<u64>,
+}
+
+impl Record for BulkJob {}
+
+impl BulkJob {
+    /// The second user, if one had to approve it.
+    pub fn approver(&self, db: &impl Read) -> Result<Option<Actor>, StorageError> {
+        Ok(db.get(&JOURNAL, &self.row)?.and_then(|row| row.approver))
+    }
+
+    /// Its key among the running jobs. Those of staff have no registrar.
+    pub(crate) fn running_key(&self, number: u64) -> Option<(RegistrarId, u64)> {
+        self.finished.is_none().then(|| (self.author.registrar().unwrap_or(RegistrarId::NONE), number))
+    }
+}
+
+/// What became of one item.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BulkResult {
+    pub position: BulkPosition,
+    /// `None`: it was changed.
+    pub left: Option<LeftReason>,
+    pub refusal: Option<Refusal>,
+}
+
+impl Record for BulkResult {}
+
+pub fn by_number(db: &impl Read, number: u64) -> Result<Option<BulkJob>, StorageError> {
+    db.get(&BULK_JOB, &number)
+}
+
+/// The numbers of the jobs that are not finished, those of staff first.
+pub fn running(db: &impl Read) -> Result<Vec<u64>, StorageError> {
+    db.keys(&BULK_RUNNING, ..).map(|key| key.map(|(_, number)| number)).collect()
+}

@@ -1,0 +1,220 @@
+//! What a bulk job would do. Its whole plan runs on a draft, so the review knows the refusals, fees and verification cases.
+
+use super::{
+    BulkAction, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, LeftReason, PlanError,
+    commands::CommandBuilder,
+    plan::{Group, Planner},
+    step::Execution,
+};
+use crate::{
+    Actor, Command, ContactId, HostId, RegistrarId, Timestamp,
+    billing::{Currency, Money},
+    crypto::seal::{Keys, NONCE_BYTES},
+    domain::{self, NameServers},
+    engine::{
+        apply,
+        event::Event,
+        journal::JournalWriter,
+        record_with_history::RecordChange,
+        scheduler,
+        tables::{CONTACT, FORMER_NAME, HOST},
+    },
+    registrar,
+};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
+use storage::{Read, StorageError, View};
+
+/// How many objects of a group are named.
+const EXAMPLES_MAX: usize = 3;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PlanReview {
+    /// The selected changes of an undo by their new value, the largest group first.
+    pub groups: Vec<ChangeGroup>,
+    /// In the order of the job.
+    pub items: Vec<ReviewedItem>,
+    /// What the registrars would pay, for each currency.
+    pub fees: Vec<Money>,
+    /// How many domains get another registrant.
+    pub new_registrants: u64,
+    /// How many changes begin or change the verification of a registrant.
+    pub verifications: u64,
+    /// How many domains get other name servers, and keep their DS records.
+    pub signed: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChangeGroup {
+    /// For [`BulkWork::Undo`], to leave it out.
+    pub key: u64,
+    pub field: BulkField,
+    pub value: Vec<String>,
+    pub objects: u64,
+    pub examples: Vec<String>,
+    pub is_excluded: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReviewedItem {
+    pub result: BulkResult,
+    /// What the object gets; what it loses begins with a minus.
+    pub value: Vec<String>,
+}
+
+/// What a job of `author` would do if it ran at `at`. Nothing is changed.
+pub fn review(
+    view: &View,
+    order: &BulkStart,
+    author: &Actor,
+    keys: &Keys,
+    at: Timestamp,
+) -> Result<PlanReview, PlanError> {
+    let mut members: BTreeMap<Group, (u64, Vec<String>)> = BTreeMap::new();
+    let plan = Planner::new(view, order)?.plan_all(|group, name| {
+        let (count, examples) = members.entry(group).or_default();
+        *count += 1;
+        examples.extend((examples.len() < EXAMPLES_MAX).then(|| name.to_owned()));
+    })?;
+
+    let mut review = PlanReview::default();
+    for (group, (objects, examples)) in members {
+        let key = group.key();
+        let is_excluded = matches!(&order.work, BulkWork::Undo { excluded, .. } if excluded.contains(&key));
+        let value = group_value(view, &group)?;
+        review.groups.push(ChangeGroup { key, field: group.field, value, objects, examples, is_excluded });
+    }
+    review.groups.sort_by_key(|group| Reverse(group.objects));
+
+    let (mut tx, _) = apply::begin_dry_run(view, at);
+    let at = Timestamp(tx.header().state_time);
+    let mut fees: BTreeMap<Currency, i64> = BTreeMap::new();
+    for ((position, (_, target)), index) in plan.into_iter().zip(view.header().index + 1..) {
+        // Nothing that is sealed here leaves the draft.
+        let nonce: fn() -> [u8; NONCE_BYTES] = || [0; NONCE_BYTES];
+        let builder = CommandBuilder { db: &tx, view, author, reason: &order.reason, keys, nonce };
+        let change = match builder.action(&position, &target, None)? {
+            BulkAction::Change(change) => change,
+            BulkAction::Leave(reason) => {
+                let result = BulkResult { position, left: Some(reason), refusal: None };
+                review.items.push(ReviewedItem { result, value: Vec::new() });
+                continue;
+            }
+        };
+
+        let mut writer = JournalWriter::dry(index, at);
+        let mut budget = scheduler::OVERDUE_MAX;
+        let (left, refusal) =
+            match change.execute(&mut tx, &mut writer, order, author, &position, &mut budget)? {
+                Execution::Done(_, events) => {
+                    tx.keep();
+                    review.count(&tx, order, &events, &mut fees)?;
+                    (None, None)
+                }
+                Execution::Refused(refusal) => (Some(LeftReason::Refused), Some(refusal)),
+                Execution::Failed => (Some(LeftReason::Failed), None),
+                Execution::Outdated => (Some(LeftReason::ChangedSince), None),
+            };
+        let result = BulkResult { position, left, refusal };
+        review.items.push(ReviewedItem { result, value: command_value(&change.command) });
+    }
+
+    let fees = fees.into_iter().map(|(currency, units)| Money { units, currency });
+    review.fees = fees.filter(|money| money.units != 0).collect();
+    Ok(review)
+}
+
+/// A key that an undo leaves out, although its selection has no such group.
+pub fn unknown_group(view: &View, order: &BulkStart) -> Result<Option<u64>, PlanError> {
+    let BulkWork::Undo { excluded, .. } = &order.work else { return Ok(None) };
+    let mut unknown: BTreeSet<u64> = excluded.iter().copied().collect();
+    Planner::new(view, order)?.plan_all(|group, _| {
+        unknown.remove(&group.key());
+    })?;
+    Ok(unknown.first().copied())
+}
+
+impl PlanReview {
+    /// Adds the effects of one change.
+    fn count(
+        &mut self,
+        db: &impl Read,
+        order: &BulkStart,
+        events: &[Event],
+        fees: &mut BTreeMap<Currency, i64>,
+    ) -> Result<(), StorageError> {
+        let mut verifies = false;
+        for event in events {
+            match event {
+                Event::LedgerEntry(entry) => {
+                    *fees.entry(entry.money.currency).or_default() -= entry.money.units;
+                }
+                Event::Case(_) => verifies = true,
+                Event::Domain { name, change: RecordChange::Updated { was, .. } } => {
+                    verifies |= was.verification.is_some();
+                    self.new_registrants += u64::from(was.registrant.is_some());
+                    if order.work.kind() == BulkKind::NameServer {
+                        self.signed +=
+                            u64::from(domain::by_name(db, name)?.is_some_and(|it| !it.ds.is_empty()));
+                    }
+                }
+                _ => {}
+            }
+        }
+        self.verifications += u64::from(verifies);
+        Ok(())
+    }
+}
+
+fn group_value(view: &View, group: &Group) -> Result<Vec<String>, StorageError> {
+    let mut value = group.words.clone();
+    for id in group.ids.iter().copied() {
+        let present = match group.field {
+            BulkField::Delegation => view.get(&HOST, &HostId(id))?.map(|host| host.name.to_string()),
+            BulkField::Transfer => Some(registrar::handle_of(view, RegistrarId(id))?),
+            _ => view.get(&CONTACT, &ContactId(id))?.map(|contact| contact.handle),
+        };
+        value.extend(if present.is_some() { present } else { view.get(&FORMER_NAME, &id)? });
+    }
+    value.dedup();
+    Ok(value)
+}
+
+fn command_value(command: &Command) -> Vec<String> {
+    let names = |servers: &NameServers| match servers {
+        NameServers::Objects(names) => names.clone(),
+        NameServers::Attributes(servers) => servers.iter().map(|(name, _)| name.clone()).collect(),
+    };
+    let (mut gets, loses): (Vec<String>, Vec<String>) = match command {
+        Command::DomainUpdate(update) => {
+            let [mut gets, loses] = [&update.add, &update.rem].map(|part| {
+                let contacts = part.contacts.iter().map(|(role, handle)| format!("{role}={handle}"));
+                names(&part.hosts)
+                    .into_iter()
+                    .chain(contacts)
+                    .chain(part.statuses.clone())
+                    .collect::<Vec<_>>()
+            });
+            gets.extend(update.registrant.clone());
+            gets.extend(
+                update.secdns.iter().flat_map(|it| &it.add.ds).map(|ds| format!("DS {}", ds.key_tag)),
+            );
+            (gets, loses)
+        }
+        Command::HostUpdate(update) => {
+            let addresses = update.add.addresses.iter().map(ToString::to_string);
+            let gets = update.new_name.iter().cloned().chain(addresses).chain(update.add.statuses.clone());
+            (gets.collect(), update.rem.statuses.clone())
+        }
+        Command::HostCreate(create) => {
+            (create.addresses.iter().map(ToString::to_string).collect(), Vec::new())
+        }
+        Command::ContactUpdate(update) => (update.add.clone(), update.rem.clone()),
+        _ => Default::default(),
+    };
+    let lost: Vec<String> = loses.iter().filter(|it| !gets.contains(it)).map(|it| format!("-{it}")).collect();
+    gets.extend(lost);
+    gets
+}

@@ -1,0 +1,325 @@
+//! Undo: each field that it covers, what it lists and leaves, and what still holds.
+
+use super::*;
+use crate::{
+    cases::{new_case, open_case},
+    delegations::cds,
+    determinism::assert_consistent,
+    four_eyes_approval::{approve, with_staff},
+    freeze::freeze,
+    refusals::domain_lifecycle::{renew, transfer, valid_proof},
+    retention::named,
+    users_and_sessions,
+};
+use registry::{
+    billing::Reconciliation,
+    bulk::{BulkAction, BulkField},
+    cases::{Category, Measure},
+    contact::{ContactRole, ContactUpdate},
+    domain::{SecDnsUpdate, TransferOp},
+    engine::tables::JOURNAL,
+    host::{HostAddRem, HostDelete, HostUpdate},
+    poll::queue,
+    tld::{self, CdsPolicy, Policy},
+    types::authinfo::AuthProof,
+};
+use test_support::Rng;
+
+const EVIL_GLUE: &str = "208.77.190.66";
+
+/// Undoes all that alpha has done since the objects were made.
+fn undo(fixture: &Fixture) -> BulkStart {
+    order(fixture, undo_of(ChangeSelection { since: Some(START.plus_ms(DAY)), ..ChangeSelection::default() }))
+}
+
+fn change(name: &str, edit: impl FnOnce(&mut DomainUpdate)) -> Command {
+    let mut change = DomainUpdate { name: name.into(), ..DomainUpdate::default() };
+    edit(&mut change);
+    update(change)
+}
+
+fn set_ds(name: &str, tag: u16) -> Command {
+    let add = SecDns { ds: vec![ds(tag)], ..SecDns::default() };
+    change(name, |it| it.secdns = Some(SecDnsUpdate { rem_all: true, add, ..SecDnsUpdate::default() }))
+}
+
+fn change_host(name: &str, new_name: Option<&str>, rem: &[&str], add: &[&str]) -> Command {
+    // What is no address is a status.
+    let part = |words: &[&str]| HostAddRem {
+        addresses: words.iter().filter_map(|word| word.parse().ok()).collect(),
+        statuses: words.iter().filter(|word| word.starts_with("client")).map(ToString::to_string).collect(),
+    };
+    let new_name = new_name.map(str::to_owned);
+    Command::HostUpdate(Box::new(HostUpdate { name: name.into(), new_name, rem: part(rem), add: part(add) }))
+}
+
+fn delete_host(name: &str) -> Command {
+    Command::HostDelete(HostDelete { name: name.into() })
+}
+
+fn extend(fixture: &Fixture, text: &str) -> Command {
+    let found = registry::domain::by_name(&fixture.view(), &name(text)).unwrap();
+    renew(text, &found.map_or(START, |domain| domain.expiry).date(), 1)
+}
+
+#[test]
+fn one_approval_undoes_every_covered_field_during_a_freeze() {
+    let fixture = with_staff(registry());
+    fixture.done(&BETA, create_host("ns.other.invalid", &[]));
+    let before = state(&fixture);
+    let contact_lock = vec!["clientUpdateProhibited".to_owned()];
+    let contact_lock =
+        ContactUpdate { handle: "adm-1".into(), add: contact_lock, ..ContactUpdate::default() };
+    for command in DOMAINS.map(|name| swap(name, NS0, EVIL)).into_iter().chain([
+        swap("a.test", EVIL, "ns.other.invalid"),
+        set_ds("a.test", 666),
+        delete_host(NS0),
+        change_host(GLUE_HOST, Some("ns.away.invalid"), &[GLUE], &["clientUpdateProhibited"]),
+        change("b.test", |it| it.registrant = Some("tec-1".into())),
+        change("b.test", |it| it.add.contacts = vec![(ContactRole::Billing, "tec-1".into())]),
+        change("b.test", |it| it.authinfo = Some(strong())),
+        statuses("a.test", &["clientHold", "clientUpdateProhibited"], &[]),
+        update_contact(&fixture, "reg-1", &named("Mallory Example")),
+        Command::ContactUpdate(Box::new(contact_lock)),
+        delete("b.example"),
+    ]) {
+        fixture.done(&ALPHA, command);
+    }
+    fixture.done(&BETA, transfer("b.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&users_and_sessions::staff("ada"), freeze("alpha"));
+    let messages = queue::len(&fixture.view(), ALPHA_ID).unwrap();
+
+    approve(&fixture, start(undo(&fixture)));
+    let results = finish(&fixture, 1);
+    assert_eq!(left(&results), NOTHING);
+    assert_eq!(state(&fixture), before);
+    assert_eq!(balance(&fixture), 1600, "the fee applies unless it is waived");
+
+    let view = fixture.view();
+    let rows: Vec<_> =
+        view.range(&JOURNAL, ..).map(|row| row.unwrap().1).filter(|row| row.bulk == Some(1)).collect();
+    let names = |row: &registry::engine::journal::JournalRow| {
+        (row.by.user_name(), row.approver.as_ref().and_then(Actor::user_name)) == (Some("ada"), Some("bob"))
+    };
+    assert!(rows.len() == results.len() && rows.iter().all(names), "{rows:?}");
+    assert!(queue::len(&view, ALPHA_ID).unwrap() >= messages + results.len() as u64);
+    assert_consistent(&view);
+}
+
+#[test]
+fn an_honest_group_stays_and_is_what_a_later_theft_goes_back_to() {
+    let fixture = registry();
+    for command in [
+        swap("a.example", NS0, NS1),
+        swap("b.example", NS0, NS1),
+        swap("b.example", NS1, EVIL),
+        swap("a.test", NS0, EVIL),
+        swap("b.test", NS0, EVIL),
+        swap("b.test", EVIL, NS1),
+        swap("a.example", NS1, NS1),
+    ] {
+        fixture.done(&ALPHA, command);
+    }
+    let mut order = undo(&fixture);
+    let groups = review(&fixture, &staff(), &order).groups;
+    assert_eq!(Vec::from_iter(groups.iter().map(|it| (&*it.value[0], it.objects))), [(NS1, 3), (EVIL, 3)]);
+
+    let BulkWork::Undo { excluded, .. } = &mut order.work else { unreachable!() };
+    excluded.extend([groups[0].key, 7]);
+    assert_eq!(bulk::unknown_group(&fixture.view(), &order).unwrap(), Some(7));
+    assert_eq!(run(&fixture, &staff(), order).1, ["b.test delegation changed_since"]);
+    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS1, NS1, NS0, NS1].map(on));
+}
+
+#[test]
+fn what_cannot_be_undone_is_listed() {
+    let fixture = registry();
+    fixture.done(&ALPHA, extend(&fixture, "a.example"));
+    fixture.done(&ALPHA, swap("a.example", NS0, EVIL));
+    fixture.done(&ALPHA, extend(&fixture, "a.test"));
+    fixture.done(&ALPHA, delete("a.test"));
+    fixture.done(&ALPHA, change("b.test", |it| it.authinfo = Some(strong())));
+    fixture.done(&BETA, transfer("b.test", TransferOp::Request, valid_proof(), None));
+    fixture.done(&ALPHA, transfer("b.test", TransferOp::Approve, AuthProof::Missing, None));
+    fixture.done(&ALPHA, create(thick("new.test")));
+
+    // Another registration of the name is another object.
+    fixture.done(&staff(), create(DomainCreate { sponsor: Some("alpha".into()), ..thick("again.test") }));
+    fixture.done(&ALPHA, delete("again.test"));
+    fixture.done(&staff(), create(DomainCreate { sponsor: Some("alpha".into()), ..thick("again.test") }));
+
+    let expected = [
+        "again.test deletion gone",
+        "b.test transfer transferred",
+        "new.test creation created",
+        "a.example expiry renewed",
+        "a.test expiry lost_years",
+    ];
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, expected);
+    assert_eq!(delegation(&fixture, "a.example"), on(NS0), "a renewal is no conflict");
+}
+
+#[test]
+fn data_that_is_no_longer_kept_never_returns() {
+    let fixture = registry();
+    fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Mallory Example")));
+    fixture.advance(31 * DAY);
+    fixture.heartbeat();
+    let before = state(&fixture);
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, ["reg-1 contact_data no_former_data"]);
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn server_statuses_and_cases_hold() {
+    let fixture = registry();
+    fixture.done(&ALPHA, statuses("b.example", &["clientHold"], &[]));
+    fixture.done(&ALPHA, swap("b.example", NS0, EVIL));
+    fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Mallory Example")));
+    fixture.done(&staff(), statuses("b.example", &["serverUpdateProhibited"], &[]));
+    fixture.done(&staff(), open_case(new_case(Category::Udrp, &["a.test"], Some(Measure::Lock))));
+    let before = state(&fixture);
+
+    let fields = ["b.example statuses_set", "reg-1 contact_data", "b.example delegation"];
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, fields.map(|it| format!("{it} status_prohibits")));
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn ds_records_that_the_thiefs_servers_brought_go_with_them() {
+    let fixture = registry();
+    let old = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
+    fixture.done(&operator(), set_policy(&fixture, "test", Policy { cds: CdsPolicy::Bootstrap, ..old }));
+    fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
+    let row = registry::domain::by_name(&fixture.view(), &name("a.test")).unwrap().unwrap().row;
+    fixture.done(&Actor::System, cds("a.test", row, &[666], 1));
+    assert_eq!(delegation(&fixture, "a.test"), format!("[{EVIL:?}] [666]"));
+
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, NOTHING);
+    assert_eq!(delegation(&fixture, "a.test"), on(NS0));
+}
+
+#[test]
+fn a_host_that_the_thief_has_replaced_gets_its_glue_back() {
+    let fixture = registry();
+    fixture.done(&BETA, swap("beta.example", GLUE_HOST, NS1));
+    let before = state(&fixture);
+    fixture.done(&ALPHA, delete_host(GLUE_HOST));
+    fixture.done(&ALPHA, create_host(GLUE_HOST, &[EVIL_GLUE]));
+    assert_eq!(run(&fixture, &staff(), undo(&fixture)).1, ["ns.a.example creation created"]);
+    assert_eq!(state(&fixture), before);
+}
+
+#[test]
+fn a_batch_counts_once_and_only_for_the_state_that_it_was_planned_on() {
+    let fixture = registry();
+    for name in DOMAINS {
+        fixture.done(&ALPHA, swap(name, NS0, EVIL));
+    }
+    fixture.done(&staff(), start(undo(&fixture)));
+    let step = next_step(&fixture.view()).unwrap();
+
+    let Command::BulkStep(mut forged) = step.clone() else { unreachable!() };
+    let BulkAction::Change(first) = &mut forged.items[0].action else { unreachable!() };
+    *first.command = delete("b.test");
+    assert_eq!(fixture.refused(&Actor::System, Command::BulkStep(forged)), Refusal::NotOperator);
+
+    // The batch ends before the domain that has changed, and another leader continues.
+    fixture.done(&ALPHA, swap("b.example", EVIL, NS1));
+    fixture.done(&ALPHA, extend(&fixture, "b.test"));
+    fixture.done(&Actor::System, step.clone());
+    let job = bulk::by_number(&fixture.view(), 1).unwrap().unwrap();
+    assert_eq!((job.changed, job.total, job.finished), (2, Some(4), None));
+    assert_eq!(fixture.run(&Actor::System, step), Outcome::Superseded);
+
+    assert_eq!(left(&finish(&fixture, 1)), ["b.example delegation changed_since"]);
+    assert_eq!(DOMAINS.map(|name| delegation(&fixture, name)), [NS0, NS1, NS0, NS0].map(on));
+}
+
+/// A change, and whether staff can make it too.
+fn random_change(fixture: &Fixture, rng: &mut Rng) -> (Command, bool) {
+    let view = fixture.view();
+    let hosts: Vec<String> = view.range(&HOST, ..).map(|row| row.unwrap().1.name.to_string()).collect();
+    let domain = *rng.choose(&DOMAINS);
+    let host = rng.choose(&hosts).as_str();
+    let handle = *rng.choose(&["reg-1", "adm-1", "tec-1"]);
+    let status = [*rng.choose(&["clientHold", "clientUpdateProhibited", "clientTransferProhibited"])];
+    let tech = vec![(ContactRole::Tech, handle.to_owned())];
+    match rng.below(19) {
+        0..3 => (swap(domain, rng.choose(&hosts).as_str(), host), true),
+        3 => (change(domain, |it| it.add.hosts = name_servers(&[host])), true),
+        4 => (set_ds(domain, *rng.choose(&[1, 2, 3])), true),
+        5 => (change(domain, |it| it.registrant = Some(handle.into())), true),
+        6 => (change(domain, |it| it.add.contacts = tech), true),
+        7 => (update_contact(fixture, handle, &named(rng.choose::<&str>(&["Ada", "Bea", "Cy"]))), true),
+        8 => (change_host(host, None, &[], &[EVIL_GLUE]), true),
+        9 => (change_host(host, Some(&format!("x.{host}")), &[], &[]), false),
+        10 => (change_host(host, None, &[], &["clientUpdateProhibited"]), false),
+        11 => (delete_host(host), false),
+        12 => (statuses(domain, &status, &[]), false),
+        13 => (statuses(domain, &[], &status), false),
+        14 => (delete(domain), false),
+        15 => (extend(fixture, domain), true),
+        16 => (transfer(domain, TransferOp::Approve, AuthProof::Missing, None), false),
+        _ => (change(domain, |it| it.authinfo = Some(strong())), false),
+    }
+}
+
+#[test]
+fn after_random_changes_each_field_is_as_before_or_listed() {
+    let mut undone = 0;
+    let mut listed = 0;
+    for seed in test_support::seeds(40) {
+        let mut rng = Rng::new(seed);
+        let fixture = registry();
+        let mut expected = state(&fixture);
+        for _ in 0..40 {
+            let (command, is_for_staff) = random_change(&fixture, &mut rng);
+            if !(is_for_staff && rng.permille(200)) {
+                fixture.run(&ALPHA, command);
+                if rng.permille(200) {
+                    fixture.run(
+                        &BETA,
+                        transfer(rng.choose::<&str>(&DOMAINS), TransferOp::Request, valid_proof(), None),
+                    );
+                }
+                continue;
+            }
+            // What somebody else sets must stay.
+            let before = state(&fixture);
+            fixture.run(&staff(), command);
+            expected
+                .extend(state(&fixture).into_iter().filter(|(key, value)| before.get(key) != Some(value)));
+        }
+
+        let changed = state(&fixture);
+        let (number, _) =
+            run(&fixture, &staff(), BulkStart { waives_fees: rng.permille(500), ..undo(&fixture) });
+        let results = finish(&fixture, number);
+        let now = state(&fixture);
+        for (key, value) in &expected {
+            let explains = |it: &BulkResult| {
+                let field = it.position.field;
+                let is_whole =
+                    field == BulkField::HostDeletion || it.left == Some(bulk::LeftReason::Transferred);
+                it.left.is_some()
+                    && identity(&it.position.object) == key.0
+                    && (is_whole || field.as_str().starts_with(key.1))
+            };
+            let is_as_before = now.get(key) == Some(value);
+            assert!(
+                is_as_before || results.iter().any(explains),
+                "seed {seed}: {key:?} was {value}, is {:?}",
+                now.get(key)
+            );
+            undone += usize::from(is_as_before && changed.get(key) != Some(value));
+            listed += usize::from(!is_as_before);
+        }
+        assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), NOTHING, "seed {seed}");
+        assert_consistent(&fixture.view());
+    }
+    test_support::assert_reached(
+        listed > 0 && undone > listed,
+        "fields that are undone, and fewer that are listed",
+    );
+}
