@@ -24,7 +24,7 @@ const GROUPS: &[(&str, &[&str])] = &[
             "invalid-values",
         ],
     ),
-    ("Audit", &["audit", "history", "journal", "outcome"]),
+    ("Audit", &["audit", "history", "journal", "undo", "outcome"]),
 ];
 /// The width of the column with the names, and of a whole line.
 const NAME_WIDTH: usize = 17;

@@ -156,6 +156,9 @@ enum Command {
     /// Cases about abuse, court orders and disputes, and their measures.
     #[command(subcommand)]
     Case(crate::commands::case::CaseCommand),
+    /// Undo many changes at once, such as those made with a stolen password.
+    #[command(subcommand)]
+    Undo(crate::commands::undo::UndoCommand),
     /// Registry locks, which only the registrant's lock contacts can lift.
     #[command(subcommand)]
     RegistryLock(crate::commands::registry_lock::RegistryLockCommand),
@@ -297,6 +300,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Privacy(command) => command.run(target).await,
         Command::Case(command) => command.run(target).await,
         Command::RegistryLock(command) => command.run(target).await,
+        Command::Undo(command) => command.run(target).await,
         Command::Verification(command) => command.run(target).await,
         Command::Disclosure(command) => command.run(target).await,
         Command::History(command) => command.run(target).await,

@@ -114,6 +114,11 @@ catalog! {
     Mutation "domain/reject" => RejectCreate -> DomainChanged, [DomainWrite];
     Mutation "domain/transfer" => DecideTransfer -> DomainChanged, [DomainWrite];
 
+    Query "bulk/review" => ReviewBulkJob -> BulkReview, [DomainWrite];
+    Mutation "bulk/start" => StartBulkJob -> BulkJobStarted, [DomainWrite];
+    Query "bulk/list" => ListBulkJobs -> BulkJobPage, [DomainRead];
+    Query "bulk/show" => ShowBulkJob -> BulkJobDetails, [DomainRead];
+
     Query "application/list" => ListApplications -> ApplicationPage, [DomainRead];
     Mutation "application/allocate" => AllocateApplication -> Receipt, [DomainWrite];
     Mutation "application/allocate-all" => AllocateAuction -> Receipt, [DomainWrite];

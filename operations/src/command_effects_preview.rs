@@ -135,6 +135,7 @@ pub enum Effect {
         expires: Option<Timestamp>,
     },
     SetApprovalSettings(ApprovalSettingsSet),
+    BulkJob(Box<crate::BulkReview>),
 }
 
 impl Effect {
@@ -253,6 +254,12 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
         Command::ApiTokenCreate(it) => Effect::CreateApiToken { scopes: it.scopes, expires: it.expires },
         Command::ApprovalSettingsSet(set) => Effect::SetApprovalSettings(set),
+        Command::BulkStart(order) => Effect::BulkJob(Box::new(crate::BulkReview::new(
+            context,
+            view,
+            &order,
+            crate::BulkReview::ITEMS_DEFAULT,
+        )?)),
         _ => return Ok(Vec::new()),
     };
 
@@ -377,6 +384,7 @@ impl Display for Effect {
             Effect::RemoveNode { id, role } => write!(f, "remove node {id} ({role})"),
             Effect::CreateApiToken { scopes, expires } => write_api_token(f, scopes, *expires),
             Effect::SetApprovalSettings(set) => write_approval_settings(f, *set),
+            Effect::BulkJob(review) => review.fmt(f),
         }
     }
 }

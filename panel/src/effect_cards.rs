@@ -257,6 +257,7 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
         Effect::CreateApiToken { scopes, expires } => api_token_rows(ctx, &scopes, expires),
         Effect::SetApprovalSettings(set) => approval_settings_rows(ctx, set),
+        Effect::BulkJob(review) => review.summary().into_iter().map(|line| ("what", line)).collect(),
     }
 }
 

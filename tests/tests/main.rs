@@ -69,6 +69,7 @@ mod sandbox;
 mod scenarios_over_epp;
 mod self_repair;
 mod signed_marks;
+mod undo_with_leader_loss;
 mod unreachable_leader;
 mod upgrade;
 mod user_certificates;

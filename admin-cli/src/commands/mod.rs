@@ -41,6 +41,7 @@ pub(crate) mod registry_lock;
 pub(crate) mod restore_hold;
 pub(crate) mod restore_loss;
 pub(crate) mod tld;
+pub(crate) mod undo;
 pub(crate) mod user;
 pub(crate) mod verification;
 mod zone_delegations;

@@ -16,6 +16,8 @@ pub enum JobError {
     #[error(transparent)]
     Seal(#[from] SealError),
     #[error(transparent)]
+    Plan(#[from] registry::bulk::PlanError),
+    #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
     #[error("{0:?}")]
     Rule(Box<RuleError>),

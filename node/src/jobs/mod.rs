@@ -4,6 +4,7 @@
 
 mod abuse_feeds;
 mod api_token_use;
+mod bulk_jobs;
 mod card_payments;
 mod contact_copy;
 mod das_index;
@@ -126,6 +127,7 @@ impl Jobs {
         tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().build_indexes());
+        tasks.spawn(self.clone().run_bulk_jobs());
         tasks.spawn(self.clone().apply_retention());
         self.start_feeds(tasks, file);
         self.start_webhooks(tasks, file);

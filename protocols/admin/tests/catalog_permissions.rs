@@ -83,6 +83,9 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "domain/update" => ["serverHold", "serverDeleteProhibited"]
             .map(|status| json!({"name": "shop.example", "add": [status], "reason": "test"}))
             .into(),
+        "bulk/start" => {
+            vec![json!({"work": {"restore": {"portfolio": {"registrar": "alpha"}}}, "reason": "test"})]
+        }
         "host/update" | "contact/update" | "verification/judge" => vec![json!({"reason": "test"})],
         "contact/show" => vec![json!({"handle": "ada-1"})],
         "contact/show-as-of" => {

@@ -287,7 +287,7 @@ fn restores_cost_the_usual_price_unless_staff_waive_it() {
     run(&fixture, &ALPHA, undo_job(&fixture, number));
     assert_eq!(state(&fixture), deleted);
 
-    assert_eq!(run(&fixture, &ALPHA, restore()).1, ["b.example deletion insufficient_funds"]);
+    assert_eq!(run(&fixture, &ALPHA, restore()).1, ["b.example deletion no_funds"]);
     run(&fixture, &staff(), BulkStart { waives_fees: true, ..restore() });
     assert_eq!((state(&fixture), balance(&fixture)), (before, 1600));
 }

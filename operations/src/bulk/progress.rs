@@ -1,0 +1,161 @@
+//! The progress and the results of bulk jobs. A registrar's users see only its own jobs.
+
+use super::{
+    not_found,
+    review::{BULK_ITEMS_MAX, BulkItemView},
+};
+use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use registry::{
+    Actor, RegistrarId,
+    audit::history::field_text,
+    bulk::{self, BulkJob, BulkKind},
+    engine::tables::{BULK_JOB, BULK_RESULT},
+    registrar,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::{Read, View};
+
+const LIMIT_DEFAULT: usize = 100;
+const JOBS_MAX: usize = 1000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BulkJobView {
+    /// It is also the number of its bulk action in the journal.
+    pub number: u64,
+    pub kind: Open<BulkKind>,
+    /// The clID of the registrar whose changes or domains it is about.
+    pub registrar: Option<String>,
+    pub author: String,
+    pub approver: Option<String>,
+    pub reason: String,
+    pub waive_fees: bool,
+    pub started: DateTime,
+    /// Absent while it runs.
+    pub finished: Option<DateTime>,
+    pub changed: u64,
+    pub left: u64,
+    /// How many items it has in all. Absent until it is planned.
+    pub total: Option<u64>,
+}
+
+impl BulkJobView {
+    fn new(view: &View, number: u64, job: BulkJob) -> Result<BulkJobView, ApiError> {
+        let name = |by: &Actor| field_text::actor(view, by).map(|(name, _)| name);
+        Ok(BulkJobView {
+            number,
+            kind: job.order.work.kind().into(),
+            registrar: job.order.work.registrar().map(|id| registrar::handle_of(view, id)).transpose()?,
+            author: name(&job.author)?,
+            approver: job.approver(view)?.as_ref().map(name).transpose()?,
+            waive_fees: job.order.waives_fees,
+            reason: job.order.reason,
+            started: DateTime(job.started),
+            finished: job.finished.map(DateTime),
+            changed: job.changed,
+            left: job.left,
+            total: job.total,
+        })
+    }
+}
+
+fn is_visible(job: &BulkJob, own: Option<RegistrarId>) -> bool {
+    own.is_none() || job.author.registrar() == own
+}
+
+/// Lists bulk jobs, the newest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListBulkJobs {
+    /// `next` of the previous page.
+    pub before: Option<u64>,
+    /// 100 by default, at most 1,000.
+    pub limit: Option<usize>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BulkJobPage {
+    pub jobs: Vec<BulkJobView>,
+    /// Absent on the last page.
+    pub next: Option<u64>,
+}
+
+impl Query for ListBulkJobs {
+    async fn run(self, context: &Context) -> Result<BulkJobPage, ApiError> {
+        let own = context.actor().registrar();
+        let limit = self.limit.unwrap_or(LIMIT_DEFAULT).clamp(1, JOBS_MAX);
+        scan(context.view().await?, move |view| {
+            let mut page = BulkJobPage::default();
+            for row in view.range_rev(&BULK_JOB, ..self.before.unwrap_or(u64::MAX)) {
+                let (number, job) = row?;
+                if !is_visible(&job, own) {
+                    continue;
+                }
+                if page.jobs.len() == limit {
+                    page.next = page.jobs.last().map(|last| last.number);
+                    break;
+                }
+                page.jobs.push(BulkJobView::new(view, number, job)?);
+            }
+            Ok(page)
+        })
+        .await
+    }
+}
+
+/// Shows a bulk job, with what became of its items so far.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowBulkJob {
+    /// The job's number.
+    pub number: u64,
+    /// Leave out the items that were changed.
+    #[serde(default)]
+    pub only_left: bool,
+    /// `next` of the previous page.
+    pub after: Option<u64>,
+    /// How many items to list: 100 by default, at most 10,000.
+    pub limit: Option<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BulkJobDetails {
+    pub job: BulkJobView,
+    pub items: Vec<BulkItemView>,
+    /// Absent on the last page.
+    pub next: Option<u64>,
+}
+
+impl Query for ShowBulkJob {
+    async fn run(self, context: &Context) -> Result<BulkJobDetails, ApiError> {
+        let ShowBulkJob { number, only_left, after, limit } = self;
+        let own = context.actor().registrar();
+        let limit = limit.unwrap_or(LIMIT_DEFAULT).clamp(1, BULK_ITEMS_MAX);
+        scan(context.view().await?, move |view| {
+            let job = bulk::by_number(view, number)?.filter(|job| is_visible(job, own));
+            let job =
+                BulkJobView::new(view, number, job.ok_or_else(|| not_found(&format!("bulk job {number}")))?)?;
+            let mut details = BulkJobDetails { job, items: Vec::new(), next: None };
+            if only_left && details.job.left == 0 {
+                return Ok(details);
+            }
+
+            let first = after.map_or(0, |after| after.saturating_add(1));
+            let mut last = None;
+            for row in view.range(&BULK_RESULT, (number, first)..=(number, u64::MAX)) {
+                let ((_, index), result) = row?;
+                if only_left && result.left.is_none() {
+                    continue;
+                }
+                if details.items.len() == limit {
+                    details.next = last;
+                    break;
+                }
+                details.items.push(BulkItemView::new(result, Vec::new()));
+                last = Some(index);
+            }
+            Ok(details)
+        })
+        .await
+    }
+}
