@@ -35,7 +35,7 @@ pub enum UndoCommand {
     },
     /// Undo the selected changes. It needs four-eyes approval, once for all of them.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin undo start --registrar alpha --since 2027-03-01T08:00:00Z --reason \"stolen password\" --wait")]
+        namingo-admin undo start --registrar alpha --since 2027-03-01T08:00:00Z --reason \"stolen password\"")]
     Start {
         #[command(flatten)]
         undo: UndoArgs,
