@@ -86,6 +86,7 @@ catalog! {
     Query "zone/check" => CheckZones -> Vec<ZoneView>, [ClusterOperate];
     Mutation "zone/decide" => DecideZone -> Receipt, [ClusterOperate];
     Stream "zone/export" => ExportZone -> String, [RulesRead];
+    Query "zone/withheld" => ListWithheldNames -> Vec<WithheldNameView>, [RulesRead];
     Workflow "zone/config" => GenerateServerConfig -> ServerConfigs, [ClusterOperate];
     Workflow "delegation/check" => CheckDelegation -> DelegationChecked, [DomainRead];
     Query "delegation/list" => ListDelegationFindings -> DelegationFindingsPage, [DomainRead];

@@ -307,7 +307,7 @@ fn render_case(details: &DomainCaseDetails) -> String {
     let domains = details.domains.iter().map(|it| {
         let measures = if it.is_registered { it.measures.join(", ") } else { "purged".into() };
         let line = format!("{} ({}) {measures}", both_forms(&it.name), it.registrar);
-        let dns = it.state.as_ref().map(|state| format!("; {}", super::domain::render_dns(state)));
+        let dns = it.state.as_ref().map(|state| format!("; {}", state.describe_dns()));
         format!("{}{}", line.trim_end(), dns.unwrap_or_default())
     });
     let files = details.attachments.iter().map(|it| {

@@ -5,7 +5,7 @@ use crate::{
     input, output,
     output::{
         columns::{KeyValues, columns, or_dash},
-        list::ListOptions,
+        list::{ListArgs, ListOptions, page_by_key},
         output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -14,9 +14,9 @@ use admin::Client;
 use clap::{Args, Subcommand};
 use config::command_hint;
 use operations::{
-    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderKey,
-    ProviderServer, ProviderView, PublicationDecision, RemoveProvider, Secret, UpdateProvider, ZoneState,
-    ZoneView,
+    AddProvider, DecideZone, ExportZone, ListProviders, ListWithheldNames, ListZones, ProviderAdded,
+    ProviderKey, ProviderServer, ProviderView, PublicationDecision, RemoveProvider, Secret, UpdateProvider,
+    WITHHELD_LISTED_MAX, ZoneState, ZoneView,
 };
 use registry::view::both_forms;
 use std::{fmt::Write as _, path::PathBuf};
@@ -44,6 +44,9 @@ pub enum ZoneCommand {
     /// The file has a fixed order: the same serial gives the same file at every node.
     #[command(after_long_help = "Example:\n  namingo-admin zone export example > example.zone")]
     Export(ExportZone),
+    /// List the names whose removal is withheld. They still resolve.
+    #[command(after_long_help = "Example:\n  namingo-admin zone withheld example --format csv")]
+    Withheld(ListArgs<ListWithheldNames>),
     /// Confirm that the changes which a check stopped are correct, and publish them.
     ///
     /// This approves all changes in the registry until now.
@@ -51,6 +54,8 @@ pub enum ZoneCommand {
         namingo-admin zone approve example --reason \"the registrant gave up 3000 domains\"")]
     Approve(DecisionArgs),
     /// Drop the changes that a check stopped. The zone is checked again after you correct the registry.
+    ///
+    /// Withheld removals are checked again too: those that are now within the allowance are published.
     #[command(after_long_help = "Example:\n  \
         namingo-admin zone discard example --reason \"the names were restored\"")]
     Discard(DecisionArgs),
@@ -170,6 +175,7 @@ impl ZoneCommand {
                 client.stream(&request, output::data).await?;
                 Ok(CommandOutput::empty())
             }
+            ZoneCommand::Withheld(args) => list_withheld(&client, args).await,
             ZoneCommand::Approve(decide) => {
                 decide.run(&client, PublicationDecision::Approve, "is published as it is").await
             }
@@ -236,6 +242,29 @@ async fn list_zones(client: &Client, options: &ListOptions) -> Result<CommandOut
     options.show(client.call(&ListZones {}).await?, ZONE_HEADING, |zone| zone_row(zone, options))
 }
 
+async fn list_withheld(
+    client: &Client,
+    args: ListArgs<ListWithheldNames>,
+) -> Result<CommandOutput, CliError> {
+    let ListArgs { request, options } = args;
+    let (names, list) = options
+        .fetch(None, WITHHELD_LISTED_MAX, async |after, wanted| {
+            let names = client.call(&ListWithheldNames { zone: request.zone.clone(), after }).await?;
+            Ok(page_by_key(names, wanted, WITHHELD_LISTED_MAX, |it| it.name.clone()))
+        })
+        .await?;
+
+    let list = list.rows(["NAME", "SOURCE", "REGISTRAR", "STATE"], &names, |it| {
+        [
+            options.name(&it.name),
+            it.source.clone(),
+            or_dash(it.registrar.as_ref()),
+            it.state.describe_conditions(),
+        ]
+    });
+    list.if_empty("No removal is withheld.").output(&names)
+}
+
 async fn status(client: &Client) -> Result<CommandOutput, CliError> {
     let zones = client.call(&ListZones {}).await?;
     let rows: Vec<_> = zones.iter().map(|zone| zone_row(zone, &ListOptions::default())).collect();
@@ -296,7 +325,8 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
             format!("`namingo-admin zone unfreeze {name}` lets it follow the registry again.")
         }
         ZoneState::Held if zone.approvable && !zone.withheld.is_empty() => format!(
-            "{check_failure}.\n  If this is right: namingo-admin zone approve {name}\n  \
+            "{check_failure}.\n  To list them: namingo-admin zone withheld {name}\n  \
+             If this is right: namingo-admin zone approve {name}\n  \
              If not, restore the domains or lift their holds. To check the rest again: namingo-admin zone discard {name}"
         ),
         ZoneState::Held if zone.approvable => format!(

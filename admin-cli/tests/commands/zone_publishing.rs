@@ -74,6 +74,41 @@ async fn a_zone_is_published_held_and_approved() {
 }
 
 #[tokio::test]
+async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
+    let node = Node::start().await;
+    let trids = SvTridGenerator::new(2, 1);
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    node.create_registrars(&["alpha"]).await;
+    serve(&node, "\"ns.elsewhere.invalid\"").await;
+    run_ok(&node, &["host", "create", "ns.x.invalid", "--registrar", "alpha", "--reason", "test"]).await;
+    let names: Vec<String> = (10..21).map(|n| format!("n{n}.example")).collect();
+    for name in &names {
+        node.register(name).await;
+        run_ok(&node, &["domain", "update", name, "--add-ns", "ns.x.invalid", "--reason", "test"]).await;
+    }
+    publish(&node, &trids);
+    for name in &names {
+        let out = run_ok(&node, &["domain", "delete", name, "--reason", "fraud"]).await;
+        assert!(out.contains("The name is free. It is still in the zone"), "{out}");
+    }
+    publish(&node, &trids);
+
+    let out = run_ok(&node, &["zone", "status"]).await;
+    assert!(out.contains("11 by staff") && out.contains("zone withheld example"), "{out}");
+    let list = ["zone", "withheld", "example", "--format", "csv", "--cursor", "n19.example"];
+    assert_eq!(run_ok(&node, &list).await, "name,source,registrar,state\nn20.example,staff,,unregistered\n");
+    let shown = run_on(&node, &["domain", "show", "n10.example"]).await;
+    let is_explained = shown.err.contains("its removal is withheld") && shown.err.contains("(not_found)");
+    assert!(shown.status == 1 && is_explained, "{}", shown.err);
+
+    run_ok(&node, &["zone", "approve", "example"]).await;
+    publish(&node, &trids);
+    assert_eq!(run_ok(&node, &["zone", "withheld", "example"]).await, "No removal is withheld.\n");
+    let shown = run_on(&node, &["domain", "show", "n10.example"]).await;
+    assert_eq!(shown.err.trim(), "namingo-admin: n10.example does not exist (not_found)");
+}
+
+#[tokio::test]
 async fn providers_are_added_and_removed_and_keys_shown_once() {
     let node = Node::start().await;
     let add = [

@@ -30,7 +30,15 @@ pub struct ShowDomain {
 
 impl Query for ShowDomain {
     async fn run(self, context: &Context) -> Result<DomainView, ApiError> {
-        domain_view(&context.view().await?, context.actor(), &self.name)
+        let view = context.view().await?;
+        let mut found = domain_view(&view, context.actor(), &self.name);
+        if let Err(error) = &mut found
+            && error.reason == ApiError::NOT_FOUND
+            && let Some(state) = NameStateView::of_purged(&view, &self.name)?
+        {
+            error.message = format!("{}, but it is {}", error.message, state.describe_dns());
+        }
+        found
     }
 }
 

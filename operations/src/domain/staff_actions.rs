@@ -6,7 +6,8 @@ use super::{
     show::domain_view,
 };
 use crate::{
-    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, Prepared, SubmittedCommand,
+    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, NameStateView, Prepared,
+    SubmittedCommand,
     operation_traits::MutationReply,
     password_hasher::{no_keys, random},
 };
@@ -273,15 +274,21 @@ pub struct DomainChanged {
     pub svtrid: String,
     /// The domain's new state; `None`: the name is free.
     pub domain: Option<DomainView>,
+    /// The state of a name that is free, while the zone still has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purged: Option<NameStateView>,
 }
 
 impl MutationReply for DomainChanged {
     async fn build(submitted: SubmittedCommand, context: &Context) -> Result<DomainChanged, ApiError> {
-        let domain = match domain_view(&context.view().await?, context.actor(), &submitted.command.object()) {
+        let view = context.view().await?;
+        let name = submitted.command.object();
+        let domain = match domain_view(&view, context.actor(), &name) {
             Err(error) if error.kind == ApiErrorKind::Refused => None,
             found => Some(found?),
         };
-        Ok(DomainChanged { svtrid: submitted.svtrid.to_string(), domain })
+        let purged = if domain.is_none() { NameStateView::of_purged(&view, &name)? } else { None };
+        Ok(DomainChanged { svtrid: submitted.svtrid.to_string(), domain, purged })
     }
 }
 

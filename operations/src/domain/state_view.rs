@@ -2,11 +2,14 @@
 
 use crate::Open;
 use registry::{
-    domain::{NameCondition, NameState},
+    DomainName,
+    domain::{NameCondition, NameState, name_state},
+    tld::{self, NameLocation},
     zone::DnsState,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::{StorageError, View};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NameStateView {
@@ -30,5 +33,36 @@ impl From<&NameState> for NameStateView {
             serial: state.dns.serial,
             is_zone_paused: state.dns.is_paused,
         }
+    }
+}
+
+impl NameStateView {
+    /// The state of a name that is not registered, if the zone still has it.
+    pub(super) fn of_purged(view: &View, name: &str) -> Result<Option<NameStateView>, StorageError> {
+        let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+        // A TLD inside another one is delegated without a domain.
+        if !matches!(tld::locate(view, &name)?, NameLocation::Registrable { .. }) {
+            return Ok(None);
+        }
+        let state = name_state(view, &name)?;
+        let is_delegated = matches!(state.dns.state, DnsState::Leaving | DnsState::Withheld);
+        Ok(is_delegated.then(|| NameStateView::from(&state)))
+    }
+
+    /// Whether the published zone has the name, in English.
+    pub fn describe_dns(&self) -> String {
+        let text = self.dns.known().map_or(self.dns.as_str(), |known| known.meaning());
+        let waits =
+            matches!(self.dns.known(), Some(DnsState::Outdated | DnsState::Leaving | DnsState::Entering));
+        if waits && self.is_zone_paused {
+            return format!("{text}; the zone is paused, and `zone status` says why");
+        }
+        text.to_owned()
+    }
+
+    /// The conditions in English.
+    pub fn describe_conditions(&self) -> String {
+        let words: Vec<_> = self.conditions.iter().map(|it| it.as_str().replace('_', " ")).collect();
+        if words.is_empty() { "active".to_owned() } else { words.join(", ") }
     }
 }

@@ -6,6 +6,7 @@ mod server_config;
 mod server_serials;
 mod signing_view;
 mod status_freeze_export;
+mod withheld_removals;
 
 pub use delegation_checks::*;
 pub use dns_providers::*;
@@ -13,6 +14,7 @@ pub use server_config::*;
 pub use server_serials::*;
 pub use signing_view::*;
 pub use status_freeze_export::*;
+pub use withheld_removals::*;
 
 use crate::ApiError;
 use registry::DomainName;

@@ -1,6 +1,9 @@
 //! Published zones: their state, the operator's decisions, and zone files.
 
-use super::signing_view::{SigningView, signing_view};
+use super::{
+    signing_view::{SigningView, signing_view},
+    withheld_removals::{WithheldRemovalsView, describe_withheld, withheld_views},
+};
 use crate::{
     ApiError, ApiErrorKind, Chunks, Context, DateTime, Mutation, Prepared, Query, Stream, context::scan,
     tld::create_show_delete::find_tld,
@@ -8,8 +11,8 @@ use crate::{
 use bytes::Bytes;
 use clap::Args;
 use registry::{
-    Command, DomainName, registrar,
-    zone::{self, PublicationHold, PublishedZone, RemovalSource, SigningStatus},
+    Command, DomainName,
+    zone::{self, PublicationHold, PublishedZone, SigningStatus},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -78,15 +81,6 @@ pub struct ZoneView {
     /// The removals that wait for `zone approve`, by source. They stop no other change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withheld: Vec<WithheldRemovalsView>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct WithheldRemovalsView {
-    /// `staff`, `system` (expiry and verification) or `registrar`.
-    pub source: String,
-    /// The registrar's clID.
-    pub registrar: Option<String>,
-    pub names: u64,
 }
 
 words! {
@@ -192,26 +186,6 @@ impl Stream for ExportZone {
     }
 }
 
-fn withheld_views(view: &View, zone: &PublishedZone) -> Result<Vec<WithheldRemovalsView>, StorageError> {
-    let mut all = Vec::new();
-    for (source, names) in zone.withheld() {
-        let (source, registrar) = match source {
-            RemovalSource::Staff => ("staff", None),
-            RemovalSource::System => ("system", None),
-            RemovalSource::Registrar(id) => ("registrar", Some(registrar::handle_of(view, id)?)),
-        };
-        all.push(WithheldRemovalsView { source: source.to_owned(), registrar, names });
-    }
-    Ok(all)
-}
-
-fn describe_withheld(all: &[WithheldRemovalsView]) -> Option<String> {
-    let each =
-        all.iter().map(|it| format!("{} by {}", it.names, it.registrar.as_ref().unwrap_or(&it.source)));
-    let each = Vec::from_iter(each).join(", ");
-    (!all.is_empty()).then(|| format!("removals are withheld, so these names still resolve: {each}"))
-}
-
 fn to_view(
     view: &View,
     name: &DomainName,
@@ -234,7 +208,8 @@ fn to_view(
     };
 
     let withheld = zone.as_ref().map(|zone| withheld_views(view, zone)).transpose()?.unwrap_or_default();
-    let concerns = concern.iter().map(ToString::to_string).chain(describe_withheld(&withheld));
+    let is_frozen = zone.as_ref().is_some_and(|zone| zone.frozen);
+    let concerns = concern.iter().map(ToString::to_string).chain(describe_withheld(&withheld, is_frozen));
 
     Ok(ZoneView {
         state: match &zone {

@@ -2,7 +2,7 @@
 
 use super::{domains, registrars, tlds};
 use crate::{
-    components::{Card, Cell, Column, Form, Line, Page, Table},
+    components::{Card, Cell, Column, Form, Inline, Line, Page, Table},
     forms::{Reason, Text, form},
     i18n::format_count,
     inbox::{Due, Inbox, Task, TaskKind},
@@ -19,6 +19,7 @@ use registry::{
 };
 
 pub const ROUTE: &str = "/zones/{zone}/withheld";
+const NAMES_LISTED_MAX: usize = 50;
 
 form! {
     struct DecisionForm(ctx, approves: bool) {
@@ -36,18 +37,40 @@ fn title(ctx: &RequestContext, name: &DomainName) -> String {
     ctx.t_args("withheld-title", &[("zone", domains::unicode(name).into())])
 }
 
+fn source_label(ctx: &RequestContext, source: RemovalSource) -> Result<String, PageError> {
+    Ok(match source {
+        RemovalSource::Staff => ctx.t("withheld-staff"),
+        RemovalSource::System => ctx.t("withheld-system"),
+        RemovalSource::Registrar(id) => registrars::name_of(ctx, &registrar::handle_of(&ctx.view, id)?),
+    })
+}
+
 /// Each source with the number of its removals.
 fn sources(ctx: &RequestContext, zone: &PublishedZone) -> Result<Vec<(String, u64)>, PageError> {
-    let mut all = Vec::new();
-    for (source, count) in zone.withheld() {
-        let name = match source {
-            RemovalSource::Staff => ctx.t("withheld-staff"),
-            RemovalSource::System => ctx.t("withheld-system"),
-            RemovalSource::Registrar(id) => registrars::name_of(ctx, &registrar::handle_of(&ctx.view, id)?),
-        };
-        all.push((name, count));
+    zone.withheld().map(|(source, count)| Ok((source_label(ctx, source)?, count))).collect()
+}
+
+/// One page of the names. Their states say which can still be restored.
+fn names_card(ctx: &RequestContext, origin: &DomainName, zone: &PublishedZone) -> Result<Card, PageError> {
+    let after = DomainName::parse(ctx.query.get("after")).ok();
+    let names = zone::withheld_after(&ctx.view, zone, after.as_ref(), NAMES_LISTED_MAX + 1)?;
+    let columns =
+        vec![Column::key(ctx.t("name")), Column::new(ctx.t("status")), Column::new(ctx.t("withheld-source"))];
+    let mut table = Table::new(ctx.t("names"), columns);
+    for (name, source) in names.iter().take(NAMES_LISTED_MAX) {
+        table.push(vec![
+            Cell::from(domains::link_if_visible(ctx, name.as_str())),
+            Cell::from(domains::status_in_list(ctx, name)),
+            Cell::from(source_label(ctx, *source)?),
+        ]);
     }
-    Ok(all)
+
+    let card = Card::new("names", ctx.t("names")).section(table);
+    if names.len() <= NAMES_LISTED_MAX {
+        return Ok(card);
+    }
+    let next = format!("{}/withheld?after={}", tlds::path(origin), names[NAMES_LISTED_MAX - 1].0);
+    Ok(card.footer(Inline::link(next, ctx.t("list-next"))))
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -62,6 +85,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let rows = rows.map(|(source, count)| vec![Cell::from(source), Cell::from(format_count(count))]);
     let table = Table::new(title(&ctx, &name), columns).with_rows(rows);
     let mut page = page.subtitle(ctx.t("withheld-text")).block(Card::untitled().section(table));
+    page = page.block(names_card(&ctx, &name, &zone)?);
 
     for (approves, card, id) in [(true, "approve", "approve-form"), (false, "discard", "discard-form")] {
         let prefix = text_prefix(approves);

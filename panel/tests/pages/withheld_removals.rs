@@ -53,7 +53,12 @@ async fn the_inbox_names_the_source_and_leads_to_the_approval() {
 
     let path = "/zones/example/withheld";
     assert_has(&harness.get("operator", "/").await, &["Names of alpha: 11", path]);
-    assert_has(&harness.get("operator", path).await, &["Names of alpha", "Approve the removals"]);
+    assert_has(
+        &harness.get("operator", path).await,
+        &["Names of alpha", "Approve the removals", "/domains/n0.example"],
+    );
+    let rest = harness.get("operator", &format!("{path}?after=n8.example")).await.text;
+    assert!(rest.contains("/domains/n9.example") && !rest.contains("/domains/n0.example"), "{rest}");
     let page = harness.get("alpha-owner", "/domains/n0.example").await;
     assert_has(&page, &["The registrar put this domain on hold", "The domain still resolves"]);
 

@@ -60,7 +60,7 @@ pub use read_published::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, delegations_after, differences,
     missing_prerequisite, nodes, records,
 };
-pub use removal_guard::{RemovalGuard, WithheldRemoval};
+pub use removal_guard::{RemovalGuard, WithheldRemoval, withheld_after};
 pub use removal_source::RemovalSource;
 pub(crate) use remove::remove;
 pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};

@@ -11,7 +11,7 @@ use super::{
     removal_source::{Removal, RemovalSource, classify},
 };
 use crate::{
-    DomainId, DomainName, Feature, Timestamp, TldId,
+    DomainId, DomainName, Feature, ObjectId, Timestamp, TldId,
     engine::{
         journal::JournalKey,
         rule_and_context::RuleContext,
@@ -20,7 +20,10 @@ use crate::{
     tld::{Policy, TldCache},
 };
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
 use storage::{Read, Record, StorageError};
 
 /// What the guard remembers of a zone. It is empty before [`Feature::RemovalsWithheldBySource`].
@@ -125,6 +128,23 @@ impl WithheldRemoval {
     fn is_registered_again(&self, removal: &Removal) -> bool {
         removal.domain.is_some() && removal.domain != self.domain
     }
+}
+
+/// The next names whose removals wait for a decision, sorted, at most `limit`.
+pub fn withheld_after(
+    db: &impl Read,
+    zone: &PublishedZone,
+    after: Option<&DomainName>,
+    limit: usize,
+) -> Result<Vec<(DomainName, RemovalSource)>, StorageError> {
+    // After an approval, the rows stay until their names have left.
+    if !zone.is_withholding() {
+        return Ok(Vec::new());
+    }
+    let all = zone.id.name_keys();
+    let from = after.map_or(Bound::Included(all.start), |name| Bound::Excluded((zone.id, name.clone())));
+    let rows = db.range(&ZONE_WITHHELD, (from, Bound::Excluded(all.end))).take(limit);
+    rows.map(|row| row.map(|((_, name), removal)| (name, removal.source))).collect()
 }
 
 /// What the guard decides about one batch.

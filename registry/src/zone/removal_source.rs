@@ -46,9 +46,16 @@ pub(super) fn classify(db: &impl Read, name: &DomainName, policy: &Policy) -> Re
         Some(source) => source,
         None if matches!(domain.stage, DomainStage::OnHold { .. }) => RemovalSource::System,
         None if verification::is_suspended(db, name, &domain, policy)? => RemovalSource::System,
+        None if is_undelegated_by_staff(db, name, domain.row)? => RemovalSource::Staff,
         None => RemovalSource::Registrar(domain.sponsor),
     };
     Ok(Removal { source, domain: Some(domain.id), changed: domain.row })
+}
+
+/// Whether staff ended the delegation in this journal row, for example by removing the last name server.
+fn is_undelegated_by_staff(db: &impl Read, name: &DomainName, key: JournalKey) -> Result<bool, StorageError> {
+    let is_own = |event: &Event| matches!(event, Event::Delegation { name: changed } if changed == name);
+    Ok(db.get(&JOURNAL, &key)?.is_some_and(|row| row.by.is_operator() && row.events.iter().any(is_own)))
 }
 
 fn classify_purged(db: &impl Read, name: &DomainName) -> Result<Removal, StorageError> {

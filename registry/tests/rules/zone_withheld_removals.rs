@@ -6,8 +6,8 @@ use crate::{
     zone_publication::{decide, dns, publish, published, start},
 };
 use registry::{
-    Actor, RegistrarId,
-    domain::{DomainCreate, NameCondition, RestoreOp, name_state},
+    Actor, Command, RegistrarId,
+    domain::{DomainCreate, DomainUpdate, NameCondition, RestoreOp, name_state},
     integrity,
     tld::{AtExpiry, DataModel, HostModel, Percent, Policy, TldCreate},
     zone::{self, DnsState, PublishedZone, RemovalSource, ZoneDecision, ZoneFollower},
@@ -130,6 +130,28 @@ fn staff_have_their_own_allowance() {
     assert_eq!((withheld(&fixture), example(&fixture).delegations), (Vec::new(), 35));
     // A script that corrects the cause and then discards still works.
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
+}
+
+#[test]
+fn staffs_removal_of_name_servers_does_not_wait_for_the_sponsors_removals() {
+    let (fixture, mut follower) = start(12);
+    hold_by_alpha(&fixture, 0..11);
+    publish(&fixture, &mut follower);
+
+    let mut update = DomainUpdate { name: "n11.example".into(), ..DomainUpdate::default() };
+    update.rem.hosts = name_servers(&["ns.x.invalid"]);
+    let staff = operator().with_reason("phishing");
+    fixture.done(&staff, Command::DomainUpdate(Box::new(update)));
+    // Any other change by staff leaves a removal with its source.
+    fixture.done(&staff, statuses("n0.example", &["serverTransferProhibited"], &[]));
+    publish(&fixture, &mut follower);
+    assert_eq!(
+        (dns_state(&fixture, "n11.example"), withheld(&fixture)),
+        (DnsState::Absent, vec![(OF_ALPHA, 11)])
+    );
+
+    let page = zone::withheld_after(&fixture.view(), &example(&fixture), Some(&name("n1.example")), 2);
+    assert_eq!(page.unwrap(), [(name("n10.example"), OF_ALPHA), (name("n2.example"), OF_ALPHA)]);
 }
 
 #[test]

@@ -89,7 +89,8 @@ pub async fn update(client: &Client, request: UpdateDomain, what: &str) -> Resul
 pub fn render_change(name: &str, what: &str, changed: &DomainChanged) -> Result<CommandOutput, CliError> {
     let head = format!("{} is {what} (svTRID {})", registry::view::both_forms(name), changed.svtrid);
     let Some(domain) = &changed.domain else {
-        return CommandOutput::new(changed, format!("{head}\nThe name is free."));
+        let dns = changed.purged.as_ref().map(|state| format!(" It is {}.", state.describe_dns()));
+        return CommandOutput::new(changed, format!("{head}\nThe name is free.{}", dns.unwrap_or_default()));
     };
     CommandOutput::new(changed, format!("{head}\n{}", with_lifecycle(KeyValues::default(), domain).text()))
 }

@@ -23,7 +23,7 @@ use operations::{
     NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption, SetPriceClass,
     ShowDomain, StatusPreset, UpdateDomain,
 };
-use registry::{view::both_forms, zone::DnsState};
+use registry::view::both_forms;
 
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {
@@ -301,8 +301,8 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
     fields
         .with("registrar", &d.sponsor)
         .with("expires", &d.expiry)
-        .with_optional("state", d.state.as_ref().map(render_conditions))
-        .with_optional("DNS", d.state.as_ref().map(render_dns))
+        .with_optional("state", d.state.as_ref().map(NameStateView::describe_conditions))
+        .with_optional("DNS", d.state.as_ref().map(NameStateView::describe_dns))
         .with_each("status", &d.statuses)
         .with_each("cause", d.causes.iter().map(|it| format!("{}: {}", it.status, render_cause(it))))
         .with_each(
@@ -313,22 +313,6 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
         .with_optional("unverified", lifecycle.verification.as_ref())
         .with_optional("next", lifecycle.next.as_ref().map(|next| format!("{}: {}", next.at, next.what)))
         .with_optional("if deleted", (!is_deleted).then(|| render_delete_preview(&lifecycle.delete_now)))
-}
-
-fn render_conditions(state: &NameStateView) -> String {
-    let words: Vec<_> = state.conditions.iter().map(|it| it.as_str().replace('_', " ")).collect();
-    if words.is_empty() { "active".to_owned() } else { words.join(", ") }
-}
-
-/// Whether the published zone has the name.
-pub fn render_dns(state: &NameStateView) -> String {
-    let text = state.dns.known().map_or(state.dns.as_str(), |known| known.meaning());
-    let waits =
-        matches!(state.dns.known(), Some(DnsState::Outdated | DnsState::Leaving | DnsState::Entering));
-    if waits && state.is_zone_paused {
-        return format!("{text}; the zone is paused, and `zone status` says why");
-    }
-    text.to_owned()
 }
 
 fn render_cause(cause: &operations::StatusCause) -> String {

@@ -5,13 +5,17 @@ use crate::{
     components::{Card, Section, Stage},
     request_context::RequestContext,
 };
-use registry::{DAY_MS, Timestamp, domain::DomainStage, tld::AtExpiry, verification::VerificationCase};
+use registry::{
+    DAY_MS, Timestamp,
+    domain::{DomainStage, NameCondition, NameState},
+    tld::AtExpiry,
+};
 
 fn days_ms(number: u16) -> i64 {
     i64::from(number) * DAY_MS
 }
 
-pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, case: Option<&VerificationCase>) -> Card {
+pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, state: &NameState) -> Card {
     let domain = &found.domain;
     let policy = &found.tld.policy;
     let texts = ctx.texts;
@@ -30,7 +34,7 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, case: Option<&Ve
     let mut all = vec![on("past", "registered", domain.created)];
     all.extend(domain.transferred.map(|at| on("past", "transferred", at)));
     let mut card = Card::new("life", ctx.t("life-cycle"));
-    let running = case.filter(|case| case.review.is_none() && !case.is_throttled);
+    let running = state.case.as_ref().filter(|case| !case.needs_staff());
     match (&domain.stage, running) {
         (DomainStage::Active, Some(case)) => {
             card = card.hint(ctx.t("object-if-unverified"));
@@ -53,6 +57,9 @@ pub(super) fn card(ctx: &RequestContext, found: &VisibleDomain, case: Option<&Ve
         ]),
         (DomainStage::PendingCreate(pending), _) => {
             all = vec![on("past", "requested", domain.created), until("approval", pending.until), active()];
+        }
+        (DomainStage::OnHold { .. }, _) if state.conditions.contains(&(NameCondition::Expired, None)) => {
+            all.push(stage("here", "expired", String::new()));
         }
         (DomainStage::OnHold { until: end }, _) => {
             all.extend([until("expired", *end), on("risk", "restorable", *end)]);
