@@ -14,6 +14,7 @@ use crate::{
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult, csv},
+    pages::bulk_actions::undo,
     preview::{self, find_outcomes},
     refusal_messages,
     request_context::RequestContext,
@@ -495,8 +496,12 @@ fn result_page(
     }
 
     let unknown = outcomes.iter().filter(|item| matches!(item, ItemOutcome::Unknown(_))).count();
+    let can_undo = unknown == 0
+        && all()
+            .any(|((_, command), item)| matches!(item, ItemOutcome::Done) && undo::covers(command.name()));
     let mut page = Page::new("domains", ticket.batch.title.clone())
         .breadcrumb("/domains", ctx.t("menu-domains"))
+        .button(ticket.number.filter(|_| can_undo).and_then(|number| undo::button(ctx, number)))
         .block(result_alert(ctx, outcomes));
 
     let columns = vec![

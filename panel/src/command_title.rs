@@ -1,7 +1,7 @@
 //! Titles that say what a command will do, for reviews and for approvals that wait.
 
 use crate::{
-    pages::{billing::format_money, roles},
+    pages::{billing::format_money, bulk_actions, roles},
     request_context::RequestContext,
 };
 use registry::{
@@ -29,6 +29,7 @@ pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<Strin
                 ctx.t_args("will-unfreeze-and-replace", &[("name", registrar_name(ctx, &it.handle).into())]),
             );
         }
+        Command::BulkStart(it) => return Some(bulk_actions::review::title(ctx, &it.work)),
         Command::ManualEntry(it) => return Some(manual_entry(ctx, &it.registrar, it.money)),
         Command::DomainCaseOpen(open) => return Some(measure(ctx, open.measure.as_ref()?, &open.names)),
         Command::DomainCaseAct(act) => {

@@ -6,7 +6,9 @@ use crate::{
     field_changes,
     i18n::{format_count, group_digits},
     page_error::PageError,
-    pages::{account_statement, contacts, policy_drafts, requester_accounts, verification_cases},
+    pages::{
+        account_statement, bulk_actions, contacts, policy_drafts, requester_accounts, verification_cases,
+    },
     request_context::RequestContext,
 };
 use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
@@ -64,6 +66,9 @@ pub async fn blocks(
     if let Command::RegistrarFreeze(it) = command {
         blocks.extend(crate::pages::registrar_freeze::review_blocks(ctx, &it.handle).await?);
     }
+    if matches!(command, Command::BulkStart(it) if it.waives_fees) {
+        blocks.insert(0, Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
+    }
     blocks.extend(crate::pages::notices::review_card(ctx, command).map(Block::Card));
     if let Command::DomainMove(it) = command
         && let Ok(name) = registry::DomainName::parse(&it.name)
@@ -106,7 +111,9 @@ pub fn detail_blocks(ctx: &RequestContext, details: &CommandDetails, prices: Opt
     let CommandDetails { effects, policy, warnings } = details;
     let mut blocks: Vec<Block> =
         warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
-    if !effects.is_empty() {
+    if let [Effect::BulkJob(review)] = effects.as_slice() {
+        blocks.extend(bulk_actions::review::blocks(ctx, review));
+    } else if !effects.is_empty() {
         let property = |(id, value): (&str, String)| {
             Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
         };
@@ -257,7 +264,8 @@ fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
         Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
         Effect::CreateApiToken { scopes, expires } => api_token_rows(ctx, &scopes, expires),
         Effect::SetApprovalSettings(set) => approval_settings_rows(ctx, set),
-        Effect::BulkJob(review) => review.summary().into_iter().map(|line| ("what", line)).collect(),
+        // It has blocks of its own.
+        Effect::BulkJob(_) => Vec::new(),
     }
 }
 

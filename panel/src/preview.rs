@@ -468,7 +468,7 @@ pub async fn find_outcomes(
     Ok(found)
 }
 
-/// Commands that grant rights, redirect payments or erase data. The user must enter a code first.
+/// Commands that grant rights, redirect payments, erase data or change a portfolio. The user must enter a code first.
 fn requires_step_up(ticket: &Ticket) -> bool {
     ticket.needs_approval
         || matches!(
@@ -489,6 +489,7 @@ fn requires_step_up(ticket: &Ticket) -> bool {
                 | Command::AttachmentErase(_)
                 | Command::PolicySet(_)
                 | Command::ApprovalGrant(_)
+                | Command::BulkStart(_)
         )
 }
 
@@ -513,6 +514,7 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
     let to = match reply.split_fees().0 {
         RegistryReply::ApprovalRequested { number, .. } if ctx.is_staff() => format!("/approvals/{number}"),
         RegistryReply::ApplicationCreated { id, .. } => crate::pages::applications::path(id),
+        RegistryReply::BulkStarted { number } => crate::pages::bulk_actions::path(number),
         RegistryReply::CaseOpened { number } => crate::pages::cases::path(number),
         RegistryReply::DomainDeleted { pending: false } => "/domains".to_owned(),
         _ => done.clone(),

@@ -38,8 +38,10 @@ use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 pub const COOKIE: &str = "__Host-s";
 /// The largest form, in bytes.
 const FORM_BYTES_MAX: usize = 256 << 10;
-/// The routes that take the larger forms of a bulk action from a signed-in user.
-const BULK_ROUTES: [&str; 5] = ["/bulk", "/bulk/transfer", "/apply-all", "/prove", "/back"];
+/// The routes that take the larger forms of a bulk action from a signed-in user. `/apply` is one, because the ticket of a
+/// bulk job can name thousands of domains.
+const BULK_ROUTES: [&str; 7] =
+    ["/bulk", "/bulk/transfer", "/bulk/portfolio", "/apply", "/apply-all", "/prove", "/back"];
 /// A node that is further behind may not know that a session has ended, so it accepts none.
 const LAG_MAX_MS: i64 = 30_000;
 

@@ -21,8 +21,6 @@ use serde::{Deserialize, Serialize};
 /// The hidden field with the sealed input.
 pub const FIELD: &str = "typed";
 const SEAL_KIND: &str = "panel input";
-/// The field with a list of authInfo codes, which no page may show again.
-const NEVER_KEPT: &str = "codes";
 /// The owner of input that came without a session.
 const NOBODY: &str = "";
 /// The most input that is kept, in bytes. A form has a size limit, and a review also carries its command.
@@ -45,7 +43,7 @@ fn path_of(url: &str) -> &str {
 }
 
 fn seal(ctx: &RequestContext, owner: &str, fallback: &str, bytes_max: usize) -> Option<String> {
-    let is_kept = |name: &str| name != NEVER_KEPT && !file_upload::is_file(&ctx.form, name);
+    let is_kept = |name: &str| name != Field::SECRET_LIST && !file_upload::is_file(&ctx.form, name);
     let fields: Vec<_> = ctx.form.0.iter().filter(|(name, _)| is_kept(name)).cloned().collect();
     let bytes: usize = fields.iter().map(|(name, value)| name.len() + value.len() + 2).sum();
     if fields.is_empty() || bytes > bytes_max {

@@ -14,7 +14,7 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::{Read, View};
+use storage::{Read, StorageError, View};
 
 const LIMIT_DEFAULT: usize = 100;
 const JOBS_MAX: usize = 1000;
@@ -158,4 +158,10 @@ impl Query for ShowBulkJob {
         })
         .await
     }
+}
+
+/// All items of a job so far, read one at a time. Check with [`ShowBulkJob`] that the user may see them.
+pub fn bulk_job_items(view: &View, number: u64) -> impl Iterator<Item = Result<BulkItemView, StorageError>> {
+    let rows = view.range(&BULK_RESULT, (number, 0)..=(number, u64::MAX));
+    rows.map(|row| row.map(|(_, result)| BulkItemView::new(result, Vec::new())))
 }

@@ -15,3 +15,89 @@ bulk-transfer-title = { $n ->
    *[other] Request { $n } transfers
 }
 bulk-transfer-button = Request transfers
+menu-bulk-actions = Bulk actions
+bulk-new = New bulk action
+bulk-none = No recent bulk actions.
+bulk-list-note = This list has recent bulk actions. The audit log keeps all changes.
+bulk-running = Running
+bulk-completed = Completed
+bulk-progress = { $done } of { $total } processed
+bulk-fees = Fees
+bulk-left = Left unchanged
+bulk-nothing = There is nothing to change.
+bulk-first-items = { $n ->
+    [one] Show the entry
+   *[other] Show the first { $n } entries
+}
+bulk-more-in-file = The CSV file lists them all.
+bulk-warn-signed = { $n ->
+    [one] { $n } domain has DS records. It stops resolving unless its new servers sign with the same keys.
+   *[other] { $n } domains have DS records. They stop resolving unless their new servers sign with the same keys.
+}
+bulk-warn-registrants = { $n ->
+    [one] { $n } domain gets another registrant. That can clear its authorization code and start a verification.
+   *[other] { $n } domains get another registrant. That can clear their authorization codes and start a verification.
+}
+bulk-warn-verifications = { $n ->
+    [one] The verification of { $n } domain begins or changes. It can be suspended if its registrant doesn’t respond.
+   *[other] The verification of { $n } domains begins or changes. They can be suspended if their registrants don’t respond.
+}
+bulk-kind-undo = Undo changes
+bulk-kind-restore = Restore domains
+bulk-kind-name-server = Change one name server
+bulk-kind-contact = Replace one contact
+bulk-field-deletion = Deletion
+bulk-field-transfer = Transfer
+bulk-field-statuses-set = Statuses set
+bulk-field-statuses-removed = Statuses removed
+bulk-field-authinfo = Authorization code
+bulk-field-host = Host name and addresses
+bulk-field-host-deletion = Deletion of a host
+bulk-field-contact-data = Contact data
+bulk-field-registrant = Registrant
+bulk-field-contacts = Contacts
+bulk-field-delegation = Name servers and DNSSEC
+bulk-field-restore = Restore
+bulk-field-creation = Creation
+bulk-field-expiry = Expiration date
+bulk-left-changed-since = Someone has changed it since. Check its history, and correct it yourself if needed.
+bulk-left-transferred = The transfer is complete. The registry can move the domain back.
+bulk-left-created = It was created. Delete it if it isn’t wanted.
+bulk-left-renewed = A renewal stays. The registry can refund its charge.
+bulk-left-lost-years = The deletion took years off its term. Renew the domain.
+bulk-left-restored = It was restored. Delete it again if it isn’t wanted.
+bulk-left-gone = It doesn’t exist, or can no longer be restored. Create it again if the name is available.
+bulk-left-no-former-data = The former data isn’t kept. The registrar must enter it again.
+bulk-left-refused = The registry’s rules refuse the change. The details say why.
+bulk-left-failed = An internal error occurred. The node’s log has the details.
+undo = Undo
+undo-these = Undo these changes
+undo-select-changes = Narrow the audit log to the changes first, for example by registrar and time.
+undo-select-action = Choose one of your bulk actions first.
+undo-groups = Changes by new value
+undo-groups-hint = Clear the checkbox of each group that should stay as it is.
+undo-changed-to = Was changed to
+undo-objects = Objects
+undo-examples = Examples
+undo-group-kept = left out
+undo-group-undone = included
+undo-more-groups = { $n ->
+    [one] { $n } smaller group is undone too. Narrow the selection to see it.
+   *[other] { $n } smaller groups are undone too. Narrow the selection to see them.
+}
+undo-charge-fees = Charge the usual fees, such as for restores
+undo-none-selected = Select at least one group.
+portfolio-listed = Listed domains
+portfolio-remove = Name server to remove
+portfolio-add = Name server to add
+portfolio-add-hint = Fill in both to swap them. Domains without the old server are then skipped.
+portfolio-old-contact = ID of the current contact
+portfolio-new-contact = ID of the new contact
+portfolio-contact-hint = It takes the current contact’s place as registrant and in every role.
+portfolio-names-hint = Leave it empty for all of the registrar’s domains, however many there are.
+portfolio-tld = Only in this TLD
+portfolio-start = Start
+portfolio-no-registrar = Choose a registrar, or list the domains.
+bulk-left-server-status = Server statuses stay. Change them with their hold, lock or case.
+bulk-fees-waived = The registry waives all fees of this bulk action.
+done-bulk-start = The bulk action has started. You can leave this page.

@@ -15,3 +15,89 @@ bulk-transfer-title = { $n ->
    *[other] Demander { $n } transferts
 }
 bulk-transfer-button = Demander les transferts
+menu-bulk-actions = Actions groupées
+bulk-new = Nouvelle action groupée
+bulk-none = Aucune action groupée récente.
+bulk-list-note = Cette liste présente les actions groupées récentes. Le journal d’audit conserve toutes les modifications.
+bulk-running = En cours
+bulk-completed = Terminée
+bulk-progress = { $done } sur { $total } traitées
+bulk-fees = Frais
+bulk-left = Sans modification
+bulk-nothing = Il n’y a rien à modifier.
+bulk-first-items = { $n ->
+    [one] Afficher l’entrée
+   *[other] Afficher les { $n } premières entrées
+}
+bulk-more-in-file = Le fichier CSV les contient toutes.
+bulk-warn-signed = { $n ->
+    [one] { $n } domaine a des enregistrements DS. Il ne sera plus résolu si les nouveaux serveurs ne signent pas avec les mêmes clés.
+   *[other] { $n } domaines ont des enregistrements DS. Ils ne seront plus résolus si les nouveaux serveurs ne signent pas avec les mêmes clés.
+}
+bulk-warn-registrants = { $n ->
+    [one] { $n } domaine change de titulaire. Cela peut effacer son code d’autorisation et lancer une vérification.
+   *[other] { $n } domaines changent de titulaire. Cela peut effacer leurs codes d’autorisation et lancer une vérification.
+}
+bulk-warn-verifications = { $n ->
+    [one] La vérification de { $n } domaine commence ou change. Il peut être suspendu si son titulaire ne répond pas.
+   *[other] La vérification de { $n } domaines commence ou change. Ils peuvent être suspendus si leurs titulaires ne répondent pas.
+}
+bulk-kind-undo = Annuler des modifications
+bulk-kind-restore = Restaurer des domaines
+bulk-kind-name-server = Modifier un serveur de noms
+bulk-kind-contact = Remplacer un contact
+bulk-field-deletion = Suppression
+bulk-field-transfer = Transfert
+bulk-field-statuses-set = Statuts ajoutés
+bulk-field-statuses-removed = Statuts retirés
+bulk-field-authinfo = Code d’autorisation
+bulk-field-host = Nom et adresses de l’hôte
+bulk-field-host-deletion = Suppression d’un hôte
+bulk-field-contact-data = Données du contact
+bulk-field-registrant = Titulaire
+bulk-field-contacts = Contacts
+bulk-field-delegation = Serveurs de noms et DNSSEC
+bulk-field-restore = Restauration
+bulk-field-creation = Création
+bulk-field-expiry = Date d’expiration
+bulk-left-changed-since = Quelqu’un l’a modifié depuis. Consultez son historique et corrigez-le si nécessaire.
+bulk-left-transferred = Le transfert est terminé. Le registre peut rendre le domaine.
+bulk-left-created = Il a été créé. Supprimez-le s’il n’est pas souhaité.
+bulk-left-renewed = Un renouvellement reste acquis. Le registre peut le rembourser.
+bulk-left-lost-years = La suppression a réduit sa durée. Renouvelez le domaine.
+bulk-left-restored = Il a été restauré. Supprimez-le de nouveau s’il n’est pas souhaité.
+bulk-left-gone = Il n’existe pas ou ne peut plus être restauré. Recréez-le si le nom est disponible.
+bulk-left-no-former-data = Les anciennes données ne sont pas conservées. Le bureau d’enregistrement doit les saisir de nouveau.
+bulk-left-refused = Les règles du registre refusent la modification. Les détails en donnent la raison.
+bulk-left-failed = Une erreur interne s’est produite. Le journal du nœud donne les détails.
+undo = Annuler
+undo-these = Annuler ces modifications
+undo-select-changes = Limitez d’abord le journal d’audit aux modifications, par exemple par bureau d’enregistrement et par période.
+undo-select-action = Choisissez d’abord une de vos actions groupées.
+undo-groups = Modifications par nouvelle valeur
+undo-groups-hint = Décochez chaque groupe qui doit rester tel quel.
+undo-changed-to = Remplacé par
+undo-objects = Objets
+undo-examples = Exemples
+undo-group-kept = exclu
+undo-group-undone = inclus
+undo-more-groups = { $n ->
+    [one] { $n } groupe plus petit est aussi annulé. Réduisez la sélection pour le voir.
+   *[other] { $n } groupes plus petits sont aussi annulés. Réduisez la sélection pour les voir.
+}
+undo-charge-fees = Facturer les frais habituels, par exemple pour les restaurations
+undo-none-selected = Sélectionnez au moins un groupe.
+portfolio-listed = Domaines listés
+portfolio-remove = Serveur de noms à retirer
+portfolio-add = Serveur de noms à ajouter
+portfolio-add-hint = Remplissez les deux pour les échanger. Les domaines sans l’ancien serveur sont alors ignorés.
+portfolio-old-contact = Identifiant du contact actuel
+portfolio-new-contact = Identifiant du nouveau contact
+portfolio-contact-hint = Il remplace le contact actuel comme titulaire et dans chaque rôle.
+portfolio-names-hint = Laissez vide pour tous les domaines du bureau d’enregistrement, quel que soit leur nombre.
+portfolio-tld = Seulement dans ce TLD
+portfolio-start = Démarrer
+portfolio-no-registrar = Choisissez un bureau d’enregistrement ou indiquez les domaines.
+bulk-left-server-status = Les statuts serveur restent. Modifiez-les par leur suspension, leur verrou ou leur dossier.
+bulk-fees-waived = Le registre ne facture aucuns frais pour cette action groupée.
+done-bulk-start = L’action groupée est lancée. Vous pouvez quitter cette page.

@@ -15,3 +15,89 @@ bulk-transfer-title = { $n ->
    *[other] { $n } verhuizingen aanvragen
 }
 bulk-transfer-button = Verhuizingen aanvragen
+menu-bulk-actions = Bulkacties
+bulk-new = Nieuwe bulkactie
+bulk-none = Geen recente bulkacties.
+bulk-list-note = Deze lijst toont recente bulkacties. Het auditlog bewaart alle wijzigingen.
+bulk-running = Bezig
+bulk-completed = Voltooid
+bulk-progress = { $done } van { $total } verwerkt
+bulk-fees = Kosten
+bulk-left = Ongewijzigd
+bulk-nothing = Er is niets te wijzigen.
+bulk-first-items = { $n ->
+    [one] De regel tonen
+   *[other] De eerste { $n } regels tonen
+}
+bulk-more-in-file = Het CSV-bestand bevat ze allemaal.
+bulk-warn-signed = { $n ->
+    [one] { $n } domein heeft DS-records. Het werkt alleen nog als de nieuwe servers met dezelfde sleutels ondertekenen.
+   *[other] { $n } domeinen hebben DS-records. Ze werken alleen nog als de nieuwe servers met dezelfde sleutels ondertekenen.
+}
+bulk-warn-registrants = { $n ->
+    [one] { $n } domein krijgt een andere houder. Dat kan de verhuiscode wissen en een verificatie starten.
+   *[other] { $n } domeinen krijgen een andere houder. Dat kan de verhuiscodes wissen en een verificatie starten.
+}
+bulk-warn-verifications = { $n ->
+    [one] De verificatie van { $n } domein begint of verandert. Het kan worden opgeschort als de houder niet reageert.
+   *[other] De verificatie van { $n } domeinen begint of verandert. Ze kunnen worden opgeschort als de houders niet reageren.
+}
+bulk-kind-undo = Wijzigingen ongedaan maken
+bulk-kind-restore = Domeinen herstellen
+bulk-kind-name-server = Eén nameserver wijzigen
+bulk-kind-contact = Eén contact vervangen
+bulk-field-deletion = Verwijdering
+bulk-field-transfer = Verhuizing
+bulk-field-statuses-set = Ingestelde statussen
+bulk-field-statuses-removed = Verwijderde statussen
+bulk-field-authinfo = Verhuiscode
+bulk-field-host = Hostnaam en adressen
+bulk-field-host-deletion = Verwijdering van een host
+bulk-field-contact-data = Contactgegevens
+bulk-field-registrant = Houder
+bulk-field-contacts = Contacten
+bulk-field-delegation = Nameservers en DNSSEC
+bulk-field-restore = Herstel
+bulk-field-creation = Aanmaak
+bulk-field-expiry = Vervaldatum
+bulk-left-changed-since = Iemand heeft dit sindsdien gewijzigd. Bekijk de geschiedenis en corrigeer het zo nodig zelf.
+bulk-left-transferred = De verhuizing is voltooid. De registry kan het domein terugzetten.
+bulk-left-created = Het is nieuw aangemaakt. Verwijder het als het niet gewenst is.
+bulk-left-renewed = Een verlenging blijft staan. De registry kan de kosten terugbetalen.
+bulk-left-lost-years = De verwijdering heeft de looptijd verkort. Verleng het domein.
+bulk-left-restored = Het is hersteld. Verwijder het opnieuw als het niet gewenst is.
+bulk-left-gone = Het bestaat niet of kan niet meer worden hersteld. Maak het opnieuw aan als de naam vrij is.
+bulk-left-no-former-data = De vorige gegevens zijn niet bewaard. De registrar moet ze opnieuw invoeren.
+bulk-left-refused = De regels van de registry staan de wijziging niet toe. De details zeggen waarom.
+bulk-left-failed = Er is een interne fout opgetreden. Het log van de node bevat de details.
+undo = Ongedaan maken
+undo-these = Deze wijzigingen ongedaan maken
+undo-select-changes = Beperk eerst het auditlog tot de wijzigingen, bijvoorbeeld op registrar en tijd.
+undo-select-action = Kies eerst een van uw bulkacties.
+undo-groups = Wijzigingen per nieuwe waarde
+undo-groups-hint = Vink elke groep uit die zo moet blijven.
+undo-changed-to = Gewijzigd in
+undo-objects = Objecten
+undo-examples = Voorbeelden
+undo-group-kept = uitgesloten
+undo-group-undone = inbegrepen
+undo-more-groups = { $n ->
+    [one] { $n } kleinere groep wordt ook ongedaan gemaakt. Beperk de selectie om die te zien.
+   *[other] { $n } kleinere groepen worden ook ongedaan gemaakt. Beperk de selectie om die te zien.
+}
+undo-charge-fees = De gebruikelijke kosten rekenen, zoals voor herstel
+undo-none-selected = Selecteer minstens één groep.
+portfolio-listed = Opgegeven domeinen
+portfolio-remove = Te verwijderen nameserver
+portfolio-add = Toe te voegen nameserver
+portfolio-add-hint = Vul beide in om ze te wisselen. Domeinen zonder de oude server worden dan overgeslagen.
+portfolio-old-contact = ID van het huidige contact
+portfolio-new-contact = ID van het nieuwe contact
+portfolio-contact-hint = Het vervangt het huidige contact als houder en in elke rol.
+portfolio-names-hint = Laat leeg voor alle domeinen van de registrar, hoeveel het er ook zijn.
+portfolio-tld = Alleen in deze TLD
+portfolio-start = Starten
+portfolio-no-registrar = Kies een registrar of geef de domeinen op.
+bulk-left-server-status = Serverstatussen blijven staan. Wijzig ze via hun blokkade, slot of zaak.
+bulk-fees-waived = De registry scheldt alle kosten van deze bulkactie kwijt.
+done-bulk-start = De bulkactie is gestart. U kunt deze pagina verlaten.

@@ -68,6 +68,9 @@ pub struct Field {
 }
 
 impl Field {
+    /// The name of the field with a list of authInfo codes. Neither a page nor the browser may show it again.
+    pub const SECRET_LIST: &str = "codes";
+
     pub fn new(name: &'static str, label: String, value: impl Into<String>) -> Field {
         Field {
             name,
@@ -142,6 +145,10 @@ impl Field {
     /// Whether the user sees it and can change its value.
     pub fn is_editable(&self) -> bool {
         !matches!(self.kind, FieldKind::Heading | FieldKind::Submit | FieldKind::Hidden)
+    }
+
+    fn is_secret_list(&self) -> bool {
+        self.name == Field::SECRET_LIST
     }
 
     fn is_code(&self) -> bool {

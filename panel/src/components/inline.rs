@@ -107,6 +107,8 @@ pub enum Inline {
         form: &'static str,
         name: &'static str,
         value: String,
+        /// For screen readers. `None`: the value says enough.
+        label: Option<String>,
         is_checked: bool,
     },
     QrCode(super::QrCode),

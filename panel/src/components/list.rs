@@ -182,8 +182,13 @@ impl List {
         method: &'static str,
         actions: Vec<ListAction>,
     ) {
-        let boxes =
-            values.map(|value| Inline::Checkbox { form: "selection", name, value, is_checked: false });
+        let boxes = values.map(|value| Inline::Checkbox {
+            form: "selection",
+            name,
+            value,
+            label: None,
+            is_checked: false,
+        });
         self.table.prepend(Column::select_page(self.texts.t("list-select-page")), boxes);
         self.method = method;
         self.actions = actions;

@@ -166,6 +166,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 
     let page = Page::new("journal", ctx.t("menu-journal"))
         .button(super::registrar_freeze::selection_button(&ctx)?)
+        .button(super::bulk_actions::undo::selection_button(&ctx))
         .button(Button::export(query.url(&[("as", "csv")])));
     let (list, earlier) = ctx.blocking(move |ctx| entries(ctx, &query)).await?;
     Ok(earlier.into_iter().fold(page.block(list), |page, card| page.block(card)).into())

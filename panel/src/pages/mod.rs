@@ -8,6 +8,7 @@ pub mod approval_settings;
 pub mod approvals;
 mod background_jobs;
 pub mod billing;
+pub mod bulk_actions;
 pub mod cases;
 pub mod clearinghouse;
 pub mod cluster_status;

@@ -60,7 +60,7 @@ async fn a_refused_list_names_only_the_line() {
     for (second, text) in [(format!("{MARK}.test"), "Line 2 must have"), (first.clone(), "Line 2 repeats")] {
         let page = paste(&harness, &format!("{first}\n{second}")).await;
         assert_eq!(page.status, 422);
-        assert_has(&page, &[text]);
+        assert_has(&page, &[text, "rows=\"10\" autocomplete=\"off\""]);
     }
     let signed_out = harness.post("", "/bulk/transfer", &[("codes", &first)]).await;
     assert_eq!(signed_out.location, "/login?to=/bulk/transfer", "a new sign-in keeps no codes");

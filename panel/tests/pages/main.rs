@@ -8,6 +8,7 @@ mod authorization;
 mod billing;
 mod branding_and_languages;
 mod bulk_drafts_and_exports;
+mod bulk_jobs;
 mod bulk_transfers;
 mod case_files;
 mod cases;

@@ -200,8 +200,13 @@ fn domains_card(ctx: &RequestContext, details: &DomainCaseDetails, acts: bool) -
             measures,
             Line::from(dns).into(),
         ];
-        let pick =
-            Inline::Checkbox { form: "measure", name: "pick", value: it.name.clone(), is_checked: false };
+        let pick = Inline::Checkbox {
+            form: "measure",
+            name: "pick",
+            value: it.name.clone(),
+            label: None,
+            is_checked: false,
+        };
         cells.extend(picks.then(|| pick.into()));
         cells
     };

@@ -178,6 +178,7 @@ fn availability_table(
                 form: FORM,
                 name: "pick",
                 value: (*stored).clone(),
+                label: None,
                 is_checked: is_chosen,
             };
             table.push(vec![

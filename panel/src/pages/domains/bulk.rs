@@ -2,20 +2,18 @@
 
 use super::{
     actions::{self, ACTIONS, DomainAction, Years},
-    bulk_transfer,
     matches::{self, Matches},
     new_hosts,
 };
 use crate::{
     bulk_preview::{self, BulkProposal, EDITED_MAX},
-    components::{Button, Form, ListAction, Page},
+    components::{Form, ListAction, Page},
     forms::{Checkbox, Optional, OrShow, StaffReason, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
-    pages::contact_picker,
+    pages::{bulk_actions::portfolio, contact_picker},
     pasted_domain_names,
     request_context::RequestContext,
-    routes::can_open,
 };
 use operations::ListKind;
 use registry::{DomainName, auth::Permission, domain};
@@ -91,7 +89,7 @@ pub(super) fn list_actions(ctx: &RequestContext) -> Vec<ListAction> {
         text: ctx.t(&format!("many-{word}")),
         is_destructive: action == DomainAction::Delete,
     });
-    buttons.collect()
+    buttons.chain(portfolio::list_actions(ctx)).collect()
 }
 
 /// The names of all domains that match the list's filter. The form shows them, so later matches aren't included unseen.
@@ -123,20 +121,23 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
             0 => ctx.t_args("names-at-a-time", &[("n", EDITED_MAX.into())]),
             n => ctx.t_args("batch-names", &[("n", n.into())]),
         })
-        .button(
-            can_open(ctx, bulk_transfer::PATH)
-                .then(|| Button::new(bulk_transfer::PATH, ctx.t("bulk-transfer"))),
-        )
         .form(form);
+    let page = portfolio::with_tabs(ctx, page, "/bulk");
     contact_picker::add(ctx, page, ctx.registrar(), "picker-same-registrant").await
 }
 
-pub async fn form(mut ctx: RequestContext) -> PageResult {
+/// Turns the list's "Select all" into the names that it stands for.
+pub async fn pick_all_matches(ctx: &mut RequestContext) -> Result<(), PageError> {
     if ctx.query.has("all") {
         let names = ctx.blocking(all_matches).await?;
         ctx.query.0.retain(|(name, _)| name != "pick");
         ctx.query.0.extend(names.into_iter().map(|name| ("pick".to_owned(), name)));
     }
+    Ok(())
+}
+
+pub async fn form(mut ctx: RequestContext) -> PageResult {
+    pick_all_matches(&mut ctx).await?;
     Ok(page(&ctx).await?.into())
 }
 

@@ -7,7 +7,7 @@ use crate::{
     forms::{Password, form},
     page_error::PageError,
     page_response::PageResult,
-    pages::transfers::check_authinfo,
+    pages::{bulk_actions::portfolio, transfers::check_authinfo},
     request_context::RequestContext,
 };
 use operations::{Mutation, RequestTransfer, TransferLine, TransferListError, parse_transfer_list};
@@ -27,10 +27,11 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     let form = Form::review(ctx, PATH, TransferForm::fields(ctx))
         .hint(ctx.t("nothing-changes-yet"))
         .back(ctx, "/transfers");
-    Ok(Page::new("transfers", ctx.t("bulk-transfer"))
+    let page = Page::new("transfers", ctx.t("bulk-transfer"))
         .breadcrumb("/transfers", ctx.t("menu-transfers"))
         .subtitle(ctx.t_args("names-at-a-time", &[("n", EDITED_MAX.into())]))
-        .form(form))
+        .form(form);
+    Ok(portfolio::with_tabs(ctx, page, PATH))
 }
 
 /// The error is the message for the form.

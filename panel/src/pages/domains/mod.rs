@@ -24,7 +24,7 @@ mod state_labels;
 pub use crate::history::actor_label;
 pub use actions::{form, submit};
 pub use banner::explanations;
-pub use bulk::{form as bulk_form, submit as bulk_submit};
+pub use bulk::{form as bulk_form, pick_all_matches, submit as bulk_submit};
 pub use create::{new, register};
 pub use filter_parser::parse as parse_filter;
 pub use list::list;

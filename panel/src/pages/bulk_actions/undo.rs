@@ -1,0 +1,128 @@
+//! Undoes a selection of the audit log. The user leaves out the groups of changes that were meant.
+
+use super::{PATH, is_enabled, label, review};
+use crate::{
+    components::{Alert, Block, Button, Form, Inline, Page, Severity},
+    forms::{Checkbox, Choices, Number, OrShow, StaffReason, form},
+    list_query::ListQuery,
+    page_error::PageError,
+    page_response::PageResult,
+    pages::{
+        billing::may_waive_fees,
+        journal::{self, SELECTION},
+    },
+    preview::{self, Dialog},
+    request_context::RequestContext,
+    routes::can_open,
+};
+use operations::{BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob};
+
+const FORM: &str = "undo";
+
+form! {
+    struct UndoForm(ctx, position: u64) {
+        /// The log index of the review. Later changes stay out of the undo, because the user hasn't seen them.
+        reviewed: Number<u64> => hidden(position),
+        /// The table of groups has its checkboxes.
+        group: Choices => only_if(false),
+        fees: Checkbox = "undo-charge-fees" => only_if(may_waive_fees(ctx)),
+        reason: StaffReason => hint("reason-hint"),
+    }
+}
+
+/// Whether a bulk action of such commands can be undone.
+pub fn covers(command_name: &str) -> bool {
+    matches!(command_name, "domain_update" | "domain_delete" | "domain_restore")
+}
+
+/// The button that undoes a bulk action.
+pub fn button(ctx: &RequestContext, number: u64) -> Option<Button> {
+    can_open(ctx, "/undo").then(|| Button::new(format!("/undo?bulk={number}"), ctx.t("undo")).icon("undo"))
+}
+
+/// The button of the audit log. An undo knows no search text or actor, and must not take more than the list shows.
+pub fn selection_button(ctx: &RequestContext) -> Option<Button> {
+    let has_other_filter = ["q", "actor", "kind"].iter().any(|name| !ctx.query.get(name).is_empty());
+    let is_offered = is_enabled(ctx) && can_open(ctx, "/undo") && has_selection(ctx) && !has_other_filter;
+    is_offered.then(|| Button::new(query(ctx).url(&[]), ctx.t("undo-these")).icon("undo").primary())
+}
+
+fn query(ctx: &RequestContext) -> ListQuery {
+    ListQuery::new("/undo", &SELECTION, &ctx.query)
+}
+
+/// A registrar can undo only a bulk action.
+fn has_selection(ctx: &RequestContext) -> bool {
+    SELECTION.iter().any(|name| !ctx.query.get(name).is_empty() && (ctx.is_staff() || *name == "bulk"))
+}
+
+fn work(ctx: &RequestContext, excluded_groups: Vec<String>) -> Result<BulkWorkSpec, PageError> {
+    Ok(BulkWorkSpec::Undo { changes: journal::selection(ctx, &ctx.query)?, excluded_groups })
+}
+
+/// The plan for the whole selection. A form that was sent gets the one that its user saw.
+async fn plan(ctx: &RequestContext) -> Result<BulkReview, PageError> {
+    let reviewed = UndoForm::parse(ctx).ok().map(|sent| sent.reviewed);
+    let waive_fees = may_waive_fees(ctx) && !ctx.form.has("fees");
+    let request = ReviewBulkJob { work: work(ctx, Vec::new())?, waive_fees, reviewed, limit: None };
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    Ok(request.run(&latest.operation_context()?).await?)
+}
+
+fn frame(ctx: &RequestContext) -> Page {
+    Page::new("bulk-actions", ctx.t("bulk-kind-undo")).breadcrumb(PATH, ctx.t("menu-bulk-actions"))
+}
+
+fn page(ctx: &RequestContext, plan: &BulkReview) -> Page {
+    let query = query(ctx);
+    let ticked = UndoForm::parse(ctx).ok().map(|sent| sent.group);
+    let checkbox = |group: &BulkGroupView| Inline::Checkbox {
+        form: FORM,
+        name: "group",
+        value: group.key.clone(),
+        label: Some(format!(
+            "{} {}",
+            label(ctx, "bulk-field-{}", group.field.as_str()),
+            group.value.join(" ")
+        )),
+        is_checked: ticked.as_ref().is_none_or(|keys| keys.contains(&group.key)),
+    };
+
+    let mut page = frame(ctx).subtitle(Inline::Code(query.describe()));
+    page.blocks.extend(review::summary(ctx, plan));
+    let groups = review::groups_card(ctx, plan, checkbox).map(|card| card.hint(ctx.t("undo-groups-hint")));
+    let cards = [groups, review::left_card(ctx, plan), review::items_card(ctx, plan)];
+    page.blocks.extend(cards.into_iter().flatten().map(Block::Card));
+    if plan.changes == 0 {
+        return page.alert(Alert::new(Severity::Info, ctx.t("bulk-nothing")));
+    }
+
+    let form = Form::review(ctx, query.url(&[]), UndoForm::fields(ctx, plan.reviewed));
+    page.form(Form { id: FORM, ..form.hint(ctx.t("nothing-changes-yet")) })
+}
+
+pub async fn form(ctx: RequestContext) -> PageResult {
+    if !has_selection(&ctx) {
+        let hint = ctx.t(if ctx.is_staff() { "undo-select-changes" } else { "undo-select-action" });
+        return Ok(frame(&ctx).block(Alert::new(Severity::Info, hint)).into());
+    }
+    Ok(page(&ctx, &plan(&ctx).await?).into())
+}
+
+pub async fn submit(ctx: RequestContext) -> PageResult {
+    if !has_selection(&ctx) {
+        return form(ctx).await;
+    }
+    let plan = plan(&ctx).await?;
+    let page = page(&ctx, &plan);
+    let UndoForm { reviewed, group, fees, reason } = UndoForm::parse(&ctx).or_show(&page)?;
+    if group.is_empty() && !plan.groups.is_empty() {
+        return Err(page.error_at("group", ctx.t("undo-none-selected")));
+    }
+
+    let excluded = plan.groups.into_iter().map(|it| it.key).filter(|key| !group.contains(key));
+    let work = work(&ctx, excluded.collect())?;
+    let request = StartBulkJob { work, waive_fees: may_waive_fees(&ctx) && !fees, reviewed, reason };
+    let dialog = Dialog::new(page.title.clone(), ctx.t("undo"), PATH).back(query(&ctx).url(&[]));
+    preview::propose(&ctx, request, dialog, Some(page)).await
+}
