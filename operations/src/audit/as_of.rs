@@ -114,9 +114,18 @@ fn ensure_past(context: &Context, as_of: DateTime) -> Result<(), ApiError> {
 }
 
 fn find(view: &View, kind: ObjectKind, name: &str, as_of: DateTime) -> Result<PastState, ApiError> {
-    let missing =
-        || Refusal::NotFound { about: CommandField::Object, object: format!("{name} as of {as_of}") };
-    Ok(history::as_of(view, kind, name, as_of.0)?.ok_or_else(missing)?)
+    if let Some(state) = history::as_of(view, kind, name, as_of.0)? {
+        return Ok(state);
+    }
+
+    let limit = if kind == ObjectKind::Host && !registry::indexes::has_journal(view)? {
+        let rows = history::RENAMES_SCANNED_MAX;
+        format!(" (former names are searched in the last {rows} rows until level 5 has built its indexes)")
+    } else {
+        String::new()
+    };
+    let object = format!("{name} as of {as_of}{limit}");
+    Err(Refusal::NotFound { about: CommandField::Object, object }.into())
 }
 
 fn to_view(state: PastState, as_of: DateTime) -> PastStateView {

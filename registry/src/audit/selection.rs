@@ -137,7 +137,8 @@ impl ChangeSelection {
         limit: usize,
     ) -> Result<ChangePage, StorageError> {
         let start = self.first_key(view)?.max(from.unwrap_or_default());
-        let mut finder = ObjectFinder::new(view, start);
+        // An undo must miss no renamed host, also while the indexes are being built.
+        let mut finder = ObjectFinder::new(view, start, usize::MAX);
         let mut page = ChangePage::default();
         for (seen, item) in self.rows(view, previous_key(start), true)?.enumerate() {
             let (key, row) = item?;
@@ -150,9 +151,8 @@ impl ChangeSelection {
             }
 
             for ((kind, name), kinds) in changed_objects(&row) {
-                if self.matches_kinds(&kinds)
-                    && let Some(object) = finder.changed_in(kind, name, key)?
-                {
+                if self.matches_kinds(&kinds) {
+                    let object = finder.holder(kind, name, key)?;
                     page.changes.push(SelectedChange { key, at: row.at, by: row.by.clone(), object, kinds });
                 }
             }

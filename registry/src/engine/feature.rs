@@ -195,6 +195,7 @@ features! {
          which API tokens staff made.";
     MassChangeAlarm = 5,
         "Staff and the registrar are told when it redirects or removes unusually many delegations in an hour.";
+    HostEnds = 5, "Histories tell deleted hosts apart that had the same last name.";
     BulkActionNumbers = 5, "The journal's rows of a bulk action have its number, which selects them.";
     ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
     RemovalsWithheldBySource = 5,

@@ -244,6 +244,7 @@ declare! {
     ZONE_WITHHELD: none();
     CATALOG_BASE: none();
     DELEGATION_CHANGES: none();
+    HOST_END: none();
     // It may name zones that don't exist yet.
     PROVIDER: none();
     CDS_ACCEPTED: rule("name", DOMAIN.meta(), |db, name, _| {
@@ -373,6 +374,7 @@ declare! {
     REFERENCE: built_by(&INDEX_BUILD);
     CASE_QUEUE: built_by(&INDEX_BUILD);
     REGISTRAR_JOURNAL: built_by(&INDEX_BUILD);
+    HOST_RENAME: built_by(&INDEX_BUILD);
     LEDGER_SUM: built_by(&INDEX_BUILD);
     // Like the journal, jobs and their results name what existed then.
     BULK_JOB: none();

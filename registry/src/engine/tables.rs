@@ -186,6 +186,10 @@ pub const CATALOG_BASE: Table<u8, u64> = Table::new(44, "catalog_base");
 /// How many delegations each registrar has redirected or removed lately, and its alarms.
 pub const DELEGATION_CHANGES: Table<RegistrarId, crate::audit::mass_changes::DelegationChanges> =
     Table::new(45, "delegation_changes");
+/// The name that a host gave up, the journal row that renamed it, and its new name.
+pub const HOST_RENAME: Index<(String, JournalKey, String)> = Index::new(46, "host_rename");
+/// The journal row that removed a host. Rows have only names, and several hosts can end with the same one.
+pub const HOST_END: Table<HostId, JournalKey> = Table::new(47, "host_end");
 /// Providers that receive the zones, by name.
 pub const PROVIDER: Table<String, DnsProvider> = Table::new(43, "provider");
 /// The last CDS request of a domain, or of a TLD inside another one, that was accepted.

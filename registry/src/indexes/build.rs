@@ -12,9 +12,9 @@ use crate::{
     engine::{
         rule_and_context::{Rule, RuleContext},
         tables::{
-            APPLICATION, CASE, CASE_QUEUE, CONTACT, DISCLOSURE, DOMAIN, DOMAIN_GROUP, HOST, HOST_SUFFIX,
-            INDEX_BUILD, JOURNAL, LEDGER_SUM, LINK_COUNT, REFERENCE, REGISTRANT_DOMAIN, REGISTRAR_JOURNAL,
-            SPONSORED, TOKEN,
+            APPLICATION, CASE, CASE_QUEUE, CONTACT, DISCLOSURE, DOMAIN, DOMAIN_GROUP, HOST, HOST_RENAME,
+            HOST_SUFFIX, INDEX_BUILD, JOURNAL, LEDGER_SUM, LINK_COUNT, REFERENCE, REGISTRANT_DOMAIN,
+            REGISTRAR_JOURNAL, SPONSORED, TOKEN,
         },
     },
 };
@@ -35,7 +35,7 @@ pub const SOURCES: [TableMeta; 8] = [
 ];
 
 /// The tables that have the entries, in the order in which they are emptied, which is replicated.
-pub(super) const DERIVED: [TableMeta; 9] = [
+pub(super) const DERIVED: [TableMeta; 10] = [
     LINK_COUNT.meta(),
     REGISTRANT_DOMAIN.meta(),
     DOMAIN_GROUP.meta(),
@@ -45,6 +45,7 @@ pub(super) const DERIVED: [TableMeta; 9] = [
     CASE_QUEUE.meta(),
     REGISTRAR_JOURNAL.meta(),
     LEDGER_SUM.meta(),
+    HOST_RENAME.meta(),
 ];
 
 /// How many rows the raise of the feature level indexes itself, so that a new registry needs no build.

@@ -6,8 +6,8 @@ use crate::{
     engine::{
         journal::JournalKey,
         tables::{
-            CASE_QUEUE, DOMAIN_GROUP, HOST_SUFFIX, LEDGER_SUM, LINK_COUNT, REFERENCE, REGISTRANT_DOMAIN,
-            REGISTRAR_JOURNAL, SPONSORED,
+            CASE_QUEUE, DOMAIN_GROUP, HOST_RENAME, HOST_SUFFIX, LEDGER_SUM, LINK_COUNT, REFERENCE,
+            REGISTRANT_DOMAIN, REGISTRAR_JOURNAL, SPONSORED,
         },
     },
 };
@@ -25,6 +25,7 @@ pub(crate) enum Entry {
     Reference((String, u8, String)),
     CaseQueue(CaseRank),
     RegistrarJournal((RegistrarId, JournalKey)),
+    HostRename((String, JournalKey, String)),
     /// One ledger entry. It is never removed.
     LedgerSum(LedgerGroup, LedgerSum),
 }
@@ -47,6 +48,7 @@ impl Entry {
             Entry::Reference(key) => (REFERENCE.meta(), RawKey::of(key)),
             Entry::CaseQueue(key) => (CASE_QUEUE.meta(), RawKey::of(key)),
             Entry::RegistrarJournal(key) => (REGISTRAR_JOURNAL.meta(), RawKey::of(key)),
+            Entry::HostRename(key) => (HOST_RENAME.meta(), RawKey::of(key)),
             Entry::LedgerSum(key, _) => (LEDGER_SUM.meta(), RawKey::of(key)),
         }
     }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     Actor, ContactId, DisclosureId, DomainName, HostId, RegistrarId,
-    audit::history::ObjectKind,
+    audit::history::{ObjectKind, host_renames},
     billing::AllocationToken,
     contact::{Contact, fold_handle},
     disclosure::DisclosureRequest,
@@ -157,6 +157,7 @@ impl Source for JournalRow {
     fn entries(&self, db: &impl Read, key: &JournalKey) -> Entries {
         let mut entries = registrar_journal::entries(db, *key, self)?;
         entries.extend(ledger_sums::entries(*key, self));
+        entries.extend(host_renames(*key, self).map(Entry::HostRename));
         Ok(entries)
     }
 

@@ -107,7 +107,13 @@ fn a_bulk_action_keeps_its_number_through_an_approval() {
 
 #[test]
 fn histories_name_hosts_as_they_were_then() {
-    let fixture = Fixture::new();
+    // Only one of them has the index of renames.
+    for fixture in [Fixture::new(), Fixture::at_level(4)] {
+        assert_hosts_are_named_as_they_were(&fixture);
+    }
+}
+
+fn assert_hosts_are_named_as_they_were(fixture: &Fixture) {
     fixture.done(&ALPHA, create_host(HOSTS[0], &[]));
     fixture.done(&ALPHA, create_on("a.example", HOSTS[0]));
     fixture.done(&ALPHA, swap_servers("a.example", &HOSTS[..1], &[]));
@@ -120,6 +126,9 @@ fn histories_name_hosts_as_they_were_then() {
     let row = view.get(&JOURNAL, &entries[0].row).unwrap().unwrap();
     assert_eq!(row.fields_at(&view, entries[0].row).unwrap()[0].1, HOSTS[0]);
     assert_eq!(history::last_host_name(&view, HOSTS[0]).unwrap(), HOSTS[1]);
+    let before_rename =
+        |name: &str| history::state_before(&view, ObjectKind::Host, name, entries[0].row).unwrap();
+    assert!(before_rename(HOSTS[0]).is_some() && before_rename(HOSTS[1]).is_none());
 }
 
 #[test]

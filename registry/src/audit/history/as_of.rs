@@ -1,6 +1,9 @@
 //! The stored fields of a domain, host or contact at an instant of the past. They say nothing about the zone.
 
-use super::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectFinder, ObjectKind, host_name_before};
+use super::{
+    BeforeAndAfter, ChangeValues, ChangedObject, ObjectFinder, ObjectKind, change_chain::ChangeChain,
+    changed_object::present_host, host_name_before,
+};
 use crate::{
     ContactId, RegistrarId, Timestamp,
     audit::{journal_search::first_at, selection::ChangeType},
@@ -15,6 +18,9 @@ use crate::{
     retention::RetentionSettings,
 };
 use storage::{Read, StorageError, View};
+
+/// In how many of the latest rows a host's former name is found while the indexes of level 5 are not built.
+pub const RENAMES_SCANNED_MAX: usize = 50_000;
 
 /// An object as the journal had recorded it up to some row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,14 +55,9 @@ pub fn state_before(
     name: &str,
     key: JournalKey,
 ) -> Result<Option<PastState>, StorageError> {
-    let mut finder = ObjectFinder::new(view, key);
-    let object = if kind == ObjectKind::Host {
-        let name = name.to_ascii_lowercase();
-        finder.find_host(&name, |host| Ok(load(view, host, key)?.is_some_and(|state| state.name == name)))?
-    } else {
-        finder.changed_in(kind, name, key)?
-    };
-    object.map_or(Ok(None), |object| load(view, &object, key))
+    let object = ObjectFinder::new(view, key, RENAMES_SCANNED_MAX).holder(kind, name, key)?;
+    // A host may have got the name only later.
+    Ok(load(view, &object, key)?.filter(|state| state.name.eq_ignore_ascii_case(name)))
 }
 
 fn load(view: &View, object: &ChangedObject, key: JournalKey) -> Result<Option<PastState>, StorageError> {
@@ -158,9 +159,10 @@ impl PastState {
 
 /// The name under which the history of a host is found: this one, or the last name of a host that was renamed from it.
 pub fn last_host_name(view: &View, name: &str) -> Result<String, StorageError> {
-    let name = name.to_ascii_lowercase();
-    let has_history = |host: &ChangedObject| -> Result<bool, StorageError> {
-        Ok(host.last_change_before(view, (u64::MAX, 0))?.is_some())
-    };
-    Ok(ObjectFinder::new(view, (0, 0)).find_host(&name, has_history)?.map_or(name, |host| host.name))
+    // This is the present host of that name, or else the last one that ended with it.
+    let own = ChangeChain::begin(view, name, present_host(view, name)?)?.next().transpose()?;
+    if own.is_some() {
+        return Ok(name.to_ascii_lowercase());
+    }
+    Ok(ObjectFinder::new(view, (0, 0), RENAMES_SCANNED_MAX).holder(ObjectKind::Host, name, (0, 0))?.name)
 }

@@ -11,13 +11,15 @@ use crate::{
     contact::{self, Contact, ContactPrevious},
     domain::{self, Domain, DomainPrevious},
     engine::{
+        event::Event,
         journal::{JournalKey, JournalRow},
-        record_with_history::RecordWithHistory,
-        tables::{ENDED, FORMER_NAME, HOST},
+        record_with_history::{RecordChange, RecordWithHistory},
+        tables::{ENDED, FORMER_NAME, HOST, HOST_END, HOST_RENAME, JOURNAL},
     },
     host::{self, Host, HostPrevious},
+    indexes,
 };
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use storage::{Read, StorageError, View};
 
 const LAST_ROW: JournalKey = (u64::MAX, u16::MAX);
@@ -86,9 +88,7 @@ impl ChangedObject {
     }
 
     fn host_chain<'v>(&self, view: &'v View) -> Result<ChangeChain<'v, Host>, StorageError> {
-        let name = DomainName::parse(&self.name).ok();
-        let found = name.map(|name| host::by_name(view, &name)).transpose()?.flatten();
-        self.chain(view, found.map(|(_, host)| host))
+        self.chain(view, present_host(view, &self.name)?)
     }
 
     fn contact_chain<'v>(&self, view: &'v View) -> Result<ChangeChain<'v, Contact>, StorageError> {
@@ -106,6 +106,11 @@ impl ChangedObject {
         // If it neither exists nor has ended, the chain is empty.
         Ok(ChangeChain::from_end(view, &self.name, self.ended.unwrap_or(LAST_ROW)))
     }
+}
+
+pub(super) fn present_host(view: &View, name: &str) -> Result<Option<Host>, StorageError> {
+    let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+    Ok(host::by_name(view, &name)?.map(|(_, host)| host))
 }
 
 type Changes<'v> = Box<dyn Iterator<Item = Result<ObjectChange, StorageError>> + 'v>;
@@ -131,110 +136,82 @@ fn changes_of<'v, R: RecordWithHistory + 'static>(
     }))
 }
 
-/// The removed objects whose last name this was, from the row `since` on, in the order of their ends.
-fn ended_since(
+/// The rows from `since` on that removed an object whose last name this was.
+fn ends_since(
     view: &View,
     kind: ObjectKind,
     name: &str,
     since: JournalKey,
-) -> Result<Vec<ChangedObject>, StorageError> {
-    let key = |row| (kind as u8, name.to_owned(), row);
-    let keys = view.keys(&ENDED, key(since)..=key(LAST_ROW));
-    keys.map(|key| key.map(|(_, name, row)| ChangedObject { kind, name, ended: Some(row) })).collect()
+    limit: usize,
+) -> Result<Vec<JournalKey>, StorageError> {
+    let key = |row: JournalKey| (kind as u8, name.to_owned(), row);
+    view.keys(&ENDED, key(since)..=key(LAST_ROW)).take(limit).map(|key| key.map(|(.., row)| row)).collect()
+}
+
+/// A key of [`HOST_RENAME`]: the former name, the row, and the new name.
+type Rename = (String, JournalKey, String);
+
+/// The hosts that a row renamed.
+pub(crate) fn host_renames(key: JournalKey, row: &JournalRow) -> impl Iterator<Item = Rename> {
+    row.events.iter().filter_map(move |event| {
+        let Event::Host { name, change: RecordChange::Updated { was, .. } } = event else { return None };
+        Some((was.name.as_ref()?.to_string(), key, name.to_string()))
+    })
 }
 
 /// Finds objects by the names that they had from one row on.
 pub(crate) struct ObjectFinder<'v> {
     view: &'v View,
     since: JournalKey,
-    /// The hosts that were renamed since, by their former names. No index has these, so they are searched once, and only
-    /// if a name leads nowhere else.
-    renamed: Option<BTreeMap<String, Vec<ChangedObject>>>,
+    scanned_max: usize,
+    /// Stands in for [`HOST_RENAME`] until that is built. It is read from the journal when the first host is sought.
+    renames: Option<BTreeSet<Rename>>,
 }
 
 impl<'v> ObjectFinder<'v> {
-    pub(crate) fn new(view: &'v View, since: JournalKey) -> ObjectFinder<'v> {
-        ObjectFinder { view, since, renamed: None }
+    /// While the index of renames is not built, it searches at most the latest `scanned_max` rows for them.
+    pub(crate) fn new(view: &'v View, since: JournalKey, scanned_max: usize) -> ObjectFinder<'v> {
+        ObjectFinder { view, since, scanned_max, renames: None }
     }
 
-    /// The object that the row `key` changed under this name.
-    pub(crate) fn changed_in(
+    /// The first object that had this name in the row `key` or later. If none had, the result has no changes.
+    pub(crate) fn holder(
         &mut self,
         kind: ObjectKind,
         name: &str,
-        key: JournalKey,
-    ) -> Result<Option<ChangedObject>, StorageError> {
-        let view = self.view;
-        let name = name.to_ascii_lowercase();
-        if kind != ObjectKind::Host {
-            let ended = ended_since(view, kind, &name, key)?.into_iter().next();
-            return Ok(Some(ended.unwrap_or(ChangedObject { kind, name, ended: None })));
-        }
-
-        self.find_host(&name, |host| {
-            let oldest = host.host_chain(view)?.own_links_since(key).last().transpose()?;
-            Ok(oldest.is_some_and(|link| link.key == key && link.name == name))
-        })
-    }
-
-    /// The first of the hosts that have had this name for which `is_wanted` holds.
-    pub(super) fn find_host(
-        &mut self,
-        name: &str,
-        mut is_wanted: impl FnMut(&ChangedObject) -> Result<bool, StorageError>,
-    ) -> Result<Option<ChangedObject>, StorageError> {
-        let present = ChangedObject { kind: ObjectKind::Host, name: name.to_owned(), ended: None };
-        let ended = ended_since(self.view, ObjectKind::Host, name, self.since)?;
-        for host in [present].into_iter().chain(ended) {
-            if is_wanted(&host)? {
-                return Ok(Some(host));
+        mut key: JournalKey,
+    ) -> Result<ChangedObject, StorageError> {
+        let mut name = name.to_ascii_lowercase();
+        loop {
+            let ended = ends_since(self.view, kind, &name, key, 1)?.pop();
+            let rename = if kind == ObjectKind::Host { self.next_rename(&name, key)? } else { None };
+            match rename {
+                Some((_, row, new)) if ended.is_none_or(|ended| row < ended) => {
+                    name = new;
+                    key = (row.0, row.1.saturating_add(1));
+                }
+                _ => return Ok(ChangedObject { kind, name, ended }),
             }
         }
+    }
 
-        if self.renamed.is_none() {
-            self.renamed = Some(renamed_hosts(self.view, self.since)?);
+    /// The first time from the row `key` on that a host gave up this name.
+    fn next_rename(&mut self, name: &str, key: JournalKey) -> Result<Option<Rename>, StorageError> {
+        let keys = (name.to_owned(), key, String::new())..(name.to_owned(), LAST_ROW, String::new());
+        if indexes::has_journal(self.view)? {
+            return self.view.keys(&HOST_RENAME, keys).next().transpose();
         }
-        for host in self.renamed.iter().filter_map(|renamed| renamed.get(name)).flatten() {
-            if is_wanted(host)? {
-                return Ok(Some(host.clone()));
+
+        if self.renames.is_none() {
+            let mut renames = BTreeSet::new();
+            for item in self.view.range_rev(&JOURNAL, self.since..).take(self.scanned_max) {
+                let (key, row) = item?;
+                renames.extend(host_renames(key, &row));
             }
+            self.renames = Some(renames);
         }
-        Ok(None)
+        Ok(self.renames.as_ref().and_then(|renames| renames.range(keys).next().cloned()))
     }
-}
-
-fn renamed_hosts(
-    view: &View,
-    since: JournalKey,
-) -> Result<BTreeMap<String, Vec<ChangedObject>>, StorageError> {
-    let mut renamed: BTreeMap<String, Vec<ChangedObject>> = BTreeMap::new();
-    let mut examine = |name: String, ended: Option<JournalKey>| -> Result<(), StorageError> {
-        let host = ChangedObject { kind: ObjectKind::Host, name, ended };
-        for link in host.host_chain(view)?.own_links_since(since) {
-            let link = link?;
-            if let Some(former) = link.before.and_then(|before| before.name)
-                && former.as_str() != link.name
-            {
-                renamed.entry(former.to_string()).or_default().push(host.clone());
-            }
-        }
-        Ok(())
-    };
-
-    for item in view.range(&HOST, ..) {
-        let (_, host) = item?;
-        if host.updated.is_some() && since <= host.row {
-            examine(host.name.to_string(), None)?;
-        }
-    }
-    let first = |kind: ObjectKind| (kind as u8, String::new(), (0, 0));
-    for key in view.keys(&ENDED, first(ObjectKind::Host)..first(ObjectKind::Contact)) {
-        let (_, name, row) = key?;
-        if since <= row {
-            examine(name, Some(row))?;
-        }
-    }
-    Ok(renamed)
 }
 
 /// The name that a host had right before the row `key`. If it was created later, that is its first name.
@@ -255,24 +232,14 @@ pub fn host_name_before(view: &View, id: HostId, key: JournalKey) -> Result<Opti
     Ok(Some(oldest.map_or(host.name, name_before)))
 }
 
-/// The host that had this number, if it was deleted in the row `since` or later.
+/// The host that had this number, if it was deleted in the row `since` or later. `None` also if it ended before
+/// [`crate::Feature::HostEnds`], and another host has ended with the same name since.
 fn deleted_host(view: &View, id: HostId, since: JournalKey) -> Result<Option<ChangedObject>, StorageError> {
     let Some(name) = view.get(&FORMER_NAME, &id.0)? else { return Ok(None) };
-    let mut candidates = ended_since(view, ObjectKind::Host, &name, since)?;
-    if candidates.len() < 2 {
-        return Ok(candidates.pop());
-    }
-
-    // Several hosts ended with this name. Their rows have no numbers, but numbers rise in the order of creation.
-    let mut by_creation = Vec::new();
-    for host in ended_since(view, ObjectKind::Host, &name, (0, 0))? {
-        let creation = host.host_chain(view)?.own_links_since((0, 0)).last().transpose()?;
-        by_creation.push((creation.map(|link| link.key), host));
-    }
-    by_creation.sort();
-    let mut older = 0;
-    for item in view.range(&FORMER_NAME, ..id.0) {
-        older += usize::from(item?.1 == name);
-    }
-    Ok(by_creation.into_iter().nth(older).map(|(_, host)| host))
+    let ends = match view.get(&HOST_END, &id)? {
+        Some(row) => vec![row],
+        None => ends_since(view, ObjectKind::Host, &name, since, 2)?,
+    };
+    let [row] = ends[..] else { return Ok(None) };
+    Ok((since <= row).then_some(ChangedObject { kind: ObjectKind::Host, name, ended: Some(row) }))
 }

@@ -10,11 +10,11 @@ mod command_preview;
 pub mod field_text;
 
 pub(crate) use as_of::fields_before;
-pub use as_of::{PastState, as_of, last_host_name, state_before};
+pub use as_of::{PastState, RENAMES_SCANNED_MAX, as_of, last_host_name, state_before};
 pub use change_chain::{ObjectVersion, values_at, versions};
 pub(crate) use change_chain::{changes_since, earlier_values};
-pub(crate) use changed_object::ObjectFinder;
 pub use changed_object::{BeforeAndAfter, ChangeValues, ChangedObject, ObjectChange, host_name_before};
+pub(crate) use changed_object::{ObjectFinder, host_renames};
 pub use command_preview::{CommandPreview, DomainLoss, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
