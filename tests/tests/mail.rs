@@ -2,6 +2,7 @@
 //! what the page says; and no address or link is in any log.
 
 use crate::mail_faults::{START, mail_to};
+use registry::audit::mass_changes::FLOOR;
 use std::{collections::BTreeSet, process::Command};
 use tests::{
     admin_cli::admin_args,
@@ -161,5 +162,42 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
         assert_eq!(header(&mail, "Subject"), format!("example.test: {subject}"));
         let text = mail.replace('\n', " ");
         assert!(text.contains(&format!("The response {tense} due on 4 March 2027 at 12:00 UTC.")), "{mail}");
+    }
+}
+
+#[test]
+fn staff_and_the_registrar_get_a_link_to_mass_changes() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
+    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    MailServer::configure(&mut registry, server.port, "staff = \"staff@registry.example\"\n");
+    admin_args(&registry, &["registrar", "update", "alpha", "--email", "desk@alpha.example"]);
+
+    let mut session = registry.session(1, "alpha");
+    let mut send = |verb: &str, kind: &str, content: &str| {
+        let object = format!("{kind}:{verb} xmlns:{kind}=\"urn:ietf:params:xml:ns:{kind}-1.0\"");
+        let response =
+            session.command(&format!("<{verb}><{object}>{content}</{kind}:{verb}></{verb}>")).unwrap();
+        assert_eq!(response.code, 1000, "{}", response.xml);
+    };
+    let host = "<host:name>ns.good.invalid</host:name>";
+    send("create", "host", host);
+    for n in 0..FLOOR {
+        let content = format!(
+            "<domain:name>name-{n}.test</domain:name><domain:ns><domain:hostObj>ns.good.invalid</domain:hostObj>\
+             </domain:ns><domain:authInfo><domain:pw/></domain:authInfo>"
+        );
+        send("create", "domain", &content);
+    }
+    send("update", "host", &format!("{host}<host:chg><host:name>ns.evil.invalid</host:name></host:chg>"));
+
+    for (address, subject) in [
+        ("staff@registry.example", "alpha has redirected or removed unusually many delegations"),
+        // Alpha is Dutch.
+        ("desk@alpha.example", "Ongewoon veel van uw delegaties zijn gewijzigd"),
+    ] {
+        // Long lines make it quoted-printable.
+        let mail = mail_to(&server, address, || ()).replace("=\n", "").replace("=3D", "=");
+        assert_eq!(header(&mail, "Subject"), subject);
+        assert!(link(&mail).starts_with("journal?registrar=alpha&since=2027-03-01T12:"), "{mail}");
     }
 }
